@@ -1,6 +1,7 @@
 package dev.hone.model;
 
 import module java.base;
+import dev.hone.config.Internal;
 
 /**
  * One of the {@linkplain ModelSpec#layers layers} of a model: a mixer that reads earlier tokens, then a
@@ -28,21 +29,33 @@ public record LayerSpec(Optional<Mixer> mixer, int width) {
      * @param gated whether the query projection also computes a sigmoid gate for the result
      * @param source the layer whose keys and values this one reads: its own index, or that of an earlier layer
      * @param causal whether even the tokens of an image attend only to earlier tokens
+     * @param indexer set if a token attends only to selected tokens
      */
     public record SelfAttention(int keyHeads, int headSize, boolean gated, Values values, int source,
-            Optional<QueryScale> queryScale, boolean causal) implements Mixer {
+            Optional<QueryScale> queryScale, boolean causal, @Internal Optional<Indexer> indexer) implements Mixer {
+        @Internal
+        public SelfAttention {}
+
         public SelfAttention(int keyHeads, int headSize, boolean gated, Values values, int source,
                 Optional<QueryScale> queryScale) {
-            this(keyHeads, headSize, gated, values, source, queryScale, false);
+            this(keyHeads, headSize, gated, values, source, queryScale, false, Optional.empty());
         }
 
-        @Override public int parts() { return keyHeads; }
+        @Override public int parts() { return indexer.isPresent() ? 1 : keyHeads; }
 
         SelfAttention part(int which, int parts) {
             return new SelfAttention(keyHeads * (which + 1) / parts - keyHeads * which / parts, headSize, gated, values,
-                    source, queryScale, causal);
+                    source, queryScale, causal, indexer);
         }
     }
+
+    /**
+     * Selects the blocks of earlier tokens that a token attends to. It also attends to its own unfinished block.
+     *
+     * @param budget the tokens in the selected blocks
+     * @param block the tokens in a block, whose keys are averaged
+     */
+    public record Indexer(int heads, int size, int budget, int block) {}
 
     /** How attention computes its values. */
     public enum Values {
@@ -61,9 +74,14 @@ public record LayerSpec(Optional<Mixer> mixer, int width) {
      * The gated delta rule (arXiv 2412.06464).
      *
      * @param interleaved whether the columns of the projections are grouped by key head
+     * @param sigmoidGate whether the gate of the output is a sigmoid; else SiLU
      */
     public record DeltaRule(int keyHeads, int heads, int keySize, int valueSize, int taps,
-            boolean interleaved) implements StateMixer {}
+            boolean interleaved, boolean sigmoidGate) implements StateMixer {
+        public DeltaRule(int keyHeads, int heads, int keySize, int valueSize, int taps, boolean interleaved) {
+            this(keyHeads, heads, keySize, valueSize, taps, interleaved, false);
+        }
+    }
 
     /**
      * Mamba-2 (arXiv 2405.21060).

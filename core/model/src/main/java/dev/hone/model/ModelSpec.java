@@ -36,7 +36,7 @@ public record ModelSpec(Architecture architecture, Size size, Attention attentio
             layers.replaceAll(layer -> layer.mixer().orElse(null) instanceof LayerSpec.SelfAttention heads
                     ? new LayerSpec(Optional.of(heads.part(which, parts)), layer.width())
                     : layer);
-            split = new Architecture.Mixed(layers, mixed.scaled, mixed.inputs);
+            split = new Architecture.Mixed(layers, mixed.scaled, mixed.inputs, mixed.streams);
         }
         return new ModelSpec(split, size, attention.part(which, parts), feedForward, norm, embedding,
                 multipliers, dropout, initialDeviation);
@@ -67,6 +67,10 @@ public record ModelSpec(Architecture architecture, Size size, Attention attentio
         return architecture instanceof Architecture.Mixed mixed ? mixed.inputs : Optional.empty();
     }
 
+    /** Empty for a model with one residual stream. */
+    @Internal
+    public Optional<Streams> streams() { return architecture instanceof Architecture.Mixed mixed ? mixed.streams : Optional.empty(); }
+
     /** The smallest shape that holds the key heads of any layer. */
     @Internal
     public AttentionShape widestHeads() {
@@ -91,8 +95,11 @@ public record ModelSpec(Architecture architecture, Size size, Attention attentio
          *
          * @param scaled whether each layer ends by multiplying its output by a stored number
          */
-        record Mixed(List<LayerSpec> layers, boolean scaled, Optional<LayerInputs> inputs) implements Architecture {
+        record Mixed(List<LayerSpec> layers, boolean scaled, Optional<LayerInputs> inputs, @Internal Optional<Streams> streams) implements Architecture {
+            @Internal
             public Mixed { layers = List.copyOf(layers); }
+
+            public Mixed(List<LayerSpec> layers, boolean scaled, Optional<LayerInputs> inputs) { this(layers, scaled, inputs, Optional.empty()); }
         }
 
         /**
@@ -127,6 +134,26 @@ public record ModelSpec(Architecture architecture, Size size, Attention attentio
      * @param size P, columns for each layer
      */
     public record LayerInputs(int vocabulary, int size) {}
+
+    /**
+     * Several residual streams (Qwen 4). Each half of a layer reads a gated mean of them, and adds its result to each.
+     *
+     * @param rank of the network that computes the gates
+     */
+    public record Streams(int count, int rank, Optional<NGrams> nGrams) {}
+
+    /**
+     * Embeddings of the hashed n-grams that end in a token, which some layers add to the streams.
+     *
+     * @param width of the embeddings of all heads together
+     * @param longest n of the longest n-gram
+     * @param heads for each n from 2 on; each has its own prime number of rows
+     * @param leastRows lower limit of these primes
+     * @param multiple the rows of a table are rounded up to a multiple of it
+     * @param shards the tensors that hold a table in the files
+     * @param end the token at which n-grams restart
+     */
+    public record NGrams(List<Integer> layers, int width, int taps, int longest, int heads, int leastRows, int multiple, int shards, int seed, int end) {}
 
     /** The kind of state in a recurrent layer. */
     public enum Memory {

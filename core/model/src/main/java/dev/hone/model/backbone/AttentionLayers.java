@@ -41,6 +41,8 @@ final class AttentionLayers implements AutoCloseable {
 
     AttentionShape shape() { return shape; }
 
+    RopeTable rope(int layer) { return ropes.table(layer); }
+
     /** Attention within packed sequences, after the learned keys of a prefix. */
     Attending packed(Tape tape, TokenBatch rows, Optional<Attention.Slots> slots,
             Optional<TokenPrefix.PerLayer> prefix) {

@@ -7,10 +7,12 @@ import dev.hone.model.TokenBatch;
 import dev.hone.model.family.Families;
 import dev.hone.model.family.TensorNames;
 import dev.hone.model.layer.Embedding;
+import dev.hone.model.layer.Linear;
 import dev.hone.model.layer.ModuleTree;
 import dev.hone.model.layer.NormLayer;
 import dev.hone.model.layer.ParameterSource;
 import dev.hone.model.layer.QuantisedWeight;
+import dev.hone.model.layer.StreamGates;
 import dev.hone.tensor.CLibrary;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
@@ -36,6 +38,8 @@ public abstract sealed class Backbone implements AutoCloseable permits Decoder, 
     final Optional<LayerInputs> layerInputs;
     /** The norm after the last layer, or after the embedding of an encoder. */
     final NormLayer norm;
+    /** Joins several residual streams after that norm. */
+    private final Optional<StreamGates> merge;
     private final Vision vision;
     private volatile List<List<Tensor>> matrices = List.of();
     private OptionalDouble residualDropout = OptionalDouble.empty();
@@ -56,7 +60,8 @@ public abstract sealed class Backbone implements AutoCloseable permits Decoder, 
                 .map(rows -> new Embedding(table(source, names.stored().root() + TensorNames.TASK_TYPES, rows)));
         this.wordsNorm = names.wordsNorm().map(name -> NormLayer.make(source, name, spec.size().hidden(), spec.norm()));
         this.layerInputs = LayerInputs.make(source, spec, names.stored().root());
-        this.norm = NormLayer.make(source, names.norm(), spec.size().hidden(), spec.norm());
+        this.norm = NormLayer.ofStreams(source, names.norm(), spec);
+        this.merge = StreamGates.make(source, names.norm(), spec, false);
     }
 
     /** Shares the embeddings and norms of {@code whole}, for a model with a part of its layers. */
@@ -72,6 +77,7 @@ public abstract sealed class Backbone implements AutoCloseable permits Decoder, 
         this.wordsNorm = whole.wordsNorm;
         this.layerInputs = whole.layerInputs;
         this.norm = whole.norm;
+        this.merge = whole.merge;
         this.vision = whole.vision;
     }
 
@@ -107,6 +113,17 @@ public abstract sealed class Backbone implements AutoCloseable permits Decoder, 
 
     /** D, the width of the hidden states. */
     public int width() { return spec.size().hidden(); }
+
+    /** From the output of the last layer to hidden states. */
+    final Tensor finish(Tape tape, Tensor x) {
+        Tensor normed = norm.apply(tape, x);
+        return merge.isEmpty() ? normed : merge.get().read(tape, normed);
+    }
+
+    /** The parameters of {@link #finish}. */
+    final Stream<Parameter> finalParameters() {
+        return Stream.concat(norm.parameters(), merge.stream().flatMap(StreamGates::linears).flatMap(Linear::parameters));
+    }
 
     /** Adds position embeddings to the embedded tokens if the model has learned positions. */
     final Tensor placed(Tape tape, Tensor tokens, Tensor at) {
@@ -163,7 +180,7 @@ public abstract sealed class Backbone implements AutoCloseable permits Decoder, 
     public ModuleTree.Body body() {
         return new ModuleTree.Body(
                 Stream.concat(layerInputs.stream().map(LayerInputs::projection),
-                        stack().stream().flatMap(Layer::linears)).toList(),
+                        Stream.concat(stack().stream().flatMap(Layer::linears), merge.stream().flatMap(StreamGates::linears))).toList(),
                 tables().toList(),
                 Stream.concat(inputNorms(), inOrder(stack().stream().flatMap(Layer::norms), Stream.of(norm))).toList(),
                 stack().stream().flatMap(Layer::routers).toList());
@@ -187,7 +204,7 @@ public abstract sealed class Backbone implements AutoCloseable permits Decoder, 
         return Stream.of(tables().map(table -> table.held().own()),
                 inputNorms().flatMap(NormLayer::parameters),
                 layerInputs.stream().flatMap(inputs -> inputs.projection().parameters()),
-                inOrder(stack().stream().flatMap(Layer::parameters), norm.parameters()))
+                inOrder(stack().stream().flatMap(Layer::parameters), finalParameters()))
                 .flatMap(stream -> stream).toList();
     }
 

@@ -156,7 +156,7 @@ record CacheReader(Decoder model) {
         return model.through(Tape.inference(), x, pass, ForwardOptions.PLAIN.reading(read));
     }
 
-    private Tensor normed(Tensor x) { return model.norm.apply(Tape.inference(), x); }
+    private Tensor normed(Tensor x) { return model.finish(Tape.inference(), x); }
 
     /** The result of a decode step. */
     enum Output {
@@ -220,7 +220,7 @@ record CacheReader(Decoder model) {
         int batch = cache.batch();
         Tensor ids = input.narrow(0, 0, batch);
         Tensor positions = input.narrow(0, batch, batch);
-        LayerStack.Step step = model.layerStack().step(cache, positions,
+        LayerStack.Step step = model.layerStack().step(cache, ids, positions,
                 input.size(0) > 2L * batch ? input.narrow(0, 2L * batch, batch) : positions);
         int parts = cache.separate() && spreads(batch) ? Math.min(Engine.threads(), batch) : 1;
         if (parts == 1) { return finish(layers(embedded(ids, positions), step.of(0, batch)), output); }

@@ -34,7 +34,7 @@ final class CriticBranch extends Decoder {
                             ? "with " + all + ": expected 1 to " + all
                             : "with an encoder: expected a decoder-only model"));
         }
-        Set<Object> copied = Stream.concat(policy.norm.parameters(), policy.stack().stream().skip(all - layers)
+        Set<Object> copied = Stream.concat(policy.finalParameters(), policy.stack().stream().skip(all - layers)
                 .flatMap(layer -> Stream.concat(layer.parameters(), layer.quantised()))).collect(Collectors.toSet());
         Map<List<String>, WeightStorage> weights = WeightStorage.byNames(policy.modules().own().stream(),
                 policy.quantised().stream());

@@ -222,8 +222,8 @@ public sealed class Decoder extends Backbone implements Model permits CriticBran
 
     /** From the output of the last layer to the hidden states of the given rows. */
     Tensor leave(Tape tape, LayerInput entry, ContextParallel context, Tensor x, ForwardOptions options) {
-        options.before(tape, Stream.concat(norm.parameters(), untiedHead()));
-        return entry.given(tape, context.all(tape, norm.apply(tape, x)));
+        options.before(tape, Stream.concat(finalParameters(), untiedHead()));
+        return entry.given(tape, context.all(tape, finish(tape, x)));
     }
 
     /**

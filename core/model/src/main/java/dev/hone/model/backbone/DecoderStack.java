@@ -25,7 +25,7 @@ import dev.hone.tensor.kernel.DecodeCache;
 import dev.hone.tensor.kernel.KvCache;
 
 /**
- * The layers of a decoder-only model. The cache has one part for each shape of attention heads, then one for all states.
+ * The layers of a decoder-only model. The cache has one part for each shape of attention heads, one for each indexer, and one for all states.
  *
  * <p>Values that later layers read are appended to the hidden states, so that a recomputed layer still has one input:
  * first the {@link LayerInputs} of the remaining layers, then the rows that mixers {@linkplain Mixer#source share}.
@@ -37,6 +37,8 @@ final class DecoderStack implements LayerStack {
     private final ModelSpec spec;
     private final List<ResidualLayer> layers;
     private final List<AttentionLayers> groups = new ArrayList<>();
+    /** By layer. */
+    private final SortedMap<Integer, SparseAttention> sparse = new TreeMap<>();
     private final List<State> states;
     /** The group of each attention layer. */
     private final int[] groupOf;
@@ -71,6 +73,12 @@ final class DecoderStack implements LayerStack {
         }
         carried.add(List.of());
         byShape.forEach((heads, members) -> groups.add(new AttentionLayers(heads, members, spec, dtype, device)));
+        for (ResidualLayer layer : layers) {
+            layer.mixer().flatMap(Mixer::indexer).ifPresent(indexer -> {
+                AttentionLayers group = groups.get(groupOf[layer.index()]);
+                sparse.put(layer.index(), new SparseAttention(indexer, group.shape(), group.rope(cachedAt[layer.index()])));
+            });
+        }
     }
 
     private Optional<Mixer.Source> source(int layer) { return layers.get(layer).mixer().flatMap(Mixer::source); }
@@ -81,12 +89,15 @@ final class DecoderStack implements LayerStack {
         return new DecoderStack(spec, layers.stream().map(layer -> layer.part(split)).toList(), dtype, device);
     }
 
-    /** What all layers of a pass read: the attention of each group, the history of the states, and the positions. */
-    private record Inputs(List<Attending> attending, Optional<History> history, Tensor positions) {}
+    /** The rows of a pass. Only indexers ask for their sequences. */
+    private record Rows(Tensor ids, Tensor positions, Supplier<List<SparseAttention.Span>> spans, Optional<DecodeCache> cache) {}
 
-    private Pass pass(IntFunction<Attending> attending, Supplier<History> history, Tensor positions) {
+    /** What all layers of a pass read: the attention of each group, the history of the states, and the rows. */
+    private record Inputs(List<Attending> attending, Optional<History> history, Rows rows) {}
+
+    private Pass pass(IntFunction<Attending> attending, Supplier<History> history, Rows rows) {
         Inputs inputs = new Inputs(IntStream.range(0, groups.size()).mapToObj(attending).toList(),
-                states.isEmpty() ? Optional.empty() : Optional.of(history.get()), positions);
+                states.isEmpty() ? Optional.empty() : Optional.of(history.get()), rows);
         return (tape, x, index, options) -> new LayerCall(tape, inputs, index).run(x, options);
     }
 
@@ -110,7 +121,7 @@ final class DecoderStack implements LayerStack {
         Tensor run(Tensor x, ForwardOptions options) {
             ResidualLayer layer = layers.get(index);
             List<Tensor> leaving = new ArrayList<>();
-            Tensor hidden = unpack(x, leaving);
+            Tensor hidden = layer.enter(tape, unpack(x, leaving), inputs.rows.ids, this);
             if (index + 1 == layers.size() && options.read().length > 0 && !layer.needsAllRows(options)) {
                 needed = select(options.read(), x.size(0));
             }
@@ -150,9 +161,15 @@ final class DecoderStack implements LayerStack {
             return inputs.attending.get(groupOf[index]).attend(tape, qkv, cachedAt[index]);
         }
 
+        @Override public Tensor attendSelected(Tensor qkv, Tensor x) {
+            Optional<SparseAttention.Caches> caches = inputs.rows.cache.map(cache -> new SparseAttention.Caches(
+                    keys(cache, groupOf[index]), cachedAt[index], keys(cache, groups.size() + sparse.headMap(index).size())));
+            return Objects.requireNonNull(sparse.get(index)).restrict(tape, x, qkv, attend(qkv), inputs.rows.spans.get(), caches);
+        }
+
         @Override public History history() { return inputs.history.orElseThrow(); }
 
-        @Override public Tensor positions() { return inputs.positions; }
+        @Override public Tensor positions() { return inputs.rows.positions; }
 
         @Override
         public List<Tensor> shared() { return source(index).map(from -> shared.get(from.layer())).orElse(List.of()); }
@@ -190,7 +207,7 @@ final class DecoderStack implements LayerStack {
     private static KvCache keys(DecodeCache cache, int group) { return cachePart(KvCache.class, cache, group); }
 
     private History.Slots slots(DecodeCache cache, int first, int count) {
-        return new History.Slots(states, cachePart(StateCache.class, cache, groups.size()), first, count);
+        return new History.Slots(states, cachePart(StateCache.class, cache, groups.size() + sparse.size()), first, count);
     }
 
     @Override public Pass packed(Tape tape, TokenBatch rows, Optional<Filled> filled) {
@@ -199,19 +216,22 @@ final class DecoderStack implements LayerStack {
         return pass(group -> groups.get(group).packed(tape, rows, keys.apply(group), prefix),
                 () -> new PackedHistory(rows.packed(), states, initialStates,
                         filled.map(all -> slots(all.cache(), all.first(), all.count())), device),
-                new ContextParallel(tape.context(), rows.tokens()).own(tape, rows.positions()));
+                new Rows(rows.ids(), new ContextParallel(tape.context(), rows.tokens()).own(tape, rows.positions()),
+ () -> SparseAttention.Span.of(rows.packed(), filled), filled.map(Filled::cache)));
     }
 
     @Override public Pass extend(Tape tape, TokenBatch rows, DecodeCache cache, int slot, int past) {
         return pass(group -> groups.get(group).extend(rows, keys(cache, group), slot, past),
-                () -> new History.Extension(slots(cache, slot, 1), rows.tokens(), device), rows.positions());
+                () -> new History.Extension(slots(cache, slot, 1), rows.tokens(), device),
+ new Rows(rows.ids(), rows.positions(), () -> List.of(new SparseAttention.Span(0, rows.tokens(), past, slot)), Optional.of(cache)));
     }
 
-    @Override public Step step(DecodeCache cache, Tensor newest, Tensor rotary) {
+    @Override public Step step(DecodeCache cache, Tensor ids, Tensor newest, Tensor rotary) {
         List<AttentionLayers.Step> steps = IntStream.range(0, groups.size())
                 .mapToObj(group -> groups.get(group).step(keys(cache, group), newest, rotary)).toList();
         return (first, rows) -> pass(group -> steps.get(group).of(first, rows),
-                () -> new History.Step(slots(cache, first, rows)), newest.narrow(0, first, rows));
+                () -> new History.Step(slots(cache, first, rows)), 
+ new Rows(ids.narrow(0, first, rows), newest.narrow(0, first, rows), () -> SparseAttention.Span.newest(cache, first, rows), Optional.of(cache)));
     }
 
     /** All parts of a cache grow together, so the graphs of the first one serve the whole step. */
@@ -231,6 +251,9 @@ final class DecoderStack implements LayerStack {
             parts.add(new DecodeCache.Composite.Part(group.cache(slots, capacity, before),
                     2 * group.shape().windows().size()));
         }
+        for (SparseAttention layer : sparse.values()) {
+            parts.add(new DecodeCache.Composite.Part(KvCache.plain(layer.cached(), slots, capacity, before, dtype, device), 2));
+        }
         if (!states.isEmpty()) {
             parts.add(new DecodeCache.Composite.Part(new StateCache(states, slots, capacity, before, dtype, device),
                     states.size()));
@@ -239,12 +262,12 @@ final class DecoderStack implements LayerStack {
     }
 
     @Override public long cacheBytes(int tokens) {
-        return groups.stream().mapToLong(group -> group.cacheBytes(tokens)).sum()
+        return groups.stream().mapToLong(group -> group.cacheBytes(tokens)).sum() + sparse.values().stream().mapToLong(layer -> KvCache.slotBytes(layer.cached(), tokens, dtype)).sum()
                 + states.stream().mapToLong(state -> state.bytes(dtype)).sum();
     }
 
     @Override
-    public long cachedPerToken() { return groups.stream().mapToLong(AttentionLayers::cachedPerToken).sum(); }
+    public long cachedPerToken() { return groups.stream().mapToLong(AttentionLayers::cachedPerToken).sum() + sparse.values().stream().mapToLong(layer -> layer.indexer().spec().size()).sum(); }
 
     @Override public void reserve(int tokens) { groups.forEach(group -> group.reserve(tokens)); }
 
@@ -256,25 +279,28 @@ final class DecoderStack implements LayerStack {
         for (int index = 0; index < all.size(); index++) {
             LayerSpec.Mixer mixer = all.get(index).mixer().orElse(null);
             if (mixer == null || mixer.parts() > parts) { continue; }
-            return mixer instanceof LayerSpec.SelfAttention
+            return mixer instanceof LayerSpec.SelfAttention && !sparse.containsKey(index)
                     ? "Each device needs a key head, and layer " + index + " has " + parts + "."
-                    : "Layer " + index + " has a recurrent state, which cannot be split.";
+                    : "Layer " + index + " has " + memory(index) + ", which cannot be split.";
         }
         return "No layer has heads to split.";
     }
 
+    /** What a layer has besides or instead of plain attention. */
+    private String memory(int layer) { return sparse.containsKey(layer) ? "an indexer" : "a recurrent state"; }
+
     @Override public void virtual(Optional<TokenPrefix> tokens) {
         TokenPrefix learned = tokens.orElse(null);
-        if (learned instanceof TokenPrefix.Embedded && spec.layerInputs().isPresent()) {
+        if (learned instanceof TokenPrefix.Embedded && (spec.layerInputs().isPresent() || spec.streams().flatMap(ModelSpec.Streams::nGrams).isPresent())) {
             throw new ModelException("the layers of this model read an embedding of each token id, which virtual tokens"
                     + " do not have: expected LoRA (train_mode: lora)");
         }
         for (ResidualLayer layer : layers) {
-            if (learned instanceof TokenPrefix.PerLayer && layer.states().findAny().isPresent()) {
+            if (learned instanceof TokenPrefix.PerLayer && (layer.states().findAny().isPresent() || sparse.containsKey(layer.index()))) {
                 boolean tunesStates = spec.architecture() instanceof ModelSpec.Architecture.Recurrent recurrent
                         && recurrent.memory() != ModelSpec.Memory.AVERAGES;
                 throw new ModelException("prefix tuning learns attention keys and values, but layer " + layer.index()
-                        + " has a recurrent state instead: expected " + (tunesStates ? "state_tuning, " : "")
+                        + " has " + memory(layer.index()) + ": expected " + (tunesStates ? "state_tuning, " : "")
                         + "prompt_tuning or lora");
             }
         }

@@ -252,7 +252,7 @@ final class EncoderDecoderStack implements LayerStack {
         throw new IllegalStateException("an encoder's input cannot be extended: read the whole sequence again");
     }
 
-    @Override public Step step(DecodeCache cache, Tensor positions, Tensor rotary) {
+    @Override public Step step(DecodeCache cache, Tensor ids, Tensor positions, Tensor rotary) {
         KvCache own = LayerStack.cast(KvCache.class, cache);
         int rows = cache.batch();
         int room = own.room();

@@ -16,7 +16,7 @@ interface Layer {
 
     TokenCost cost(boolean residualDropout);
 
-    /** Projections that only choose and weight experts. */
+    /** Projections that only choose experts or tokens. */
     default Stream<Linear> routers() { return Stream.empty(); }
 
     /** The layer's parameters in the order of the forward pass, without an adapter's. */

@@ -67,7 +67,7 @@ interface LayerStack extends AutoCloseable {
      * @param newest {@link DecodeCache#newest} on the device, int64
      * @param rotary the rotary positions of the new tokens, which images can shift
      */
-    Step step(DecodeCache cache, Tensor newest, Tensor rotary);
+    Step step(DecodeCache cache, Tensor ids, Tensor newest, Tensor rotary);
 
     /** The part of a cache that holds its CUDA graphs; empty if a layer needs the host in a step. */
     default Optional<KvCache> replaying(DecodeCache cache) { return Optional.empty(); }

@@ -67,6 +67,9 @@ final class RopeTable implements AutoCloseable {
     /** Extends the table to sequences of this length. Afterwards, several threads can read it at the same time. */
     void reserve(int length) { known(length); }
 
+    /** The angles of the first positions. */
+    Rotation upTo(int end) { return known(end).rows(0, end); }
+
     private Rotation known(int end) {
         return table.filter(angles -> angles.cosines().size(0) >= end).orElseGet(() -> grow(Math.max(end, 256)));
     }

@@ -28,6 +28,8 @@ final class RopeTables implements AutoCloseable {
         return layer -> made.get(ofLayer[layer]);
     }
 
+    RopeTable table(int layer) { return kinds.get(ofLayer[layer]).orElseThrow(); }
+
     void reserve(int length) { tables().forEach(table -> table.reserve(length)); }
 
     private Stream<RopeTable> tables() { return kinds.stream().flatMap(Optional::stream); }

@@ -178,6 +178,8 @@ public final class Families {
                 spec.experts("moe_intermediate_size", true);
                 MixedFamilies.qwen(spec, true);
             }),
+            Map.entry("qwen4_text", config -> Qwen4Family.of(config, false)),
+            Map.entry("qwen4_moe_text", config -> Qwen4Family.of(config, true)),
             decoder("gpt_oss", "GptOss", MixedFamilies.GPT_OSS, MixedFamilies::gptOss),
             decoder("lfm2", "Lfm2", MixedFamilies.LFM2, MixedFamilies::lfm2),
             decoder("nemotron_h", "NemotronH", MixedFamilies.NEMOTRON, MixedFamilies::nemotron),

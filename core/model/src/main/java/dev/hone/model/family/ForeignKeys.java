@@ -37,7 +37,7 @@ final class ForeignKeys {
                     local_rope_theta mamba_d_head max_position_embeddings max_window_layers mlp_only_layers mlp_type
                     moe_shared_expert_overlap multi_query mup_denominator n_layer n_positions n_routed_experts
                     n_shared_experts norm_eps norm_epsilon norm_topk_prob norm_type normalize_reward num_experts num_experts_per_tok
-                    num_hidden_layers num_layers num_ln_in_parallel_attn num_logits_to_keep offset_alibi
+                    num_hidden_layers num_layers num_ln_in_parallel_attn num_logits_to_keep number_of_conv_states offset_alibi
                     order_of_interleaved_layers original_max_position_embeddings original_rope output_router_logits
                     parallel_attn partial_rotary_factor position_embedding_type reorder_and_upcast_attn
                     repad_logits_with_grad rescale_prenorm_residual rms_norm_eps role_embeddings rope_parameters rope_pct

@@ -47,16 +47,19 @@ final class MixedFamilies {
     private MixedFamilies() {}
 
     private static void stack(SpecBuilder spec, IntFunction<Mixer> mixer) {
-        spec.architecture = new ModelSpec.Architecture.Mixed(spec.each(layer -> new LayerSpec(
-                Optional.of(mixer.apply(layer)), hasExperts(spec, layer) ? 0 : spec.width)), false, Optional.empty());
+        spec.architecture = new ModelSpec.Architecture.Mixed(layers(spec, mixer), false, Optional.empty());
+    }
+
+    private static List<LayerSpec> layers(SpecBuilder spec, IntFunction<Mixer> mixer) {
+        return spec.each(layer -> new LayerSpec(Optional.of(mixer.apply(layer)), hasExperts(spec, layer) ? 0 : spec.width));
     }
 
     private static boolean hasExperts(SpecBuilder spec, int layer) {
         return spec.experts.filter(experts -> experts.layers().get(layer)).isPresent();
     }
 
-    private static SelfAttention attention(SpecBuilder spec, int layer, boolean gated) {
-        return new SelfAttention(spec.keyHeads, spec.headSize, gated, Values.PROJECTED, layer, Optional.empty());
+    private static SelfAttention attention(SpecBuilder spec, int layer) {
+        return new SelfAttention(spec.keyHeads, spec.headSize, false, Values.PROJECTED, layer, Optional.empty());
     }
 
     private static int divisor(HubConfig config, String key, int usual, int of) {
@@ -71,11 +74,16 @@ final class MixedFamilies {
      * @param interleaved see {@link LayerSpec.DeltaRule}
      */
     static void qwen(SpecBuilder spec, boolean interleaved) {
+        spec.config.requireOneOf("output_gate_type", "silu", "swish");
+        spec.rotary(0.25);
+        spec.architecture = new ModelSpec.Architecture.Mixed(qwenLayers(spec, interleaved, Optional.empty()), false, Optional.empty());
+    }
+
+    /** The delta rule mixed with gated attention. */
+    static List<LayerSpec> qwenLayers(SpecBuilder spec, boolean interleaved, Optional<LayerSpec.Indexer> indexer) {
         HubConfig config = spec.config;
         config.requireFlag("attn_output_gate", true);
         config.requireOneOf("hidden_act", "silu"); // also the activation of the convolution
-        config.requireOneOf("output_gate_type", "silu", "swish");
-        spec.rotary(0.25);
         spec.bias = config.flag("attention_bias", false);
         spec.outputBias = spec.bias;
         spec.headNorm = HeadNorm.EACH;
@@ -83,11 +91,11 @@ final class MixedFamilies {
         int heads = config.count("linear_num_value_heads", 32);
         Mixer rule = new LayerSpec.DeltaRule(divisor(config, "linear_num_key_heads", 16, heads), heads,
                 config.count("linear_key_head_dim", 128), config.count("linear_value_head_dim", 128),
-                config.count("linear_conv_kernel_dim", 4), interleaved);
+                config.count("linear_conv_kernel_dim", 4), interleaved, config.text("output_gate_type").orElse("").equals("sigmoid"));
         int interval = config.count("full_attention_interval", 4);
         List<String> kinds = spec.kinds(TYPES, layer -> (layer + 1) % interval == 0 ? FULL : LINEAR);
-        stack(spec, layer -> switch (kinds.get(layer)) {
-            case FULL -> attention(spec, layer, true);
+        return layers(spec, layer -> switch (indexer.isPresent() ? kinds.get(layer).replace("indexed_", "full_") : kinds.get(layer)) {
+            case FULL -> new SelfAttention(spec.keyHeads, spec.headSize, true, Values.PROJECTED, layer, Optional.empty(), false, indexer);
             case LINEAR -> rule;
             default -> throw config.wrong(TYPES, kinds.get(layer), FULL + " or " + LINEAR);
         });
@@ -117,7 +125,7 @@ final class MixedFamilies {
                 config.count("num_experts_per_tok", 4), spec.width, true, 0, spec.everywhere(true),
                 config.number("router_aux_loss_coef", 0.001), Optional.empty(),
                 new Form.Clamped(config.positive("swiglu_limit", 7), config.positive("swiglu_alpha", 1.702))));
-        stack(spec, layer -> attention(spec, layer, false));
+        stack(spec, layer -> attention(spec, layer));
     }
 
     static void lfm2(SpecBuilder spec) {
@@ -142,7 +150,7 @@ final class MixedFamilies {
         Mixer convolution = new LayerSpec.GatedConvolution(config.count("conv_L_cache", 3),
                 config.flag("conv_bias", false));
         stack(spec, layer -> switch (kinds.get(layer)) {
-            case FULL -> attention(spec, layer, false);
+            case FULL -> attention(spec, layer);
             case "conv" -> convolution;
             default -> throw config.wrong(TYPES, kinds.get(layer), FULL + " or conv");
         });
@@ -178,7 +186,7 @@ final class MixedFamilies {
                 config.flag(config.named("mamba_conv_bias", "use_conv_bias"), true), steps[0], steps[1]);
         spec.architecture = new ModelSpec.Architecture.Mixed(spec.each(layer -> switch (kinds.get(layer)) {
             case LINEAR, "mamba", "M" -> new LayerSpec(Optional.of(mamba), 0);
-            case FULL, "attention", "*" -> new LayerSpec(Optional.of(attention(spec, layer, false)), 0);
+            case FULL, "attention", "*" -> new LayerSpec(Optional.of(attention(spec, layer)), 0);
             case "mlp", "-" -> new LayerSpec(Optional.empty(), spec.width);
             case "moe", "E" -> new LayerSpec(Optional.empty(), 0);
             default -> throw config.wrong(key, kinds.get(layer), LINEAR + ", " + FULL + ", mlp or moe");
@@ -231,7 +239,7 @@ final class MixedFamilies {
         List<String> kinds = spec.kinds(TYPES, layer -> LINEAR);
         stack(spec, layer -> switch (kinds.get(layer)) {
             case LINEAR, "mamba" -> mamba;
-            case FULL, "attention" -> attention(spec, layer, false);
+            case FULL, "attention" -> attention(spec, layer);
             default -> throw config.wrong(TYPES, kinds.get(layer), FULL + " or " + LINEAR);
         });
     }
@@ -313,7 +321,7 @@ final class MixedFamilies {
                     "a divisor of num_attention_heads " + spec.heads);
         }
         return new SelfAttention(keyHeads, headSize, false, keysAreValues ? Values.NORMALISED_KEYS : Values.NORMALISED,
-                source, Optional.empty(), full);
+                source, Optional.empty(), full, Optional.empty());
     }
 
     private static Optional<ModelSpec.LayerInputs> layerInputs(HubConfig config) {

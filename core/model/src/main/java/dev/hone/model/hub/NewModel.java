@@ -35,7 +35,7 @@ public final class NewModel {
                     "moe_shared_expert_intermediate_size", "block_ff_dim"),
             List.of("max_position_embeddings", "n_positions", "original_max_position_embeddings", "context_length"),
             List.of("head_dim", "query_pre_attn_scalar", "head_size", "d_kv", "global_head_dim", "linear_key_head_dim",
-                    "linear_value_head_dim", "mamba_head_dim", "kv_channels"));
+                    "linear_value_head_dim", "mamba_head_dim", "kv_channels", "indexer_head_dim"));
 
     /** Keys that repeat {@code vocab_size} in some families. */
     private static final List<String> VOCABULARIES = List.of("vocab_size_per_layer_input", "padded_vocab_size");

@@ -13,10 +13,18 @@ import dev.hone.tensor.autograd.Tape;
  *
  * @param rms true for root-mean-square norm, false for layer norm
  * @param constant is added to the weights
+ * @param streams the number of adjacent blocks in a row that an RMSNorm normalises separately
  */
 public record NormLayer(ModuleWeight weight, Optional<ModuleWeight> bias, boolean rms, double constant,
-        double epsilon) {
+        double epsilon, int streams) {
     public Tensor apply(Tape tape, Tensor x) {
+        if (streams > 1) {
+            return Ops.recomputed(tape, List.of(x), List.of(weight.now()), given -> {
+                Tensor rows = given.getFirst();
+                Tensor normed = RowOps.rms(rows.reshape(rows.size(0), streams, -1), epsilon).view(rows.shape());
+                return normed.mul(given.getLast().to(normed.dtype()).add(constant)).to(rows.dtype());
+            });
+        }
         return rms
                 ? Ops.rmsNorm(tape, x, weight.now(), constant, epsilon)
                 : Ops.layerNorm(tape, x, weight.now(), bias.map(ModuleWeight::now), epsilon);
@@ -26,10 +34,18 @@ public record NormLayer(ModuleWeight weight, Optional<ModuleWeight> bias, boolea
 
     public Stream<Parameter> parameters() { return helds().flatMap(ModuleWeight::parameters); }
 
-    public static NormLayer make(ParameterSource source, String name, long width, ModelSpec.Norm norm) {
+    public static NormLayer make(ParameterSource source, String name, long width, ModelSpec.Norm norm) { return make(source, name, width, norm, 1); }
+
+    /** A norm of the residual stream, or of each if there are several. */
+    public static NormLayer ofStreams(ParameterSource source, String name, ModelSpec spec) {
+        int streams = spec.streams().map(ModelSpec.Streams::count).orElse(1);
+        return make(source, name, (long) streams * spec.size().hidden(), spec.norm(), streams);
+    }
+
+    private static NormLayer make(ParameterSource source, String name, long width, ModelSpec.Norm norm, int streams) {
         return new NormLayer(make(source, name + ".weight", width, 1 - norm.constant()),
                 norm.bias() ? Optional.of(make(source, name + ".bias", width, 0)) : Optional.empty(), norm.rms(),
-                norm.constant(), norm.epsilon());
+                norm.constant(), norm.epsilon(), streams);
     }
 
     private static ModuleWeight make(ParameterSource source, String name, long width, double start) {

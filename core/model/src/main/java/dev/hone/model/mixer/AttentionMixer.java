@@ -27,7 +27,7 @@ import dev.hone.tensor.kernel.AttentionShape;
  * @param split set in a rank's part
  */
 record AttentionMixer(ModelSpec model, int index, LayerSpec.SelfAttention spec, AttentionShape shape, Linear projection,
-        List<NormLayer> headNorms, Optional<Parameter> sinks, Linear out,
+        List<NormLayer> headNorms, Optional<Parameter> sinks, Optional<Indexer> indexer, Linear out,
         Optional<TensorParallel> split) implements Mixer {
     static Mixer make(Making making, LayerSpec.SelfAttention spec) {
         ModelSpec model = making.spec();
@@ -52,7 +52,7 @@ record AttentionMixer(ModelSpec model, int index, LayerSpec.SelfAttention spec, 
         Optional<Parameter> sinks = all.scores().sinks()
                 ? Optional.of(source.make(making.prefix() + "self_attn.sinks", Start.constant(0), all.heads()))
                 : Optional.empty();
-        return new AttentionMixer(model, making.index(), spec, shape, projection, norms, sinks,
+        return new AttentionMixer(model, making.index(), spec, shape, projection, norms, sinks, spec.indexer().map(sizes -> Indexer.make(making, sizes)),
                 output(making, (long) all.heads() * spec.headSize()), Optional.empty());
     }
 
@@ -74,7 +74,7 @@ record AttentionMixer(ModelSpec model, int index, LayerSpec.SelfAttention spec, 
 
     /** Whether attention reads the result of the projection as it is. */
     private boolean isPlain() {
-        return headNorms.isEmpty() && sinks.isEmpty() && !spec.gated() && spec.queryScale().isEmpty()
+        return headNorms.isEmpty() && sinks.isEmpty() && indexer.isEmpty() && !spec.gated() && spec.queryScale().isEmpty()
                 && spec.values() == LayerSpec.Values.PROJECTED && spec.source() == index;
     }
 
@@ -99,7 +99,8 @@ record AttentionMixer(ModelSpec model, int index, LayerSpec.SelfAttention spec, 
         List<Tensor> all = new ArrayList<>(List.of(scaled(tape, normed(tape, 0, queries), context)));
         all.addAll(keysValues);
         if (sinks.isPresent()) { all.add(sinkColumns(tape, sinks.get(), x.size(0))); }
-        Tensor found = attend(tape, RowOps.join(tape, all), context);
+        Tensor qkv = RowOps.join(tape, all);
+        Tensor found = indexer.isPresent() ? context.attendSelected(qkv, x) : attend(tape, qkv, context);
         return gates.isEmpty()
                 ? found
                 : Ops.recomputed(tape, List.of(found, gates.get()), List.of(),
@@ -160,18 +161,18 @@ record AttentionMixer(ModelSpec model, int index, LayerSpec.SelfAttention spec, 
         return new Cost((isPlain() ? 1 : 3) * heads + (spec.gated() ? 5 : 1) * queries, 2 * heads + queries, 0);
     }
 
-    @Override public boolean replays() { return true; }
+    @Override public boolean replays() { return indexer.isEmpty(); }
 
     @Override public Mixer part(TensorParallel ranks) {
         int units = shape.keyHeads();
         long[] blocks = shape.interleaved() ? new long[]{projection.outputs()} : blocks(spec, shape, index);
         return new AttentionMixer(model, index, spec, shape.heads(ranks.first(units), ranks.count(units)),
-                ranks.columns(projection, units, blocks), headNorms, sinks, ranks.rows(out, units), Optional.of(ranks));
+                ranks.columns(projection, units, blocks), headNorms, sinks, indexer, ranks.rows(out, units), Optional.of(ranks));
     }
 
-    @Override public Stream<Linear> linears() { return Stream.of(projection, out); }
+    @Override public Stream<Linear> linears() { return Stream.concat(indexer.stream().map(Indexer::projection), Stream.of(projection, out)); }
 
-    @Override public Stream<NormLayer> norms() { return headNorms.stream(); }
+    @Override public Stream<NormLayer> norms() { return Stream.concat(headNorms.stream(), indexer.stream().flatMap(each -> Stream.of(each.queryNorm(), each.keyNorm()))); }
 
     @Override public Stream<Parameter> others() { return sinks.stream(); }
 }

@@ -61,7 +61,9 @@ record DeltaRuleMixer(LayerSpec.DeltaRule spec, State matrices, Linear in, Linea
                 given -> history.recur(recurrence(spec), inputs(given), matrices).reshape(-1, values)
                         .to(given.getFirst().dtype()));
         Tensor normed = RowOps.normalise(tape, norm, read, spec.valueSize());
-        return RowOps.multiply(tape, normed, Activation.SILU.apply(tape, parts.getLast()));
+        return RowOps.multiply(tape, normed, spec.sigmoidGate()
+                ? Ops.recomputed(tape, List.of(parts.getLast()), List.of(), given -> given.getFirst().sigmoid())
+                : Activation.SILU.apply(tape, parts.getLast()));
     }
 
     /** Turns columns that are grouped by key head into consecutive blocks of the given widths. */

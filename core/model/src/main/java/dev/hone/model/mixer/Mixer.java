@@ -62,6 +62,9 @@ public interface Mixer {
         /** From queries, keys and values before their rotation, [T, (H + 2·Hkv)·K], to [T, H·K]. */
         Tensor attend(Tensor qkv);
 
+        /** As {@link #attend}, over the tokens that the mixer's indexer selects from the normalised rows. */
+        default Tensor attendSelected(Tensor qkv, Tensor x) { throw new IllegalStateException("this pass has no indexer"); }
+
         default History history() { throw new IllegalStateException("this pass has no states"); }
 
         /** [T] int64. */
@@ -117,6 +120,9 @@ public interface Mixer {
     default Stream<State> states() { return Stream.empty(); }
 
     default Optional<Source> source() { return Optional.empty(); }
+
+    /** Selects the tokens to attend to. A cache keeps its key of each token. */
+    default Optional<Indexer> indexer() { return Optional.empty(); }
 
     Cost cost();
 

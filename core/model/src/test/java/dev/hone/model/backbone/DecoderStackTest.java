@@ -44,7 +44,7 @@ class DecoderStackTest {
     @ParameterizedTest
     @CsvSource({"models/llama, true", "models/phi, true", "models/gpt_neox, true", "models/deepseek_v3, true",
             "models/rwkv7, false",
-            "mixed_models/gemma4, true", "mixed_models/nemotron_h, true", "mixed_models/qwen3_5, true"})
+            "mixed_models/gemma4, true", "mixed_models/nemotron_h, true", "mixed_models/qwen4_moe, true"})
     void theLastLayerComputesOnlyTheRowsThatAreRead(String name, boolean skips) {
         try (Decoder model = load(name); Scope scope = Scope.open()) {
             List<Tensor> results = new ArrayList<>();
