@@ -35,11 +35,18 @@ record LayerInputs(int size, Embedding table, Linear projection, NormLayer norm)
                 NormLayer.make(source, root + "per_layer_projection_norm", inputs.size(), spec.norm())));
     }
 
-    /** Appends the inputs of all layers to the embedded tokens, [T, D] → [T, D + L·P]. */
-    Tensor append(Tape tape, Tensor embedded, Tensor ids) {
+    /**
+     * Appends the inputs of all layers to the embedded tokens, [T, D] → [T, D + L·P].
+     *
+     * @param padding the id that image tokens have; its row does not train, as in transformers
+     */
+    Tensor append(Tape tape, Tensor embedded, Tensor ids, int padding) {
         Tensor projected = Ops.scale(tape, projection.apply(tape, embedded), 1 / Math.sqrt(embedded.size(1)));
+        Tensor rows = table.rows(tape, ids);
+        Tensor trained = tape.record(rows.copy(), rows,
+                gradient -> tape.addGradient(rows, gradient.maskedFill(ids.eq(padding).unsqueeze(1), 0)));
         Tensor sum = tape.add(Ops.scale(tape, RowOps.normalise(tape, norm, projected, size), Math.sqrt(0.5)),
-                Ops.scale(tape, table.rows(tape, ids), Math.sqrt(size / 2.0)));
+                Ops.scale(tape, trained, Math.sqrt(size / 2.0)));
         return RowOps.join(tape, List.of(embedded, sum));
     }
 
