@@ -7,6 +7,7 @@ import dev.hone.tensor.Native;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
+import dev.hone.tensor.autograd.Ops;
 import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.autograd.Tape;
 
@@ -20,10 +21,10 @@ record GroupedExperts(List<Mlp.Dense> experts) {
     /** Rows of matrices must begin at multiples of 16 bytes. */
     private static final int ALIGNMENT = 8;
 
-    /** Returns whether grouped products support these experts: dense or quantised matrices without bias or adapter. */
+    /** Returns whether grouped products support these experts: no adapter, and a bias only on dense matrices. */
     static boolean supports(List<Mlp.Dense> experts) {
         return experts.stream().flatMap(Mlp.Dense::linears)
-                .allMatch(linear -> linear.adapter().isEmpty() && linear.bias().isEmpty() && !linear.inOut()
+                .allMatch(linear -> linear.adapter().isEmpty() && (linear.bias().isEmpty() || linear.dense().isPresent()) && !linear.inOut()
                         && linear.inputs() % ALIGNMENT == 0 && linear.outputs() % ALIGNMENT == 0);
     }
 
@@ -32,16 +33,17 @@ record GroupedExperts(List<Mlp.Dense> experts) {
      *
      * @param order [T·k] index of each sorted row among all choices
      * @param rows [T·k] index of each sorted row in the batch
+     * @param experts [T·k] the expert of each sorted row
      * @param ends [E] int32, the index after the last row of each expert
      */
-    private record Route(Tensor order, Tensor rows, Tensor ends) {
+    private record Route(Tensor order, Tensor rows, Tensor experts, Tensor ends) {
         static Route of(Tensor chosen, int experts) {
             long tokens = chosen.size(0);
             long each = chosen.size(1);
             Tensor.Sorted sorted = chosen.reshape(-1).sort(0, false);
             Tensor tokenOf = Tensors.range(tokens, chosen.device()).unsqueeze(1).expand(tokens, each).reshape(-1);
-            return new Route(sorted.indices(), tokenOf.indexSelect(0, sorted.indices()),
-                    Native.bucketOf(Tensors.range(1, experts + 1L, 1, chosen.device()), sorted.values()));
+            return new Route(sorted.indices(), tokenOf.indexSelect(0, sorted.indices()), sorted.values(),
+ Native.bucketOf(Tensors.range(1, experts + 1L, 1, chosen.device()), sorted.values()));
         }
 
         /** Returns sorted rows [T·k, D] in the order of the choices, [T, k, D]. */
@@ -65,10 +67,8 @@ record GroupedExperts(List<Mlp.Dense> experts) {
         Tape inner = tape.inner();
         Tensor input = inner.track(x.indexSelect(0, route.rows));
         Mlp.Dense first = experts.getFirst();
-        Tensor hidden = product(inner, input, Mlp.Dense::in, route.ends);
-        Tensor output = product(inner,
-                first.gated() ? first.activation().gated(inner, hidden) : first.activation().apply(inner, hidden),
-                Mlp.Dense::out, route.ends);
+        Tensor hidden = affine(inner, input, Mlp.Dense::in, route);
+        Tensor output = affine(inner, first.activate(inner, hidden), Mlp.Dense::out, route);
         Tensor sum = Scope.tidy(() -> route.unsorted(output, chosen).mul(weights.unsqueeze(2)).sum(1, false));
         return tape.record(sum, gradient -> {
             Tensor own = gradient.indexSelect(0, route.rows);
@@ -77,6 +77,18 @@ record GroupedExperts(List<Mlp.Dense> experts) {
             tape.addGradient(weights, byWeights);
             inner.backward(output, own.mul(weights.reshape(-1).indexSelect(0, route.order).unsqueeze(1)));
             tape.addGradient(x, route.unsorted(inner.gradient(input), chosen).sum(1, false));
+        });
+    }
+
+    /** As {@link #product}, plus the bias of each row's expert. */
+    private Tensor affine(Tape tape, Tensor x, Function<Mlp.Dense, Linear> which, Route route) {
+        Tensor y = product(tape, x, which, route.ends);
+        List<Parameter> biases = experts.stream().map(which).flatMap(linear -> linear.bias().stream()).toList();
+        if (biases.isEmpty()) { return y; }
+        return Ops.recomputed(tape, List.of(y), biases, given -> {
+            DType dtype = given.getFirst().dtype();
+            Tensor all = Tensors.stack(given.subList(1, given.size()), 0).to(dtype.wide()); // backward sums many rows
+            return given.getFirst().add(all.indexSelect(0, route.experts).to(dtype));
         });
     }
 

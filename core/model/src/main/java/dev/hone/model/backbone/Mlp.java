@@ -100,13 +100,11 @@ sealed interface Mlp permits Mlp.Dense, Mlp.Shifting, MixtureOfExperts, Parallel
             return apply(tape, x);
         }
 
-        Tensor apply(Tape tape, Tensor x) {
-            Tensor inner = in.apply(tape, x);
-            if (clamp.isPresent()) {
-                return out.apply(tape, Ops.recomputed(tape, List.of(inner), List.of(),
-                        given -> clamped(given.getFirst(), clamp.get())));
-            }
-            return out.apply(tape, gated ? activation.gated(tape, inner) : activation.apply(tape, inner));
+        Tensor apply(Tape tape, Tensor x) { return out.apply(tape, activate(tape, in.apply(tape, x))); }
+
+        Tensor activate(Tape tape, Tensor inner) {
+            if (clamp.isPresent()) { return Ops.recomputed(tape, List.of(inner), List.of(), given -> clamped(given.getFirst(), clamp.get())); }
+            return gated ? activation.gated(tape, inner) : activation.apply(tape, inner);
         }
 
         private static Tensor clamped(Tensor gateUp, Form.Clamped form) {

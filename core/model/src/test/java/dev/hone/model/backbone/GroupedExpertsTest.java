@@ -22,9 +22,9 @@ class GroupedExpertsTest {
     private record Pass(float[] output, float[] byInput, Map<String, float[]> byWeights, double balance) {}
 
     @ParameterizedTest
-    @ValueSource(strings = {"mixtral", "qwen2_moe", "deepseek_v3"})
+    @ValueSource(strings = {"models/mixtral", "models/qwen2_moe", "models/deepseek_v3", "mixed_models/gpt_oss"})
     void groupedProductsGiveWhatSingleExpertsGive(String family) {
-        try (Decoder model = Decoder.load(Golden.path("models/" + family), DType.FLOAT32, Device.CPU)) {
+        try (Decoder model = Decoder.load(Golden.path(family), DType.FLOAT32, Device.CPU)) {
             MixtureOfExperts mixture = model.stack().stream().flatMap(layer -> ((ResidualLayer) layer).mlp().stream())
                     .filter(MixtureOfExperts.class::isInstance)
                     .map(MixtureOfExperts.class::cast).findFirst().orElseThrow();
