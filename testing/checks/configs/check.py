@@ -16,6 +16,7 @@ from typing import Any
 
 import torch
 import transformers as hf
+from transformers.initialization import no_init_weights
 
 Shapes = dict[str, list[int]]
 
@@ -27,7 +28,7 @@ RENAMED = [
     (r"^embed_out\.", "lm_head."),
 ]
 EXPERT = re.compile(r"(.*experts)\.(\d+)\.(\w+)\.(weight|bias)")
-OTHER_PARTS = re.compile(r"vision|visual|audio|multi_modal|connector|^pooler\.|^mtp\.")
+OTHER_PARTS = re.compile(r"vision|visual|audio|_projector|connector|^pooler\.|^mtp\.")
 
 
 def renamed(shapes: Shapes) -> Shapes:
@@ -64,7 +65,7 @@ def expected(file: str) -> Shapes:
     kind = hf.AutoModelForImageTextToText if hasattr(config, "text_config") else hf.AutoModelForCausalLM
     if type(config) in hf.MODEL_FOR_MASKED_LM_MAPPING:
         kind = hf.AutoModel
-    with torch.device("meta"), hf.initialization.no_init_weights():
+    with torch.device("meta"), no_init_weights():
         model = kind.from_config(config, attn_implementation="eager", trust_remote_code=False)
     tensors = model.state_dict()
     return {name: list(value.shape) for name, value in tensors.items() if name not in model.all_tied_weights_keys}
@@ -74,6 +75,8 @@ def compare(line: dict[str, Any]) -> tuple[str, str]:
     family = json.loads(Path(line["file"]).read_text(encoding="utf-8")).get("model_type")
     if line.get("refused", "").startswith("model_type is"):
         return "skipped", f"Hone does not know {family}"
+    if line.get("refused", "").startswith("is_causal is false"):
+        return "skipped", "an embedding model that attends in both directions"
     if family not in hf.CONFIG_MAPPING:
         return "skipped", f"transformers does not know {family}"
     try:

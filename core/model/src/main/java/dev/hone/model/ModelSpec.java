@@ -69,7 +69,9 @@ public record ModelSpec(Architecture architecture, Size size, Attention attentio
 
     /** Empty for a model with one residual stream. */
     @Internal
-    public Optional<Streams> streams() { return architecture instanceof Architecture.Mixed mixed ? mixed.streams : Optional.empty(); }
+    public Optional<Streams> streams() {
+        return architecture instanceof Architecture.Mixed mixed ? mixed.streams : Optional.empty();
+    }
 
     /** The smallest shape that holds the key heads of any layer. */
     @Internal
@@ -99,7 +101,9 @@ public record ModelSpec(Architecture architecture, Size size, Attention attentio
             @Internal
             public Mixed { layers = List.copyOf(layers); }
 
-            public Mixed(List<LayerSpec> layers, boolean scaled, Optional<LayerInputs> inputs) { this(layers, scaled, inputs, Optional.empty()); }
+            public Mixed(List<LayerSpec> layers, boolean scaled, Optional<LayerInputs> inputs) {
+                this(layers, scaled, inputs, Optional.empty());
+            }
         }
 
         /**
@@ -153,7 +157,8 @@ public record ModelSpec(Architecture architecture, Size size, Attention attentio
      * @param shards the tensors that hold a table in the files
      * @param end the token at which n-grams restart
      */
-    public record NGrams(List<Integer> layers, int width, int taps, int longest, int heads, int leastRows, int multiple, int shards, int seed, int end) {}
+    public record NGrams(List<Integer> layers, int width, int taps, int longest, int heads, int leastRows, int multiple,
+            int shards, int seed, int end) {}
 
     /** The kind of state in a recurrent layer. */
     public enum Memory {

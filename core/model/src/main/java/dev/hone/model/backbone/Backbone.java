@@ -122,7 +122,8 @@ public abstract sealed class Backbone implements AutoCloseable permits Decoder, 
 
     /** The parameters of {@link #finish}. */
     final Stream<Parameter> finalParameters() {
-        return Stream.concat(norm.parameters(), merge.stream().flatMap(StreamGates::linears).flatMap(Linear::parameters));
+        return Stream.concat(norm.parameters(),
+                merge.stream().flatMap(StreamGates::linears).flatMap(Linear::parameters));
     }
 
     /** Adds position embeddings to the embedded tokens if the model has learned positions. */
@@ -180,7 +181,9 @@ public abstract sealed class Backbone implements AutoCloseable permits Decoder, 
     public ModuleTree.Body body() {
         return new ModuleTree.Body(
                 Stream.concat(layerInputs.stream().map(LayerInputs::projection),
-                        Stream.concat(stack().stream().flatMap(Layer::linears), merge.stream().flatMap(StreamGates::linears))).toList(),
+                        Stream.concat(stack().stream().flatMap(Layer::linears),
+                                merge.stream().flatMap(StreamGates::linears)))
+                        .toList(),
                 tables().toList(),
                 Stream.concat(inputNorms(), inOrder(stack().stream().flatMap(Layer::norms), Stream.of(norm))).toList(),
                 stack().stream().flatMap(Layer::routers).toList());

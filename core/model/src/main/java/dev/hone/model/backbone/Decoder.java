@@ -298,7 +298,8 @@ public sealed class Decoder extends Backbone implements Model permits CriticBran
     }
 
     private Tensor withLayerInputs(Tape tape, Tensor embedded, Tensor ids) {
-        return layerInputs.map(inputs -> inputs.append(tape, embedded, ids, config().wholeNumber("pad_token_id", 0))).orElse(embedded);
+        return layerInputs.map(inputs -> inputs.append(tape, embedded, ids, config().wholeNumber("pad_token_id", 0)))
+                .orElse(embedded);
     }
 
     private Tensor tokens(Tape tape, Tensor ids) {

@@ -76,7 +76,8 @@ final class DecoderStack implements LayerStack {
         for (ResidualLayer layer : layers) {
             layer.mixer().flatMap(Mixer::indexer).ifPresent(indexer -> {
                 AttentionLayers group = groups.get(groupOf[layer.index()]);
-                sparse.put(layer.index(), new SparseAttention(indexer, group.shape(), group.rope(cachedAt[layer.index()])));
+                sparse.put(layer.index(),
+                        new SparseAttention(indexer, group.shape(), group.rope(cachedAt[layer.index()])));
             });
         }
     }
@@ -90,7 +91,8 @@ final class DecoderStack implements LayerStack {
     }
 
     /** The rows of a pass. Only indexers ask for their sequences. */
-    private record Rows(Tensor ids, Tensor positions, Supplier<List<SparseAttention.Span>> spans, Optional<DecodeCache> cache) {}
+    private record Rows(Tensor ids, Tensor positions, Supplier<List<SparseAttention.Span>> spans,
+            Optional<DecodeCache> cache) {}
 
     /** What all layers of a pass read: the attention of each group, the history of the states, and the rows. */
     private record Inputs(List<Attending> attending, Optional<History> history, Rows rows) {}
@@ -163,8 +165,10 @@ final class DecoderStack implements LayerStack {
 
         @Override public Tensor attendSelected(Tensor qkv, Tensor x) {
             Optional<SparseAttention.Caches> caches = inputs.rows.cache.map(cache -> new SparseAttention.Caches(
-                    keys(cache, groupOf[index]), cachedAt[index], keys(cache, groups.size() + sparse.headMap(index).size())));
-            return Objects.requireNonNull(sparse.get(index)).restrict(tape, x, qkv, attend(qkv), inputs.rows.spans.get(), caches);
+                    keys(cache, groupOf[index]), cachedAt[index],
+                    keys(cache, groups.size() + sparse.headMap(index).size())));
+            return Objects.requireNonNull(sparse.get(index)).restrict(tape, x, qkv, attend(qkv),
+                    inputs.rows.spans.get(), caches);
         }
 
         @Override public History history() { return inputs.history.orElseThrow(); }
@@ -207,7 +211,8 @@ final class DecoderStack implements LayerStack {
     private static KvCache keys(DecodeCache cache, int group) { return cachePart(KvCache.class, cache, group); }
 
     private History.Slots slots(DecodeCache cache, int first, int count) {
-        return new History.Slots(states, cachePart(StateCache.class, cache, groups.size() + sparse.size()), first, count);
+        return new History.Slots(states, cachePart(StateCache.class, cache, groups.size() + sparse.size()), first,
+                count);
     }
 
     @Override public Pass packed(Tape tape, TokenBatch rows, Optional<Filled> filled) {
@@ -217,21 +222,23 @@ final class DecoderStack implements LayerStack {
                 () -> new PackedHistory(rows.packed(), states, initialStates,
                         filled.map(all -> slots(all.cache(), all.first(), all.count())), device),
                 new Rows(rows.ids(), new ContextParallel(tape.context(), rows.tokens()).own(tape, rows.positions()),
- () -> SparseAttention.Span.of(rows.packed(), filled), filled.map(Filled::cache)));
+                        () -> SparseAttention.Span.of(rows.packed(), filled), filled.map(Filled::cache)));
     }
 
     @Override public Pass extend(Tape tape, TokenBatch rows, DecodeCache cache, int slot, int past) {
         return pass(group -> groups.get(group).extend(rows, keys(cache, group), slot, past),
                 () -> new History.Extension(slots(cache, slot, 1), rows.tokens(), device),
- new Rows(rows.ids(), rows.positions(), () -> List.of(new SparseAttention.Span(0, rows.tokens(), past, slot)), Optional.of(cache)));
+                new Rows(rows.ids(), rows.positions(),
+                        () -> List.of(new SparseAttention.Span(0, rows.tokens(), past, slot)), Optional.of(cache)));
     }
 
     @Override public Step step(DecodeCache cache, Tensor ids, Tensor newest, Tensor rotary) {
         List<AttentionLayers.Step> steps = IntStream.range(0, groups.size())
                 .mapToObj(group -> groups.get(group).step(keys(cache, group), newest, rotary)).toList();
         return (first, rows) -> pass(group -> steps.get(group).of(first, rows),
-                () -> new History.Step(slots(cache, first, rows)), 
- new Rows(ids.narrow(0, first, rows), newest.narrow(0, first, rows), () -> SparseAttention.Span.newest(cache, first, rows), Optional.of(cache)));
+                () -> new History.Step(slots(cache, first, rows)),
+                new Rows(ids.narrow(0, first, rows), newest.narrow(0, first, rows),
+                        () -> SparseAttention.Span.newest(cache, first, rows), Optional.of(cache)));
     }
 
     /** All parts of a cache grow together, so the graphs of the first one serve the whole step. */
@@ -252,7 +259,8 @@ final class DecoderStack implements LayerStack {
                     2 * group.shape().windows().size()));
         }
         for (SparseAttention layer : sparse.values()) {
-            parts.add(new DecodeCache.Composite.Part(KvCache.plain(layer.cached(), slots, capacity, before, dtype, device), 2));
+            parts.add(new DecodeCache.Composite.Part(
+                    KvCache.plain(layer.cached(), slots, capacity, before, dtype, device), 2));
         }
         if (!states.isEmpty()) {
             parts.add(new DecodeCache.Composite.Part(new StateCache(states, slots, capacity, before, dtype, device),
@@ -262,12 +270,15 @@ final class DecoderStack implements LayerStack {
     }
 
     @Override public long cacheBytes(int tokens) {
-        return groups.stream().mapToLong(group -> group.cacheBytes(tokens)).sum() + sparse.values().stream().mapToLong(layer -> KvCache.slotBytes(layer.cached(), tokens, dtype)).sum()
+        return groups.stream().mapToLong(group -> group.cacheBytes(tokens)).sum()
+                + sparse.values().stream().mapToLong(layer -> KvCache.slotBytes(layer.cached(), tokens, dtype)).sum()
                 + states.stream().mapToLong(state -> state.bytes(dtype)).sum();
     }
 
-    @Override
-    public long cachedPerToken() { return groups.stream().mapToLong(AttentionLayers::cachedPerToken).sum() + sparse.values().stream().mapToLong(layer -> layer.indexer().spec().size()).sum(); }
+    @Override public long cachedPerToken() {
+        return groups.stream().mapToLong(AttentionLayers::cachedPerToken).sum()
+                + sparse.values().stream().mapToLong(layer -> layer.indexer().spec().size()).sum();
+    }
 
     @Override public void reserve(int tokens) { groups.forEach(group -> group.reserve(tokens)); }
 
@@ -291,12 +302,14 @@ final class DecoderStack implements LayerStack {
 
     @Override public void virtual(Optional<TokenPrefix> tokens) {
         TokenPrefix learned = tokens.orElse(null);
-        if (learned instanceof TokenPrefix.Embedded && (spec.layerInputs().isPresent() || spec.streams().flatMap(ModelSpec.Streams::nGrams).isPresent())) {
+        if (learned instanceof TokenPrefix.Embedded
+                && (spec.layerInputs().isPresent() || spec.streams().flatMap(ModelSpec.Streams::nGrams).isPresent())) {
             throw new ModelException("the layers of this model read an embedding of each token id, which virtual tokens"
                     + " do not have: expected LoRA (train_mode: lora)");
         }
         for (ResidualLayer layer : layers) {
-            if (learned instanceof TokenPrefix.PerLayer && (layer.states().findAny().isPresent() || sparse.containsKey(layer.index()))) {
+            if (learned instanceof TokenPrefix.PerLayer
+                    && (layer.states().findAny().isPresent() || sparse.containsKey(layer.index()))) {
                 boolean tunesStates = spec.architecture() instanceof ModelSpec.Architecture.Recurrent recurrent
                         && recurrent.memory() != ModelSpec.Memory.AVERAGES;
                 throw new ModelException("prefix tuning learns attention keys and values, but layer " + layer.index()

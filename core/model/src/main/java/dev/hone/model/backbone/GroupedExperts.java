@@ -24,7 +24,8 @@ record GroupedExperts(List<Mlp.Dense> experts) {
     /** Returns whether grouped products support these experts: no adapter, and a bias only on dense matrices. */
     static boolean supports(List<Mlp.Dense> experts) {
         return experts.stream().flatMap(Mlp.Dense::linears)
-                .allMatch(linear -> linear.adapter().isEmpty() && (linear.bias().isEmpty() || linear.dense().isPresent()) && !linear.inOut()
+                .allMatch(linear -> linear.adapter().isEmpty()
+                        && (linear.bias().isEmpty() || linear.dense().isPresent()) && !linear.inOut()
                         && linear.inputs() % ALIGNMENT == 0 && linear.outputs() % ALIGNMENT == 0);
     }
 
@@ -43,7 +44,7 @@ record GroupedExperts(List<Mlp.Dense> experts) {
             Tensor.Sorted sorted = chosen.reshape(-1).sort(0, false);
             Tensor tokenOf = Tensors.range(tokens, chosen.device()).unsqueeze(1).expand(tokens, each).reshape(-1);
             return new Route(sorted.indices(), tokenOf.indexSelect(0, sorted.indices()), sorted.values(),
- Native.bucketOf(Tensors.range(1, experts + 1L, 1, chosen.device()), sorted.values()));
+                    Native.bucketOf(Tensors.range(1, experts + 1L, 1, chosen.device()), sorted.values()));
         }
 
         /** Returns sorted rows [T·k, D] in the order of the choices, [T, k, D]. */

@@ -103,7 +103,9 @@ sealed interface Mlp permits Mlp.Dense, Mlp.Shifting, MixtureOfExperts, Parallel
         Tensor apply(Tape tape, Tensor x) { return out.apply(tape, activate(tape, in.apply(tape, x))); }
 
         Tensor activate(Tape tape, Tensor inner) {
-            if (clamp.isPresent()) { return Ops.recomputed(tape, List.of(inner), List.of(), given -> clamped(given.getFirst(), clamp.get())); }
+            if (clamp.isPresent()) {
+                return Ops.recomputed(tape, List.of(inner), List.of(), given -> clamped(given.getFirst(), clamp.get()));
+            }
             return gated ? activation.gated(tape, inner) : activation.apply(tape, inner);
         }
 

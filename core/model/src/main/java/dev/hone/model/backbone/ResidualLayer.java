@@ -27,7 +27,8 @@ import dev.hone.tensor.kernel.AttentionShape;
  *
  * @param scalar [1], multiplies the output; it gets no gradient
  */
-record ResidualLayer(int index, ModelSpec spec, Optional<NGramInput> nGrams, ResidualNorms mixerNorms, Optional<Mixer> mixer,
+record ResidualLayer(int index, ModelSpec spec, Optional<NGramInput> nGrams, ResidualNorms mixerNorms,
+        Optional<Mixer> mixer,
         ResidualNorms feedForwardNorms, Optional<Mlp> mlp, Optional<LayerInputs.Gate> inputGate,
         Optional<Parameter> scalar) implements Layer {
     /** What a pass gives to one layer. */
@@ -46,8 +47,10 @@ record ResidualLayer(int index, ModelSpec spec, Optional<NGramInput> nGrams, Res
         Mixer.Making making = new Mixer.Making(source, spec, names, index);
         String prefix = making.prefix();
         boolean feeds = layer.width() > 0 || spec.hasExperts(index);
-        return new ResidualLayer(index, spec, spec.streams().flatMap(ModelSpec.Streams::nGrams).filter(all -> all.layers().contains(index)).map(all -> new NGramInput(making, all)),
- layer.mixer().isEmpty()
+        return new ResidualLayer(index, spec,
+                spec.streams().flatMap(ModelSpec.Streams::nGrams).filter(all -> all.layers().contains(index))
+                        .map(all -> new NGramInput(making, all)),
+                layer.mixer().isEmpty()
                         ? ResidualNorms.NONE
                         : ResidualNorms.make(source, prefix, names.layer().attention(), spec),
                 layer.mixer().map(making::mixer),
@@ -69,13 +72,16 @@ record ResidualLayer(int index, ModelSpec spec, Optional<NGramInput> nGrams, Res
 
     /** This rank's part of the layer. {@link ModelSpec#splits} must allow the split. */
     ResidualLayer part(TensorParallel split) {
-        return new ResidualLayer(index, spec, nGrams, mixerNorms, mixer.map(whole -> whole.part(split)), feedForwardNorms,
+        return new ResidualLayer(index, spec, nGrams, mixerNorms, mixer.map(whole -> whole.part(split)),
+                feedForwardNorms,
                 mlp.map(whole -> whole.part(split)), inputGate.map(whole -> whole.part(split)), scalar);
     }
 
     /** Prepares the input of {@link #forward}. The first layer copies the embedding into every stream. */
     Tensor enter(Tape tape, Tensor x, Tensor ids, Context context) {
-        Tensor streams = index == 0 && spec.streams().isPresent() ? RowOps.join(tape, Collections.nCopies(spec.streams().get().count(), x)) : x;
+        Tensor streams = index == 0 && spec.streams().isPresent()
+                ? RowOps.join(tape, Collections.nCopies(spec.streams().get().count(), x))
+                : x;
         return nGrams.isEmpty() ? streams : nGrams.get().apply(tape, streams, ids, context.history());
     }
 
@@ -117,7 +123,8 @@ record ResidualLayer(int index, ModelSpec spec, Optional<NGramInput> nGrams, Res
     }
 
     Stream<State> states() {
-        return Stream.of(nGrams.stream().flatMap(NGramInput::states), mixer.stream().flatMap(Mixer::states), mlp.stream().flatMap(Mlp::states)).flatMap(stream -> stream);
+        return Stream.of(nGrams.stream().flatMap(NGramInput::states), mixer.stream().flatMap(Mixer::states),
+                mlp.stream().flatMap(Mlp::states)).flatMap(stream -> stream);
     }
 
     boolean replays(DType dtype, Device device) {
@@ -149,21 +156,27 @@ record ResidualLayer(int index, ModelSpec spec, Optional<NGramInput> nGrams, Res
     }
 
     @Override public Stream<Linear> linears() {
-        return Stream.of(mixer.stream().flatMap(Mixer::linears), mlp.stream().flatMap(Mlp::linears), mixerNorms.linears(), feedForwardNorms.linears(), nGrams.stream().flatMap(NGramInput::linears),
+        return Stream.of(mixer.stream().flatMap(Mixer::linears), mlp.stream().flatMap(Mlp::linears),
+                mixerNorms.linears(), feedForwardNorms.linears(), nGrams.stream().flatMap(NGramInput::linears),
                 inputGate.stream().flatMap(end -> Stream.of(end.gate(), end.out()))).flatMap(stream -> stream);
     }
 
-    @Override public Stream<Linear> routers() { return Stream.concat(mixer.flatMap(Mixer::indexer).map(Indexer::projection).stream(), mlp.stream().flatMap(Mlp::routers)); }
+    @Override public Stream<Linear> routers() {
+        return Stream.concat(mixer.flatMap(Mixer::indexer).map(Indexer::projection).stream(),
+                mlp.stream().flatMap(Mlp::routers));
+    }
 
     @Override public Stream<NormLayer> norms() {
         return Stream.of(mixerNorms.all(), mixer.stream().flatMap(Mixer::norms), feedForwardNorms.all(),
-                mlp.stream().flatMap(Mlp::norms), nGrams.stream().flatMap(NGramInput::norms), inputGate.stream().map(LayerInputs.Gate::norm))
+                mlp.stream().flatMap(Mlp::norms), nGrams.stream().flatMap(NGramInput::norms),
+                inputGate.stream().map(LayerInputs.Gate::norm))
                 .flatMap(stream -> stream);
     }
 
     /** The parameters that get a gradient, other than projections and norms. */
     private Stream<Parameter> learned() {
-        return Stream.of(nGrams.stream().flatMap(NGramInput::others), mixer.stream().flatMap(Mixer::others), mlp.stream().flatMap(Mlp::learned)).flatMap(stream -> stream);
+        return Stream.of(nGrams.stream().flatMap(NGramInput::others), mixer.stream().flatMap(Mixer::others),
+                mlp.stream().flatMap(Mlp::learned)).flatMap(stream -> stream);
     }
 
     /** Stored optimizer states depend on the order, which differs between the architectures. */

@@ -13,17 +13,22 @@ import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.autograd.Tape;
 
 /** The residual connection of one half of a layer, with the norms that {@link TensorNames.Norms} names. */
-record ResidualNorms(Optional<NormLayer> ofInput, Optional<NormLayer> ofOutput, Optional<NormLayer> ofSum, Optional<StreamGates> gates) {
-    static final ResidualNorms NONE = new ResidualNorms(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+record ResidualNorms(Optional<NormLayer> ofInput, Optional<NormLayer> ofOutput, Optional<NormLayer> ofSum,
+        Optional<StreamGates> gates) {
+    static final ResidualNorms NONE = new ResidualNorms(Optional.empty(), Optional.empty(), Optional.empty(),
+            Optional.empty());
 
     static ResidualNorms make(ParameterSource source, String prefix, TensorNames.Norms names, ModelSpec spec) {
         Function<String, NormLayer> norm = name -> NormLayer.ofStreams(source, prefix + name, spec);
-        return new ResidualNorms(names.before().map(norm), names.after().map(norm), names.ofSum().map(norm), names.before().flatMap(name -> StreamGates.make(source, prefix + name, spec, true)));
+        return new ResidualNorms(names.before().map(norm), names.after().map(norm), names.ofSum().map(norm),
+                names.before().flatMap(name -> StreamGates.make(source, prefix + name, spec, true)));
     }
 
     /** The input of this half of the layer, normalised if there is an input norm. */
-    Tensor input(Tape tape, Tensor x) { Tensor normed = ofInput.map(norm -> norm.apply(tape, x)).orElse(x);
-        return gates.isEmpty() ? normed : gates.get().read(tape, normed); }
+    Tensor input(Tape tape, Tensor x) {
+        Tensor normed = ofInput.map(norm -> norm.apply(tape, x)).orElse(x);
+        return gates.isEmpty() ? normed : gates.get().read(tape, normed);
+    }
 
     /**
      * Adds the output of this half to the residual stream. {@code scaled} is freed early, because backward does not

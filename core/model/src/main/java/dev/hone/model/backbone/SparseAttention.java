@@ -37,7 +37,9 @@ record SparseAttention(Indexer indexer, AttentionShape shape, RopeTable rope) {
                 int count = rows.starts()[n + 1] - rows.starts()[n];
                 if (count == 0) { continue; }
                 int[] all = new int[rows.length(n)];
-                for (int i = all.length - 1, row = rows.starts()[n + 1] - 1; i >= 0; i--, row = before[row]) { all[i] = row; }
+                for (int i = all.length - 1, row = rows.starts()[n + 1] - 1; i >= 0; i--, row = before[row]) {
+                    all[i] = row;
+                }
                 int slot = filled.isPresent() && n < filled.get().count() ? filled.get().first() + n : -1;
                 spans.add(new Span(rows.starts()[n], count, all.length - count, slot, all));
             }
@@ -87,10 +89,12 @@ record SparseAttention(Indexer indexer, AttentionShape shape, RopeTable rope) {
                 int first = position;
                 int row = span.row + first - span.past;
                 int count = Math.min(CHUNK, span.end() - first);
-                Tensor selected = Scope.tidy(() -> indexer.select(queries.narrow(0, row, count), first, blocks, angles));
+                Tensor selected = Scope
+                        .tidy(() -> indexer.select(queries.narrow(0, row, count), first, blocks, angles));
                 results.add(Ops.recomputed(tape, List.of(qkv), List.of(),
                         given -> attend(given.getFirst().narrow(0, row, count), angles.rows(first, count),
-                                seen(span, first + count, given.getFirst(), angles, caches), indexer.hidden(selected, first))));
+                                seen(span, first + count, given.getFirst(), angles, caches),
+                                indexer.hidden(selected, first))));
                 IntStream.range(row, row + count).forEach(rows);
             }
         }
@@ -102,7 +106,8 @@ record SparseAttention(Indexer indexer, AttentionShape shape, RopeTable rope) {
     private static void store(KvCache cache, Span span, Tensor keys) {
         long half = keys.size(1) / 2;
         int[] positions = IntStream.range(span.past, span.end()).toArray();
-        cache.write(0, cache.places(IntStream.of(positions).map(any -> span.slot).toArray(), positions), keys.narrow(1, 0, half), keys.narrow(1, half, half));
+        cache.write(0, cache.places(IntStream.of(positions).map(any -> span.slot).toArray(), positions),
+                keys.narrow(1, 0, half), keys.narrow(1, half, half));
     }
 
     private static Tensor indexKeys(Span span, Tensor keys, Optional<Caches> caches) {
@@ -117,14 +122,17 @@ record SparseAttention(Indexer indexer, AttentionShape shape, RopeTable rope) {
         int heads = shape.keyHeads();
         Tensor both = qkv.view(qkv.size(0), -1, shape.size()).narrow(1, shape.heads(), 2L * heads)
                 .indexSelect(0, Tensors.indices(Arrays.copyOf(span.all, tokens), qkv.device()));
-        return new KeysValues(Indexer.rotated(both.narrow(1, 0, heads), angles.rows(0, tokens)).transpose(0, 1), both.narrow(1, heads, heads).transpose(0, 1));
+        return new KeysValues(Indexer.rotated(both.narrow(1, 0, heads), angles.rows(0, tokens)).transpose(0, 1),
+                both.narrow(1, heads, heads).transpose(0, 1));
     }
 
     private Tensor attend(Tensor qkv, Rotation angles, KeysValues seen, Tensor hidden) {
         long count = qkv.size(0);
         Tensor queries = Indexer.rotated(qkv.view(count, -1, shape.size()).narrow(1, 0, shape.heads()), angles);
-        Tensor scores = queries.mul(shape.scores().factor()).transpose(0, 1).reshape(shape.keyHeads(), -1, shape.size()).bmm(seen.keys().transpose(1, 2));
+        Tensor scores = queries.mul(shape.scores().factor()).transpose(0, 1).reshape(shape.keyHeads(), -1, shape.size())
+                .bmm(seen.keys().transpose(1, 2));
         Tensor weights = scores.view(shape.heads(), count, -1).maskedFill(hidden, Double.NEGATIVE_INFINITY).softmax(-1);
-        return weights.view(scores.shape()).bmm(seen.values()).view(shape.heads(), count, -1).transpose(0, 1).reshape(count, -1);
+        return weights.view(scores.shape()).bmm(seen.values()).view(shape.heads(), count, -1).transpose(0, 1)
+                .reshape(count, -1);
     }
 }

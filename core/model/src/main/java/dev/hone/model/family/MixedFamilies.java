@@ -51,7 +51,8 @@ final class MixedFamilies {
     }
 
     private static List<LayerSpec> layers(SpecBuilder spec, IntFunction<Mixer> mixer) {
-        return spec.each(layer -> new LayerSpec(Optional.of(mixer.apply(layer)), hasExperts(spec, layer) ? 0 : spec.width));
+        return spec.each(
+                layer -> new LayerSpec(Optional.of(mixer.apply(layer)), hasExperts(spec, layer) ? 0 : spec.width));
     }
 
     private static boolean hasExperts(SpecBuilder spec, int layer) {
@@ -76,7 +77,8 @@ final class MixedFamilies {
     static void qwen(SpecBuilder spec, boolean interleaved) {
         spec.config.requireOneOf("output_gate_type", "silu", "swish");
         spec.rotary(0.25);
-        spec.architecture = new ModelSpec.Architecture.Mixed(qwenLayers(spec, interleaved, Optional.empty()), false, Optional.empty());
+        spec.architecture = new ModelSpec.Architecture.Mixed(qwenLayers(spec, interleaved, Optional.empty()), false,
+                Optional.empty());
     }
 
     /** The delta rule mixed with gated attention. */
@@ -91,14 +93,19 @@ final class MixedFamilies {
         int heads = config.count("linear_num_value_heads", 32);
         Mixer rule = new LayerSpec.DeltaRule(divisor(config, "linear_num_key_heads", 16, heads), heads,
                 config.count("linear_key_head_dim", 128), config.count("linear_value_head_dim", 128),
-                config.count("linear_conv_kernel_dim", 4), interleaved, config.text("output_gate_type").orElse("").equals("sigmoid"));
+                config.count("linear_conv_kernel_dim", 4), interleaved,
+                config.text("output_gate_type").orElse("").equals("sigmoid"));
         int interval = config.count("full_attention_interval", 4);
         List<String> kinds = spec.kinds(TYPES, layer -> (layer + 1) % interval == 0 ? FULL : LINEAR);
-        return layers(spec, layer -> switch (indexer.isPresent() ? kinds.get(layer).replace("indexed_", "full_") : kinds.get(layer)) {
-            case FULL -> new SelfAttention(spec.keyHeads, spec.headSize, true, Values.PROJECTED, layer, Optional.empty(), false, indexer);
-            case LINEAR -> rule;
-            default -> throw config.wrong(TYPES, kinds.get(layer), FULL + " or " + LINEAR);
-        });
+        return layers(spec,
+                layer -> switch (indexer.isPresent()
+                        ? kinds.get(layer).replace("indexed_", "full_")
+                        : kinds.get(layer)) {
+                    case FULL -> new SelfAttention(spec.keyHeads, spec.headSize, true, Values.PROJECTED, layer,
+                            Optional.empty(), false, indexer);
+                    case LINEAR -> rule;
+                    default -> throw config.wrong(TYPES, kinds.get(layer), FULL + " or " + LINEAR);
+                });
     }
 
     static void ministral3(SpecBuilder spec) {

@@ -25,7 +25,7 @@ public record StoredNames(String root, List<String> foreign, List<String> ignore
     /** The parts for images and sound in multimodal models, and the layers for multi-token prediction. */
     private static final Pattern OTHER_PARTS = Pattern
             .compile("(model\\.)?(vision_tower|vision_model|connector|visual|vision_embedder"
-                    + "|multi_modal_projector|embed_vision|audio_tower|embed_audio|mtp)\\..*");
+                    + "|multi_modal_projector|mm_projector|embed_vision|audio_tower|embed_audio|mtp)\\..*");
 
     public StoredNames(String root, List<String> foreign, List<String> ignored, Map<String, String> older) {
         this(root, foreign, ignored, older, List.of(), ExpertLayout.SEPARATE);

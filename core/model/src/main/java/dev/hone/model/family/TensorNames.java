@@ -56,7 +56,7 @@ public record TensorNames(StoredNames stored, String words, Optional<String> wor
      *     and an up-projection for queries, then the same for keys and values
      * @param headNorms norms of queries and keys
      * @param output the projection after attention
-     * @param stateMixer prefix of the tensors that take the place of attention in some layers of a mixed stack
+     * @param stateMixer prefix of the tensors that take the place of attention in some layers
      */
     public record Layer(String prefix, Norms attention, List<String> projections, List<String> headNorms, String output,
             Norms feedForward, Inner inner, String stateMixer) {

@@ -34,7 +34,9 @@ public record NormLayer(ModuleWeight weight, Optional<ModuleWeight> bias, boolea
 
     public Stream<Parameter> parameters() { return helds().flatMap(ModuleWeight::parameters); }
 
-    public static NormLayer make(ParameterSource source, String name, long width, ModelSpec.Norm norm) { return make(source, name, width, norm, 1); }
+    public static NormLayer make(ParameterSource source, String name, long width, ModelSpec.Norm norm) {
+        return make(source, name, width, norm, 1);
+    }
 
     /** A norm of the residual stream, or of each if there are several. */
     public static NormLayer ofStreams(ParameterSource source, String name, ModelSpec spec) {

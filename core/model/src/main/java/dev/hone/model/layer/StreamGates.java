@@ -23,17 +23,22 @@ public record StreamGates(int count, Linear down, Linear up, Optional<Linear> in
         return spec.streams().map(streams -> {
             String prefix = ModuleWeight.module(norm) + ".";
             long width = (long) streams.count() * spec.size().hidden();
-            Function<Linear.Shape, Linear> linear = shape -> Linear.make(source::make, shape, Start.normal(spec.initialDeviation()));
+            Function<Linear.Shape, Linear> linear = shape -> Linear.make(source::make, shape,
+                    Start.normal(spec.initialDeviation()));
             return new StreamGates(streams.count(),
                     linear.apply(Linear.Shape.of(prefix + "input_mix_weight_down", streams.rank(), width, false)),
                     linear.apply(Linear.Shape.of(prefix + "input_mix_weight_up", width, streams.rank(), false)),
-                    writes ? Optional.of(linear.apply(Linear.Shape.of(prefix + "block_inject_weight", streams.count(), width, false))) : Optional.empty());
+                    writes
+                            ? Optional.of(linear.apply(
+                                    Linear.Shape.of(prefix + "block_inject_weight", streams.count(), width, false)))
+                            : Optional.empty());
         });
     }
 
     /** The gated mean of the normalised streams, [T, C·D] → [T, D]. */
     public Tensor read(Tape tape, Tensor normed) {
-        Tensor gates = up.apply(tape, Activation.SILU.apply(tape, Ops.scale(tape, down.apply(tape, normed), 1.0 / count)));
+        Tensor gates = up.apply(tape,
+                Activation.SILU.apply(tape, Ops.scale(tape, down.apply(tape, normed), 1.0 / count)));
         long rows = normed.size(0);
         return Ops.recomputed(tape, List.of(gates, normed), List.of(),
                 given -> given.getFirst().sigmoid().mul(given.getLast()).view(rows, count, -1).mean(1, false));
@@ -43,7 +48,8 @@ public record StreamGates(int count, Linear down, Linear up, Optional<Linear> in
     public Tensor spread(Tape tape, Tensor normed, Tensor result) {
         long rows = normed.size(0);
         return Ops.recomputed(tape, List.of(inject.orElseThrow().apply(tape, normed), result), List.of(),
-                given -> given.getFirst().div(count).sigmoid().mul(2).unsqueeze(2).mul(given.getLast().unsqueeze(1)).view(rows, -1));
+                given -> given.getFirst().div(count).sigmoid().mul(2).unsqueeze(2).mul(given.getLast().unsqueeze(1))
+                        .view(rows, -1));
     }
 
     public Stream<Linear> linears() { return Stream.concat(Stream.of(down, up), inject.stream()); }

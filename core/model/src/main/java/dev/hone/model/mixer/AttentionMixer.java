@@ -52,7 +52,8 @@ record AttentionMixer(ModelSpec model, int index, LayerSpec.SelfAttention spec, 
         Optional<Parameter> sinks = all.scores().sinks()
                 ? Optional.of(source.make(making.prefix() + "self_attn.sinks", Start.constant(0), all.heads()))
                 : Optional.empty();
-        return new AttentionMixer(model, making.index(), spec, shape, projection, norms, sinks, spec.indexer().map(sizes -> Indexer.make(making, sizes)),
+        return new AttentionMixer(model, making.index(), spec, shape, projection, norms, sinks,
+                spec.indexer().map(sizes -> Indexer.make(making, sizes)),
                 output(making, (long) all.heads() * spec.headSize()), Optional.empty());
     }
 
@@ -74,7 +75,8 @@ record AttentionMixer(ModelSpec model, int index, LayerSpec.SelfAttention spec, 
 
     /** Whether attention reads the result of the projection as it is. */
     private boolean isPlain() {
-        return headNorms.isEmpty() && sinks.isEmpty() && indexer.isEmpty() && !spec.gated() && spec.queryScale().isEmpty()
+        return headNorms.isEmpty() && sinks.isEmpty() && indexer.isEmpty() && !spec.gated()
+                && spec.queryScale().isEmpty()
                 && spec.values() == LayerSpec.Values.PROJECTED && spec.source() == index;
     }
 
@@ -167,12 +169,18 @@ record AttentionMixer(ModelSpec model, int index, LayerSpec.SelfAttention spec, 
         int units = shape.keyHeads();
         long[] blocks = shape.interleaved() ? new long[]{projection.outputs()} : blocks(spec, shape, index);
         return new AttentionMixer(model, index, spec, shape.heads(ranks.first(units), ranks.count(units)),
-                ranks.columns(projection, units, blocks), headNorms, sinks, indexer, ranks.rows(out, units), Optional.of(ranks));
+                ranks.columns(projection, units, blocks), headNorms, sinks, indexer, ranks.rows(out, units),
+                Optional.of(ranks));
     }
 
-    @Override public Stream<Linear> linears() { return Stream.concat(indexer.stream().map(Indexer::projection), Stream.of(projection, out)); }
+    @Override public Stream<Linear> linears() {
+        return Stream.concat(indexer.stream().map(Indexer::projection), Stream.of(projection, out));
+    }
 
-    @Override public Stream<NormLayer> norms() { return Stream.concat(headNorms.stream(), indexer.stream().flatMap(each -> Stream.of(each.queryNorm(), each.keyNorm()))); }
+    @Override public Stream<NormLayer> norms() {
+        return Stream.concat(headNorms.stream(),
+                indexer.stream().flatMap(each -> Stream.of(each.queryNorm(), each.keyNorm())));
+    }
 
     @Override public Stream<Parameter> others() { return sinks.stream(); }
 }

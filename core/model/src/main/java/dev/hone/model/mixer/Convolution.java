@@ -49,7 +49,9 @@ record Convolution(State window, Parameter weight, Optional<Parameter> bias, int
         return tape.record(result.value(), gradient -> {
             List<Tensor> by = result.gradient().apply(gradient);
             tape.addGradient(x, by.getFirst());
-            if (weight.trainable()) { weight.accumulate(dilation == 1 ? by.getLast() : by.getLast().indexSelect(2, taps(by.getLast()))); }
+            if (weight.trainable()) {
+                weight.accumulate(dilation == 1 ? by.getLast() : by.getLast().indexSelect(2, taps(by.getLast())));
+            }
             bias.filter(Parameter::trainable).ifPresent(shift -> shift.accumulate(gradient.sum(0, false)));
         });
     }

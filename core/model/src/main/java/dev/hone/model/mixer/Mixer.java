@@ -63,7 +63,9 @@ public interface Mixer {
         Tensor attend(Tensor qkv);
 
         /** As {@link #attend}, over the tokens that the mixer's indexer selects from the normalised rows. */
-        default Tensor attendSelected(Tensor qkv, Tensor x) { throw new IllegalStateException("this pass has no indexer"); }
+        default Tensor attendSelected(Tensor qkv, Tensor x) {
+            throw new IllegalStateException("this pass has no indexer");
+        }
 
         default History history() { throw new IllegalStateException("this pass has no states"); }
 

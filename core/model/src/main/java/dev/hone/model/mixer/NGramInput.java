@@ -43,7 +43,8 @@ public final class NGramInput {
         long bound = Long.MAX_VALUE / making.spec().size().vocabulary() / 2;
         SplittableRandom splitMix = new SplittableRandom(spec.seed() + SEED_STEP * earlier);
         this.spec = spec;
-        this.multipliers = LongStream.generate(() -> 2 * Long.remainderUnsigned(splitMix.nextLong(), bound) + 1).skip(1).limit(spec.longest()).toArray();
+        this.multipliers = LongStream.generate(() -> 2 * Long.remainderUnsigned(splitMix.nextLong(), bound) + 1).skip(1)
+                .limit(spec.longest()).toArray();
         this.primes = Stream.iterate(BigInteger.valueOf(spec.leastRows() - 1L), BigInteger::nextProbablePrime)
                 .skip(1 + earlier * heads).limit(heads).mapToLong(BigInteger::longValue).toArray();
         this.lastTokens = new State(State.Kind.WINDOW, spec.longest() - 1L, spec.longest());
@@ -51,28 +52,36 @@ public final class NGramInput {
         long each = Math.ceilDiv(rows, spec.shards());
         List<ParameterSource.Part> shards = new ArrayList<>();
         for (long first = 0; first < rows; first += each) {
-            shards.add(new ParameterSource.Part(prefix + "ple_embedding.ngram_embedding.shard_" + shards.size() + ".weight",
+            shards.add(new ParameterSource.Part(
+                    prefix + "ple_embedding.ngram_embedding.shard_" + shards.size() + ".weight",
                     Math.min(each, rows - first), spec.width() / heads));
         }
         this.table = source.make(shards, making.start());
-        this.key = Linear.make(source, Linear.Shape.of(prefix + "key_proj", streams, spec.width(), false), making.start());
-        this.value = Linear.make(source, Linear.Shape.of(prefix + "value_proj", hidden, spec.width(), false), making.start());
-        this.norms = Stream.of("norm_key", "norm_query", "norm_conv").map(name -> NormLayer.ofStreams(source, prefix + name, making.spec())).toList();
+        this.key = Linear.make(source, Linear.Shape.of(prefix + "key_proj", streams, spec.width(), false),
+                making.start());
+        this.value = Linear.make(source, Linear.Shape.of(prefix + "value_proj", hidden, spec.width(), false),
+                making.start());
+        this.norms = Stream.of("norm_key", "norm_query", "norm_conv")
+                .map(name -> NormLayer.ofStreams(source, prefix + name, making.spec())).toList();
         this.convolution = Convolution.dilated(source, prefix + "conv1d", streams, spec.taps(), spec.longest());
     }
 
     /** [T, C·D] → [T, C·D]. */
     public Tensor apply(Tape tape, Tensor streams, Tensor ids, History history) {
-        Tensor embedded = RowOps.rows(tape, Ops.embedding(tape, table, hashes(recent(ids, history)).to(ids.device())), spec.width());
+        Tensor embedded = RowOps.rows(tape, Ops.embedding(tape, table, hashes(recent(ids, history)).to(ids.device())),
+                spec.width());
         Tensor gated = Ops.recomputed(tape, List.of(norms.get(0).apply(tape, key.apply(tape, embedded)),
-                norms.get(1).apply(tape, streams), value.apply(tape, embedded)), List.of(), given -> gated(given.get(0), given.get(1), given.get(2)));
+                norms.get(1).apply(tape, streams), value.apply(tape, embedded)), List.of(),
+                given -> gated(given.get(0), given.get(1), given.get(2)));
         Tensor local = Activation.SILU.apply(tape, convolution.apply(tape, norms.get(2).apply(tape, gated), history));
         return tape.add(streams, tape.add(gated, local));
     }
 
     private static Tensor gated(Tensor keys, Tensor queries, Tensor values) {
-        Tensor scores = keys.mul(queries).view(values.size(0), -1, values.size(1)).sum(2, true).div(Math.sqrt(values.size(1)));
-        return scores.abs().clampMin(1e-6).sqrt().mul(scores.sign()).sigmoid().mul(values.unsqueeze(1)).view(keys.shape());
+        Tensor scores = keys.mul(queries).view(values.size(0), -1, values.size(1)).sum(2, true)
+                .div(Math.sqrt(values.size(1)));
+        return scores.abs().clampMin(1e-6).sqrt().mul(scores.sign()).sigmoid().mul(values.unsqueeze(1))
+                .view(keys.shape());
     }
 
     /**
@@ -82,8 +91,10 @@ public final class NGramInput {
     private float[] recent(Tensor ids, History history) {
         try (Scope scope = Scope.open()) {
             Tensor taps = Tensors.range(spec.longest(), ids.device());
-            Tensor copies = ids.to(DType.FLOAT32).sub(spec.end()).unsqueeze(1).expand(ids.count(), spec.longest()).contiguous();
-            return history.convolve(copies, taps.view(-1, 1, 1).eq(taps).to(DType.FLOAT32), lastTokens).value().add(spec.end()).toFloats();
+            Tensor copies = ids.to(DType.FLOAT32).sub(spec.end()).unsqueeze(1).expand(ids.count(), spec.longest())
+                    .contiguous();
+            return history.convolve(copies, taps.view(-1, 1, 1).eq(taps).to(DType.FLOAT32), lastTokens).value()
+                    .add(spec.end()).toFloats();
         }
     }
 

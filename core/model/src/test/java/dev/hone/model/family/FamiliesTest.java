@@ -104,6 +104,13 @@ class FamiliesTest {
     }
 
     @Test
+    void theProjectorOfAnyWrapperIsKept() {
+        HubConfig kimi = HubConfig.parse("""
+                {"model_type": "kimi_k25", "text_config": {"model_type": "deepseek_v3"}}""");
+        assertThat(Families.of(kimi).names().stored().isKept("mm_projector.in_proj.weight")).isTrue();
+    }
+
+    @Test
     void sizesThatAFamilyDoesNotUseNeedNotFit() {
         ObjectNode flash = DefaultConfigs.of("glm4_moe_lite").put("vocab_size", 50).put("hidden_size", 2048)
                 .put("num_attention_heads", 20).without("head_dim");

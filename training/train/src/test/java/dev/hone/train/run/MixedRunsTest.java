@@ -98,7 +98,27 @@ class MixedRunsTest {
                 ? runs.run(method, "run", model, runs.data(method), settings.toArray(String[]::new))
                 : online(method, model, settings.toArray(String[]::new));
         assertThat(summary.metrics().get("loss")).isFinite();
-        assertThat(summary.model().resolve("model.safetensors")).exists();
+        assertThat(changedLayers(model, summary.model())).contains(0, 1);
+        assertThat(DoubleStream.of(runs.history("run").curve("sampling/sampling_logp_difference/mean").ys()))
+                .allMatch(difference -> difference < 1e-3);
+    }
+
+    /** The layers with a weight that a run has changed. The first one shows that the gradient has passed all mixers. */
+    private static Set<Integer> changedLayers(Path initial, Path trained) {
+        Set<Integer> layers = new TreeSet<>();
+        try (StoredTensors before = StoredTensors.ofModel(initial);
+                StoredTensors after = StoredTensors.ofModel(trained);
+                Scope scope = Scope.open()) {
+            for (String name : after.names()) {
+                Matcher layer = Pattern.compile("layers\\.(\\d+)\\.").matcher(name);
+                String former = before.contains(name) ? name : name.replace("model.", "model.language_model."); // scorers have no wrapper
+                if (layer.find() && before.contains(former)
+                        && after.read(name).sub(before.read(former)).abs().max().item() > 1e-6) {
+                    layers.add(Integer.parseInt(layer.group(1)));
+                }
+            }
+        }
+        return layers;
     }
 
     /** The second step samples with the changed adapter, from a cache. Training reads shared prompts. */
