@@ -46,7 +46,7 @@ public final class ExportCommand extends Command {
         }
         terminal.result("file:   " + settings.out());
         report.projector()
-                .ifPresent(file -> terminal.result("images: llama-server -m " + settings.out() + " --mmproj " + file));
+                .ifPresent(file -> terminal.result("images: " + file + " (--mmproj of llama.cpp)"));
         terminal.result("ollama: ollama create NAME -f " + modelfilePath);
         return 0;
     }

@@ -22,7 +22,7 @@ record Modelfile(String text, List<String> warnings) {
             text.append("FROM ./").append(projector.get().getFileName()).append('\n');
         } else if (projector.isPresent()) {
             warnings.add("Ollama opens no projector file for this family, so the model reads only text there. Use"
-                    + " llama-server for images");
+                    + " llama.cpp for images");
         }
         Sampling sampling = model.defaults().sampling();
         Map<String, Number> parameters = new LinkedHashMap<>();

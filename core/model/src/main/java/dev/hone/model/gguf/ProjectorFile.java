@@ -29,6 +29,7 @@ public final class ProjectorFile {
     private enum Type {
         IDEFICS3("idefics3", "idefics3 smolvlm", "mm.model.fc"),
         GEMMA3("gemma3", "gemma3", "mm.soft_emb_norm mm.input_projection"),
+        GEMMA4("gemma4v", "gemma4", "mm.input_projection"),
         LLAVA("mlp", "llava", "mm.0 mm.2"),
         QWEN25("qwen2.5vl_merger", "qwen2_5_vl", "v.post_ln mm.0 mm.2"),
         QWEN3("qwen3vl_merger", "qwen3_vl qwen3_5 qwen3_5_moe", "v.post_ln mm.0 mm.2");
@@ -90,16 +91,20 @@ public final class ProjectorFile {
         VisionSpec.Patches patches = spec.patches();
         require(layers.activation() != Activation.RELU, "a GELU or SiLU as hidden_act");
         require(!layers.keepsClassRow(), "the default vision_feature_select_strategy");
-        require(type == Type.QWEN3 || layers.size().inner() != layers.size().width(),
+        require(type == Type.QWEN3 || type == Type.GEMMA4 || layers.size().inner() != layers.size().width(),
                 "an intermediate_size other than its hidden_size");
+        require(layers.size().keyHeads() * layers.size().headSize() == layers.size().width()
+                && layers.size().keyHeads() == layers.size().heads(), "heads that together have its hidden_size");
+        require(type != Type.GEMMA4 || layers.ropeBase() == 100, "rope_theta 100");
         keys.put("general.architecture", "clip").put("general.type", "mmproj").put("general.file_type", 1)
                 .put("clip.has_vision_encoder", true).put("clip.projector_type", type.title)
                 .put("clip.use_silu", layers.activation() == Activation.SILU)
                 .put("clip.use_gelu", Set.of(Activation.GELU, Activation.GELU_TANH).contains(layers.activation()));
         put("projection_dim", hidden);
         put("patch_size", patches.size());
-        // a tower without learned positions reads any size, but the key is required
-        put("image_size", patches.size() * patches.positions().map(VisionSpec.Positions::side).orElse(40));
+        // a tower without a square of learned positions reads any size, but the key is required
+        put("image_size", patches.size() * patches.positions().filter(any -> patches.flat().isEmpty())
+                .map(VisionSpec.Positions::side).orElse(40));
         put("embedding_length", layers.size().width());
         put("feed_forward_length", layers.size().inner());
         put("block_count", depth);
@@ -132,10 +137,13 @@ public final class ProjectorFile {
 
     private void patches() {
         VisionSpec.Patches patches = spec.patches();
-        if (patches.frames() == 0) {
+        long[] shape = {spec.layers().size().width(), 3, patches.size(), patches.size()};
+        if (patches.flat().isPresent()) { // as a convolution, whose channels come before its pixels
+            changed("v.patch_embd.weight", patches.name() + WEIGHT, shape,
+                    values -> values.reshape(shape[0], -1, 3).transpose(1, 2).reshape(shape));
+        } else if (patches.frames() == 0) {
             module("v.patch_embd", patches.name());
         } else { // one convolution for each frame
-            long[] shape = {spec.layers().size().width(), 3, patches.size(), patches.size()};
             changed("v.patch_embd.weight", patches.name() + WEIGHT, shape, values -> values.select(2, 0));
             changed("v.patch_embd.weight.1", patches.name() + WEIGHT, shape, values -> values.select(2, 1));
             if (patches.bias()) { add("v.patch_embd.bias", tensor(patches.name() + BIAS)); }
@@ -155,6 +163,15 @@ public final class ProjectorFile {
             module(block + "attn_qkv", prefix + names.qkv().getFirst());
         } else {
             for (int part = 0; part < 3; part++) { projection(block + "attn_" + "qkv".charAt(part), prefix, part); }
+        }
+        VisionSpec.Block details = spec.layers().block();
+        if (!details.headNorms().isEmpty()) {
+            module(block + "attn_q_norm", prefix + details.headNorms().getFirst());
+            module(block + "attn_k_norm", prefix + details.headNorms().getLast());
+        }
+        if (!details.outputNorms().isEmpty()) {
+            module(block + "attn_post_norm", prefix + details.outputNorms().getFirst());
+            module(block + "ffn_post_norm", prefix + details.outputNorms().getLast());
         }
         module(block + "attn_out", prefix + names.output());
         if (names.in().size() == 2) { module(block + "ffn_gate", prefix + names.in().getFirst()); }
@@ -186,6 +203,10 @@ public final class ProjectorFile {
                     require(type != Type.LLAVA || project.bias(), "multimodal_projector_bias");
                     module(roles.next(), project.name());
                 }
+                case Step.Standardise standard when !standard.buffers().isEmpty() -> {
+                    add("v.std_bias", tensor(standard.buffers().getFirst()));
+                    add("v.std_scale", tensor(standard.buffers().getLast()));
+                }
                 case Step.Multiply multiply -> add(roles.next() + WEIGHT, tensor(multiply.name()));
                 case Step.Activate(Activation function) ->
                     require(function == Activation.GELU || function == Activation.GELU_TANH, "GELU in its projector");
@@ -202,6 +223,11 @@ public final class ProjectorFile {
     private void module(String role, String name) {
         add(role + WEIGHT, tensor(name + WEIGHT));
         tensors.apply(name + BIAS).ifPresent(bias -> add(role + BIAS, bias));
+        if (spec.layers().block().clipped() && name.endsWith(".linear")) {
+            for (String limit : List.of(".input_min", ".input_max", ".output_min", ".output_max")) {
+                changed(role + limit, name.replace(".linear", limit), new long[]{1}, value -> value.reshape(1));
+            }
+        }
     }
 
     private void changed(String role, String name, long[] shape, UnaryOperator<Tensor> change) {
@@ -224,8 +250,10 @@ public final class ProjectorFile {
         String prefix = textKeys.path("general.architecture").asString("") + ".";
         int pairs = textKeys.path(prefix + "rope.dimension_count").asInt(0) / 2;
         List<Integer> axes = spec.axes().subList(0, Math.min(pairs, spec.axes().size()));
-        int rows = Collections.frequency(axes, 1);
-        int columns = Collections.frequency(axes, 2);
+        // If the axes alternate, llama.cpp does not rotate the pairs that uneven sections leave over, even for text.
+        // These are the slowest pairs. With even sections they take a row or column instead of the time.
+        int rows = type == Type.QWEN3 ? (pairs + 1) / 3 : Collections.frequency(axes, 1);
+        int columns = type == Type.QWEN3 ? pairs / 3 : Collections.frequency(axes, 2);
         textKeys.putArray(prefix + "rope.dimension_sections").add(pairs - rows - columns).add(rows).add(columns).add(0);
         textKeys.put(prefix + "n_deepstack_layers", spec.projectors().size() - 1);
     }

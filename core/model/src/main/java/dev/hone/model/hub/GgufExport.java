@@ -206,6 +206,11 @@ public final class GgufExport {
         if (config.wrapper().filter(whole -> whole.has("audio_config")).isPresent()) {
             warnings.add("the exported model cannot hear: Hone does not export the part for audio");
         }
+        if (architecture != GgufArchitecture.PHI3 && !language.spec().attention().windows().contains(0)) {
+            warnings.add(
+                    "all layers of this model have a sliding window, and llama.cpp may fail to open such a file: use"
+                            + " a model with at least one layer of full attention");
+        }
         if (language.spec().attention().ropes().stream().flatMap(Optional::stream)
                 .anyMatch(rope -> rope.scaling() instanceof RopeSpec.Yarn yarn && !yarn.whole())) {
             warnings.add("llama.cpp may round the limits of YaRN although the model has truncate: false. This changes"

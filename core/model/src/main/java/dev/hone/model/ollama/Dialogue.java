@@ -47,6 +47,7 @@ final class Dialogue {
             Set<String> conditions = new HashSet<>();
             if (i >= letters.lastIndexOf('u')) { conditions.add("ge $i $question"); }
             if (i == letters.length() - 1) { conditions.add("eq $i $last"); }
+            if (letters.substring(i).matches("[^ut][ut]*")) { conditions.add("eq $i $reply"); }
             if ("cCdmM".indexOf(letter) >= 0) { conditions.add("$m.ToolCalls"); }
             messages.add(switch (letter) {
                 case 'u' -> Message.user(slot(Kind.USER, conditions).marker);

@@ -42,7 +42,7 @@ public final class OllamaTemplate {
                     thinks ? "gemma4" : "gemma4-no-thinking");
         } else if (architecture == GgufArchitecture.GEMMA4) {
             warnings.add("Ollama ignores this chat template, because it uses its own for every Gemma 4" + REMEDY);
-        } else if (offer.contains("<function>\n<name>") && !question.contains("<think>")) {
+        } else if (offer.contains("<function>\n<name>") && !thinks() && ToolSyntax.list(offer).isEmpty()) {
             renderer("qwen3-coder", "qwen3-coder");
         } else {
             convert(question, offer);

@@ -11,8 +11,9 @@ import dev.hone.text.TemplateException;
  */
 final class TemplateTrace {
     private static final String FRAME = """
-            {{ $question := -1 }}{{ $last := -1 }}{{ $after := "start" }}{{ $id := "" }}{{ $name := "" }}
-            {{- range $i, $m := .Messages }}{{ $last = $i }}{{ if eq .Role "user" }}{{ $question = $i }}{{ end }}{{ end }}
+            {{ $question := -1 }}{{ $reply := -1 }}{{ $last := -1 }}{{ $after := "start" }}{{ $id := "" }}{{ $name := "" }}
+            {{- range $i, $m := .Messages }}{{ $last = $i }}{{ if eq .Role "user" }}{{ $question = $i }}
+            {{- else if eq .Role "assistant" }}{{ $reply = $i }}{{ end }}{{ end }}
             {{- range $i, $m := .Messages }}
             {{- if eq .Role "user" }}%s
             {{- else if eq .Role "assistant" }}

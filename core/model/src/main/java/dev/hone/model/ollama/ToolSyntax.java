@@ -22,6 +22,12 @@ final class ToolSyntax {
             {{ else if eq (json .Items) `{"type":"number"}` `{"type":"integer"}` }}number[]\
             {{ else }}{{ $type }}{{ end }},
             {{ end }}}{{ end }}) => any;""";
+    private static final String ELEMENTS = """
+            <name>%s</name>
+            <description>%s</description>
+            <parameters>%s
+            </parameters>""";
+    private static final String PARAMETER = "\n<parameter>\n<name>%s</name>\n<type>%s</type>%s\n</parameter>";
 
     /** Templates for the arguments of the current call, by their text for {@link #ARGUMENTS}. */
     static final Map<String, String> ARGUMENT_FORMS = argumentForms();
@@ -58,10 +64,25 @@ final class ToolSyntax {
         return Collections.unmodifiableMap(forms);
     }
 
+    private static String element(String name, String value) {
+        return "{{ with " + value + " }}\n<" + name + ">" + JsonStyle.SPACED.action(".", 0) + "</" + name
+                + ">{{ end }}";
+    }
+
     /** Finds {@link #TOOLS} in a prompt, and returns their text with the template that writes any tools. */
     static Optional<Map.Entry<String, String>> list(String prompt) {
         Map<String, String> forms = new LinkedHashMap<>();
         forms.put("// zqe\ntype zqfirst = (_: {\n// zqg\nzqf: string,\n}) => any;", TYPESCRIPT);
+        String sample = PARAMETER.formatted("zqf", "string", "\n<description>zqg</description>");
+        String parameter = PARAMETER.formatted("{{ $key }}", "{{ .Type }}",
+                "{{ with .Description }}\n<description>{{ . }}</description>{{ end }}" + element("anyOf", ".AnyOf")
+                        + element("enum", ".Enum") + element("items", ".Items")
+                        + element("properties", ".Properties.ToMap")
+                        + element("required", ".Required"));
+        forms.put(ELEMENTS.formatted("zqfirst", "zqe", sample + "\n<required>[\"zqf\"]</required>"),
+                ELEMENTS.formatted("{{ .Function.Name }}", "{{ .Function.Description }}",
+                        "{{ range $key, $value := .Function.Parameters.Properties }}" + parameter + "{{ end }}"
+                                + element("required", ".Function.Parameters.Required")));
         for (JsonStyle style : JsonStyle.values()) {
             for (int depth = 0; depth < 3; depth++) {
                 forms.put(style.text(function("zqfirst"), depth), style.function(depth));

@@ -12,12 +12,15 @@ import dev.hone.model.TrainingRecord;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.hub.GgufExport.Kind;
 import dev.hone.model.layer.Quantisation;
+import dev.hone.model.layer.StoredTensors;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
 import dev.hone.tensor.gguf.GgufFile;
+import dev.hone.tensor.safetensors.SafetensorsEntry;
+import dev.hone.tensor.safetensors.SafetensorsWriter;
 import dev.hone.testkit.Golden;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -27,6 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -130,7 +134,8 @@ class GgufExportTest {
     @ParameterizedTest
     @CsvSource({"smolvlm, idefics3, mm.model.fc.weight", "gemma3, gemma3, mm.soft_emb_norm.weight",
             "llava, mlp, v.class_embd", "qwen2_5_vl, qwen2.5vl_merger, v.blk.1.attn_k.bias",
-            "qwen3_vl, qwen3vl_merger, v.deepstack.0.fc2.weight"})
+            "qwen3_vl, qwen3vl_merger, v.deepstack.0.fc2.weight", "qwen3_5, qwen3vl_merger, v.patch_embd.weight.1",
+            "gemma4, gemma4v, v.blk.1.ffn_up.output_max"})
     void aModelThatSeesGetsAProjectorFile(String name, String type, String tensor) throws IOException {
         GgufExport.Report report = GgufExport.write(seeing(name), folder.resolve(name + ".gguf"), Kind.F16, List.of());
         assertThat(report.projector()).as("%s", report.warnings()).contains(folder.resolve("mmproj-" + name + ".gguf"));
@@ -165,7 +170,7 @@ class GgufExportTest {
         Path model = Files.createDirectories(folder.resolve(name));
         Path golden = Golden.path("vision", name);
         HubFolder.copyCompanions(golden, model);
-        Stream.of("model.safetensors", "processor_config.json").forEach(file -> HubFolder.copy(golden, model, file));
+        HubFolder.copy(golden, model, "processor_config.json");
         ObjectNode tokenizer = JsonMapper.shared().readTree(Files.readString(golden.resolve("tokenizer.json"))
                 .replace('▁', 'Ġ').replace("\\n", "Ċ")).asObject().putNull("normalizer");
         tokenizer.withObjectProperty("model").putNull("unk_token");
@@ -174,13 +179,52 @@ class GgufExportTest {
         HubFolder.write(model.resolve("tokenizer.json"), tokenizer);
         ObjectNode config = Golden.json(golden.resolve("config.json")).asObject();
         ObjectNode text = config.withObjectProperty("text_config");
-        if (name.equals("qwen2_5_vl")) { config.withObjectProperty("vision_config").put("window_size", 112); }
-        if (name.equals("gemma3")) {
-            text.remove(List.of("layer_types", "_sliding_window_pattern")).set("query_pre_attn_scalar",
-                    text.get("head_dim"));
+        List<Integer> layers = switch (name) {
+            case "gemma3" -> List.of(0, 0, 0, 0, 0, 1);
+            case "qwen3_5" -> List.of(1, 2);
+            case "gemma4" -> List.of(1, 0, 2);
+            default -> IntStream.range(0, text.path("num_hidden_layers").asInt()).boxed().toList();
+        };
+        JsonNode kinds = text.put("num_hidden_layers", layers.size()).remove("layer_types");
+        if (kinds != null) { layers.forEach(layer -> text.withArrayProperty("layer_types").add(kinds.get(layer))); }
+        switch (name) {
+            case "qwen2_5_vl" -> config.withObjectProperty("vision_config").put("window_size", 112);
+            case "qwen3_vl" ->
+                text.withObjectProperty("rope_parameters").putArray("mrope_section").add(3).add(3).add(2);
+            case "gemma3" -> text.remove(List.of("layer_types", "_sliding_window_pattern")).put("sliding_window", 128)
+                    .set("query_pre_attn_scalar", text.get("head_dim"));
+            case "gemma4" -> {
+                ObjectNode sizes = text.put("sliding_window", 128).withObjectProperty("per_layer_config");
+                sizes.set("1", sizes.remove("0"));
+                config.withObjectProperty("vision_config").put("num_attention_heads", 2);
+            }
+            default -> {
+            }
         }
         HubFolder.write(model.resolve("config.json"), config);
+        copyWeights(golden, model, layers);
         return model;
+    }
+
+    /** Copies the given text layers in their order. Gemma 4's tower keeps two of its four query heads. */
+    private static void copyWeights(Path golden, Path model, List<Integer> layers) {
+        List<SafetensorsEntry> entries = new ArrayList<>();
+        try (StoredTensors stored = StoredTensors.ofModel(golden); Scope scope = Scope.open()) {
+            for (String name : stored.names()) {
+                Tensor values = name.matches(".*[qo]_proj.linear.weight")
+                        ? stored.read(name).narrow(0, 0, 16).narrow(1, 0, 16)
+                        : stored.read(name);
+                boolean text = name.contains("model.layers.");
+                for (int to = 0; to < (text ? layers.size() : 1); to++) {
+                    String from = "model.layers." + layers.get(to) + ".";
+                    if (text && !name.contains(from)) { continue; }
+                    entries.add(HubFolder.entry(name.replace(from, "model.layers." + to + "."), DType.FLOAT32,
+                            values.shape(),
+                            () -> values));
+                }
+            }
+            SafetensorsWriter.writeModel(model, entries, SafetensorsWriter.DEFAULT_SHARD_BYTES);
+        }
     }
 
     private Path model(String family, int hidden, Map<String, String> keys) {

@@ -100,7 +100,8 @@ class OllamaTemplateTest {
     @ParameterizedTest
     @ValueSource(strings = {"llama3", "llama3_1", "llama3_2", "smollm2", "smolvlm", "mistral", "mistral_v3", "qwen2_5",
             "qwen2_5_vl", "qwen3", "qwen3_vl", "qwen3_thinking_2507", "qwen3_coder", "qwen3_5_think", "qwen3_5_nothink",
-            "gemma", "gemma3", "gemma4", "phi3", "phi3_5", "lfm2", "lfm2_2_5", "../templates-next/gptoss"})
+            "gemma", "gemma3", "gemma4", "phi3", "phi3_5", "lfm2", "lfm2_2_5", "lfm2_2_5_v4",
+            "qwen3_coder_v2", "qwen3_coder_next", "../templates-next/gptoss"})
     void publishedTemplatesAreComplete(String name) throws IOException {
         Optional<Path> file = Shared.path("golden/templates/" + name + ".jinja");
         assumeTrue(file.isPresent());
