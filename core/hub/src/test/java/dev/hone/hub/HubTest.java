@@ -386,18 +386,18 @@ class HubTest {
     void theReadmeNamesTheFilesOfAConfiguration() {
         server.put("datasets/org/rows", Access.ALL,
                 Map.of("a.csv", bytes("a"), "b.csv", bytes("b"), "README.md", bytes("""
-                                ---
+                        ---
                         loop: &loop [*loop, *loop]
                         configs:
-                                - config_name: north
-                                  data_files: a.csv
-                                - config_name: south
-                                  default: true
-                                  data_files:
-                                  - split: train
-                                    path: [b.csv]
-                                ---
-                                Text""")));
+                        - config_name: north
+                          data_files: a.csv
+                        - config_name: south
+                          default: true
+                          data_files:
+                          - split: train
+                            path: [b.csv]
+                        ---
+                        Text""")));
         assertThat(hub().fetch(Names.DATASET, name("org/rows"))).map(file -> file.getFileName().toString())
                 .containsExactly("b.csv");
         assertThat(told).contains("org/rows is b.csv");

@@ -140,4 +140,14 @@ class ComparedScoresTest {
         assertThat(failed).isLessThan(20);
         assertThat(Comparison.holdsAmong(Comparison.of(new double[50], scores.get()).interval(), 20)).isTrue();
     }
+
+    @Test
+    void aMetricWithDifferentRowsHasABootstrapInterval() {
+        List<Optional<double[]>> now = IntStream.range(0, 12).mapToObj(i -> Optional.of(new double[]{i, 20})).toList();
+        ScoreSummary score = ScoreSummary.ofSet("rate", sums -> sums[0] / sums[1], true, now,
+                Collections.nCopies(12, Optional.of(new double[]{15, 20})), "", "", 1);
+        assertThat(score.value()).isStrictlyBetween(score.interval().orElseThrow().low(),
+                score.interval().orElseThrow().high());
+        assertThat(score.other().orElseThrow().verdict()).isEqualTo(Verdict.BETTER);
+    }
 }

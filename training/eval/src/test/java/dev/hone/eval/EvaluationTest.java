@@ -61,7 +61,7 @@ class EvaluationTest {
         assertThat(judge.missing()).containsExactly(Map.entry("the judge gave no verdict", 1));
         assertThat(judge.lines()).anyMatch(line -> line.contains("1 of 5 questions have no score: the judge gave"));
         assertThat(found.score("chrf").missing().values()).containsExactly(1);
-        assertThat(found.score("chrf").interval()).isPresent();
+        assertThat(found.score("ter").value()).isEqualTo(100);
         assertThat(found.score("ter").interval()).as("all rows have the same rate").isEmpty();
         assertThat(found.findings().stream().map(Finding::toString)).contains(
                 "questions without an expected answer: 1 (line 2)",

@@ -99,8 +99,12 @@ class TrainingDataTest {
                         reportSamples.training().examples().stream().map(row -> row.packed().ids()).toList());
         assertThat(read.evaluation()).extracting(PromptRow::ids).containsExactlyElementsOf(
                 reportSamples.evaluation().orElseThrow().examples().stream().map(row -> row.packed().ids()).toList());
-        assertThat(read.warnings()).anyMatch(warning -> warning.contains("3 of 3 held-out rows"));
-        assertThat(reportSamples.report().warnings()).containsAll(read.warnings());
+        assertThat(read.evaluation()).extracting(PromptRow::text).containsExactly("number 3", "number 3");
+        Settings same = settings(file, "--messages_field", "question", "--eval_data", file.toString());
+        List<String> warnings = PromptText.load(MODEL, same.data()).warnings();
+        assertThat(warnings).anyMatch(warning -> warning.contains("10 of 10 held-out rows"));
+        assertThat(TrainingData.load(DataKind.PROMPTS, MODEL, same.data(), same.labelled()).report().warnings())
+                .containsAll(warnings);
     }
 
     @Test

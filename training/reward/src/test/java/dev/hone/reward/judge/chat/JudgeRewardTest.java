@@ -42,6 +42,8 @@ class JudgeRewardTest {
             Score: 1 (maximum score: 10)                     | 0
             Score:\\n10\\nResult: 4 is right.                  | 1
             A complete proof would score 10.                 | the judge's reply has no score in the range
+            Rating [1-10]: 10                                | 1
+            Score (10 is best): 1                            | 0
             {"score": 11}                                    | the judge's reply has no score in the range
             {"score": null}                                  | the judge's reply has no score in the range
             I cannot judge this.                             | the judge's reply has no score in the range
