@@ -97,7 +97,8 @@ public record ModelSpec(Architecture architecture, Size size, Attention attentio
          *
          * @param scaled whether each layer ends by multiplying its output by a stored number
          */
-        record Mixed(List<LayerSpec> layers, boolean scaled, Optional<LayerInputs> inputs, @Internal Optional<Streams> streams) implements Architecture {
+        record Mixed(List<LayerSpec> layers, boolean scaled, Optional<LayerInputs> inputs, // beside the hidden states
+                @Internal Optional<Streams> streams) implements Architecture {
             @Internal
             public Mixed { layers = List.copyOf(layers); }
 
@@ -156,9 +157,10 @@ public record ModelSpec(Architecture architecture, Size size, Attention attentio
      * @param multiple the rows of a table are rounded up to a multiple of it
      * @param shards the tensors that hold a table in the files
      * @param end the token at which n-grams restart
+     * @param vocabulary the number of tokens for which the hashes were made
      */
     public record NGrams(List<Integer> layers, int width, int taps, int longest, int heads, int leastRows, int multiple,
-            int shards, int seed, int end) {}
+            int shards, int seed, int end, int vocabulary) {}
 
     /** The kind of state in a recurrent layer. */
     public enum Memory {

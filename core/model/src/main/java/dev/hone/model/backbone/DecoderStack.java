@@ -25,7 +25,8 @@ import dev.hone.tensor.kernel.DecodeCache;
 import dev.hone.tensor.kernel.KvCache;
 
 /**
- * The layers of a decoder-only model. The cache has one part for each shape of attention heads, one for each indexer, and one for all states.
+ * The layers of a decoder-only model. The cache has one part for each shape of attention heads, one for each
+ * indexer, and one for all states.
  *
  * <p>Values that later layers read are appended to the hidden states, so that a recomputed layer still has one input:
  * first the {@link LayerInputs} of the remaining layers, then the rows that mixers {@linkplain Mixer#source share}.

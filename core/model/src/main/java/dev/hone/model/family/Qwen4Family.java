@@ -85,6 +85,7 @@ final class Qwen4Family {
         return Optional.of(new ModelSpec.NGrams(layers, width, config.count("ple_conv_kernel_size", 4), longest, heads,
                 config.count("ngram_vocab_size_base", 20_000_000),
                 config.count("make_ngram_vocab_size_divisible_by", 128),
-                config.count("split_ngram_parts", 512), config.wholeNumber("seed", 1234), end));
+                config.count("split_ngram_parts", 512), config.wholeNumber("seed", 1234), end,
+                config.count(config.named("ngram_hash_vocab_size", "vocab_size"))));
     }
 }

@@ -152,13 +152,17 @@ public final class NewModel {
             List<SafetensorsEntry> entries = file.names().stream().map(file::info).map(info -> {
                 long[] shape = info.shape();
                 if (ofTokens.test(info.name())) { shape[0] = rows; }
-                return HubFolder.entry(info.name(), format.dtype(), shape,
+                return HubFolder.entry(info.name(), info.dtype().floating() ? format.dtype() : info.dtype(), shape,
                         () -> grown(file.read(info.name()), shape[0]));
             }).toList();
             SafetensorsWriter.writeModel(out, ExpertTensors.stacked(entries, names.stored().experts()),
                     format.shardBytes());
         }
         ObjectNode changed = config.json();
+        // the hashes of n-grams follow from the first vocabulary; transformers reads their constants from the weights
+        if (!changed.path("ple_layer_ids").isEmpty()) {
+            changed.putIfAbsent("ngram_hash_vocab_size", changed.get("vocab_size"));
+        }
         changed.put("vocab_size", rows).remove(QuantisedFormat.KEY);
         VOCABULARIES.stream().filter(changed::has).forEach(key -> changed.put(key, rows));
         others.forEach((key, value) -> changed.set(key, value(value)));

@@ -40,7 +40,7 @@ public final class NGramInput {
         long streams = making.spec().streams().orElseThrow().count() * hidden;
         long earlier = spec.layers().indexOf(making.index());
         int heads = (spec.longest() - 1) * spec.heads();
-        long bound = Long.MAX_VALUE / making.spec().size().vocabulary() / 2;
+        long bound = Long.MAX_VALUE / spec.vocabulary() / 2;
         SplittableRandom splitMix = new SplittableRandom(spec.seed() + SEED_STEP * earlier);
         this.spec = spec;
         this.multipliers = LongStream.generate(() -> 2 * Long.remainderUnsigned(splitMix.nextLong(), bound) + 1).skip(1)
@@ -110,7 +110,7 @@ public final class NGramInput {
                 ended = token == spec.end();
                 hash ^= token * multipliers[back];
                 for (int head = (back - 1) * spec.heads(); head < back * spec.heads(); head++) {
-                    rows.add(first + hash % primes[head]);
+                    rows.add(first + Math.floorMod(hash, primes[head]));
                     first += primes[head];
                 }
             }

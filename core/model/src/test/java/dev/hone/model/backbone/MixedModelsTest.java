@@ -10,6 +10,7 @@ import dev.hone.model.HubConfig;
 import dev.hone.model.TokenBatch;
 import dev.hone.model.family.Families;
 import dev.hone.model.hub.ModelFolder;
+import dev.hone.model.hub.NewModel;
 import dev.hone.model.hub.ParameterCount;
 import dev.hone.model.layer.StoredTensors;
 import dev.hone.tensor.DType;
@@ -26,6 +27,7 @@ import dev.hone.tensor.safetensors.SafetensorsFile;
 import dev.hone.testkit.Golden;
 import dev.hone.text.encode.Packed;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -155,6 +157,21 @@ class MixedModelsTest {
             }
             near(model.decode(new int[]{second[2], first[73]}, cache),
                     Tensors.stack(List.of(ofSecond.select(0, 2), ofFirst.select(0, 73)), 0), "moved and resumed");
+        }
+    }
+
+    @Test
+    void aResizedModelKeepsItsHashes() {
+        Path folder = Golden.path("mixed_models", "qwen4_moe");
+        NewModel.resize(folder, 120, out, ModelFolder.Format.of(DType.FLOAT32));
+        try (Decoder before = load(folder); Decoder after = load(out); Scope scope = Scope.open()) {
+            Packed row = pack(List.of(tokens(before, 9, 1)));
+            near(logits(after, row).narrow(1, 0, before.vocabulary()), logits(before, row), "logits");
+        }
+        String name = "model.language_model.layers.0.ple.ple_embedding.layer_multipliers";
+        try (SafetensorsFile given = SafetensorsFile.ofModel(folder);
+                SafetensorsFile saved = SafetensorsFile.ofModel(out)) {
+            assertThat(saved.data(name).mismatch(given.data(name))).isEqualTo(-1);
         }
     }
 

@@ -77,7 +77,8 @@ class MixedRunsTest {
     @ParameterizedTest
     @MethodSource("methods")
     void everyMethodTrains(String method, Path weights) {
-        Path model = withTokenizer(weights);
+        // the line search of TRPO may reject the only step, so it gets a model on which it accepts it
+        Path model = withTokenizer(method.equals("trpo") ? Golden.path("mixed_models", "gemma4") : weights);
         List<String> settings = new ArrayList<>(List.of("--max_steps", "1", "--learning_rate", "1e-3"));
         settings.addAll(switch (method) {
             case "sft" -> List.of("--prompt_field", "prompt", "--completion_field", "chosen", "--packing", "true");
