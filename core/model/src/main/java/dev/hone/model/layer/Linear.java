@@ -196,7 +196,7 @@ public final class Linear {
     /** [T, I] → [T, O]. */
     public Tensor apply(Tape tape, Tensor x) {
         if (adapter.isPresent()) { return widened(tape, x); }
-        if (!tape.isRecording() && (prepacked(x).isPresent() || isPacked())) { return affine(x); }
+        if (!tape.isRecording() && (rounds || prepacked(x).isPresent() || isPacked())) { return affine(x); }
         Optional<QuantisedWeight> codes = weight.codes();
         if (codes.isPresent()) { return QuantisedOps.linear(tape, x, codes.get().matrices(), bias()); }
         if (!weight().trainable() && isPacked()) {

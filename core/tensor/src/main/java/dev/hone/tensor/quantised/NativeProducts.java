@@ -17,7 +17,7 @@ final class NativeProducts {
     /** Columns of the result that stay in the cache while their sums grow. */
     private static final int PANEL_COLUMNS = 256;
     /** Up to this number of rows, bfloat16 and float32 weights are widened in registers. */
-    private static final int DIRECT_ROWS = 16;
+    private static final int DIRECT_ROWS = 32;
 
     private final MatrixKernels kernels;
     private final List<PackedMatrix> parts;

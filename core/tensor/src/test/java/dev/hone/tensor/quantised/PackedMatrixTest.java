@@ -60,7 +60,7 @@ class PackedMatrixTest {
     /** Query, key and value of a file may be of different types. Many rows and outputs are split into chunks. */
     @ParameterizedTest
     @CsvSource({"gguf Q4_K, gguf Q6_K, 5, 71", "gguf Q8_0, gguf F16, 9, 3", "reordered UINT4, reordered UINT4, 9, 3",
-            "int8 48, nf4 48, 7, 397", "nf4 48, int8 48, 300, 65"})
+            "int8 48, nf4 48, 7, 397", "nf4 48, int8 48, 300, 65", "gguf BF16, gguf F32, 9, 35"})
     void partsAreOneWeight(String upper, String lower, int outputs, int rows) {
         try (Scope scope = Scope.open();
                 QuantisedMatrix first = matrix(upper, outputs);
