@@ -30,13 +30,8 @@ record Journey(String method, String family, String mode, String template, Strin
         return rows.stream().map(Journey::of).filter(Journey::hasBase).toList();
     }
 
-    private boolean hasBase() {
-        return switch (format) {
-            case "gguf" -> hasGgufFamily();
-            case "fp8" -> !family.equals("gpt2"); // its matrices are stored transposed
-            default -> true;
-        };
-    }
+    /** GPT-2 stores its matrices transposed, which FP8 folders do not. */
+    private boolean hasBase() { return !(format.equals("fp8") && family.equals("gpt2")); }
 
     /** Each draw is the one among some random candidates that has the most new pairs of values. */
     static List<Journey> draw(int count, long seed) {
@@ -58,8 +53,6 @@ record Journey(String method, String family, String mode, String template, Strin
         return IntStream.range(0, values.size()).boxed()
                 .flatMap(first -> values.stream().skip(first + 1L).map(second -> values.get(first) + " " + second));
     }
-
-    boolean hasGgufFamily() { return !family.equals("gpt2"); }
 
     boolean scores() { return method.equals("reward"); }
 

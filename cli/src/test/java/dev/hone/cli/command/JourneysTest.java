@@ -53,7 +53,7 @@ import tools.jackson.databind.JsonNode;
  * log-probs of the model that the run had in memory.
  *
  * <p>Options: {@code -Dhone.journeys=150} draws more, {@code -Dhone.journeys.seed=7} others, and
- * {@code -Dhone.journeys.only=3,8} selects by number. {@code -Dhone.journeys.out=FOLDER} keeps the results for
+ * {@code -Dhone.journeys.only=3,gpt2} selects by number or value. {@code -Dhone.journeys.out=FOLDER} keeps the results for
  * {@code testing/checks/journeys.py}.
  */
 @Tag("slow")
@@ -84,7 +84,8 @@ class JourneysTest {
         List<Journey> drawn = Journey.draw(Integer.getInteger("hone.journeys", 4),
                 Long.getLong("hone.journeys.seed", SEED));
         String only = System.getProperty("hone.journeys.only", ".*").replace(',', '|');
-        return IntStream.range(0, drawn.size()).filter(i -> String.valueOf(i).matches(only))
+        return IntStream.range(0, drawn.size())
+                .filter(i -> (i + " " + drawn.get(i)).matches("(.* )?(" + only + ")( .*)?"))
                 .mapToObj(i -> Arguments.of(i, drawn.get(i)));
     }
 
@@ -343,8 +344,8 @@ class JourneysTest {
     private void export(Path model) {
         Path file = folder.resolve("model.gguf");
         Object[] command = {"export --type f16 --model", model, "--out", file};
-        if (journey.hasVirtualTokens() || !journey.hasGgufFamily()) {
-            assertThat(Cli.run(words(command)).refusal()).containsAnyOf("cannot be merged", "GGUF");
+        if (journey.hasVirtualTokens()) {
+            assertThat(Cli.run(words(command)).refusal()).contains("cannot be merged");
         } else {
             hone(command);
             agree("export", score(file), expected.values);

@@ -63,7 +63,7 @@ record TinyBases(Path folder) {
         // Tokens use all 5 experts: otherwise the smallest rounding can select another one.
         String changes = switch (family) {
             case "llama", "qwen2_tied" -> " --hidden_size 32";
-            case "qwen3_moe" -> ",norm_topk_prob=true,hidden_size=32,num_experts_per_tok=5";
+            case "qwen3_moe" -> ",norm_topk_prob=true,hidden_size=32,num_experts_per_tok=5 --num_hidden_layers 2";
             case "gemma3_text" -> ",hidden_size=32,query_pre_attn_scalar=16 --num_hidden_layers 6";
             case "gemma4_moe" -> ",top_k_experts=5";
             case "qwen3_5" -> ",linear_key_head_dim=16,linear_value_head_dim=16";
