@@ -216,6 +216,8 @@ def llama_picture(programs: Path, export: Export) -> str:
     processor = transformers.AutoProcessor.from_pretrained(export.folder)
     model = export.model()
     family = model.config.model_type
+    if family == "gemma4":  # llama.cpp writes the published names of these tokens
+        processor.boi_token, processor.eoi_token = "<|image>", "<image|>"
     marker = processor.boi_token if family == "gemma3" else processor.image_token
     if marker == "<|image_pad|>":
         marker = f"<|vision_start|>{marker}<|vision_end|>"
@@ -277,7 +279,11 @@ class Ollama:
         if render(ASK, TOOLS) != render(ASK, None):
             cases += [(chat, TOOLS) for chat in TOOL_CHATS]
         count = 0
-        for chat, tools in cases:
+        for turns, tools in cases:
+            # Some templates find the last question by its text.
+            chat = [
+                {**turn, "content": f"{n}. {turn['content']}"} if turn in ASK else turn for n, turn in enumerate(turns)
+            ]
             found = self.ask("chat", messages=chat, tools=tools, _debug_render_only=True)["_debug_info"][
                 "rendered_template"
             ]

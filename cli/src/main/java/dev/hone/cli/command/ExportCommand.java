@@ -22,7 +22,9 @@ public final class ExportCommand extends Command {
             Path out,
             @Setting(value = "q8_0", doc = "Format of the matrices, from the largest to the smallest: f16, q8_0, q6_k,"
                     + " q5_k_m, q4_k_m. q4_k has 4.5 bits per weight in all layers.")
-            GgufExport.Kind type) {}
+            GgufExport.Kind type,
+            @Setting(value = "true", doc = "Also write the projector file of a model that sees.")
+            boolean images) {}
 
     public ExportCommand() { super("export", List.of(Settings.class)); }
 
@@ -32,7 +34,8 @@ public final class ExportCommand extends Command {
         GgufArchitecture architecture = GgufArchitecture.of(HubConfig.read(settings.model()));
         ModelText text = ModelText.open(settings.model(), "");
         GgufExport.Report report = GgufExport.write(settings.model(), settings.out(), settings.type(),
-                text.endTokens());
+                text.endTokens(),
+                settings.images());
         terminal.note(String.format(Locale.ROOT, "%.1f MB; log-probs of tokens differ from the %s by %.4f on average",
                 report.written().bytes() / 1e6, report.stored() ? "run's" : "model's", report.written().difference()));
         Modelfile modelfile = Modelfile.of(settings.out(), report.projector(), text, architecture);

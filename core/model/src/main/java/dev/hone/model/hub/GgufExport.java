@@ -90,13 +90,15 @@ public final class GgufExport {
     private final Path folder;
     private final Path text;
     private final Kind kind;
+    private final boolean images;
     private final HubConfig config;
     private final GgufArchitecture architecture;
     private final Tokenizer tokenizer;
     private final Optional<ModelProbe> stored;
     private final List<String> warnings = new ArrayList<>();
 
-    private GgufExport(Path folder, Kind kind) {
+    private GgufExport(Path folder, Kind kind, boolean images) {
+        this.images = images;
         this.folder = folder;
         this.kind = kind;
         this.config = HubConfig.read(folder);
@@ -120,15 +122,18 @@ public final class GgufExport {
     public static Written write(Path folder, Path out, Kind kind) {
         Path generation = AdapterFolder.text(folder).resolve("generation_config.json");
         Report report = write(folder, out, kind,
-                Files.isRegularFile(generation) ? HubConfig.readFile(generation).tokenIds("eos_token_id") : List.of());
+                Files.isRegularFile(generation) ? HubConfig.readFile(generation).tokenIds("eos_token_id") : List.of(), true);
         report.warnings.forEach(warning -> System.getLogger("dev.hone").log(System.Logger.Level.WARNING, warning));
         return report.written;
     }
 
-    /** @param endTokens the tokens that end a reply */
+    /**
+     * @param endTokens the tokens that end a reply
+     * @param images whether to export the tower of a model that sees
+     */
     @Internal
-    public static Report write(Path folder, Path out, Kind kind, Collection<Integer> endTokens) {
-        return new GgufExport(folder, kind).export(out, endTokens);
+    public static Report write(Path folder, Path out, Kind kind, Collection<Integer> endTokens, boolean images) {
+        return new GgufExport(folder, kind, images).export(out, endTokens);
     }
 
     private Report export(Path out, Collection<Integer> endTokens) {
@@ -163,10 +168,14 @@ public final class GgufExport {
             ObjectNode saved = model.savedConfig();
             List<SafetensorsEntry> tensors = ModelFolder.entries(model, saved, DType.FLOAT32,
                     parameter -> parameter.value().here());
-            Optional<ProjectorFile> projector = projector(tensors, base);
+            Optional<ProjectorFile> projector = images ? projector(tensors, base) : Optional.empty();
             boolean positions = projector.filter(ProjectorFile::hasImagePositions).isPresent();
             TextFile language = new TextFile(HubConfig.parse(saved.toString()),
                     positions ? architecture.withImagePositions() : architecture, tensors);
+            if (positions && architecture == GgufArchitecture.QWEN3) {
+                warnings.add("Ollama 0.24 cannot run this family with a projector file: use llama.cpp, or export the text"
+                        + " side for Ollama with --images false");
+            }
             projector.ifPresent(tower -> tower.complete(language.keys()));
             language.keys().put("general.file_type", kind.fileType).put("general.quantization_version", 2)
                     .setAll(tokenizerKeys(model.vocabulary(), endTokens));
@@ -205,6 +214,11 @@ public final class GgufExport {
         }
         if (config.wrapper().filter(whole -> whole.has("audio_config")).isPresent()) {
             warnings.add("the exported model cannot hear: Hone does not export the part for audio");
+        }
+        if ((architecture == GgufArchitecture.GEMMA3 || architecture == GgufArchitecture.GEMMA4)
+                && language.keys().path("tokenizer.ggml.model").asString("").equals("gpt2")) {
+            warnings.add("Ollama expects a SentencePiece tokenizer for this family and would encode texts wrongly: run the"
+                    + " file with llama.cpp");
         }
         if (architecture != GgufArchitecture.PHI3 && !language.spec().attention().windows().contains(0)) {
             warnings.add(

@@ -123,7 +123,7 @@ class GgufExportTest {
         Path model = model("llama", 128, Map.of());
         TrainingRecord.of(Map.of(), Optional.empty()).write(model);
         ModelProbe.measure(model).write(model);
-        assertThat(GgufExport.write(model, folder.resolve("llama.gguf"), Kind.F16, List.of()).stored()).isTrue();
+        assertThat(GgufExport.write(model, folder.resolve("llama.gguf"), Kind.F16, List.of(), true).stored()).isTrue();
         ModelProbe.measure(model("qwen2", 128, Map.of())).write(model);
         Path refused = folder.resolve("refused/model.gguf");
         assertThatThrownBy(() -> GgufExport.write(model, refused, Kind.Q4_K))
@@ -137,7 +137,7 @@ class GgufExportTest {
             "qwen3_vl, qwen3vl_merger, v.deepstack.0.fc2.weight", "qwen3_5, qwen3vl_merger, v.patch_embd.weight.1",
             "gemma4, gemma4v, v.blk.1.ffn_up.output_max"})
     void aModelThatSeesGetsAProjectorFile(String name, String type, String tensor) throws IOException {
-        GgufExport.Report report = GgufExport.write(seeing(name), folder.resolve(name + ".gguf"), Kind.F16, List.of());
+        GgufExport.Report report = GgufExport.write(seeing(name), folder.resolve(name + ".gguf"), Kind.F16, List.of(), true);
         assertThat(report.projector()).as("%s", report.warnings()).contains(folder.resolve("mmproj-" + name + ".gguf"));
         try (GgufFile file = GgufFile.open(report.projector().orElseThrow())) {
             assertThat(file.metadata().path("clip.projector_type").asString()).isEqualTo(type);
@@ -146,10 +146,19 @@ class GgufExportTest {
     }
 
     @Test
+    void withoutImagesTheTextSideIsAPlainModel() throws IOException {
+        Path file = folder.resolve("qwen3_vl.gguf");
+        assertThat(GgufExport.write(seeing("qwen3_vl"), file, Kind.F16, List.of(), false).projector()).isEmpty();
+        try (GgufFile read = GgufFile.open(file)) {
+            assertThat(GgufArchitecture.of(read)).isEqualTo(GgufArchitecture.QWEN3);
+        }
+    }
+
+    @Test
     void aTowerThatIsLeftOutGetsAWarning() throws IOException {
         Path model = seeing("smolvlm");
         Files.delete(model.resolve("processor_config.json"));
-        GgufExport.Report report = GgufExport.write(model, folder.resolve("text.gguf"), Kind.F16, List.of());
+        GgufExport.Report report = GgufExport.write(model, folder.resolve("text.gguf"), Kind.F16, List.of(), true);
         assertThat(report.projector()).isEmpty();
         assertThat(report.warnings()).singleElement().asString().contains("reads only text");
     }
