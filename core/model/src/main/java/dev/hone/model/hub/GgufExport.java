@@ -122,7 +122,8 @@ public final class GgufExport {
     public static Written write(Path folder, Path out, Kind kind) {
         Path generation = AdapterFolder.text(folder).resolve("generation_config.json");
         Report report = write(folder, out, kind,
-                Files.isRegularFile(generation) ? HubConfig.readFile(generation).tokenIds("eos_token_id") : List.of(), true);
+                Files.isRegularFile(generation) ? HubConfig.readFile(generation).tokenIds("eos_token_id") : List.of(),
+                true);
         report.warnings.forEach(warning -> System.getLogger("dev.hone").log(System.Logger.Level.WARNING, warning));
         return report.written;
     }
@@ -173,8 +174,9 @@ public final class GgufExport {
             TextFile language = new TextFile(HubConfig.parse(saved.toString()),
                     positions ? architecture.withImagePositions() : architecture, tensors);
             if (positions && architecture == GgufArchitecture.QWEN3) {
-                warnings.add("Ollama 0.24 cannot run this family with a projector file: use llama.cpp, or export the text"
-                        + " side for Ollama with --images false");
+                warnings.add(
+                        "Ollama 0.24 cannot run this family with a projector file: use llama.cpp, or export the text"
+                                + " side for Ollama with --images false");
             }
             projector.ifPresent(tower -> tower.complete(language.keys()));
             language.keys().put("general.file_type", kind.fileType).put("general.quantization_version", 2)
@@ -217,8 +219,9 @@ public final class GgufExport {
         }
         if ((architecture == GgufArchitecture.GEMMA3 || architecture == GgufArchitecture.GEMMA4)
                 && language.keys().path("tokenizer.ggml.model").asString("").equals("gpt2")) {
-            warnings.add("Ollama expects a SentencePiece tokenizer for this family and would encode texts wrongly: run the"
-                    + " file with llama.cpp");
+            warnings.add(
+                    "Ollama expects a SentencePiece tokenizer for this family and would encode texts wrongly: run the"
+                            + " file with llama.cpp");
         }
         if (architecture != GgufArchitecture.PHI3 && !language.spec().attention().windows().contains(0)) {
             warnings.add(

@@ -137,7 +137,8 @@ class GgufExportTest {
             "qwen3_vl, qwen3vl_merger, v.deepstack.0.fc2.weight", "qwen3_5, qwen3vl_merger, v.patch_embd.weight.1",
             "gemma4, gemma4v, v.blk.1.ffn_up.output_max"})
     void aModelThatSeesGetsAProjectorFile(String name, String type, String tensor) throws IOException {
-        GgufExport.Report report = GgufExport.write(seeing(name), folder.resolve(name + ".gguf"), Kind.F16, List.of(), true);
+        GgufExport.Report report = GgufExport.write(seeing(name), folder.resolve(name + ".gguf"), Kind.F16, List.of(),
+                true);
         assertThat(report.projector()).as("%s", report.warnings()).contains(folder.resolve("mmproj-" + name + ".gguf"));
         try (GgufFile file = GgufFile.open(report.projector().orElseThrow())) {
             assertThat(file.metadata().path("clip.projector_type").asString()).isEqualTo(type);
