@@ -54,6 +54,8 @@ def limitation(folder: Path, journey: dict[str, Any]) -> str | None:
     for warning in journey["warnings"]:
         if "has no class" in warning or ("PEFT cannot" in warning and is_adapter(folder)):
             return "the run has warned"
+    if is_adapter(folder) and journey["journey"].endswith("gguf"):
+        return "the base is a GGUF file"
     return None
 
 

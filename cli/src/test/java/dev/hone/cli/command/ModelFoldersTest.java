@@ -237,4 +237,11 @@ class ModelFoldersTest {
                     .isEqualTo("<b>blue</b>");
         }
     }
+
+    @Test
+    void aRunWarnsOfAPrefixThatPeftShapesDifferently() throws IOException {
+        assertThat(hone(sft(base("gemma4_moe"), "run", "--train_mode prefix_tuning")).err()).contains("PEFT cannot",
+                "key heads");
+        assertThat(hone(sft(base("llama"), "other", "--train_mode prefix_tuning")).err()).doesNotContain("PEFT");
+    }
 }

@@ -4,7 +4,9 @@ import module java.base;
 import dev.hone.config.Internal;
 import dev.hone.model.AdapterFolder;
 import dev.hone.model.HubFolder;
+import dev.hone.model.LayerSpec;
 import dev.hone.model.ModelException;
+import dev.hone.model.ModelSpec;
 import dev.hone.model.backbone.Model;
 import dev.hone.model.backbone.Vision;
 import dev.hone.model.layer.CheckpointSource;
@@ -340,9 +342,25 @@ public final class Adapter implements ModuleTree.ActiveAdapter {
     /** A warning if PEFT would refuse this adapter, or would ignore a part of it. */
     @Internal
     public Optional<String> peftWarning() {
-        return layout.unsupported(config.json(), entries(DType.FLOAT32, Parameter::value))
+        return layout.unsupported(config.json(), entries(DType.FLOAT32, Parameter::value)).or(this::unsupportedPrefix)
                 .map(reason -> "PEFT cannot use an adapter with " + reason + ". Hone can; for other programs, "
                         + (spec() instanceof LoraSpec ? "make a whole model with hone merge" : "use hone serve"));
+    }
+
+    /** PEFT gives a prefix the shape of one layer, and leaves out the layers that do not fit into it. */
+    private Optional<String> unsupportedPrefix() {
+        for (AdapterPart part : parts) {
+            if (!(part instanceof PrefixKeys prefix)) { continue; }
+            ModelSpec model = prefix.decoder().spec();
+            boolean fits = model.layers().stream().flatMap(layer -> layer.mixer().stream())
+                    .anyMatch(mixer -> mixer instanceof LayerSpec.SelfAttention heads
+                            && heads.keyHeads() == model.widestHeads().keyHeads()
+                            && heads.headSize() == model.widestHeads().size());
+            if (!fits) {
+                return Optional.of("a prefix for layers that differ in both number and size of their key heads");
+            }
+        }
+        return Optional.empty();
     }
 
     /** Describes which projections of the layers have LoRA factors, and which have none. */
