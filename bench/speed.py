@@ -1,262 +1,206 @@
-"""Measures Hone in turn with llama.cpp and TRL on a published Llama model, and writes the table of docs/performance.md.
+"""Measures Hone in turn with llama.cpp or TRL, and writes the tables of docs/performance.md.
 
 Run it with the Python that has TRL, on an idle machine. WORK/speed.jsonl keeps the measurements, so a later call can
-repeat some jobs. With --jobs and no job, it only writes the table.
+repeat some jobs. With --jobs and no job, it only writes the tables.
 """
 
 import argparse
 import json
+import os
 import re
-import shlex
-import socket
-import subprocess
+import shutil
 import sys
 import time
-import urllib.request
 from collections.abc import Iterator
-from contextlib import ExitStack, contextmanager, suppress
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import ExitStack
+from itertools import pairwise
 from pathlib import Path
 from statistics import median
 from typing import Any
 
+from huggingface_hub import snapshot_download
+from jobs import JOBS, LARGE, REAL, SMALL, Load, Serving, Training, rows, words
+from processes import Server, flags, read_rows, run, serve, write_rows
+
 Row = dict[str, Any]
 BENCH = Path(__file__).resolve().parent
 PAGE = BENCH.parent / "docs/performance.md"
-JOBS = ("serve", "steps", "start", "sft", "grpo", "ppo")
-SFT_ROWS = 4
-PROMPT = 64  # tokens of the prompts in online/fixed.jsonl
-GRPO_PROMPTS, GRPO_ANSWERS, GRPO_TOKENS = 4, 16, 64
-PPO_ANSWERS, PPO_TOKENS = 4, 32
-SERVED_PROMPT, SERVED_TOKENS = 45, 64
+TOKEN_TOLERANCE = 0.03  # the sides may differ in an end token or a line break for each row
 
 
-def lines(*command: object) -> list[str]:
-    done = subprocess.run([str(word) for word in command], capture_output=True, text=True, check=False)
-    if done.returncode != 0:
-        sys.exit(f"{shlex.join(done.args)} failed:\n{done.stderr[-3000:]}")
-    return done.stdout.strip().split("\n")
+def model_folder(name: str) -> str:
+    return str(snapshot_download(f"HuggingFaceTB/{name}", allow_patterns=["*.json", "model.safetensors"]))
 
 
-def result(*command: object) -> Row:
-    return dict(json.loads(lines(*command)[-1]))
+def gguf_file(model: str, kind: str, options: argparse.Namespace) -> Path:
+    file = Path(options.work, f"{model}-{kind}.gguf")
+    if file.exists():
+        return file
+    if model == LARGE:
+        run(sys.executable, BENCH / "random_gguf.py", gguf_file(SMALL, "f16", options), file)
+    elif kind == "f16":
+        run(options.hone, "export", *flags(model=model_folder(model), out=file, type=kind))
+    else:
+        run(options.llama / "llama-quantize", gguf_file(model, "f16", options), file, kind)
+    return file
 
 
-def flags(**values: object) -> list[str]:
-    return [word for name, value in values.items() for word in (f"--{name}", str(value))]
+def tokens_per_second(server: Server, load: Load, mark: str) -> float:
+    """The mark starts each prompt, so that no server has it in its cache."""
+
+    def ask(client: int) -> int:
+        prompt = f"{mark}.{client} {words(load.words)}"
+        usage = server.post("completions", prompt=prompt, max_tokens=load.tokens, ignore_eos=True)["usage"]
+        if usage["completion_tokens"] != load.tokens:
+            sys.exit(f"{server.model} wrote {usage['completion_tokens']} tokens instead of {load.tokens}")
+        return int(load.tokens if load.tokens > 1 else usage["prompt_tokens"])
+
+    begun = time.perf_counter()
+    with ThreadPoolExecutor(load.clients) as pool:
+        return sum(pool.map(ask, range(load.clients))) / (time.perf_counter() - begun)
 
 
-@contextmanager
-def server(*command: object) -> Iterator[str]:
-    """Starts a server on a free port, and gives its address when it answers."""
-    with socket.socket() as probe:
-        probe.bind(("127.0.0.1", 0))
-        port = probe.getsockname()[1]
-    words = [str(word) for word in (*command, "--port", port)]
-    with subprocess.Popen(words, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as process:
-        try:
-            address = f"http://127.0.0.1:{port}"
-            while process.poll() is None:
-                with suppress(OSError), urllib.request.urlopen(f"{address}/health", timeout=5):
-                    break
-                time.sleep(0.2)
-            else:
-                sys.exit(f"{shlex.join(words)} ended with {process.returncode}")
-            yield address
-        finally:
-            process.terminate()
-
-
-def serve(given: argparse.Namespace) -> Iterator[Row]:
-    file = given.work / "smol.gguf"
-    if not file.exists():
-        lines(given.hone, "export", *flags(model=given.model, out=file, type="q8_0"))
+def serving(job: Serving, options: argparse.Namespace) -> Iterator[Row]:
+    file = gguf_file(job.model, job.type, options)
+    with file.open("rb") as stream:  # every side then finds it in the page cache
+        while stream.read(1 << 24):
+            pass
+    name = f"serve {job.type.upper()}"
     with ExitStack() as stack:
-        ours = stack.enter_context(server(given.hone, "serve", *flags(model=file, quantisation="stored")))
-        options = ["--parallel", 64, "--ctx-size", 16384, "--threads", given.threads]
-        theirs = stack.enter_context(server(given.llama_server, "-m", file, *options))
-        table = lines(sys.executable, BENCH / "serve/speed.py", ours, theirs, given.rounds)
-    for line in table[1:]:
-        clients, speed, peer_speed, _, wait, peer_wait = line.replace(",", "").split()
-        yield {"side": "hone", "case": clients, "tokens_per_s": float(speed), "first_s": float(wait)}
-        yield {"side": "peer", "case": clients, "tokens_per_s": float(peer_speed), "first_s": float(peer_wait)}
+        servers = {}
+        for side in options.sides:
+            if side == "peer":
+                command = [options.llama / "llama-server", "--parallel", job.slots, "--ctx-size", job.context]
+            else:
+                command = [getattr(options, side), "serve", *flags(**job.settings)]
+            server = servers[side] = stack.enter_context(serve(*command, *flags(model=file, threads=options.threads)))
+            tokens_per_second(server, Load("", 1, 5, 1), "first")
+            yield {"side": side, "title": f"{name}, first answer", "seconds": time.perf_counter() - server.begun}
+            tokens_per_second(server, job.loads[0], "warm")
+        for index, load in enumerate(job.loads):
+            for turn in range(options.rounds):
+                for side, server in servers.items():
+                    speed = tokens_per_second(server, load, f"{turn}{index}")
+                    yield {
+                        "side": side,
+                        "title": f"{name}, {load.title}",
+                        "tokens_per_s": speed,
+                        "gigabytes": server.gigabytes(),
+                    }
 
 
-def steps(given: argparse.Namespace) -> Iterator[Row]:
-    for line in lines(given.run, "StepBench", given.model, given.rounds, "nf4,int8", "16:100"):
-        row = json.loads(line)
-        yield {**row, "side": row["form"]}
-
-
-def start(given: argparse.Namespace) -> Iterator[Row]:
-    for turn in range(given.rounds + 1):  # the first start writes the class archive
-        command = [given.hone, "generate", *flags(model=given.model, prompt="Hello", max_new_tokens=8)]
-        begun = time.perf_counter()
-        with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, bufsize=0) as process:
-            written = process.stdout is not None and process.stdout.read(1)
-            seconds = time.perf_counter() - begun
-            process.communicate()
-        if process.returncode != 0 or not written:
-            sys.exit(f"{shlex.join(map(str, command))} failed or wrote no answer")
-        if turn:
-            yield {"side": "hone", "seconds": seconds}
-
-
-def training(given: argparse.Namespace, data: Path, rows: int) -> list[str]:
-    return flags(
-        model=given.model,
-        data=data,
-        out=given.work / "run",
-        max_steps=given.steps,
-        per_device_train_batch_size=rows,
-        threads=given.threads,
-        dtype="fp32",
-        shuffle_dataset="false",
-        lr_scheduler_type="constant",
+def train(job: Training, side: str, options: argparse.Namespace) -> Row:
+    """Runs one side in a new process. A step lasts from one line of metrics to the next, so it includes generation."""
+    out = options.work / "run"
+    shutil.rmtree(out, ignore_errors=True)
+    kind = job.peer_rows if side == "peer" and job.peer_rows else job.rows
+    data = write_rows(options.work / f"{kind}.jsonl", rows(kind, options.data, job.batch * options.steps))
+    settings: Row = {"model": model_folder(job.model), "data": str(data), "out": str(out), **job.settings}
+    settings.update(max_steps=options.steps, per_device_train_batch_size=job.batch, logging_steps=1)
+    settings.update(threads=options.threads, dtype=options.dtype)
+    if job.method == "ppo":
+        scorer = options.work / "reward-model"
+        if not scorer.exists():
+            run(sys.executable, BENCH / "peer.py", "scorer", json.dumps(settings | {"out": str(scorer)}))
+        settings.update(reward_model=str(scorer), value_model=str(scorer))
+    if side == "peer" and not job.peer_rows:
+        python = options.ppo_python if job.method == "ppo" else sys.executable
+        finished = run(python, BENCH / "peer.py", job.method, json.dumps(settings | job.peer_settings))
+    else:
+        hone = options.earlier if side == "earlier" else options.hone
+        finished = run(hone, job.method, *flags(**settings, shuffle_dataset=False, samples=0, save_steps=0))
+    steps = read_rows(out / "metrics.jsonl")
+    if len(steps) != options.steps or any(step.get("frac_reward_zero_std") for step in steps):
+        sys.exit(f"{job.title}: {side} left out a step, or had a group without an advantage; see {out}")
+    seconds = median(end["time"] - start["time"] for start, end in pairwise(steps))
+    # TRL's PPO logs no length. Without a stop token it writes all tokens.
+    tokens = (
+        steps[-1]["num_tokens"]
+        if job.method == "sft"
+        else steps[-1].get("completions/mean_length", settings["max_completion_length"])
     )
+    return {"side": side, "title": job.title, "seconds": seconds, "gigabytes": finished.gigabytes, "tokens": tokens}
 
 
-def sft(given: argparse.Namespace) -> Iterator[Row]:
-    data = given.work / "data/gsm8k_sft.jsonl"
-    ours = training(given, data, SFT_ROWS) + flags(chat_template="none", max_length=512, learning_rate=2e-5)
-    theirs = flags(mode="fp32", steps=given.steps, batch=SFT_ROWS, threads=given.threads)
-    for _ in range(given.rounds):
-        yield {**result(given.run, "SftBench", *ours), "side": "hone"}
-        yield {**result(sys.executable, BENCH / "sft/peer.py", given.model, data, *theirs), "side": "peer"}
-        if given.earlier:
-            yield {**result(given.earlier, "SftBench", *ours), "side": "earlier"}
+def training(job: Training, options: argparse.Namespace) -> Iterator[Row]:
+    for _ in range(options.rounds):
+        tokens = {}
+        for side in options.sides:
+            measured = train(job, side, options)
+            tokens[side] = measured["tokens"]
+            yield measured
+        if min(tokens.values()) < (1 - TOKEN_TOLERANCE) * max(tokens.values()):
+            sys.exit(f"{job.title}: the sides did not do the same work. Their tokens: {tokens}")
 
 
-def rollouts(given: argparse.Namespace, answers: int, tokens: int) -> list[str]:
-    own = flags(max_completion_length=tokens, min_new_tokens=tokens, learning_rate=1e-6)
-    return training(given, given.prompts, answers) + own
+def cells(ours: list[Row], theirs: list[Row]) -> list[str]:
+    def medians(key: str) -> list[float]:
+        return [median(row[key] for row in side) for side in (ours, theirs)]
+
+    memory = "{:.1f} and {:.1f} GB".format(*medians("gigabytes")) if "gigabytes" in ours[0] else ""
+    if "seconds" in ours[0]:
+        hone, peer = medians("seconds")
+        return [f"{hone:.1f} s", f"{peer:.1f} s", f"{peer / hone:.2f}×", memory]
+    hone, peer = medians("tokens_per_s")
+    return [f"{hone:.1f} tokens/s", f"{peer:.1f}", f"{hone / peer:.2f}×", memory]
 
 
-def grpo(given: argparse.Namespace) -> Iterator[Row]:
-    ours = rollouts(given, GRPO_ANSWERS, GRPO_TOKENS) + flags(num_generations=GRPO_ANSWERS // GRPO_PROMPTS)
-    theirs = flags(method="grpo", mode="fp32", steps=given.steps, new=GRPO_TOKENS, threads=given.threads)
-    for _ in range(given.rounds):
-        yield {**result(given.run, "OnlineBench", "grpo", *ours), "side": "hone"}
-        yield {**result(sys.executable, BENCH / "online/peer.py", given.model, given.prompts, *theirs), "side": "peer"}
-        yield {**result(given.run, "OnlineBench", "grpo", *ours, "--int8_rollouts", "true"), "side": "int8"}
-        if given.earlier:
-            yield {**result(given.earlier, "OnlineBench", "grpo", *ours), "side": "earlier"}
+def table(measurements: list[Row], model: str, against: str) -> str:
+    lines = []
+    for name, job in JOBS.items():
+        found = [row for row in measurements if row["job"] == name and job.model == model]
+        peer = "llama.cpp" if isinstance(job, Serving) else "Hone, different prompts" if job.peer_rows else "TRL"
+        for title in dict.fromkeys(row["title"] for row in found):
+            sides = [
+                [row for row in found if (row["title"], row["side"]) == (title, side)] for side in ("hone", against)
+            ]
+            if all(sides):
+                lines.append([title, peer if against == "peer" else against, *cells(*sides), str(len(sides[0]))])
+    head = [["job", "against", "Hone", "peer", "speed", "peak memory", "rounds"], ["---"] * 7]
+    return "".join(f"| {' | '.join(line)} |\n" for line in head + lines) if lines else ""
 
 
-def ppo(given: argparse.Namespace) -> Iterator[Row]:
-    scorer = given.work / "reward-model"
-    ours = rollouts(given, PPO_ANSWERS, PPO_TOKENS)
-    ours += flags(reward_model=scorer, value_model=scorer, critic="separate", kl_coef=0.05, num_iterations=1)
-    theirs = [given.ppo_python, BENCH / "online/ppo.py", given.model, scorer, given.prompts]
-    theirs += [given.steps, PPO_ANSWERS, PPO_TOKENS]
-    if not scorer.exists():
-        lines(*theirs)
-    for _ in range(given.rounds):
-        yield {**result(given.run, "OnlineBench", "ppo", *ours), "side": "hone"}
-        yield {**result(*theirs), "side": "peer"}
-        if given.earlier:
-            yield {**result(given.earlier, "OnlineBench", "ppo", *ours), "side": "earlier"}
-
-
-def operations(model: Path) -> dict[str, float]:
-    """The floating-point operations of the products with weights: for a token of SFT or of a server, or for a step."""
-    config = json.loads((model / "config.json").read_text(encoding="utf-8"))
-    width = config["hidden_size"]
-    keys = width * config["num_key_value_heads"] / config["num_attention_heads"]
-    layers = 2 * config["num_hidden_layers"] * width * (2 * width + 2 * keys + 3 * config["intermediate_size"])
-    head = 2 * config["vocab_size"] * width
-
-    def forward(prompts: int, answers: int, tokens: int) -> float:
-        return float(prompts * PROMPT * layers + answers * tokens * (layers + head))
-
-    policy = forward(PPO_ANSWERS, PPO_ANSWERS, PPO_TOKENS)
-    return {
-        "serve": layers + head + layers * SERVED_PROMPT / SERVED_TOKENS,
-        "sft": 3 * (layers + head),
-        "grpo": 4 * forward(GRPO_PROMPTS, GRPO_ANSWERS, GRPO_TOKENS),  # sampling, forward and backward
-        # the same and the reference; the reward model, and the critic's values, forward and backward
-        "ppo": 5 * policy + 5 * PPO_ANSWERS * (PROMPT + PPO_TOKENS) * layers,
-    }
-
-
-def table(rows: list[Row], work: dict[str, float]) -> Iterator[list[str]]:
-    def value(job: str, side: str, key: str, case: str = "") -> float:
-        own = [row for row in rows if (row["job"], row["side"]) == (job, side) and case in ("", row.get("case"))]
-        return float(median(row[key] for row in own))
-
-    def compared(job: str, side: str, key: str, case: str = "") -> list[str]:
-        ours, theirs = value(job, side, key, case), value(job, "peer", key, case)
-        shown = [f"{speed:.0f} tokens/s" if key == "tokens_per_s" else f"{1 / speed:.1f} s" for speed in (ours, theirs)]
-        share = ours * work[job] / value("doctor", "hone", "fp32") / 1e9
-        return [*shown, f"{ours / theirs:.2f}×", "" if case == "1" else f"{100 * share:.0f} %"]
-
-    def times(ours: float, theirs: float, unit: str) -> list[str]:
-        return [f"{ours:.1f} {unit}", f"{theirs:.1f} {unit}", f"{theirs / ours:.2f}×", "", ""]
-
-    done = {row["job"] for row in rows}
-    if "serve" in done:
-        for clients in ("1", "16", "64"):
-            name = f"server, {clients} client{'' if clients == '1' else 's'}"
-            yield [name, "llama.cpp", *compared("serve", "hone", "tokens_per_s", clients), ""]
-        waits = [value("serve", side, "first_s", "64") for side in ("hone", "peer")]
-        yield ["first token, 64 clients", "llama.cpp", *times(waits[0], waits[1], "s")]
-    for name, job, side, key in (
-        ("SFT", "sft", "hone", "tokens_per_s"),
-        ("GRPO step", "grpo", "hone", "steps_per_s"),
-        ("GRPO step, `int8_rollouts`", "grpo", "int8", "steps_per_s"),
-        ("PPO step", "ppo", "hone", "steps_per_s"),
-        ("SFT, earlier build", "sft", "earlier", "tokens_per_s"),
-        ("GRPO step, earlier build", "grpo", "earlier", "steps_per_s"),
-        ("PPO step, earlier build", "ppo", "earlier", "steps_per_s"),
-    ):
-        if any((row["job"], row["side"]) == (job, side) for row in rows):
-            memory = value(job, side, "peak_rss_mib") / value(job, "peer", "peak_rss_mib")
-            yield [name, "TRL", *compared(job, side, key), f"{memory:.2f}×"]
-    if "steps" in done:
-        nf4, int8 = (value("steps", form, "step_ms") for form in ("nf4", "int8"))
-        yield ["decode step in NF4, 16 rows", "Hone in int8", *times(nf4, int8, "ms")]
-    if "start" in done:
-        yield ["`hone generate`, first token", "", f"{value('start', 'hone', 'seconds'):.1f} s", "", "", "", ""]
-
-
-def doctor(given: argparse.Namespace) -> Iterator[Row]:
-    yield {**json.loads("\n".join(lines(given.hone, "doctor", "--json")))["gemm_gflops"], "side": "hone"}
+def arguments() -> argparse.Namespace:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("data", type=Path, help="a folder with gsm8k/train.jsonl and snips/train.jsonl")
+    parser.add_argument("work", type=Path)
+    parser.add_argument("--llama", type=Path, default="llama.cpp/build/bin", help="built for this processor")
+    parser.add_argument("--ppo-python", default=sys.executable, help="a Python with TRL 1.12")
+    parser.add_argument("--jobs", nargs="*", choices=JOBS, default=list(JOBS))
+    parser.add_argument("--rounds", type=int, default=3)
+    parser.add_argument("--steps", type=int, default=2, help="of each training run; the first is not counted")
+    parser.add_argument("--threads", type=int, default=os.cpu_count())
+    parser.add_argument("--dtype", choices=("fp32", "bf16"), default="fp32", help="of both sides in training")
+    parser.add_argument("--hone", default=BENCH.parent / "hone")
+    parser.add_argument("--earlier", help="the launcher of another build, as a further side; its table is only printed")
+    parser.add_argument("--no-peer", action="store_true", help="leaves out llama.cpp and TRL, and stores nothing")
+    options = parser.parse_args()
+    if options.steps < 2 or options.rounds < 1:
+        parser.error("expected at least 2 steps and 1 round")
+    options.sides = ["hone"] + ([] if options.no_peer else ["peer"]) + (["earlier"] if options.earlier else [])
+    return options
 
 
 def main() -> None:
-    parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("model", type=Path, help="a folder, such as that of SmolLM2-135M-Instruct")
-    parser.add_argument("gsm8k", type=Path, help="GSM8K's train.jsonl")
-    parser.add_argument("work", type=Path)
-    parser.add_argument("--llama-server", default="llama-server", help="must be built for this processor")
-    parser.add_argument("--ppo-python", default=sys.executable, help="a Python with TRL 1.12")
-    parser.add_argument("--jobs", nargs="*", choices=JOBS, default=JOBS)
-    parser.add_argument("--rounds", type=int, default=3)
-    parser.add_argument("--steps", type=int, default=2, help="of each training run; at least the first is not counted")
-    parser.add_argument("--threads", type=int, default=2)
-    parser.add_argument("--hone", default=BENCH.parent / "hone")
-    parser.add_argument("--run", default=BENCH / "run", help="starts a class of this module")
-    parser.add_argument("--earlier", help="as --run, in another clone: its training runs are measured, too")
-    given = parser.parse_args()
-    given.prompts = given.work / "data/online/fixed.jsonl"
-    if not given.prompts.exists():
-        data = given.work / "data"
-        lines(sys.executable, BENCH / "sft/prepare.py", *flags(data=given.gsm8k, out=data, model=given.model))
-        lines(sys.executable, BENCH / "online/prepare.py", data)
-    file = given.work / "speed.jsonl"
-    rows = [json.loads(line) for line in file.read_text(encoding="utf-8").splitlines()] if file.exists() else []
-    for job in (doctor, serve, steps, start, sft, grpo, ppo):
-        if job.__name__ in given.jobs or (job is doctor and given.jobs):
-            rows = [row for row in rows if row["job"] != job.__name__]
-            for row in job(given):
-                rows.append({**row, "job": job.__name__})
-                print(json.dumps(rows[-1]), flush=True)
-            file.write_text("".join(json.dumps(row) + "\n" for row in rows), encoding="utf-8")
-    head = [["job", "against", "Hone", "peer", "speed", "share of the limit", "memory"], ["---"] * 7]
-    text = "".join(f"| {' | '.join(cells)} |\n" for cells in [*head, *table(rows, operations(given.model))])
+    options = arguments()
+    options.work.mkdir(parents=True, exist_ok=True)
+    file = options.work / "speed.jsonl"
+    measurements = read_rows(file) if file.exists() and not options.no_peer else []
+    for name in options.jobs:
+        job = JOBS[name]
+        measurements = [row for row in measurements if row["job"] != name]
+        for row in serving(job, options) if isinstance(job, Serving) else training(job, options):
+            measurements.append({"job": name, **row})
+            print(json.dumps(measurements[-1]), flush=True)
+        if not options.no_peer:
+            write_rows(file, measurements)
     page = PAGE.read_text(encoding="utf-8")
-    page = re.sub(r"(?s)(?<=<!-- speed -->\n).*?(?=<!-- end -->)", text, page, count=1)
+    for model in (REAL, SMALL, LARGE):
+        if text := table(measurements, model, "peer"):
+            page = re.sub(rf"(?s)(?<=<!-- {re.escape(model)} -->\n).*?(?=<!-- end -->)", text, page, count=1)
+        print(text + table(measurements, model, "earlier"))
     PAGE.write_text(page, encoding="utf-8")
-    print(text)
 
 
 if __name__ == "__main__":
