@@ -31,6 +31,10 @@ public final class EvaluationOptions {
         default B maxSamples(int value) { return with("max_samples", value); }
         /** Seed of the sampling, the same for both models. Default: 42. Key: {@code seed}. */
         default B seed(long value) { return with("seed", value); }
+        /** Format of the weights of both models: none, nf4, int8 or stored. auto = as in training for a QLoRA
+            adapter, stored for a GGUF file. One of auto, none, nf4, int8 or stored. Default: auto. Key:
+            {@code quantisation}. */
+        default B quantisation(dev.hone.model.hub.WeightFormat value) { return with("quantisation", value); }
     }
 
     /** The settings of {@link dev.hone.eval.EvaluationSettings}. */
@@ -113,12 +117,6 @@ public final class EvaluationOptions {
     }
 
     /** All settings of an evaluation. */
-    public interface All<B>
-            extends
-                CommonOptions.Model<B>,
-                CommonOptions.Data<B>,
-                MethodOptions.Reward<B>,
-                EvaluationOptions.Comparison<B>,
-                EvaluationOptions.Evaluation<B>,
-                EvaluationOptions.Judge<B> {}
+    public interface All<B> extends CommonOptions.Model<B>, CommonOptions.Data<B>, MethodOptions.Reward<B>,
+            EvaluationOptions.Comparison<B>, EvaluationOptions.Evaluation<B>, EvaluationOptions.Judge<B> {}
 }

@@ -274,9 +274,7 @@ public final class MethodOptions {
         default B rewardTimeout(Duration value) { return with("reward_timeout", value); }
         /** If only some rewards can score a completion, leave it out or add up these rewards. One of leave_out or
             sum_others. Default: leave_out. Key: {@code missing_scores}. */
-        default B missingScores(dev.hone.reward.Rewards.MissingScores value) {
-            return with("missing_scores", value);
-        }
+        default B missingScores(dev.hone.reward.Rewards.MissingScores value) { return with("missing_scores", value); }
         /** Divide rewards by the standard deviation of all rewards so far, without subtracting the mean (trlX's
             scale_reward: running). Default: false. Key: {@code scale_rewards_running}. */
         default B scaleRewardsRunning(boolean value) { return with("scale_rewards_running", value); }
@@ -323,7 +321,8 @@ public final class MethodOptions {
             sampler-weights in out. Optional. Key: {@code sampler_weights}. */
         default B samplerWeights(Path value) { return with("sampler_weights", value); }
         /** Send new weights as an adapter, or as a model into which an adapter is merged. Default: adapter with
-            train_mode lora, otherwise model. One of adapter or model. Optional. Key: {@code sampler_format}. */
+            train_mode lora, and with qlora on a quantised folder; otherwise model. One of adapter or model.
+            Optional. Key: {@code sampler_format}. */
         default B samplerFormat(dev.hone.train.settings.SamplerSettings.Format value) {
             return with("sampler_format", value);
         }
@@ -383,7 +382,8 @@ public final class MethodOptions {
             truncated or masked. Default: token_truncate with max_staleness, samplers or int8_rollouts, otherwise
             none. One of none, token_truncate, token_mask, sequence_truncate or sequence_mask. Optional. Key:
             {@code importance_sampling_mode}. */
-        default B importanceSamplingMode(dev.hone.train.settings.RolloutSettings.Asynchronous.Correction value) {
+        default B importanceSamplingMode(dev.hone.train.settings.RolloutSettings.Asynchronous.Correction value)
+                {
             return with("importance_sampling_mode", value);
         }
         /** Maximum importance weight. A number above 0. Default: 3. Key: {@code importance_sampling_cap}. */
