@@ -85,7 +85,8 @@ def words(count: int, first: int = 0) -> str:
     return " ".join(WORDS[(first + 5 * index) % len(WORDS)] for index in range(count))
 
 
-def rows(kind: str, data: Path, count: int) -> list[dict[str, Any]]:
+def rows(kind: str, data: Path, batch: int, steps: int) -> list[dict[str, Any]]:
+    count = batch * steps
     if kind in ("solutions", "problems"):
         texts = [f"{row['question']}\n{row['answer']}" for row in read_rows(data / "gsm8k/train.jsonl")[:count]]
         return [{"text": text} if kind == "solutions" else {"prompt": " ".join(text.split()[:44])} for text in texts]
@@ -93,7 +94,7 @@ def rows(kind: str, data: Path, count: int) -> list[dict[str, Any]]:
     name, _, length = kind.partition("-")
     for index, row in enumerate(read_rows(data / "snips/train.jsonl")[:count]):
         chat = {"prompt": [{"role": "user", "content": row["prompt"]}]}
-        if length:
+        if length and index >= batch:  # the first step only warms up
             chat["prompt"].insert(
                 0, {"role": "system", "content": words(int(length), index if name == "different" else 0)}
             )

@@ -95,7 +95,7 @@ def train(job: Training, side: str, options: argparse.Namespace) -> Row:
     out = options.work / "run"
     shutil.rmtree(out, ignore_errors=True)
     kind = job.peer_rows if side == "peer" and job.peer_rows else job.rows
-    data = write_rows(options.work / f"{kind}.jsonl", rows(kind, options.data, job.batch * options.steps))
+    data = write_rows(options.work / f"{kind}.jsonl", rows(kind, options.data, job.batch, options.steps))
     settings: Row = {"model": model_folder(job.model), "data": str(data), "out": str(out), **job.settings}
     settings.update(max_steps=options.steps, per_device_train_batch_size=job.batch, logging_steps=1)
     settings.update(threads=options.threads, dtype=options.dtype)

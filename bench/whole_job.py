@@ -20,13 +20,18 @@ def stage(hone: Path, command: str, **settings: object) -> None:
     )
 
 
-def exact_calls(hone: Path, model: object, rows: list[dict[str, str]]) -> None:
+def exact_calls(hone: Path, model: object, rows: list[dict[str, str]], lengths: list[int]) -> None:
+    """Asks with each length in turn, while the answer begins like the call. A short first one saves time on prose."""
     with serve(hone, "serve", "--model", model) as server, ThreadPoolExecutor(16) as pool:
 
         def is_exact(row: dict[str, str]) -> bool:
             messages = [{"role": "user", "content": row["prompt"]}]
-            reply = server.post("chat/completions", messages=messages, max_tokens=LONGEST_CALL)
-            return bool((reply["choices"][0]["message"]["content"] or "").strip() == row["completion"])
+            for length in lengths:
+                reply = server.post("chat/completions", messages=messages, max_tokens=length)
+                answer = str(reply["choices"][0]["message"]["content"] or "").strip()
+                if not row["completion"].startswith(answer):
+                    return False
+            return answer == row["completion"]
 
         exact = sum(pool.map(is_exact, rows))
         seconds = time.perf_counter() - server.begun
@@ -50,13 +55,13 @@ def main() -> None:
 
     sft = {"learning_rate": 1e-3, "per_device_train_batch_size": 2, "num_train_epochs": 1}
     stage(hone, "sft", model=options.model, data=calls, out=work / "sft", **qlora, **sft)
-    grpo = {"reward": "exact_match", "max_steps": GRPO_STEPS, "per_device_train_batch_size": 16, "num_generations": 4}
+    grpo = {"reward": "exact_match", "max_steps": GRPO_STEPS, "per_device_train_batch_size": 8, "num_generations": 4}
     grpo |= {"max_completion_length": LONGEST_CALL, "learning_rate": 2e-5, "temperature": 0.7}
     stage(hone, "grpo", model=work / "sft/model", data=requests, out=work / "grpo", **qlora, **grpo)
     stage(hone, "export", model=work / "grpo/model", out=work / "calls.gguf", type="q8_0")
-    exact_calls(hone, work / "calls.gguf", test)
+    exact_calls(hone, work / "calls.gguf", test, [LONGEST_CALL])
     print("The model before the training:")
-    exact_calls(hone, options.model, test)
+    exact_calls(hone, options.model, test, [2, LONGEST_CALL])
 
 
 if __name__ == "__main__":

@@ -55,11 +55,11 @@ public final class StepBench {
         return model;
     }
 
-    /** The keys and values of the prompts are zeros, which saves the time to read them. */
     private static double milliseconds(Decoder model, int rows, int context, int group, long leastNanos) {
         try (Scope whole = Scope.open(); DecodeCache cache = model.cache(rows, context + 1)) {
             for (int row = 0; row < rows; row += group) {
-                cache.repeat(cache.beginPrefill(new int[]{context}), context, Math.min(group, rows - row) - 1);
+                model.prefill(List.of(IntStream.range(0, context).toArray()), cache);
+                cache.repeat(row, context, Math.min(group, rows - row) - 1);
             }
             int[] tokens = IntStream.range(100, 100 + rows).toArray();
             List<Double> times = new ArrayList<>();
