@@ -150,13 +150,13 @@ class RewardScoreTest {
     void whatCannotBeScoredIsRefusedInWords() throws IOException {
         Path data = rows(
                 "{\"messages\": [{\"role\": \"assistant\", \"content\": \"Ho\"}, {\"role\": \"user\", \"content\": \"Hi\"}]}");
-        assertThat(score(data, "--chat_template", "chatml").err()).contains("line 1",
+        assertThat(score(data, "--chat_template", "chatml").refusal()).contains("line 1",
                 "ends with a message of the user");
-        assertThat(score(rows("{\"text\": \"a\"}"), "--score", "all").err()).contains("score",
+        assertThat(score(rows("{\"text\": \"a\"}"), "--score", "all").refusal()).contains("score",
                 "no value together with reward");
-        assertThat(score(rows("{\"text\": \"a\"}"), "--model", model.toString()).err()).contains("reward",
+        assertThat(score(rows("{\"text\": \"a\"}"), "--model", model.toString()).refusal()).contains("reward",
                 "no value together with model");
-        assertThat(Cli.run("score", data.toString()).err()).contains("model", "a model folder");
+        assertThat(Cli.run("score", data.toString()).refusal()).contains("model", "a model folder");
         Cli head = Cli.run("score", rows("{\"text\": \"a\"}").toString(), "--reward", Cli.MODEL.toString());
         assertThat(head.code()).isEqualTo(2);
         assertThat(head.err()).contains("score head").doesNotContain("    at ");

@@ -72,10 +72,23 @@ class StoredFoldersTest {
         assertThat(compared.out()).contains("0.400");
     }
 
+    /** Only the run's manifest says that the base was NF4. */
+    @Test
+    void aQloraAdapterOpensOnTheWeightsOfItsRun() throws IOException {
+        String adapter = copy(INPUTS.resolve("6fde07b1/qlora-finished")).resolve("model").toString();
+        String rows = INPUTS.resolve("capitals.jsonl").toString();
+        assertThat(Cli.run("score", "--model", adapter, "--data", rows, "--dtype", "fp32").err())
+                .contains("perplexity 117.0");
+        assertThat(
+                Cli.run("score", "--model", adapter, "--data", rows, "--dtype", "fp32", "--quantisation", "none").err())
+                .contains("perplexity 118.2");
+    }
+
+    private Path copy(String name) throws IOException { return copy(STORED.resolve(name)); }
+
     /** Copies a stored folder. Its files name the model by the path that it had, so they get the present one. */
-    private Path copy(String name) throws IOException {
-        Path from = STORED.resolve(name);
-        Path to = folder.resolve(name);
+    private Path copy(Path from) throws IOException {
+        Path to = folder.resolve(from.getFileName());
         try (Stream<Path> files = Files.walk(from)) {
             for (Path file : files.toList()) {
                 Path copy = Files.copy(file, to.resolve(from.relativize(file).toString()));

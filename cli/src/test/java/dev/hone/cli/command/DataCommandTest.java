@@ -49,7 +49,7 @@ class DataCommandTest {
 
     @Test
     void filesThatAreMissingOrEmptyOrTeachNothingAreRefused() throws IOException {
-        assertThat(data(folder.resolve("none.jsonl")).err()).contains("none.jsonl");
+        assertThat(data(folder.resolve("none.jsonl")).refusal()).contains("none.jsonl");
         Cli empty = data(rows(""));
         assertThat(empty.code()).isEqualTo(2);
         assertThat(empty.err()).contains("has no rows");
@@ -101,11 +101,12 @@ class DataCommandTest {
         Cli judged = data(file, "--chat_template", "chatml", "--kind", "judged");
         assertThat(judged.code()).isEqualTo(2);
         assertThat(judged.err()).contains("label true", "expected both true and false");
-        assertThat(data(file, "--kind", "safety").err()).contains("judged answers, for which there are other methods");
+        assertThat(data(file, "--kind", "safety").refusal())
+                .contains("judged answers, for which there are other methods");
         Cli shown = data(file, "--chat_template", "chatml");
         assertThat(shown.code()).isZero();
         assertThat(shown.err()).contains("shown as demonstrations", "--kind judged");
-        assertThat(data(file, "--pair_choice", "random").err()).contains("pair_choice");
+        assertThat(data(file, "--pair_choice", "random").refusal()).contains("pair_choice");
     }
 
     @Test

@@ -125,7 +125,7 @@ class GenerateCommandTest {
         Arrays.setAll(odds, i -> sweep.get(i).get("completion").stringValue().equals("Q") ? odds[i] : -odds[i]);
         assertThat(odds[1]).isCloseTo(perturbed - Math.log(-Math.expm1(perturbed)), within(1e-3));
         assertThat(odds[2] - odds[0]).isCloseTo(3 * (odds[1] - odds[0]), within(0.02));
-        assertThat(Cli.run("chat", run.resolve("model").toString(), "--ilql_beta", "0,1").err())
+        assertThat(Cli.run("chat", run.resolve("model").toString(), "--ilql_beta", "0,1").refusal())
                 .contains("Only hone generate compares");
 
         Cli talk = Cli.withInput("Spell\n", "chat", "--model", run.resolve("model").toString(), "--dtype", "fp32",
@@ -240,7 +240,7 @@ class GenerateCommandTest {
         assertThat(greedy.code()).isEqualTo(2);
         assertThat(greedy.err()).contains("no pair was written", "temperature");
         assertThat(pairs).doesNotExist();
-        assertThat(Cli.model("generate", "--prompt", "x", "--pairs").err()).contains("pairs", "--reward");
+        assertThat(Cli.model("generate", "--prompt", "x", "--pairs").refusal()).contains("pairs", "--reward");
     }
 
     @Test
@@ -254,7 +254,7 @@ class GenerateCommandTest {
                 with(args, "--draft_model", Golden.path("tokenizers", "t5_unigram").toString()));
         assertThat(other.code()).isEqualTo(2);
         assertThat(other.err()).contains("draft_model", "a model with the tokenizer of", "Token 0 is");
-        assertThat(Cli.model("generate", with(args, "--gpu_layers", "1", "--device", "cpu")).err())
+        assertThat(Cli.model("generate", with(args, "--gpu_layers", "1", "--device", "cpu")).refusal())
                 .contains("gpu_layers", "no value on the CPU");
     }
 }

@@ -102,6 +102,6 @@ class InferredCommandTest {
         assertThat(Files.readString(folder.resolve("run/manifest.json"))).contains("\"dpo\"", "\"ipo\"")
                 .doesNotContain("\"train\"");
         words.add("--betta");
-        assertThat(Cli.run(words.toArray(String[]::new)).err()).contains("betta", "Did you mean beta?");
+        assertThat(Cli.run(words.toArray(String[]::new)).refusal()).contains("betta", "Did you mean beta?");
     }
 }

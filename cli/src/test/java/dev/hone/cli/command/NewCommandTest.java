@@ -143,7 +143,7 @@ class NewCommandTest {
         assertThat(logProbs[1]).isGreaterThan(logProbs[0] + 1);
         assertThat(
                 Cli.run("merge", "--model", run.resolve("model").toString(), "--out", folder.resolve("no").toString())
-                        .err())
+                        .refusal())
                 .contains("state tuning cannot be merged");
     }
 }

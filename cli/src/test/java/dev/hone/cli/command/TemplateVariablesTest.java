@@ -83,11 +83,11 @@ class TemplateVariablesTest {
 
     @Test
     void mistakesAreNamed() throws IOException {
-        assertThat(run("data", "answers", ", \"chat_template_kwargs\": 3").err()).contains("rows.jsonl",
+        assertThat(run("data", "answers", ", \"chat_template_kwargs\": 3").refusal()).contains("rows.jsonl",
                 "chat_template_kwargs", "an object such as");
-        assertThat(run("data", "answers", "", "--chat_template_kwargs", "messages=3").err())
+        assertThat(run("data", "answers", "", "--chat_template_kwargs", "messages=3").refusal())
                 .contains("chat_template_kwargs contains messages");
         assertThat(Cli.model("generate", "--prompt", "Hi", "--chat_template", "none", "--chat_template_kwargs", "a=1")
-                .err()).contains("without a chat template");
+                .refusal()).contains("without a chat template");
     }
 }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import module java.base;
 import dev.hone.cli.CuttingServer;
 import dev.hone.testkit.Clone;
+import dev.hone.testkit.ExitCode;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -33,7 +34,11 @@ class LauncherTest {
     private Path tools;
     private final Map<String, String> environment = new HashMap<>();
 
-    private record Ran(int code, String out, String err) {}
+    private record Ran(ExitCode exit, String out, String err) {
+        Ran(int code, String out, String err) { this(new ExitCode(code, err), out, err); }
+
+        int code() { return exit.value(); }
+    }
 
     @BeforeEach
     void copyOfTheScript() throws IOException {
@@ -159,7 +164,9 @@ class LauncherTest {
         assertThat(old.code()).isEqualTo(2);
         assertThat(old.err()).contains("old, which is JDK 21;", "expected JDK 25");
         environment.put("HONE_JAVA_HOME", temporary.resolve("nothing").toString());
-        assertThat(hone("doctor").err()).contains("nothing, which is no JDK;");
+        Ran missing = hone("doctor");
+        assertThat(missing.code()).isEqualTo(2);
+        assertThat(missing.err()).contains("nothing, which is no JDK;");
     }
 
     @Test

@@ -81,7 +81,7 @@ class MainTest {
         assertThat(wrong.out()).isEmpty();
         assertThat(wrong.err()).contains("no command 'scroe'", "Did you mean score?", "generate, episodes, chat")
                 .doesNotContain("\tat ", "    at ");
-        assertThat(Cli.run("help", "docter").err()).contains("Did you mean doctor?");
+        assertThat(Cli.run("help", "docter").refusal()).contains("Did you mean doctor?");
     }
 
     @Test

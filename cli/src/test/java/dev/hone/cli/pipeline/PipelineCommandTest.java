@@ -119,7 +119,7 @@ class PipelineCommandTest {
                 out.resolve("sft/model").toString());
         assertThat(out.resolve("pipeline.html")).content().contains("second-one");
         assertThat(run(file, "--dataset_name", folder.resolve("rows.jsonl").toString(), "--third.beta", "1", "--sead",
-                "1", "--sft.max_steps", "many").err()).contains("4 mistakes", "the stages read different data",
+                "1", "--sft.max_steps", "many").refusal()).contains("4 mistakes", "the stages read different data",
                         "third.beta", "sead", "flag --sft.max_steps");
     }
 
@@ -128,7 +128,7 @@ class PipelineCommandTest {
         Path file = file(stage("sft", "rows.jsonl", "max_steps: 100000", "max_time: 0.001s"));
         assertThat(run(file).err()).contains("max_time has passed after step");
         assertThat(folder.resolve("out/sft/model/model.safetensors")).exists();
-        assertThat(run(file, "--max_time", "30").err()).contains("max_time", "30m");
+        assertThat(run(file, "--max_time", "30").refusal()).contains("max_time", "30m");
     }
 
     @Test
@@ -144,7 +144,7 @@ class PipelineCommandTest {
     void sharedKeysThatNoStageKnowsAreMistakes() throws IOException {
         Path file = file(stage("sft", "rows.jsonl"));
         Files.writeString(file, Files.readString(file).replace("seed: 3", "sead: 3").replace("out: ", "aut: "));
-        assertThat(run(file).err()).contains("3 mistakes", "sead", "aut", "out: found nothing");
+        assertThat(run(file).refusal()).contains("3 mistakes", "sead", "aut", "out: found nothing");
     }
 
     @Test
@@ -190,8 +190,8 @@ class PipelineCommandTest {
     @Test
     void someStagesRunAloneOrStay() throws IOException {
         Path file = file(stage("sft", "rows.jsonl", "max_steps: 1"), stage("dpo", "pairs.jsonl", "max_steps: 1"));
-        assertThat(run(file, "--only", "dpo").err()).contains("no model of the stage sft, which is skipped");
-        assertThat(run(file, "--from", "dpoo").err()).contains("found dpoo", "one of sft, dpo");
+        assertThat(run(file, "--only", "dpo").refusal()).contains("no model of the stage sft, which is skipped");
+        assertThat(run(file, "--from", "dpoo").refusal()).contains("found dpoo", "one of sft, dpo");
         ended(run(file));
         FileTime sft = written("sft");
         FileTime dpo = written("dpo");

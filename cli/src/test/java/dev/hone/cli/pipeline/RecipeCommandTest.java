@@ -133,11 +133,11 @@ class RecipeCommandTest {
         Path giant = shape("huggyllama/llama-7b");
         Path config = giant.resolve("config.json");
         Files.writeString(config, Files.readString(config).replace("11008", "11008000"));
-        assertThat(sentiment("--model", giant.toString()).err()).contains("stage ppo needs", "smaller --model");
-        assertThat(sentiment("--model", Cli.MODEL.toString(), "--devices", "999").err()).contains("999 GPUs");
-        assertThat(sentiment("--model", Cli.MODEL.toString(), "--reward_label", "GOOD").err())
+        assertThat(sentiment("--model", giant.toString()).refusal()).contains("stage ppo needs", "smaller --model");
+        assertThat(sentiment("--model", Cli.MODEL.toString(), "--devices", "999").refusal()).contains("999 GPUs");
+        assertThat(sentiment("--model", Cli.MODEL.toString(), "--reward_label", "GOOD").refusal())
                 .contains("reward_label", "NEGATIVE, POSITIVE", "model(path=");
-        assertThat(Cli.run("recipe", "sentimant").err()).contains("Did you mean sentiment?");
+        assertThat(Cli.run("recipe", "sentimant").refusal()).contains("Did you mean sentiment?");
 
         Files.writeString(folder.resolve("own.yaml"), "mine");
         Cli taken = sentiment("--model", Cli.MODEL.toString());

@@ -51,7 +51,7 @@ class ResidualDropoutTest {
 
     @Test
     void contradictsDisableDropout() throws IOException {
-        assertThat(run("sft", Cli.MODEL, "both", "--residual_dropout=0.2", "--disable_dropout").err())
+        assertThat(run("sft", Cli.MODEL, "both", "--residual_dropout=0.2", "--disable_dropout").refusal())
                 .contains("residual_dropout", "Remove one of the two settings");
     }
 }

@@ -58,8 +58,8 @@ class SweepCommandTest {
         String trials = "--lr_scheduler_type linear,cosine --learning_rate 1e-3,1e-2 --reduction_factor 2";
         Cli whole = sweep(trials);
         assertThat(whole.code()).as(whole.err()).isZero();
-        assertThat(sweep(trials).err()).contains("out: found a sweep", "--resume");
-        assertThat(sweep("--learning_rate 1e-3,1e-2 --resume").err()).contains("a sweep with other settings");
+        assertThat(sweep(trials).refusal()).contains("out: found a sweep", "--resume");
+        assertThat(sweep("--learning_rate 1e-3,1e-2 --resume").refusal()).contains("a sweep with other settings");
 
         // as a process leaves it that was killed before it could note down what a trial came to last
         Path state = folder.resolve("out/sweep.json");
@@ -100,7 +100,7 @@ class SweepCommandTest {
         assertThat(wrong.code()).isEqualTo(2);
         assertThat(wrong.err()).contains("max_stebs", "sweep.yaml:6", "learning_rate: found \"x\"");
         Files.writeString(file, Files.readString(file).replace("x]", "1e-2]").replace("max_stebs", "max_steps"));
-        assertThat(Cli.run("sweep", file.toString()).err()).contains("eval_split", "memorises them best");
+        assertThat(Cli.run("sweep", file.toString()).refusal()).contains("eval_split", "memorises them best");
         assertThat(folder.resolve("out")).doesNotExist();
         Cli cli = Cli.run("sweep", file.toString(), "--eval_split", "0.2", "--chat_template", "none", "--metric",
                 "eval_accurcy");

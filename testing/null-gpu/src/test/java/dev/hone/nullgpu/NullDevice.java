@@ -7,6 +7,7 @@ import module java.base;
 import dev.hone.cli.main.Main;
 import dev.hone.tensor.Device;
 import dev.hone.testkit.ChildJvm;
+import dev.hone.testkit.ExitCode;
 import dev.hone.testkit.Golden;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -37,7 +38,11 @@ final class NullDevice implements BeforeAllCallback {
     }
 
     /** @param text standard output and standard error */
-    record Ran(int code, String text) {}
+    record Ran(ExitCode exit, String text) {
+        Ran(int code, String text) { this(new ExitCode(code, text), text); }
+
+        int code() { return exit.value(); }
+    }
 
     @Override public void beforeAll(ExtensionContext context) {
         assumeTrue(Files.exists(FOLDER.resolve("ready")), "the null device was skipped: see the output of setup.sh");
