@@ -256,10 +256,6 @@ public final class ChatTemplate {
                 .filter(text -> !text.isEmpty());
     }
 
-    /** Renders conversations without adding the {@link #systemPrompt}. */
-    @Internal
-    public ChatTemplate withoutSystemPrompt() { return withVariables(Map.of(TemplateDefaults.SYSTEM, "")); }
-
     /** Replaces the templates of a model folder by this one, and by its separate template for tools if it has one. */
     @Internal
     public void save(Path folder) { new ChatTemplateFolder(folder).write(source, withTools.map(ChatTemplate::source)); }

@@ -22,9 +22,8 @@ final class SlowTokenizer {
     private static final String MERGES = "merges.txt";
     private static final String UNIGRAM = "spiece.model";
     private static final String SCORED = "tokenizer.model";
-    /** Other classes can number the pieces of this file differently. */
-    private static final Set<String> SCORED_KINDS = Set.of("llama", "codellama", "mistral", "mixtral", "gemma",
-            "chatglm");
+    /** The conversion of this file for each {@link #kind}. */
+    private static final ResourceBundle CONVERSIONS = ResourceBundle.getBundle("dev.hone.text.tokenizer.sentencepiece");
     private static final String CONFIG = "tokenizer_config.json";
 
     /** Number of tokens that T5 adds after those in its file, unless {@code extra_ids} is set. */
@@ -49,7 +48,7 @@ final class SlowTokenizer {
     static Optional<Path> in(Path folder) {
         return Stream.of(WORDS, PIECES, UNIGRAM, SCORED).filter(name -> has(folder, name) && switch (name) {
             case PIECES -> has(folder, MERGES);
-            case SCORED -> SCORED_KINDS.contains(kind(folder));
+            case SCORED -> CONVERSIONS.containsKey(kind(folder));
             default -> true;
         }).findFirst().map(folder::resolve);
     }
@@ -208,9 +207,9 @@ final class SlowTokenizer {
     }
 
     private void scored(SentencePieceModel pieces) {
-        switch (kind(folder)) {
-            case "chatglm" -> glm(pieces);
-            case "gemma" -> bpe(pieces, false, "<bos>", "<eos>");
+        switch (CONVERSIONS.getString(kind(folder))) {
+            case "added_roles" -> glm(pieces);
+            case "plain" -> bpe(pieces, false, "<bos>", "<eos>");
             default -> {
                 boolean spaced = !config.hasNonNull("add_prefix_space")
                         || config.path("add_prefix_space").asBoolean(true);

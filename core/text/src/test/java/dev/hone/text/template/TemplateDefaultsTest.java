@@ -32,7 +32,7 @@ class TemplateDefaultsTest {
         ChatTemplate saved = PLAIN.withVariables(Map.of("tone", "calm")).withDefaults(SYSTEM);
         assertThat(render(saved.withVariables(Map.of("tone", "loud")), Message.system("Other"), USER))
                 .isEqualTo("\nloud[Other][Hi]");
-        assertThat(render(saved.withoutSystemPrompt(), USER)).isEqualTo("\ncalm[Hi]");
+        assertThat(render(saved.withVariables(Map.of(TemplateDefaults.SYSTEM, "")), USER)).isEqualTo("\ncalm[Hi]");
         assertThat(render(saved.withDefaults("Later"), USER)).isEqualTo("\ncalm[Later][Hi]");
         assertThat(saved.withDefaults(SYSTEM).source()).isEqualTo(saved.source());
     }

@@ -63,23 +63,4 @@ public record Perplexity(double logProb, long tokens, long words, long bytes) {
         }
         return windows;
     }
-
-    /**
-     * Creates overlapping windows, as often used in model cards. Tokens after the first window have a longer context,
-     * which lowers the perplexity. The first token is not predicted.
-     *
-     * @param stride distance between the starts of two windows
-     */
-    static List<Tokens> sliding(int[] ids, int window, int stride) {
-        List<Tokens> windows = new ArrayList<>();
-        int done = 1;
-        for (int from = 0; done < ids.length; from += stride) {
-            int end = Math.min(from + window, ids.length);
-            if (end > done) {
-                windows.add(new Tokens(Arrays.copyOfRange(ids, from, done), Arrays.copyOfRange(ids, done, end)));
-            }
-            done = end;
-        }
-        return windows;
-    }
 }

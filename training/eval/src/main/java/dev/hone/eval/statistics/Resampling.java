@@ -74,14 +74,6 @@ public record Resampling(CountScore scoring, List<double[]> now, List<double[]> 
         for (int k = 0; k < sums.length; k++) { sums[k] += counts[k]; }
     }
 
-    /** The p value of the paired bootstrap as in sacreBLEU, from the differences of the samples. */
-    double bootstrapP(double[] differences) {
-        double real = Math.abs(difference());
-        double mean = Math.abs(Sample.mean(differences));
-        long larger = Arrays.stream(differences).filter(each -> Math.abs(each) - mean > real).count();
-        return (larger + 1.0) / (differences.length + 1);
-    }
-
     /** The p value of paired approximate randomisation, which swaps random rows between the models. */
     double randomisationP(Stream<boolean[]> swaps) {
         double real = Math.abs(difference());

@@ -124,7 +124,7 @@ class LikelihoodTest {
         near(found.bitsPerByte(), rolling.get("results").get("bits_per_byte").doubleValue());
         UsedJson sliding = golden.get("sliding_window");
         int[] ids = sliding.get("ids").ints();
-        List<Tokens> windows = Perplexity.sliding(ids, sliding.get("length").intValue(),
+        List<Tokens> windows = sliding(ids, sliding.get("length").intValue(),
                 sliding.get("stride").intValue());
         int predicted = windows.stream().mapToInt(each -> each.ids().length).sum();
         assertThat(predicted).isEqualTo(sliding.get("predicted_tokens").intValue());
@@ -135,5 +135,24 @@ class LikelihoodTest {
 
     private static void near(double found, double expected) {
         assertThat(found).isCloseTo(expected, within(1e-3 * expected));
+    }
+
+    /**
+     * Creates overlapping windows, as often used in model cards. Tokens after the first window have a longer context,
+     * which lowers the perplexity. The first token is not predicted.
+     *
+     * @param stride distance between the starts of two windows
+     */
+    private static List<Tokens> sliding(int[] ids, int window, int stride) {
+        List<Tokens> windows = new ArrayList<>();
+        int done = 1;
+        for (int from = 0; done < ids.length; from += stride) {
+            int end = Math.min(from + window, ids.length);
+            if (end > done) {
+                windows.add(new Tokens(Arrays.copyOfRange(ids, from, done), Arrays.copyOfRange(ids, done, end)));
+            }
+            done = end;
+        }
+        return windows;
     }
 }

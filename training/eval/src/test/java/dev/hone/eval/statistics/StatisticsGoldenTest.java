@@ -170,7 +170,7 @@ class StatisticsGoldenTest {
             for (int i = 0; i < 10; i++) { near(drawn[i], expected.get("bootstrap_differences_first_10").get(i)); }
             near(Sample.middle(drawn), expected.get("bootstrap_interval_95"));
             near(notBetter(drawn), expected.get("bootstrap_share_not_better"));
-            near(sets.bootstrapP(drawn), expected.get("bootstrap_p_sacrebleu"));
+            near(bootstrapP(sets, drawn), expected.get("bootstrap_p_sacrebleu"));
             near(sets.randomisationP(paired.get("swaps").valueStream().map(each -> {
                 boolean[] swapped = new boolean[each.size()];
                 for (int i = 0; i < swapped.length; i++) { swapped[i] = each.get(i).intValue() == 1; }
@@ -280,5 +280,13 @@ class StatisticsGoldenTest {
                 "read by PairJudgeTest", "\\.bootstrap\\.median\\..*", "only intervals are reported",
                 "\\.length_controlled\\.raw\\..*", "counts behind the raw win rate",
                 "\\.length_controlled\\.results\\..*", "with a cross-validated penalty, only to look at"));
+    }
+
+    /** The p value of the paired bootstrap as in sacreBLEU, from the differences of the samples. */
+    private static double bootstrapP(Resampling sets, double[] differences) {
+        double real = Math.abs(sets.difference());
+        double mean = Math.abs(Sample.mean(differences));
+        long larger = Arrays.stream(differences).filter(each -> Math.abs(each) - mean > real).count();
+        return (larger + 1.0) / (differences.length + 1);
     }
 }
