@@ -162,7 +162,7 @@ class RewardScoreTest {
         assertThat(head.err()).contains("score head").doesNotContain("    at ");
         Cli labelled = Cli.model("score", "--data", rows("{\"text\": \"a\"}").toString(), "--pair_choice",
                 "random");
-        assertThat(labelled.err()).contains("pair_choice");
+        assertThat(labelled.refusal()).contains("pair_choice");
     }
 
     @Test
@@ -173,7 +173,7 @@ class RewardScoreTest {
         assertThat(refused.code()).isEqualTo(2);
         assertThat(refused.err()).contains("line 1", "skip_long_rows");
         Cli left = score(data, "--max_length", "30", "--skip_long_rows");
-        assertThat(left.err()).contains("none of the 2 samples");
+        assertThat(left.refusal()).contains("none of the 2 samples");
     }
 
     /** One list is in the model's order, and one has its two best answers swapped: τ = 1/3 and ρ = 1/2. */

@@ -1,6 +1,7 @@
 package dev.hone.testkit;
 
 import module java.base;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -22,9 +23,14 @@ public final class ExitCode {
 
     /** Returns the code. The caller must check it. */
     public int value() {
-        IGNORED.remove(this);
+        IGNORED.removeIf(code -> code.call == call);
         return value;
     }
+
+    @Override
+    public boolean equals(@Nullable Object other) { return other instanceof ExitCode code && code.value == value; }
+
+    @Override public int hashCode() { return value; }
 
     static void failIfIgnored() {
         if (IGNORED.isEmpty()) { return; }

@@ -182,10 +182,10 @@ class GenerateCommandTest {
         assertThat(neither.code()).isEqualTo(2);
         assertThat(neither.err()).contains("one of prompt and data");
         Cli range = Cli.run("generate", "--model", "nowhere", "--prompt", "x", "--top_p", "1.5", "--temperature", "-1");
-        assertThat(range.err()).contains("top_p", "temperature", "2 mistakes");
+        assertThat(range.refusal()).contains("top_p", "temperature", "2 mistakes");
         Cli reward = Cli.run("generate", "--model", "nowhere", "--prompt", "x", "--num_return_sequences", "2",
                 "--reward", "numeric_mach");
-        assertThat(reward.err()).contains("Did you mean numeric_match?").doesNotContain("nowhere");
+        assertThat(reward.refusal()).contains("Did you mean numeric_match?").doesNotContain("nowhere");
         Cli device = Cli.model("generate", "--prompt", "x", "--device", "cuda:7");
         assertThat(device.code()).isEqualTo(2);
         assertThat(device.err()).contains("device: found \"cuda:7\"").doesNotContain("    at ");

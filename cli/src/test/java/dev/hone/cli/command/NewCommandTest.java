@@ -76,7 +76,7 @@ class NewCommandTest {
         assertThat(folder.resolve("no")).doesNotExist();
         Cli untrained = Cli.run("new", "--out", folder.resolve("no").toString(), "--tokenizer_type", "trie", "--like",
                 Cli.MODEL.toString());
-        assertThat(untrained.err()).contains("tokenizer_type", "tokenizer_data");
+        assertThat(untrained.refusal()).contains("tokenizer_type", "tokenizer_data");
     }
 
     @Test

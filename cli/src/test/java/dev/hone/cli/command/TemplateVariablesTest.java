@@ -54,7 +54,7 @@ class TemplateVariablesTest {
             benchmark --chat true --max_completion_length 2                                        | gsm8k
             """)
     void settingAndColumnReachTheTemplate(String command, String rows) throws IOException {
-        assertThat(run(command, rows, "").err()).contains("thinking is on");
+        assertThat(run(command, rows, "").refusal()).contains("thinking is on");
         Cli setting = run(command, rows, "", "--chat_template_kwargs", "enable_thinking=false");
         assertThat(setting.code()).as(setting.err()).isZero();
         Cli column = run(command, rows, OFF, "--chat_template_kwargs", "{\"enable_thinking\": true}");

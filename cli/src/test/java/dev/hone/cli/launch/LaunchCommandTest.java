@@ -103,7 +103,7 @@ class LaunchCommandTest {
     @Test
     void mistakesAreToldOnce() {
         Cli none = Cli.run("launch", "--devices", "2");
-        assertThat(none.err()).contains("launch: found no method, expected a command that trains");
+        assertThat(none.refusal()).contains("launch: found no method, expected a command that trains");
         assertThat(Cli.run("launch", "--devices", "2", "doctor").refusal()).contains("found doctor");
         Cli wrong = Cli.run("launch", "--devices", "2", "sft", "--learning_rat", "1");
         assertThat(wrong.code()).isEqualTo(2);

@@ -123,7 +123,7 @@ class PluginCommandsTest {
     void aRewardAndAnEnvironmentScore() throws IOException {
         Cli ran = with(() -> run("grpo", "--max_steps", "1", "--max_completion_length", "4", "--reward",
                 "fixed(value=5)", "--environment", "warehouse"), shop);
-        assertThat(ran.err()).contains("no weight has changed in 1 step", "the same reward");
+        assertThat(ran.refusal()).contains("no weight has changed in 1 step", "the same reward");
         assertThat(Files.readAllLines(folder.resolve("grpo/rollouts.jsonl"))).isNotEmpty()
                 .allMatch(line -> line.contains("\"fixed\":5.0") && line.contains("\"reward\":8.0"));
     }

@@ -35,7 +35,7 @@ class TrlRecipesTest {
         }
         Cli cli = Cli.run(command, "--config", folder.resolve("recipe.yaml").toString());
         if (command.equals("grpo")) { // random weights earn none of its rewards
-            assertThat(cli.err()).contains("step 2/2", "no weight has changed in 2 steps", "the same reward");
+            assertThat(cli.refusal()).contains("step 2/2", "no weight has changed in 2 steps", "the same reward");
             return;
         }
         assertThat(cli.code()).as(cli.err()).isZero();
