@@ -95,7 +95,8 @@ final class RunStart {
         int writers = writers(plan);
         new Checks().require(writers == 1 || policy instanceof Decoder decoder && decoder.splits(writers),
                 "tensor_parallel_size", writers,
-                "at most " + policy.tensorRanks() + " for this model", policy.splitLimit())
+                (policy.tensorRanks() == 1 ? "" : "at most ") + policy.tensorRanks() + " for this model",
+                policy.splitLimit())
                 .done();
     }
 

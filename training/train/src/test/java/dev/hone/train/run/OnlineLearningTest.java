@@ -38,11 +38,13 @@ class OnlineLearningTest {
     void theRewardRises(String line) {
         OnlineRuns runs = OnlineRuns.in(folder);
         Stream<String> own = Arrays.stream(line.split(" ")).skip(1);
-        Stream<String> all = Stream.of("--max_steps", "30", "--learning_rate", "1e-2", "--lr_scheduler_type",
+        int steps = line.contains("--num_mini_batches 2") ? 60 : 30; // at least 15 generations
+        Stream<String> all = Stream.of("--max_steps", String.valueOf(steps), "--learning_rate", "1e-2",
+                "--lr_scheduler_type",
                 "constant", "--per_device_train_batch_size", "16", "--save_steps", "0");
         RunSummary summary = runs.run(line.split(" ")[0], "run", Stream.concat(own, all).toArray(String[]::new));
         double[] rewards = runs.history("run").curve("reward").ys();
-        assertThat(mean(rewards, 25, 30)).as("%s: %s", line, Arrays.toString(rewards))
+        assertThat(mean(rewards, steps - 5, steps)).as("%s: %s", line, Arrays.toString(rewards))
                 .isGreaterThan(mean(rewards, 0, 3) + 0.15);
         assertThat(summary.metrics()).containsKeys("loss", "grad_norm", "reward", "reward_std", "rewards/own/mean",
                 "completions/mean_length", "completions/clipped_ratio",

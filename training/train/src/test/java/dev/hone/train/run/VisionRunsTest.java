@@ -237,11 +237,12 @@ class VisionRunsTest {
         assertThatThrownBy(() -> run("sft", words)).hasMessageContaining(message);
     }
 
-    /** The collector must leave no dead objects in the heap, which it usually does to save time. */
+    /** Dead objects, soft caches and the threads' allocation buffers would count as used heap. The options remove them. */
     @Test
     void tenTimesTheImagesNeedNoMoreHeap() throws Exception {
         List<String> command = ChildJvm.command(ManyImages.class, "-Xmx48m", "-XX:TieredStopAtLevel=4",
-                "-XX:MarkSweepAlwaysCompactCount=1", "--add-modules=jdk.incubator.vector");
+                "-XX:MarkSweepAlwaysCompactCount=1", "-XX:SoftRefLRUPolicyMSPerMB=0", "-XX:TLABSize=8k",
+                "-XX:-ResizeTLAB", "--add-modules=jdk.incubator.vector");
         command.add("10000");
         Process process = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
         List<Long> heaps = process.inputReader().lines().map(Long::valueOf).toList();
