@@ -124,8 +124,9 @@ class CommandsTest {
         succeeds("generate --model %s --prompt Hello --max_new_tokens 4 --gpu_layers 1", MODEL);
         succeeds("score --model %s --data %s", MODEL, rows(ANSWERED));
         succeeds("score --reward %s %s", rewardModel(), rows(PAIR));
-        assertThat(NullDevice.run(words("gate --reward_model %s --data %s", rewardModel(), rows(PAIR)), "").text())
-                .as("equal scores fail the gate").contains("ties 100.0 %", "gate_accuracy");
+        NullDevice.Ran gate = NullDevice.run(words("gate --reward_model %s --data %s", rewardModel(), rows(PAIR)), "");
+        assertThat(gate.code()).as("equal scores fail the gate").isEqualTo(2);
+        assertThat(gate.text()).contains("ties 100.0 %", "gate_accuracy");
         succeeds("evaluate --model %s --data %s --reward exact_match --max_new_tokens 4 --out %s", MODEL,
                 rows(QUESTION),
                 folder.resolve("evaluation"));

@@ -47,7 +47,9 @@ class VisionTest {
                     model.vocabulary(), GPU);
             Tensor logProbs = model.head().logProbs(tape, model.hidden(tape, rows), rows);
             tape.backward(logProbs, Tensors.zerosLike(logProbs));
-            assertThat(model.parameters()).allMatch(parameter -> parameter.gradient().isPresent());
+            // The scalars of Gemma 4 are buffers, as in transformers.
+            assertThat(model.parameters()).filteredOn(parameter -> !parameter.name().endsWith("layer_scalar"))
+                    .allMatch(parameter -> parameter.gradient().isPresent());
         }
     }
 }
