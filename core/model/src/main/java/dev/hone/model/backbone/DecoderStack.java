@@ -298,7 +298,7 @@ final class DecoderStack implements LayerStack {
         return "No layer has heads to split.";
     }
 
-    /** What a layer has besides or instead of plain attention. */
+    /** Names the part of a layer that is not plain attention. */
     private String memory(int layer) { return sparse.containsKey(layer) ? "an indexer" : "a recurrent state"; }
 
     @Override public void virtual(Optional<TokenPrefix> tokens) {

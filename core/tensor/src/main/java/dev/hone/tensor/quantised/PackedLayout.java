@@ -37,7 +37,7 @@ record PackedLayout(Encoding encoding, int rows, int columns, int group, int zer
         Scales(int bytes) { this.bytes = bytes; }
     }
 
-    /** What each group has beside its scale, in the order of {@code products.c}. */
+    /** The kinds of offsets of a group, in the order of {@code products.c}. */
     enum Offsets {
         NONE,
         /** A number of the scales' type. */

@@ -229,7 +229,7 @@ public final class ChatTemplate {
     /** Whether the template for conversations with tools uses them. */
     public boolean writesTools() { return withTools.orElse(this).body().contains("tools"); }
 
-    /** The source without the defaults of a training, whose texts say nothing about the template's format. */
+    /** The source without the trained system prompt and variables. They are not part of the template's format. */
     String body() { return TemplateDefaults.read(source).body(); }
 
     /**
