@@ -117,12 +117,6 @@ public final class EvaluationOptions {
     }
 
     /** All settings of an evaluation. */
-    public interface All<B>
-            extends
-                CommonOptions.Model<B>,
-                CommonOptions.Data<B>,
-                MethodOptions.Reward<B>,
-                EvaluationOptions.Comparison<B>,
-                EvaluationOptions.Evaluation<B>,
-                EvaluationOptions.Judge<B> {}
+    public interface All<B> extends CommonOptions.Model<B>, CommonOptions.Data<B>, MethodOptions.Reward<B>,
+            EvaluationOptions.Comparison<B>, EvaluationOptions.Evaluation<B>, EvaluationOptions.Judge<B> {}
 }

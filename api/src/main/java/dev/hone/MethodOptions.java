@@ -274,9 +274,7 @@ public final class MethodOptions {
         default B rewardTimeout(Duration value) { return with("reward_timeout", value); }
         /** If only some rewards can score a completion, leave it out or add up these rewards. One of leave_out or
             sum_others. Default: leave_out. Key: {@code missing_scores}. */
-        default B missingScores(dev.hone.reward.Rewards.MissingScores value) {
-            return with("missing_scores", value);
-        }
+        default B missingScores(dev.hone.reward.Rewards.MissingScores value) { return with("missing_scores", value); }
         /** Divide rewards by the standard deviation of all rewards so far, without subtracting the mean (trlX's
             scale_reward: running). Default: false. Key: {@code scale_rewards_running}. */
         default B scaleRewardsRunning(boolean value) { return with("scale_rewards_running", value); }
@@ -384,7 +382,8 @@ public final class MethodOptions {
             truncated or masked. Default: token_truncate with max_staleness, samplers or int8_rollouts, otherwise
             none. One of none, token_truncate, token_mask, sequence_truncate or sequence_mask. Optional. Key:
             {@code importance_sampling_mode}. */
-        default B importanceSamplingMode(dev.hone.train.settings.RolloutSettings.Asynchronous.Correction value) {
+        default B importanceSamplingMode(dev.hone.train.settings.RolloutSettings.Asynchronous.Correction value)
+                {
             return with("importance_sampling_mode", value);
         }
         /** Maximum importance weight. A number above 0. Default: 3. Key: {@code importance_sampling_cap}. */
