@@ -242,7 +242,7 @@ public final class Evaluation {
         if (!(check.function() instanceof AnswerRules.NumericMatch rule)) { return check; }
         RewardFunction function = input -> {
             Score score = rule.score(input);
-            return score.equals(AnswerGrader.UNREADABLE) ? Score.of(0) : score;
+            return score.equals(Score.unusable(AnswerGrader.UNREADABLE)) ? Score.of(0) : score;
         };
         return new NamedReward(check.name(), function, check.weight());
     }

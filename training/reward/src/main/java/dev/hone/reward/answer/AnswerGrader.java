@@ -1,7 +1,6 @@
 package dev.hone.reward.answer;
 
 import module java.base;
-import dev.hone.reward.Score;
 import dev.hone.reward.answer.Answer.Parts;
 import dev.hone.reward.answer.Answer.Unknown;
 import dev.hone.reward.answer.Answer.Words;
@@ -17,8 +16,8 @@ import dev.hone.reward.answer.Scanner.Commas;
  * @param relativeTolerance maximum difference relative to the reference
  */
 public record AnswerGrader(double tolerance, double relativeTolerance) {
-    /** The score of an answer that cannot be read. Training leaves it out, and an evaluation counts it as wrong. */
-    public static final Score UNREADABLE = Score.unusable("the answer has an unknown form");
+    /** Why an answer has no score. Training leaves it out, and an evaluation counts it as wrong. */
+    public static final String UNREADABLE = "the answer has an unknown form";
     /** Number of characters at the end of a line that are searched for an unmarked answer. */
     private static final int LONGEST = 2000;
     /** References with more words are solutions, not answers. */

@@ -104,7 +104,7 @@ public final class AnswerRules {
                             : grader.grade(text.get(), reference))
                     .collect(Collectors.toSet());
             if (grades.contains(Grade.RIGHT)) { return Score.of(1); }
-            if (grades.contains(Grade.UNKNOWN_ANSWER)) { return AnswerGrader.UNREADABLE; }
+            if (grades.contains(Grade.UNKNOWN_ANSWER)) { return Score.unusable(AnswerGrader.UNREADABLE); }
             return grades.contains(Grade.WRONG)
                     ? Score.of(0)
                     : Score.unusable("the reference in " + fact + " is empty or has an unknown form");
