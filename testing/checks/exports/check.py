@@ -216,16 +216,21 @@ def llama_picture(programs: Path, export: Export) -> str:
     processor = transformers.AutoProcessor.from_pretrained(export.folder)
     model = export.model()
     family = model.config.model_type
-    if family == "gemma4":  # llama.cpp writes the published names of these tokens
+    if family.startswith("gemma4"):  # llama.cpp writes the published names of these tokens
         processor.boi_token, processor.eoi_token = "<|image>", "<image|>"
     marker = processor.boi_token if family == "gemma3" else processor.image_token
     if marker == "<|image_pad|>":
         marker = f"<|vision_start|>{marker}<|vision_end|>"
     image, data = picture("red", getattr(model.config.vision_config, "image_size", 48))  # needs no scaling
     inputs = processor(text=f"See{marker}It", images=[image], return_tensors="pt")
+    if family == "gemma4_unified":  # transformers has two masks for it; llama.cpp and Hone use that of generation
+        embeddings = model.get_input_embeddings()(inputs["input_ids"])
+        inputs["attention_mask"] = model.create_masks_for_generate(
+            model.config, embeddings, inputs["attention_mask"], None, None, inputs["mm_token_type_ids"]
+        )
     expected = model(**inputs).logits[0, -1].log_softmax(-1)
     count = str(int((inputs["input_ids"] == model.config.image_token_id).sum()))
-    limits = ["--image-min-tokens", count, "--image-max-tokens", count] if family == "gemma4" else []
+    limits = ["--image-min-tokens", count, "--image-max-tokens", count] if family.startswith("gemma4") else []
     text = "See\n\n<picture>\n\nIt" if family == "gemma3" else "See<picture>It"
     with llama_server(programs, export, "--mmproj", str(export.projector), *limits) as address:
         differences = next_token(address, export, {"prompt_string": text, "multimodal_data": [data]}, expected)

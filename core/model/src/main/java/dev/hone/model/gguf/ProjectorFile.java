@@ -25,11 +25,14 @@ import tools.jackson.databind.node.ObjectNode;
 public final class ProjectorFile {
     private static final String WEIGHT = ".weight";
     private static final String BIAS = ".bias";
+    /** llama.cpp recognises E2B and E4B by their width, and reads their image tokens in one direction. */
+    private static final Set<Integer> CAUSAL_GEMMA4_WIDTHS = Set.of(1536, 2560);
 
     private enum Type {
         IDEFICS3("idefics3", "idefics3 smolvlm", "mm.model.fc"),
         GEMMA3("gemma3", "gemma3", "mm.soft_emb_norm mm.input_projection"),
         GEMMA4("gemma4v", "gemma4", "mm.input_projection"),
+        GEMMA4_UNIFIED("gemma4uv", "gemma4_unified", "mm.input_projection"),
         LLAVA("mlp", "llava", "mm.0 mm.2"),
         QWEN25("qwen2.5vl_merger", "qwen2_5_vl", "v.post_ln mm.0 mm.2"),
         QWEN3("qwen3vl_merger", "qwen3_vl qwen3_5 qwen3_5_moe", "v.post_ln mm.0 mm.2");
@@ -66,7 +69,11 @@ public final class ProjectorFile {
         int depth = Collections.max(spec.layers().outputs());
         towerKeys(config.count("hidden_size"), depth);
         processorKeys(processor);
-        patches();
+        if (type == Type.GEMMA4_UNIFIED) {
+            normalisedPatches();
+        } else {
+            patches();
+        }
         for (int layer = 0; layer < depth; layer++) { layer(layer); }
         spec.layers().lastNorm().ifPresent(name -> module("v.post_ln", name));
         projector(spec.projectors().getFirst(), "", type.steps);
@@ -153,6 +160,28 @@ public final class ProjectorFile {
         patches.norm().ifPresent(name -> module("v.pre_ln", name));
     }
 
+    /** The input of a tower without layers: a linear layer between norms. */
+    private void normalisedPatches() {
+        VisionSpec.Patches patches = spec.patches();
+        List<String> norms = patches.flat().orElseThrow().norms();
+        channelsFirst("v.patch_norm.1" + WEIGHT, norms.getFirst() + WEIGHT);
+        channelsFirst("v.patch_norm.1" + BIAS, norms.getFirst() + BIAS);
+        channelsFirst("v.patch_embd" + WEIGHT, patches.name() + WEIGHT);
+        add("v.patch_embd" + BIAS, tensor(patches.name() + BIAS));
+        module("v.patch_norm.2", norms.getLast());
+        VisionSpec.Positions positions = patches.positions().orElseThrow();
+        changed("v.position_embd" + WEIGHT, positions.name(),
+                new long[]{2, positions.side(), spec.layers().size().width()}, values -> values.transpose(0, 1));
+        module("v.patch_norm.3", patches.norm().orElseThrow());
+    }
+
+    /** Reorders the last axis from [pixels, channels] to [channels, pixels]. */
+    private void channelsFirst(String role, String name) {
+        long[] shape = tensor(name).shape();
+        changed(role, name, shape,
+                values -> values.reshape(-1, shape[shape.length - 1] / 3, 3).transpose(1, 2).reshape(shape));
+    }
+
     private void layer(int layer) {
         VisionSpec.Names names = spec.layers().names();
         String block = "v.blk." + layer + ".";
@@ -207,6 +236,7 @@ public final class ProjectorFile {
                     add("v.std_bias", tensor(standard.buffers().getFirst()));
                     add("v.std_scale", tensor(standard.buffers().getLast()));
                 }
+                case Step.Rms(double epsilon) -> put("attention.layer_norm_epsilon", (float) epsilon);
                 case Step.Multiply multiply -> add(roles.next() + WEIGHT, tensor(multiply.name()));
                 case Step.Activate(Activation function) ->
                     require(function == Activation.GELU || function == Activation.GELU_TANH, "GELU in its projector");
@@ -260,6 +290,12 @@ public final class ProjectorFile {
 
     /** Says how llama.cpp sees differently from the model. */
     public Optional<String> warning() {
+        boolean bidirectional = type == Type.GEMMA3 || type == Type.GEMMA4_UNIFIED || type == Type.GEMMA4
+                && !CAUSAL_GEMMA4_WIDTHS.contains(keys.path("clip.vision.projection_dim").asInt());
+        if (bidirectional != spec.bidirectional()) {
+            return Optional.of("llama.cpp ignores this model's use_bidirectional_attention, so its answers about images"
+                    + " can differ");
+        }
         return spec.patches().classRow().map(any -> "llama.cpp pads this model's images and gives their patches other"
                 + " positions than transformers, so its answers about images can differ");
     }

@@ -66,6 +66,8 @@ class GgufExportTest {
                         YARN.formatted("\"mscale\": 1.0, \"mscale_all_dim\": 1.0, \"llama_4_scaling_beta\": 0.5"))),
                 Arguments.of("gpt_oss", Map.of("num_local_experts", "5", "num_experts_per_tok", "2", "sliding_window",
                         "8", "rope_parameters", YARN.formatted("\"truncate\": true"))),
+                Arguments.of("gpt_oss", Map.of("num_local_experts", "5", "num_experts_per_tok", "2", "sliding_window", "8",
+                        "head_dim", "64")),
                 Arguments.of("qwen3_5_text", Map.of("linear_num_key_heads", "2")),
                 Arguments.of("qwen3_5_moe_text", QWEN_EXPERTS),
                 Arguments.of("gemma4_text", Map.of("enable_moe_block", "true", "num_experts", "5", "top_k_experts", "2",
@@ -135,7 +137,7 @@ class GgufExportTest {
     @CsvSource({"smolvlm, idefics3, mm.model.fc.weight", "gemma3, gemma3, mm.soft_emb_norm.weight",
             "llava, mlp, v.class_embd", "qwen2_5_vl, qwen2.5vl_merger, v.blk.1.attn_k.bias",
             "qwen3_vl, qwen3vl_merger, v.deepstack.0.fc2.weight", "qwen3_5, qwen3vl_merger, v.patch_embd.weight.1",
-            "gemma4, gemma4v, v.blk.1.ffn_up.output_max"})
+            "gemma4, gemma4v, v.blk.1.ffn_up.output_max", "gemma4_unified, gemma4uv, v.patch_norm.3.bias"})
     void aModelThatSeesGetsAProjectorFile(String name, String type, String tensor) throws IOException {
         GgufExport.Report report = GgufExport.write(seeing(name), folder.resolve(name + ".gguf"), Kind.F16, List.of(),
                 true);
@@ -144,6 +146,14 @@ class GgufExportTest {
             assertThat(file.metadata().path("clip.projector_type").asString()).isEqualTo(type);
             assertThat(file.tensors()).extracting(GgufFile.Entry::name).contains(tensor).doesNotHaveDuplicates();
         }
+    }
+
+    @Test
+    void anotherMaskInLlamaCppGetsAWarning() throws IOException {
+        Path config = seeing("gemma4_unified").resolve("config.json");
+        Files.writeString(config, Files.readString(config).replace("\"vision\"", "null"));
+        assertThat(GgufExport.write(config.getParent(), folder.resolve("causal.gguf"), Kind.F16, List.of(), true)
+                .warnings()).anyMatch(warning -> warning.contains("use_bidirectional_attention"));
     }
 
     @Test
@@ -192,7 +202,7 @@ class GgufExportTest {
         List<Integer> layers = switch (name) {
             case "gemma3" -> List.of(0, 0, 0, 0, 0, 1);
             case "qwen3_5" -> List.of(1, 2);
-            case "gemma4" -> List.of(1, 0, 2);
+            case "gemma4", "gemma4_unified" -> List.of(1, 0, 2);
             default -> IntStream.range(0, text.path("num_hidden_layers").asInt()).boxed().toList();
         };
         JsonNode kinds = text.put("num_hidden_layers", layers.size()).remove("layer_types");
@@ -203,10 +213,11 @@ class GgufExportTest {
                 text.withObjectProperty("rope_parameters").putArray("mrope_section").add(3).add(3).add(2);
             case "gemma3" -> text.remove(List.of("layer_types", "_sliding_window_pattern")).put("sliding_window", 128)
                     .set("query_pre_attn_scalar", text.get("head_dim"));
-            case "gemma4" -> {
+            case "gemma4", "gemma4_unified" -> {
                 ObjectNode sizes = text.put("sliding_window", 128).withObjectProperty("per_layer_config");
                 sizes.set("1", sizes.remove("0"));
-                config.withObjectProperty("vision_config").put("num_attention_heads", 2);
+                text.put("use_bidirectional_attention", "vision");
+                if (name.equals("gemma4")) { config.withObjectProperty("vision_config").put("num_attention_heads", 2); }
             }
             default -> {
             }
