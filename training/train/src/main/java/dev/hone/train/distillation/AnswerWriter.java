@@ -11,6 +11,8 @@ import dev.hone.tensor.collective.Collective;
 import dev.hone.text.encode.Example;
 import dev.hone.train.data.Microbatches;
 import dev.hone.text.encode.Packed;
+import dev.hone.train.online.collect.CompletionSource;
+import dev.hone.train.online.collect.LocalSource;
 import dev.hone.train.settings.TeacherSettings;
 import dev.hone.train.offline.ReferenceModel;
 
@@ -51,11 +53,12 @@ record AnswerWriter(TeacherSettings settings, StoppingCriteria stop, long seed) 
     /** Replaces the replies of the rows with completions of the model. Only the completions have a loss. */
     List<Example> answered(ReferenceModel writer, List<Example> rows, long step, Collective ranks) {
         List<int[]> prompts = rows.stream().map(AnswerWriter::prompt).toList();
-        List<PromptTokens> own = ranks.share(PromptTokens.of(prompts));
         GenerationConfig generation = new GenerationConfig(settings.maxNewTokens(), 1,
                 Sampling.of(settings.temperature(), seed + STEP * step), stop);
-        List<int[]> written = writer.reading(() -> new RolloutEngine(writer.decoder()).generate(own, generation))
-                .stream().map(Rollout::completionIds).toList();
+        List<int[]> written = writer.reading(() -> {
+            CompletionSource source = new LocalSource(writer.decoder(), RolloutEngine::builder, Collective.ALONE);
+            return source.generate(source.share(PromptTokens.of(prompts), ranks), generation);
+        }).stream().map(Rollout::completionIds).toList();
         List<int[]> answers = Microbatches.joined(ranks, written, int[].class);
         return IntStream.range(0, rows.size())
                 .mapToObj(i -> new Example(Example.of(prompts.get(i), List.of(answers.get(i))).packed())).toList();
