@@ -6,6 +6,7 @@ from typing import Any
 
 from processes import read_rows
 
+PUBLISHER = "HuggingFaceTB/"
 SMALL, REAL, LARGE = "SmolLM2-135M-Instruct", "SmolLM2-1.7B-Instruct", "random-qwen3-8b"
 WORDS = ["river", "stone", "window", "paper", "garden", "silver", "winter", "morning", "bridge", "candle", "forest"]
 

@@ -1,7 +1,7 @@
 """Measures Hone in turn with llama.cpp or TRL, and writes the tables of docs/performance.md.
 
-Run it with the Python that has TRL, on an idle machine. WORK/speed.jsonl keeps the measurements, so a later call can
-repeat some jobs. With --jobs and no job, it only writes the tables.
+Run it on an idle machine. It installs missing peers into WORK. WORK/speed.jsonl keeps the measurements, so a later
+call can repeat some jobs. With --jobs and no job, it only writes the tables.
 """
 
 import argparse
@@ -19,8 +19,8 @@ from pathlib import Path
 from statistics import median
 from typing import Any
 
-from huggingface_hub import snapshot_download
-from jobs import JOBS, LARGE, REAL, SMALL, Load, Serving, Training, rows, words
+import peers
+from jobs import JOBS, LARGE, PUBLISHER, REAL, SMALL, Load, Serving, Training, rows, words
 from processes import Server, flags, read_rows, run, serve, write_rows
 
 Row = dict[str, Any]
@@ -29,8 +29,12 @@ PAGE = BENCH.parent / "docs/performance.md"
 TOKEN_TOLERANCE = 0.03  # the sides may differ in an end token or a line break for each row
 
 
-def model_folder(name: str) -> str:
-    return str(snapshot_download(f"HuggingFaceTB/{name}", allow_patterns=["*.json", "model.safetensors"]))
+def python(options: argparse.Namespace) -> Path:
+    return Path(options.python or peers.python(options.work))
+
+
+def llama(program: str, options: argparse.Namespace) -> Path:
+    return Path(options.llama or peers.llama(options.work), program)
 
 
 def gguf_file(model: str, kind: str, options: argparse.Namespace) -> Path:
@@ -38,11 +42,11 @@ def gguf_file(model: str, kind: str, options: argparse.Namespace) -> Path:
     if file.exists():
         return file
     if model == LARGE:
-        run(sys.executable, BENCH / "random_gguf.py", gguf_file(SMALL, "f16", options), file)
+        run(python(options), BENCH / "random_gguf.py", gguf_file(SMALL, "f16", options), file)
     elif kind == "f16":
-        run(options.hone, "export", *flags(model=model_folder(model), out=file, type=kind))
+        run(options.hone, "export", *flags(model=PUBLISHER + model, out=file, type=kind))
     else:
-        run(options.llama / "llama-quantize", gguf_file(model, "f16", options), file, kind)
+        run(llama("llama-quantize", options), gguf_file(model, "f16", options), file, kind)
     return file
 
 
@@ -71,7 +75,7 @@ def serving(job: Serving, options: argparse.Namespace) -> Iterator[Row]:
         servers = {}
         for side in options.sides:
             if side == "peer":
-                command = [options.llama / "llama-server", "--parallel", job.slots, "--ctx-size", job.context]
+                command = [llama("llama-server", options), "--parallel", job.slots, "--ctx-size", job.context]
             else:
                 command = [getattr(options, side), "serve", *flags(**job.settings)]
             server = servers[side] = stack.enter_context(serve(*command, *flags(model=file, threads=options.threads)))
@@ -96,17 +100,17 @@ def train(job: Training, side: str, options: argparse.Namespace) -> Row:
     shutil.rmtree(out, ignore_errors=True)
     kind = job.peer_rows if side == "peer" and job.peer_rows else job.rows
     data = write_rows(options.work / f"{kind}.jsonl", rows(kind, options.data, job.batch, options.steps))
-    settings: Row = {"model": model_folder(job.model), "data": str(data), "out": str(out), **job.settings}
+    settings: Row = {"model": PUBLISHER + job.model, "data": str(data), "out": str(out), **job.settings}
     settings.update(max_steps=options.steps, per_device_train_batch_size=job.batch, logging_steps=1)
     settings.update(threads=options.threads, dtype=options.dtype)
     if job.method == "ppo":
         scorer = options.work / "reward-model"
         if not scorer.exists():
-            run(sys.executable, BENCH / "peer.py", "scorer", json.dumps(settings | {"out": str(scorer)}))
+            run(python(options), BENCH / "peer.py", "scorer", json.dumps(settings | {"out": str(scorer)}))
         settings.update(reward_model=str(scorer), value_model=str(scorer))
     if side == "peer" and not job.peer_rows:
-        python = options.ppo_python if job.method == "ppo" else sys.executable
-        finished = run(python, BENCH / "peer.py", job.method, json.dumps(settings | job.peer_settings))
+        trl = peers.ppo_python(options.work, python(options)) if job.method == "ppo" else [python(options)]
+        finished = run(*trl, BENCH / "peer.py", job.method, json.dumps(settings | job.peer_settings))
     else:
         hone = options.earlier if side == "earlier" else options.hone
         finished = run(hone, job.method, *flags(**settings, shuffle_dataset=False, samples=0, save_steps=0))
@@ -165,8 +169,8 @@ def arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("data", type=Path, help="a folder with gsm8k/train.jsonl and snips/train.jsonl")
     parser.add_argument("work", type=Path)
-    parser.add_argument("--llama", type=Path, default="llama.cpp/build/bin", help="built for this processor")
-    parser.add_argument("--ppo-python", default=sys.executable, help="a Python with TRL 1.12")
+    parser.add_argument("--llama", type=Path, help="a folder with llama.cpp's programs, built for this processor")
+    parser.add_argument("--python", type=Path, help="a Python with the packages of requirements.txt")
     parser.add_argument("--jobs", nargs="*", choices=JOBS, default=list(JOBS))
     parser.add_argument("--rounds", type=int, default=3)
     parser.add_argument("--steps", type=int, default=2, help="of each training run; the first is not counted")

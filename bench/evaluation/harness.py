@@ -1,11 +1,11 @@
-"""Compares `hone benchmark` with lm-evaluation-harness: scores and time, on the same model and files.
+"""Compares `hone benchmark` with lm-evaluation-harness: the scores on the same model and files.
 
-HONE="./hone" python harness.py MODEL GSM8K_TEST REVIEWS WORK_DIR [ROUNDS]
+HONE="./hone" python harness.py MODEL GSM8K_TEST REVIEWS WORK_DIR
 
 MODEL is a folder or hub name. GSM8K_TEST is the test file of GSM8K. REVIEWS is the folder of the sentence polarity
 data (rt-polarity.pos, rt-polarity.neg), from which the script makes questions in the forms of ARC (four texts to choose
 from) and MMLU (four letters, after five examples). BENCH_ARC, BENCH_MMLU and BENCH_GSM8K set the numbers of questions,
-BENCH_BATCH the batch size of the harness. Both sides compute in float32, and each time is that of a whole command. With
+BENCH_BATCH the batch size of the harness. Both sides compute in float32. With
 BENCH_URL, the address of `hone serve --model MODEL --dtype fp32`, the harness also computes its scores through that
 server. Needs lm-evaluation-harness (pip install "lm_eval[api,hf]").
 """
@@ -15,13 +15,10 @@ import json
 import os
 import pathlib
 import shlex
-import statistics
 import subprocess
 import sys
-import time
 
 model, gsm8k, reviews, work = sys.argv[1:5]
-rounds = int(sys.argv[5]) if len(sys.argv) > 5 else 2
 sizes = {name: int(os.environ.get(f"BENCH_{name.upper()}", size)) for name, size in (("arc", 200), ("mmlu", 50), ("gsm8k", 64))}
 hone = shlex.split(os.environ.get("HONE", "./hone"))
 work = pathlib.Path(work).absolute()
@@ -68,36 +65,27 @@ task("mmlu", "mmlu/default/_default_template_yaml", {
     "num_fewshot": SHOTS, "dataset_kwargs": {"data_files": {"test": f"{work}/mmlu.jsonl", "dev": f"{work}/shots.jsonl"}}})
 
 
-def seconds(command):
-    begun = time.perf_counter()
+def run(command):
     with open(work / "log.txt", "a") as log:
         subprocess.run(command, check=True, stdout=log, stderr=log)
-    return time.perf_counter() - begun
 
 
 def harness(name, kind="hf", arguments=f"pretrained={model},dtype=float32"):
     out = work / f"harness-{name}"
-    taken = seconds([sys.executable, "-m", "lm_eval", "--model", kind, "--model_args", arguments, "--device", "cpu",
-                     "--tasks", f"{work}/same_{name}.yaml", "--batch_size", os.environ.get("BENCH_BATCH", "32"), "--output_path", str(out)])
+    run([sys.executable, "-m", "lm_eval", "--model", kind, "--model_args", arguments, "--device", "cpu",
+         "--tasks", f"{work}/same_{name}.yaml", "--batch_size", os.environ.get("BENCH_BATCH", "32"), "--output_path", str(out)])
     results = json.loads(max(out.rglob("results*.json"), key=os.path.getmtime).read_text())["results"][f"same_{name}"]
-    return taken, {key: value for key, value in results.items() if isinstance(value, float) and "stderr" not in key}
+    return {key: value for key, value in results.items() if isinstance(value, float) and "stderr" not in key}
 
 
 def ours(name):
     shots = ["--shots", str(SHOTS), "--shot_data", f"{work}/shots.jsonl"] if name == "mmlu" else []
-    taken = seconds([*hone, "benchmark", "--model", model, "--dtype", "fp32", "--data", f"{work}/{name}.jsonl", "--out", f"{work}/{name}", *shots])
-    return taken, {key: score["value"] for key, score in json.load(open(work / name / "benchmark.json"))["scores"].items()}
+    run([*hone, "benchmark", "--model", model, "--dtype", "fp32", "--data", f"{work}/{name}.jsonl", "--out", f"{work}/{name}", *shots])
+    return {key: score["value"] for key, score in json.load(open(work / name / "benchmark.json"))["scores"].items()}
 
 
 for name in [each for each, size in sizes.items() if size]:
-    times = {harness: [], ours: []}
-    for turn in range(rounds):
-        for side in (ours, harness) if turn % 2 else (harness, ours):
-            taken, scores = side(name)
-            times[side].append(taken)
-            print(name, side.__name__, f"{taken:.1f} s", scores, flush=True)
-    a, b = (statistics.median(each) for each in times.values())
-    print(f"{name}: harness {a:.1f} s, hone {b:.1f} s, {a / b:.2f} times as fast", flush=True)
+    print(name, "harness", harness(name), "hone", ours(name), flush=True)
     if url := os.environ.get("BENCH_URL"):
         served = f"model={model},base_url={url}/v1/completions,tokenizer={model},num_concurrent=2,max_length=2048,timeout=3600"
-        print(name, "harness through hone serve", harness(name, "local-completions", served)[1], flush=True)
+        print(name, "harness through hone serve", harness(name, "local-completions", served), flush=True)

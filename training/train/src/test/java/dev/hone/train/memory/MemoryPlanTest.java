@@ -16,7 +16,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What follows from an estimate; how near it comes is measured by {@code MemoryStudy} in bench. */
+/** What follows from an estimate; how near it comes is measured by {@code ForecastStudy} in bench. */
 class MemoryPlanTest {
     private Decoder policy;
 

@@ -1,4 +1,0 @@
-@NullMarked
-package dev.hone.bench.learning;
-
-import org.jspecify.annotations.NullMarked;
