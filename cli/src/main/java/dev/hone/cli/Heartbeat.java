@@ -4,11 +4,13 @@ import module java.base;
 
 /**
  * Tells the user that a command is still working if it has printed nothing for some seconds. On a terminal, the text
- * stands behind the cursor and the next output removes it. Elsewhere it is a line.
+ * stands behind the cursor and the next output removes it. A log gets a line only after a long silence, and each
+ * further line needs twice as long a silence.
  */
 public final class Heartbeat implements AutoCloseable {
     /** With the interval between two looks, a command is silent for less than 5 seconds. */
     private static final Duration SILENCE = Duration.ofSeconds(4);
+    private static final Duration SILENCE_IN_LOG = Duration.ofMinutes(2);
     private static final Duration LOOKS = Duration.ofMillis(500);
     private static final String SAVE_CURSOR = "\u001b7";
     private static final String RESTORE_CURSOR = "\u001b8";
@@ -19,6 +21,7 @@ public final class Heartbeat implements AutoCloseable {
     private final LongSupplier nanoTime;
     private final Thread thread = Thread.ofPlatform().daemon().name("heartbeat").unstarted(this::beat);
     private final long begun;
+    private Duration silence;
     private long printed;
     private boolean inLine;
     private boolean shown;
@@ -32,6 +35,7 @@ public final class Heartbeat implements AutoCloseable {
         this.nanoTime = nanoTime;
         this.begun = nanoTime.getAsLong();
         this.printed = begun;
+        this.silence = inPlace ? SILENCE : SILENCE_IN_LOG;
     }
 
     /** Starts to watch a command, which must use {@link #terminal}. */
@@ -117,7 +121,7 @@ public final class Heartbeat implements AutoCloseable {
     /** Prints the text if the command has been silent for too long. */
     synchronized void look() {
         long now = nanoTime.getAsLong();
-        if (closed || paused || now - printed < SILENCE.toNanos() || inLine && !inPlace) { return; }
+        if (closed || paused || now - printed < silence.toNanos() || inLine && !inPlace) { return; }
         String seconds = Duration.ofNanos(now - begun).toSeconds() + " s";
         String text = "still working, " + seconds;
         if (inPlace) {
@@ -125,6 +129,7 @@ public final class Heartbeat implements AutoCloseable {
             plain.err().flush();
         } else {
             plain.note(text);
+            silence = silence.multipliedBy(2);
         }
         shown = inPlace;
         printed = now;

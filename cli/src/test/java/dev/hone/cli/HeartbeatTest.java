@@ -21,16 +21,15 @@ class HeartbeatTest {
     }
 
     @Test
-    void onlySilenceIsFilled() {
+    void aLogGetsFewLinesHoweverSlowTheStepsAre() {
         try (Heartbeat heartbeat = heartbeat(InputStream.nullInputStream(), false)) {
-            lookAt(3, heartbeat);
-            heartbeat.terminal().note("loading");
-            lookAt(6, heartbeat);
-            lookAt(7, heartbeat);
-            lookAt(8, heartbeat);
-            lookAt(11, heartbeat);
+            for (int second = 1; second <= 1800; second++) {
+                lookAt(second, heartbeat);
+                if (second % 600 == 0) { heartbeat.terminal().note("step"); }
+            }
         }
-        assertThat(err.toString().lines()).containsExactly("loading", "still working, 7 s", "still working, 11 s");
+        assertThat(err.toString().lines()).containsExactly("still working, 120 s", "still working, 360 s", "step",
+                "still working, 1080 s", "step", "step");
         assertThat(out.size()).isZero();
     }
 
