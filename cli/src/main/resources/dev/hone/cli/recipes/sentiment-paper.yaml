@@ -15,6 +15,8 @@ stages:
     data: stanfordnlp/imdb:plain_text/train
     shortest_limit: 4             # completions of 4 to 16 tokens
     critic: shared                # a value head on the policy, instead of a second model
+    value_head_init: normal       # as in TRL; zero is the better start for GPT-2
+    clip_critic_separately: false
     per_device_train_batch_size: 256
     num_ppo_epochs: 4
     num_train_epochs: 1

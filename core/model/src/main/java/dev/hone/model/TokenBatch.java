@@ -115,6 +115,8 @@ public record TokenBatch(Tensor ids, Tensor positions, Packed packed, Tensor tar
         int[] ids = packed.ids().clone();
         int[] before = packed.predecessors();
         int[] positions = positions(before);
+        int last = Math.max(0, longest(packed, given) - 1); // padding may be longer than the model's table of positions
+        for (int i = packed.starts()[given]; i < ids.length; i++) { positions[i] = Math.min(positions[i], last); }
         for (int i = 0; i < ids.length; i++) {
             ids[i] = ImageTokens.isImage(ids[i]) ? 0 : requireKnown(ids[i], positions[i], vocabulary);
         }
@@ -204,7 +206,15 @@ public record TokenBatch(Tensor ids, Tensor positions, Packed packed, Tensor tar
     public int sequences() { return packed.sequences(); }
 
     /** Positions of the longest sequence, including shared and virtual tokens. */
-    public int longest() { return before + IntStream.range(0, sequences()).map(packed::length).max().orElse(0); }
+    public int longest() { return before + longest(packed, sequences()); }
+
+    /** Like {@link #longest()}, without the padding. All {@code positions} are below this number. */
+    @Internal
+    public int longestUnpadded() { return before + longest(packed, given); }
+
+    private static int longest(Packed packed, int sequences) {
+        return IntStream.range(0, sequences).map(packed::length).max().orElse(0);
+    }
 
     /** P, the number of targets including padding. */
     public long predicted() { return targets.count(); }

@@ -272,7 +272,7 @@ public sealed class Decoder extends Backbone implements Model permits CriticBran
     }
 
     LayerInput enter(Tape tape, TokenBatch rows, ForwardOptions.EmbeddingChange embedded) {
-        requireFits(virtualTokens() + rows.longest());
+        requireFits(virtualTokens() + rows.longestUnpadded());
         if (virtual.orElse(null) instanceof TokenPrefix.Embedded prompt) {
             VirtualRows wide = VirtualRows.of(rows, virtualTokens(), vocabulary());
             Tensor tokens = embedded.change(tape, tokens(tape, rows.ids()), rows);

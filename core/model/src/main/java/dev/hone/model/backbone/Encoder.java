@@ -68,9 +68,10 @@ public final class Encoder extends Backbone {
             ObjIntConsumer<Tensor> entering) {
         applyDropout(tape, options);
         rows.requireSeparate("an encoder's attention is bidirectional");
-        if (spec.embedding().learnedPositions() && rows.longest() > longest()) {
-            throw new ModelException("a sequence of " + rows.longest() + " tokens, expected at most " + longest()
-                    + ", the model's learned positions: shorten max_length");
+        if (spec.embedding().learnedPositions() && rows.longestUnpadded() > longest()) {
+            throw new ModelException(
+                    "a sequence of " + rows.longestUnpadded() + " tokens, expected at most " + longest()
+                            + ", the model's learned positions: shorten max_length");
         }
         requireKnown(tokenTypes, rows.tokens());
         Tensor embedded = options.embedded().change(tape, embed(tape, rows, tokenTypes), rows);

@@ -2,11 +2,12 @@ package dev.hone.objective.policy;
 
 import module java.base;
 import dev.hone.config.Checks;
+import dev.hone.config.Internal;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
 import dev.hone.objective.Estimate;
-import dev.hone.objective.advantage.Experience;
 import dev.hone.objective.advantage.Advantage.Gae;
+import dev.hone.objective.advantage.Experience;
 import dev.hone.objective.advantage.Statistics;
 
 /**
@@ -28,6 +29,11 @@ public record Lagrangian(
         @Setting(value = "128", min = 1, doc = "Number of recent episodes whose mean cost is compared with"
                 + " threshold.")
         int episodeCostWindowSize) {
+    /** The least λ for standardised costs. Without it, λ would need long to recover from a time below the threshold. */
+    private static final double LEAST_LAMBDA = 0.01;
+    /** The largest excess that counts in an update, in standard deviations. */
+    private static final double LARGEST_EXCESS = 2;
+
     public Lagrangian {
         Checks.ranges(Lagrangian.class, threshold, lambdaInit, lambdaMax, lambdaLr, lambdaUpdateDelaySteps,
                 episodeCostWindowSize)
@@ -57,12 +63,32 @@ public record Lagrangian(
          * recent costs − threshold)·λ, at most log λ_max. The costs exclude the KL penalty; NaN is ignored.
          */
         public Multiplier after(double... episodeCosts) {
+            return updated(episodeCosts, excess -> eta + settings.lambdaLr * excess * lambda());
+        }
+
+        /**
+         * Like {@link #after}, at a speed that does not depend on the unit of the costs: η + lr·excess/deviation.
+         *
+         * @param deviation standard deviation of the costs; if it is 0, only the sign of the excess counts
+         */
+        @Internal
+        public Multiplier afterStandardised(double deviation, double[] episodeCosts) {
+            double least = Math.log(Math.min(LEAST_LAMBDA, settings.lambdaInit));
+            return updated(episodeCosts, excess -> {
+                double standardised = deviation > 0 ? excess / deviation : Math.signum(excess);
+                return Math.max(least,
+                        eta + settings.lambdaLr * Math.clamp(standardised, -LARGEST_EXCESS, LARGEST_EXCESS));
+            });
+        }
+
+        /** @param rule computes the next η from the excess of the mean cost over the threshold */
+        private Multiplier updated(double[] episodeCosts, DoubleUnaryOperator rule) {
             List<Double> all = new ArrayList<>(costs);
             for (double cost : episodeCosts) { if (!Double.isNaN(cost)) { all.add(cost); } }
             List<Double> newest = all.subList(Math.max(0, all.size() - settings.episodeCostWindowSize), all.size());
             boolean moves = steps >= settings.lambdaUpdateDelaySteps && !newest.isEmpty();
             double excess = newest.stream().mapToDouble(cost -> cost).average().orElse(0) - settings.threshold;
-            double next = moves ? eta + settings.lambdaLr * excess * lambda() : eta;
+            double next = moves ? rule.applyAsDouble(excess) : eta;
             return new Multiplier(settings, Math.min(next, Math.log(settings.lambdaMax)), steps + 1, newest);
         }
 
@@ -74,9 +100,17 @@ public record Lagrangian(
          * @param costs with the values of the cost critic
          */
         public Estimates estimate(Gae gae, Experience rewards, Experience costs) {
+            return estimate(gae, rewards, costs, 1);
+        }
+
+        /** @param scale converts the advantages of the costs to the unit of the rewards */
+        @Internal
+        public Estimates estimate(Gae gae, Experience rewards, Experience costs, double scale) {
             Estimate rewardEstimate = gae.unwhitened().of(rewards);
             Estimate caused = gae.unwhitened().of(costs);
-            double[][] advantages = combined(rewardEstimate.advantages(), caused.advantages());
+            double[][] scaled = Arrays.stream(caused.advantages())
+                    .map(tokens -> Arrays.stream(tokens).map(each -> each * scale).toArray()).toArray(double[][]::new);
+            double[][] advantages = combined(rewardEstimate.advantages(), scaled);
             return new Estimates(List.of(rewardEstimate, caused),
                     gae.whitenAdvantages() ? Statistics.whitened(advantages, true) : advantages);
         }

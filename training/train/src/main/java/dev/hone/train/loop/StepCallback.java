@@ -1,8 +1,10 @@
 package dev.hone.train.loop;
 
 import module java.base;
+import dev.hone.tensor.autograd.Parameter;
 import dev.hone.train.checkpoint.Stateful;
 import dev.hone.train.data.Batch;
+import dev.hone.train.optim.Optimizer;
 
 /**
  * Receives events of a {@link Trainer}'s steps. Callbacks are independent of each other. All ranks make the same calls.
@@ -29,6 +31,12 @@ public interface StepCallback extends Stateful {
 
     /** @param steps number of completed steps, including the one that has just changed the weights */
     default void stepped(long steps) {}
+
+    /** Like {@link #stepped(long)}, for callbacks that read the optimizer's state. */
+    default void stepped(long steps, Optimizer optimizer) { stepped(steps); }
+
+    /** Returns groups of parameters whose gradients are clipped by the norm of their group alone. */
+    default List<List<Parameter>> clippedSeparately() { return List.of(); }
 
     /** Returns a warning for the user based on the metrics of a step. */
     default Optional<String> warning(Map<String, Double> metrics) { return Optional.empty(); }

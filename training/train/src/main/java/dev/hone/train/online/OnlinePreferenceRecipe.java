@@ -4,6 +4,7 @@ import module java.base;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.objective.LossDivisors;
 import dev.hone.objective.Metrics;
+import dev.hone.objective.Need;
 import dev.hone.objective.Objective;
 import dev.hone.objective.PairInputs;
 import dev.hone.objective.XpoInputs;
@@ -29,7 +30,6 @@ import dev.hone.train.offline.ReferenceModel;
 import dev.hone.train.online.collect.RolloutCollector;
 import dev.hone.train.online.experience.ComparisonMaker;
 import dev.hone.train.online.experience.ExperienceMaker;
-import dev.hone.train.plan.PlannedModel.Use;
 import dev.hone.train.plan.RunPlan;
 
 /** Trains a policy on comparisons of its completions. */
@@ -48,7 +48,8 @@ public final class OnlinePreferenceRecipe extends OnlineRecipe<Decoder> {
 
     @Override public Training prepare(Run run, Decoder policy) {
         boolean shared = sharesPrompt(run, policy);
-        Optional<ReferenceModel> reference = plan.model(Use.REFERENCE).map(model -> frozen(run, model, policy));
+        Optional<ReferenceModel> reference = reference(run, policy);
+        Optional<ReferenceModel> inLoss = reference.filter(_ -> objective.needs().contains(Need.REFERENCE));
         Sources sources = sources(run, policy);
         StepPlan steps = run.plan(size(shared, List.of()));
         Optional<RolloutCollector> rival = reference.filter(model -> online.rival())
@@ -56,11 +57,12 @@ public final class OnlinePreferenceRecipe extends OnlineRecipe<Decoder> {
         ExperienceMaker maker = new ComparisonMaker(online.comparison().orElseThrow(),
                 rollouts.maskTruncatedCompletions(), rival,
                 Optional.empty(), shared,
-                rows -> reference.isEmpty() || rows.isEmpty() ? rows : withReference(rows, reference.get(), steps));
+                rows -> inLoss.isEmpty() || rows.isEmpty() ? rows : withReference(rows, inLoss.get(), steps));
+        maker = withKlMetric(maker, reference, shared && online.samples() <= plan.completionsPerRow(), run, steps);
         TrainStep step = step(new CompletionReader(policy, steps.options(), Optional.empty(), rollouts.drawnAt())
                 .serving(objective));
         return new Training(batches(run, sources, maker, steps), step, evaluation(sources.of(policy)), samples(policy))
-                .with(reference.map(model -> new ChosenAlarm()));
+                .with(inLoss.map(model -> new ChosenAlarm())).with(klLimit(policy));
     }
 
     @SuppressWarnings("unchecked") // the input class is the type argument of the objective

@@ -40,7 +40,9 @@ import dev.hone.train.online.collect.RewardFunctions;
 import dev.hone.train.online.collect.RolloutCollector;
 import dev.hone.train.online.collect.RolloutSampling;
 import dev.hone.train.online.experience.ExperienceMaker;
+import dev.hone.train.online.experience.KlMeter;
 import dev.hone.train.online.remote.Samplers;
+import dev.hone.train.online.step.KlLimit;
 import dev.hone.train.plan.OnlinePlan;
 import dev.hone.train.plan.PlannedModel;
 import dev.hone.train.plan.PlannedModel.Weights;
@@ -201,6 +203,24 @@ public abstract class OnlineRecipe<M extends Model> implements Recipe<M> {
     RolloutBatches batches(Run run, Sources sources, ExperienceMaker maker, StepPlan steps) {
         return run.own(new RolloutBatches(online, order(), sources.training(), sources.background(), maker, steps,
                 run.listener()));
+    }
+
+    Optional<ReferenceModel> reference(Run run, Decoder policy) {
+        return plan.model(PlannedModel.Use.REFERENCE).map(planned -> frozen(run, planned, policy));
+    }
+
+    /** @param shared whether a micro-batch has room for a whole group that shares its prompt */
+    ExperienceMaker withKlMetric(ExperienceMaker maker, Optional<ReferenceModel> reference, boolean shared, Run run,
+            StepPlan steps) {
+        return reference.isEmpty() || online.klSamples() == 0
+                ? maker
+                : new KlMeter(maker, reference.get(), online.klSamples(), rollouts.drawnAt(), shared,
+                        steps.microbatches(), run.placement());
+    }
+
+    KlLimit klLimit(M model) {
+        return new KlLimit(model.parameters(),
+                new KlLimit.Limits(online.klLimit(), rollouts.generationKlLimit(), rollouts.steps()));
     }
 
     /** The mean reward of one completion per held-out prompt; empty without held-out prompts. */

@@ -1,6 +1,7 @@
 package dev.hone.train.online;
 
 import module java.base;
+import dev.hone.config.Checks;
 import dev.hone.model.ModelException;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.head.ActorCritic;
@@ -44,9 +45,9 @@ import dev.hone.train.online.experience.ExperienceMaker;
 import dev.hone.train.online.experience.OptimalValues;
 import dev.hone.train.online.experience.ReplayBuffer;
 import dev.hone.train.online.experience.SolutionTeacher;
+import dev.hone.train.online.step.CriticUpdates;
 import dev.hone.train.online.step.HintedTeacher;
 import dev.hone.train.online.step.ImportanceWeights;
-import dev.hone.train.online.step.KlLimit;
 import dev.hone.train.online.step.LogProbCheck;
 import dev.hone.train.online.step.MixedStep;
 import dev.hone.train.online.step.RolloutInputBuilder;
@@ -56,7 +57,7 @@ import dev.hone.train.plan.PlannedModel.Use;
 import dev.hone.train.plan.PlannedModel.Weights;
 import dev.hone.train.plan.PolicyGradientPlan;
 import dev.hone.train.plan.RunPlan;
-import dev.hone.train.settings.KlSettings;
+import dev.hone.train.settings.CriticSettings;
 import dev.hone.train.settings.PtxSettings;
 
 /** Trains a policy with rewards for its completions. */
@@ -109,9 +110,10 @@ public final class PolicyGradientRecipe extends OnlineRecipe<ActorCritic> {
     }
 
     @Override public Training prepare(Run run, ActorCritic model) {
+        reportCritics(run);
         Decoder policy = model.policy();
         boolean shared = sharesPrompt(run, policy);
-        Optional<ReferenceModel> reference = plan.model(Use.REFERENCE).map(planned -> frozen(run, planned, policy));
+        Optional<ReferenceModel> reference = reference(run, policy);
         Optional<MaskPolicy> mask = gradient.mask()
                 .map(chosen -> run.own(new MaskPolicy(copy(policy), policy, chosen, rollouts.steps())));
         Sources sources = sources(run, policy);
@@ -120,13 +122,20 @@ public final class PolicyGradientRecipe extends OnlineRecipe<ActorCritic> {
         List<Example> demonstrationRows = demonstrations.map(data -> data.training().examples()).orElse(List.of());
         StepPlan steps = run.plan(size(shared, demonstrationRows));
 
+        int warmup = gradient.critic().map(CriticSettings::criticWarmupSteps).orElse(0);
+        new Checks().require(warmup == 0 || warmup < steps.to(), "critic_warmup_steps", warmup,
+                "fewer than the run's " + steps.to() + " steps", "The policy does not learn during the warm-up.")
+                .done();
+
         OptimalValues values = gradient.optimalValue()
                 .map(method -> values(method, reference.orElseThrow(), sources, steps, run)).orElse(OptimalValues.NONE);
         ExperienceMaker maker = gradient.opponent().isPresent()
                 ? comparisons(gradient.opponent().get(), policy, reference.orElseThrow(), sources, steps, shared)
-                : new AdvantageMaker(model, reference, gradient.advantages().orElseThrow(), online.corrections(),
-                        values,
-                        rollouts, steps.microbatches(), run.placement(), shared);
+                : new AdvantageMaker(model, reference.filter(_ -> plan.referenceReadsAll()),
+                        gradient.advantages().orElseThrow(), online.corrections(), values, rollouts,
+                        steps.microbatches(), run.placement(), shared);
+        Supplier<Optional<String>> warning = maker::finalWarning;
+        maker = withKlMetric(maker, reference, shared, run, steps);
         if (teacher.isPresent()) {
             maker = new SolutionTeacher(maker, teacher.get(), gradient.hint().orElseThrow(), encoder(),
                     rollouts.drawnAt(), comparesAll(), steps.microbatches());
@@ -145,13 +154,23 @@ public final class PolicyGradientRecipe extends OnlineRecipe<ActorCritic> {
                 : new SequenceStep<>(inputs, objective);
         if (!demonstrationRows.isEmpty()) { step = mixed(step, policy, steps); }
         return new Training(batches, step, evaluation(sources.of(policy)), samples(policy)).with(following).with(mask)
-                .with(check(policy)).with(new KlLimit(model.parameters(), limits()));
+                .with(check(policy)).with(klLimit(model))
+                .with(gradient.critic().map(critic -> new CriticUpdates(model, critic)))
+                .endingWith(() -> new Training.FinalMetrics(Map.of(), List.of(), warning.get().stream().toList()));
+    }
+
+    private void reportCritics(Run run) {
+        for (Use use : List.of(Use.CRITIC, Use.COST_CRITIC)) {
+            plan.model(use).filter(model -> model.weights() == Weights.ALL).flatMap(PlannedModel::named)
+                    .ifPresent(folder -> run.listener().message("the " + use.label() + " starts from " + folder));
+        }
     }
 
     private Optional<Path> namedReference() { return plan.model(Use.REFERENCE).flatMap(PlannedModel::named); }
 
     private LogProbCheck check(Decoder policy) {
-        return LogProbCheck.of(policy, online.corrections(), namedReference().isEmpty() && opening.startsAsReference());
+        return LogProbCheck.of(policy, online.corrections(),
+                plan.referenceReadsAll() && namedReference().isEmpty() && opening.startsAsReference());
     }
 
     /** The teacher that averages earlier policies (SDPO). */
@@ -212,10 +231,5 @@ public final class PolicyGradientRecipe extends OnlineRecipe<ActorCritic> {
                 ptx.ptxBatchSize(), 1, steps.microbatches().tokens(), true, settings.training().seed()));
         return new MixedStep(step, batches, new TokenStep(policy,
                 inputs -> imitation.compute(inputs).mul(ptx.ptxCoef()), steps.options()), ptx.ptxCoef());
-    }
-
-    private KlLimit.Limits limits() {
-        return new KlLimit.Limits(gradient.kl().map(KlSettings::klLimit).orElse(0.0),
-                rollouts.generationKlLimit(), rollouts.steps());
     }
 }

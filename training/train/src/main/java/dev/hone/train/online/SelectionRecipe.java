@@ -10,6 +10,7 @@ import dev.hone.train.loop.Run;
 import dev.hone.train.loop.StepPlan;
 import dev.hone.train.loop.TokenStep;
 import dev.hone.train.loop.Training;
+import dev.hone.train.offline.ReferenceModel;
 import dev.hone.train.online.experience.ExperienceMaker;
 import dev.hone.train.online.experience.SelectionMaker;
 import dev.hone.train.plan.RunPlan;
@@ -28,11 +29,13 @@ public final class SelectionRecipe extends OnlineRecipe<Decoder> {
     @Override public Decoder open(DType dtype, Device device) { return policy(dtype, device); }
 
     @Override public Training prepare(Run run, Decoder policy) {
+        Optional<ReferenceModel> reference = reference(run, policy);
         Sources sources = sources(run, policy);
         StepPlan steps = run.plan(size(false, List.of()));
         ExperienceMaker maker = new SelectionMaker(online.selection().orElseThrow(),
                 rollouts.maskTruncatedCompletions());
+        maker = withKlMetric(maker, reference, false, run, steps);
         return new Training(batches(run, sources, maker, steps), new TokenStep(policy, objective, steps.options()),
-                evaluation(sources.of(policy)), samples(policy));
+                evaluation(sources.of(policy)), samples(policy)).with(klLimit(policy));
     }
 }

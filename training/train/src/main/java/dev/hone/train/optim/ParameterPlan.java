@@ -2,8 +2,10 @@ package dev.hone.train.optim;
 
 import module java.base;
 import dev.hone.config.Checks;
+import dev.hone.config.Internal;
 import dev.hone.model.backbone.Model;
 import dev.hone.model.backbone.Vision;
+import dev.hone.model.head.ActorCritic;
 import dev.hone.tensor.autograd.Parameter;
 
 /**
@@ -16,11 +18,15 @@ public final class ParameterPlan {
     private final Map<Parameter, Integer> layerOf = new IdentityHashMap<>();
     private final Set<Parameter> below = Collections.newSetFromMap(new IdentityHashMap<>());
     private final Set<Parameter> heads = Collections.newSetFromMap(new IdentityHashMap<>());
+    private final Set<Parameter> critics = Collections.newSetFromMap(new IdentityHashMap<>());
+    private final double criticRate;
     private final int layers;
 
-    private ParameterPlan(Model model, LearningSettings settings) {
+    private ParameterPlan(Model model, LearningSettings settings, double criticRate) {
         this.model = model;
         this.settings = settings;
+        this.criticRate = criticRate;
+        if (model instanceof ActorCritic both) { both.critics().forEach(each -> critics.addAll(each.parameters())); }
         List<List<Parameter>> all = model.backbone().layers();
         layers = all.size();
         for (int layer = 0; layer < layers; layer++) {
@@ -40,8 +46,12 @@ public final class ParameterPlan {
      *
      * @throws dev.hone.config.ConfigException if a setting exceeds the model's number of layers; lists all errors
      */
-    public static ParameterPlan of(Model model, LearningSettings settings) {
-        ParameterPlan plan = new ParameterPlan(model, settings);
+    public static ParameterPlan of(Model model, LearningSettings settings) { return of(model, settings, 0); }
+
+    /** @param criticRate peak learning rate of the model's critics; 0 = that of the policy */
+    @Internal
+    public static ParameterPlan of(Model model, LearningSettings settings, double criticRate) {
+        ParameterPlan plan = new ParameterPlan(model, settings, criticRate);
         String expected = "at most " + plan.layers + ", the model's number of layers";
         new Checks().require(settings.numLayersUnfrozen() <= plan.layers, "num_layers_unfrozen",
                 settings.numLayersUnfrozen(), expected)
@@ -80,9 +90,11 @@ public final class ParameterPlan {
      * one layer below the lowest.
      */
     double rate(Parameter parameter) {
-        if (heads.contains(parameter)) {
-            return settings.headLearningRate() > 0 ? settings.headLearningRate() / settings.learningRate() : 1;
+        if (heads.contains(parameter) && settings.headLearningRate() > 0) {
+            return settings.headLearningRate() / settings.learningRate();
         }
+        if (critics.contains(parameter) && criticRate > 0) { return criticRate / settings.learningRate(); }
+        if (heads.contains(parameter)) { return 1; }
         int depth = below.contains(parameter)
                 ? layers + 1
                 : Optional.ofNullable(layerOf.get(parameter)).map(layer -> layers - layer).orElse(0);

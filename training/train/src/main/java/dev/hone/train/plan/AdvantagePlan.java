@@ -27,7 +27,10 @@ import dev.hone.train.settings.KlSettings;
  * @param searches whether one step tries several policies, as TRPO does
  */
 public record AdvantagePlan(RewardShaping shaping, KlController kl, Advantage advantage, ValueBins bins,
-        boolean referenceInLoss, boolean scales, double costPrice, Optional<Lagrangian> costBound, boolean searches) {
+        boolean referenceInLoss, boolean scales, double costPrice, Optional<CostLimit> costBound, boolean searches) {
+    /** @param standardised whether costs count in standard deviations */
+    public record CostLimit(Lagrangian lagrangian, boolean standardised) {}
+
     private static final RewardShaping PLAIN = new RewardShaping(KlEstimator.K1, Optional.empty(), List.of(),
             Optional.empty());
 
@@ -38,7 +41,8 @@ public record AdvantagePlan(RewardShaping shaping, KlController kl, Advantage ad
                 settings.find(ValueBins.class).orElse(ValueBins.NONE),
                 settings.objective().needs().contains(Need.REFERENCE),
                 rewards.settings().scaleRewardsRunning(), price.orElse(0.0),
-                settings.find(Lagrangian.class).filter(bound -> price.isEmpty()),
+                settings.find(Lagrangian.class).filter(bound -> price.isEmpty()).map(bound -> new CostLimit(bound,
+                        rewards.costSettings().filter(CostSettings::standardiseCosts).isPresent())),
                 settings.objective() instanceof TrustRegionObjective);
     }
 }

@@ -2,6 +2,10 @@ package dev.hone.train.plan;
 
 import module java.base;
 import dev.hone.model.AdapterFolder;
+import dev.hone.model.HubConfig;
+import dev.hone.model.ModelSpec;
+import dev.hone.model.family.Families;
+import dev.hone.model.head.ScoreConfig;
 import dev.hone.model.hub.Models;
 import dev.hone.model.layer.Quantisation;
 import dev.hone.tensor.ComputeDType;
@@ -40,7 +44,7 @@ final class ModelPlanner {
         Optional<Path> named = settings.find(FrozenReference.class).flatMap(FrozenReference::refModel);
         Weights initial = adapts && named.isEmpty() ? Weights.NONE : copyOf(named);
         gradient.flatMap(PolicyGradientPlan::critic)
-                .ifPresent(critic -> addCritics(critic, online.rewards().costSettings()));
+                .ifPresent(critic -> addCritics(critic, online));
         if (readsReference) { // a rival generates with the reference while the policy's adapter is on
             add(Use.REFERENCE, named, online.rival() ? copyOf(named) : initial, Updates.FROZEN);
         }
@@ -60,11 +64,39 @@ final class ModelPlanner {
         }
     }
 
-    private void addCritics(CriticSettings critic, Optional<CostSettings> costs) {
+    private void addCritics(CriticSettings critic, OnlinePlan online) {
         Weights weights = critic.critic() == CriticSettings.Kind.SEPARATE ? Weights.ALL : Weights.NONE;
-        add(Use.CRITIC, critic.valueModel(), weights, Updates.OPTIMIZER);
-        costs.filter(CostSettings::bounded)
-                .ifPresent(each -> add(Use.COST_CRITIC, each.costValueModel(), weights, Updates.OPTIMIZER));
+        boolean automatic = weights == Weights.ALL && critic.criticInit() == CriticSettings.Start.AUTO
+                && !online.gradient().orElseThrow().bins().areOn();
+        Predicate<Path> fits = folder -> automatic && canStartCritic(folder);
+        add(Use.CRITIC, critic.valueModel().or(() -> online.rewards().settings().rewardModel().filter(fits)), weights,
+                Updates.OPTIMIZER);
+        online.rewards().costSettings().filter(CostSettings::bounded).ifPresent(costs -> add(Use.COST_CRITIC,
+                costs.costValueModel().or(() -> costs.costModel().filter(fits)), weights, Updates.OPTIMIZER));
+    }
+
+    /** Whether a reward model can replace a copy of the policy: it reads the same tokens, and needs no more memory. */
+    private boolean canStartCritic(Path folder) {
+        boolean adapter = AdapterFolder.isAdapter(folder);
+        if (adapter && (!adapts || settings.adapter().trainMode().virtual() || !AdapterFolder.scores(folder))) {
+            return false;
+        }
+        Path weights = AdapterFolder.weights(folder);
+        Path policyWeights = AdapterFolder.weights(settings.model().model());
+        if (!Files.exists(weights.resolve("config.json")) || !Files.exists(policyWeights.resolve("config.json"))) {
+            return false; // a pipeline checks its stages before their models exist
+        }
+        HubConfig scorer = adapter ? AdapterFolder.scoring(folder, weights) : HubConfig.read(weights);
+        HubConfig policy = HubConfig.read(policyWeights);
+        if (!scorer.modelType().equals(policy.modelType()) || !ScoreConfig.scores(scorer)
+                || ScoreConfig.labels(scorer) != 1 || ScoreConfig.roleEmbeddings(scorer)) {
+            return false;
+        }
+        ModelSpec.Size found = Families.of(scorer).spec().apply(scorer).size();
+        ModelSpec.Size expected = Families.of(policy).spec().apply(policy).size();
+        return found.hidden() <= expected.hidden() && found.layers() <= expected.layers()
+                && found.vocabulary() >= expected.vocabulary() && found.positions() >= expected.positions()
+                && SharedVocabulary.difference(settings.text(), AdapterFolder.text(folder), false).isEmpty();
     }
 
     /** Adds the reference of a method on labelled data. */

@@ -8,6 +8,7 @@ import dev.hone.objective.advantage.Selection;
 import dev.hone.objective.registry.MethodKind;
 import dev.hone.objective.registry.Objectives;
 import dev.hone.train.settings.JobSettings;
+import dev.hone.train.settings.KlSettings;
 import dev.hone.train.settings.RolloutSettings;
 import dev.hone.train.settings.RolloutSettings.Asynchronous;
 import dev.hone.train.settings.SamplerSettings;
@@ -23,10 +24,13 @@ import dev.hone.train.settings.SamplerSettings;
  * @param gradient present for methods that follow the gradient of rewards
  * @param selection present for methods that imitate their best completions
  * @param comparison present for methods that compare two completions
+ * @param klLimit in nats per completion; 0 = none
+ * @param klSamples the most completions of a generation that the reference reads only for the KL metric
  */
 public record OnlinePlan(RolloutSettings rollouts, int prompts, int samples, Source source, Asynchronous asynchronous,
         SamplerSettings samplers, Corrections corrections, RewardPlan rewards, boolean rival,
-        Optional<PolicyGradientPlan> gradient, Optional<Selection> selection, Optional<MissingEosPenalty> comparison) {
+        Optional<PolicyGradientPlan> gradient, Optional<Selection> selection, Optional<MissingEosPenalty> comparison,
+        double klLimit, int klSamples) {
     private static final double SELECTION_TEMPERATURE = 0.85;
     private static final double COMPARISON_TEMPERATURE = 0.9;
 
@@ -61,8 +65,18 @@ public record OnlinePlan(RolloutSettings rollouts, int prompts, int samples, Sou
         Source source = samplers.isOn() ? Source.REMOTE : asynchronous.isOn() ? Source.BACKGROUND : Source.LOCAL;
         Corrections corrections = Corrections.of(asynchronous, samplers,
                 gradient.flatMap(PolicyGradientPlan::onPolicyReason).isEmpty());
+        double klLimit = settings.find(KlSettings.class).map(KlSettings::klLimit)
+                .or(() -> settings.find(KlSettings.KlBound.class).map(KlSettings.KlBound::klLimit)).orElse(0.0);
+        int klSamples = klLimit > 0
+                ? Integer.MAX_VALUE
+                : settings.find(KlSettings.KlMetric.class).map(KlSettings.KlMetric::klSamples).orElse(0);
         return new OnlinePlan(rollouts, prompts, samples, source, asynchronous, samplers, corrections, rewards, rival,
-                gradient, selection, settings.find(MissingEosPenalty.class));
+                gradient, selection, settings.find(MissingEosPenalty.class), klLimit, klSamples);
+    }
+
+    /** Whether a penalty in the rewards or a limit needs the KL divergence of all completions. */
+    public boolean limitsKl() {
+        return klLimit > 0 || gradient.flatMap(PolicyGradientPlan::kl).filter(kl -> kl.klCoef() > 0).isPresent();
     }
 
     /** The number of generations that are completed during the steps. */

@@ -14,6 +14,7 @@ import dev.hone.tensor.Device;
 import dev.hone.train.data.PromptText;
 import dev.hone.train.optim.OptimizerKind;
 import dev.hone.train.plan.PlannedModel.Use;
+import dev.hone.train.settings.CriticSettings;
 import dev.hone.train.settings.ForecastSettings.Sharding;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.RolloutSettings;
@@ -41,7 +42,7 @@ final class PlanChecks {
             RewardPlan rewards = online.rewards();
             problems.addAll(rewards.problems());
             problems.addAll(problems(checks::requireReward, checks::requireSteps, checks::requireOffPolicy,
-                    checks::requireSamplers, checks::requireEpisodes,
+                    checks::requireSamplers, checks::requireEpisodes, checks::requireCritic,
                     () -> rewards.costSettings().ifPresent(costs -> costs.require(rewards.program().costs())),
                     () -> PromptText.require(plan.settings().data())));
         });
@@ -74,6 +75,24 @@ final class PlanChecks {
         if (!rewards.hasEnvironment() || rewards.settings().rewardModel().isPresent()) {
             rewards.settings().require(rewards.program().rewards());
         }
+    }
+
+    private void requireCritic() {
+        Optional<CriticSettings> critic = gradient.flatMap(PolicyGradientPlan::critic);
+        if (critic.isEmpty()) { return; }
+        int warmup = critic.get().criticWarmupSteps();
+        long steps = settings.training().maxSteps();
+        new Checks()
+                .require(critic.get().criticLearningRate() == 0 || settings.learning().learningRate() > 0,
+                        "learning_rate", 0, "above 0 with critic_learning_rate",
+                        "To train only the critic at first, set critic_warmup_steps.")
+                .require(steps <= 0 || warmup < steps, "critic_warmup_steps", warmup, "below max_steps (" + steps + ")",
+                        "The policy does not learn during these steps.")
+                .require(warmup == 0 || !settings.training().optimFusedBackward(), "optim_fused_backward", true,
+                        "false with critic_warmup_steps", "A fused backward pass always updates the policy.")
+                .require(warmup == 0 || !(settings.objective() instanceof TrustRegionObjective), "critic_warmup_steps",
+                        warmup, "0 with this method", "The line search updates the policy in every generation.")
+                .done();
     }
 
     private void requireEpisodes() {

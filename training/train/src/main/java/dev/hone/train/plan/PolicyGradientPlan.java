@@ -50,8 +50,5 @@ public record PolicyGradientPlan(Optional<AdvantagePlan> advantages, Optional<Kl
                 settings.find(PtxSettings.class).filter(ptx -> !ptx.ptxData().isEmpty()), reason);
     }
 
-    /** Whether a penalty or a limit needs the KL divergence from the reference. */
-    boolean limitsKl() { return kl.filter(each -> each.klCoef() > 0 || each.klLimit() > 0).isPresent(); }
-
     public ValueBins bins() { return advantages.map(AdvantagePlan::bins).orElse(ValueBins.NONE); }
 }

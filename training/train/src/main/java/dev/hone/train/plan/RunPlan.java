@@ -68,8 +68,8 @@ public record RunPlan(JobSettings settings, MethodKind kind, List<PlannedModel> 
                 .filter(each -> compares && each.syncRefModel());
         ModelPlanner planner = new ModelPlanner(settings);
         if (online.isPresent()) {
-            boolean penalises = online.get().gradient().filter(PolicyGradientPlan::limitsKl).isPresent();
-            planner.addOnline(online.get(), reference.orElse(compares || penalises));
+            boolean measures = online.get().limitsKl() || online.get().klSamples() > 0;
+            planner.addOnline(online.get(), reference.orElse(compares || measures));
         } else if (distillation.isPresent()) {
             planner.addTeacher(distillation.get());
         } else if (compares) { planner.addReference(sync.isPresent()); }
@@ -82,6 +82,12 @@ public record RunPlan(JobSettings settings, MethodKind kind, List<PlannedModel> 
     /** The first model with this use. */
     public Optional<PlannedModel> model(Use use) {
         return models.stream().filter(model -> model.use() == use).findFirst();
+    }
+
+    /** Whether the reference reads all completions, and not only a sample for the KL metric. */
+    public boolean referenceReadsAll() {
+        return settings.objective().needs().contains(Need.REFERENCE)
+                || online.filter(each -> each.limitsKl() || each.klSamples() == 0).isPresent();
     }
 
     /** The folder from which a model starts. */

@@ -18,12 +18,21 @@ public record CostSettings(
                 + " a multiplier that adapts to threshold, with a separate critic for costs.")
         Optional<Double> costPenalty,
         @Setting(names = Setting.Names.MODEL, doc = "Initial model of a separate cost critic, such as the cost model."
-                + " Default: the policy's model with a new head.")
-        Optional<Path> costValueModel) {
+                + " Default: as critic_init says.")
+        Optional<Path> costValueModel,
+        @Setting(value = "false", doc = "Measure costs in standard deviations, so that the limit works in any unit."
+                + " false = the formulas of Safe-RLHF. New runs default to true.")
+        boolean standardiseCosts) {
     public CostSettings {
         cost = List.copyOf(cost);
         new Checks().require(costPenalty.isEmpty() || costValueModel.isEmpty(), "cost_value_model", costValueModel,
                 "no value with cost_penalty", "A fixed penalty needs no cost critic.").done();
+    }
+
+    /** With the formulas of Safe-RLHF. */
+    public CostSettings(List<String> cost, Optional<Path> costModel, Optional<Double> costPenalty,
+            Optional<Path> costValueModel) {
+        this(cost, costModel, costPenalty, costValueModel, false);
     }
 
     /** Whether a multiplier adapts to the cost limit; otherwise the penalty is constant. */

@@ -14,7 +14,7 @@ public record CriticSettings(
                 + " states.")
         Kind critic,
         @Setting(names = Setting.Names.MODEL, doc = "Initial model of a separate critic, such as the reward model."
-                + " Default: the policy's model with a new head.")
+                + " Default: as critic_init says.")
         Optional<Path> valueModel,
         @Setting(value = "0", min = 0, doc = "Top layers of the policy that a shared critic copies and trains"
                 + " separately.")
@@ -26,8 +26,21 @@ public record CriticSettings(
                 + " shared critic's head in training; independent of disable_dropout.")
         double valueHeadDropout,
         @Setting(value = "normal", doc = "Initial output layer of a shared critic's head: normal (random) or zero. With"
-                + " large hidden states, a random head starts with values far from 0.")
-        HeadStart valueHeadInit) {
+                + " large hidden states, a random head starts with values far from 0. New runs with a shared"
+                + " critic default to zero.")
+        HeadStart valueHeadInit,
+        @Setting(value = "policy", doc = "Start of a separate critic without value_model. policy = the policy's model"
+                + " with a new head. auto = the reward or cost model, if it has the policy's family and tokenizer and is"
+                + " not larger. New runs default to auto.")
+        Start criticInit,
+        @Setting(value = "0", min = 0, max = 1000, doc = "Peak learning rate of the critics; 0 = learning_rate. New runs"
+                + " that do not set learning_rate default to 1e-5, with LoRA to 1e-4.")
+        double criticLearningRate,
+        @Setting(value = "0", min = 0, doc = "Steps at the start in which only the critics learn.")
+        int criticWarmupSteps,
+        @Setting(value = "false", doc = "Apply max_grad_norm to the policy and to each critic alone, so that a critic's"
+                + " error does not shrink the policy's gradient. New runs default to true.")
+        boolean clipCriticSeparately) {
     private static final String SHARED_HEAD = "A separate critic has the score head of its model; set critic shared.";
 
     public CriticSettings {
@@ -43,6 +56,13 @@ public record CriticSettings(
                 .done();
     }
 
+    /** A critic that shares the policy's start, learning rate and gradient clipping. */
+    public CriticSettings(Kind critic, Optional<Path> valueModel, int numValueLayersUnfrozen, int valueHeadLayers,
+            double valueHeadDropout, HeadStart valueHeadInit) {
+        this(critic, valueModel, numValueLayersUnfrozen, valueHeadLayers, valueHeadDropout, valueHeadInit, Start.POLICY,
+                0, 0, false);
+    }
+
     /** A new critic on the policy's hidden states, with this number of values for each state. */
     public Critic shared(String role, Decoder policy, int outputs, long seed) {
         Critic made = Critic.shared(role, policy, outputs, numValueLayersUnfrozen, seed, valueHeadLayers == 2,
@@ -51,6 +71,11 @@ public record CriticSettings(
             made.head().output().parameters().forEach(parameter -> parameter.value().fill(0));
         }
         return made;
+    }
+
+    /** The initial model of a separate critic. */
+    public enum Start {
+        POLICY, AUTO
     }
 
     /** Initial weights of a head's output layer. */

@@ -19,6 +19,9 @@ import tools.jackson.databind.JsonNode;
 final class MethodDefaults implements Defaults {
     private static final Map<String, Map<String, String>> ALL = all();
     private static final String RATE = "learning_rate";
+    private static final String CRITIC_RATE = "critic_learning_rate";
+    /** The most steps of a short run. Adam's usual momentum would use only a part of its last batches. */
+    private static final int SHORT_RUN = 50;
     private static final BigDecimal LORA_FACTOR = BigDecimal.TEN;
     /** TRL's keys for an adapter. A configuration with one of them keeps TRL's learning rate. */
     private static final List<String> TRL_ADAPTERS = List.of("use_peft", "load_in_4bit", "load_in_8bit");
@@ -36,23 +39,39 @@ final class MethodDefaults implements Defaults {
         ((Map<?, ?>) yaml).forEach((methods, values) -> {
             Map<String, String> texts = new LinkedHashMap<>();
             ((Map<?, ?>) values).forEach((key, value) -> texts.put(key.toString(), value.toString()));
-            Arrays.stream(methods.toString().split("\\s+")).forEach(method -> all.put(method, texts));
+            for (String method : methods.toString().split("\\s+", -1)) {
+                all.computeIfAbsent(method, _ -> new LinkedHashMap<>()).putAll(texts);
+            }
         });
         return all;
     }
 
     @Override public Map<String, String> of(Function<String, Optional<String>> given) {
-        Map<String, String> own = forTrainMode(given);
-        Optional<String> out = given.apply("out").filter(folder -> !isTrue(given.apply("overwrite")));
-        if (own.isEmpty() || out.isEmpty()) { return own; }
-        JsonNode former = manifest(out.get());
-        if (!former.has("configuration")) { return own; }
-        Map<String, String> kept = new LinkedHashMap<>(own);
-        kept.replaceAll((key, text) -> former.path("origins").has(key)
-                ? text
-                : former.get("configuration").path(key).asString(""));
-        kept.values().removeIf(String::isEmpty); // an optional setting that had no value
-        return kept;
+        Map<String, String> defaults = new LinkedHashMap<>(forTrainMode(given));
+        if (defaults.isEmpty()) { return defaults; }
+        JsonNode former = given.apply("out").filter(folder -> !isTrue(given.apply("overwrite")))
+                .map(MethodDefaults::manifest).orElseGet(CheckpointJson.MAPPER::createObjectNode);
+        defaults.replaceAll((key, text) -> {
+            if (former.has("configuration") && !former.path("origins").has(key)) {
+                return former.get("configuration").path(key).asString("");
+            }
+            return applies(key, given) ? text : "";
+        });
+        defaults.values().removeIf(String::isEmpty); // these keep the default of their record
+        return defaults;
+    }
+
+    /** Whether a default fits the user's other settings. */
+    private static boolean applies(String key, Function<String, Optional<String>> given) {
+        boolean fromTrl = given.apply("sft_model_path").isPresent();
+        return switch (key) {
+            case "value_head_init" -> given.apply("critic").filter("shared"::equalsIgnoreCase).isPresent();
+            case "critic_init", "clip_critic_separately" -> !fromTrl;
+            case CRITIC_RATE -> !fromTrl && given.apply(RATE).isEmpty();
+            case "adam_beta1" -> !fromTrl && given.apply("optim").isEmpty() && given.apply("max_steps")
+                    .filter(steps -> steps.matches("[1-9]\\d?") && Integer.parseInt(steps) <= SHORT_RUN).isPresent();
+            default -> true;
+        };
     }
 
     private Map<String, String> forTrainMode(Function<String, Optional<String>> given) {
@@ -61,7 +80,10 @@ final class MethodDefaults implements Defaults {
         String full = ofMethod.getOrDefault(RATE,
                 Double.toString(ConfigReader.record(LearningSettings.class, Map.of()).learningRate()));
         Map<String, String> raised = new LinkedHashMap<>(ofMethod);
-        raised.put(RATE, new BigDecimal(full).multiply(LORA_FACTOR).toPlainString());
+        raised.put(RATE, full);
+        for (String key : List.of(RATE, CRITIC_RATE)) {
+            raised.computeIfPresent(key, (_, rate) -> new BigDecimal(rate).multiply(LORA_FACTOR).toPlainString());
+        }
         return raised;
     }
 

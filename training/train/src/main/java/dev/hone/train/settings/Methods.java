@@ -62,21 +62,22 @@ public final class Methods {
     }
 
     private static List<Class<? extends Record>> online(Objectives.Entry entry) {
-        List<Class<? extends Record>> own = new ArrayList<>(List.of(entry.type(), RolloutSettings.class,
+        List<Class<? extends Record>> records = new ArrayList<>(List.of(entry.type(), RolloutSettings.class,
                 RewardSettings.class, RolloutSettings.Environment.class));
-        own.addAll(entry.extraSettings());
-        own.add(SamplerSettings.class);
-        if (entry.kind() != MethodKind.SELECTION) { own.add(FrozenReference.class); }
+        records.addAll(entry.extraSettings());
+        records.add(SamplerSettings.class);
+        if (entry.kind() != MethodKind.SELECTION) { records.add(FrozenReference.class); }
         if (entry.kind() == MethodKind.POLICY_GRADIENT) {
-            own.addAll(List.of(PtxSettings.class, RolloutSettings.Asynchronous.class));
+            records.addAll(List.of(PtxSettings.class, RolloutSettings.Asynchronous.class));
         }
-        if (entry.extraSettings().contains(RewardShaping.class)) { own.add(KlSettings.class); }
+        records.add(entry.extraSettings().contains(RewardShaping.class) ? KlSettings.class : KlSettings.KlBound.class);
+        records.add(KlSettings.KlMetric.class);
         if (entry.extraSettings().contains(Gae.class) || entry.make().needs().contains(Need.VALUES)) {
-            own.add(CriticSettings.class);
+            records.add(CriticSettings.class);
         }
-        if (entry.extraSettings().contains(Lagrangian.class)) { own.add(CostSettings.class); }
-        own.add(ComparisonSettings.Questions.class);
-        return own;
+        if (entry.extraSettings().contains(Lagrangian.class)) { records.add(CostSettings.class); }
+        records.add(ComparisonSettings.Questions.class);
+        return records;
     }
 
     /**

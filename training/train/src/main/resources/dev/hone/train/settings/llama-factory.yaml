@@ -16,7 +16,7 @@ stage:
   dpo: {command: dpo}
   kto: {command: kto}
   rm: {command: reward}
-  ppo: {command: ppo}
+  ppo: {command: ppo, num_iterations: 1, temperature: 1, critic_init: policy, critic_learning_rate: 0, clip_critic_separately: false}
 pref_loss:
   orpo: {command: orpo}
   simpo: {command: simpo}

@@ -15,11 +15,11 @@ trainer:
   openrlhf.cli.train_sft: {command: sft}
   openrlhf.cli.train_dpo: {command: dpo}
   openrlhf.cli.train_rm: {command: reward}
-  openrlhf.cli.train_ppo_ray: {command: ppo}
+  openrlhf.cli.train_ppo_ray: {command: ppo, num_iterations: 1, temperature: 1, critic_init: policy, critic_learning_rate: 0, clip_critic_separately: false}
   openrlhf.cli.train_kto: {command: kto}
   openrlhf.cli.train_kd: {command: gkd}
 algo.advantage.estimator advantage_estimator:
-  gae: {command: ppo}
+  gae: {command: ppo, num_iterations: 1, temperature: 1, critic_init: policy, critic_learning_rate: 0, clip_critic_separately: false}
   reinforce: {command: reinforce++}
   reinforce_baseline: {command: reinforce++}
   rloo: {command: rloo}
@@ -75,7 +75,7 @@ rollout.batch_size rollout_batch_size: {else: {num_mini_batches: "= {} * {rollou
 rollout.temperature temperature: {else: {temperature: "{}"}}
 rollout.top_p top_p: {else: {top_p: "{}"}}
 adam.lr actor.adam.lr learning_rate actor_learning_rate: {else: {learning_rate: "{}"}}
-critic.adam.lr critic_learning_rate: {else: "Policy and critic share one learning_rate."}
+critic.adam.lr critic_learning_rate: {else: {critic_learning_rate: "{}"}}
 adam.betas actor.adam.betas adam_betas: {else: {adam_beta1: "{0}", adam_beta2: "{1}"}}
 adam.weight_decay actor.adam.weight_decay l2: {else: {weight_decay: "{}"}}
 lr_scheduler actor.lr_scheduler:

@@ -7,7 +7,6 @@ import dev.hone.objective.KlEstimator;
 import dev.hone.objective.advantage.Advantage.Gae;
 import dev.hone.objective.advantage.Experience;
 import dev.hone.objective.advantage.KlController;
-import dev.hone.objective.policy.Lagrangian;
 import dev.hone.objective.policy.Lagrangian.Estimates;
 import dev.hone.reward.Score;
 import dev.hone.rollout.Rollout;
@@ -20,10 +19,10 @@ import dev.hone.train.checkpoint.StateDict;
 import dev.hone.train.data.Microbatches;
 import dev.hone.train.data.ModelPlacement;
 import dev.hone.train.data.RowColumns;
-import dev.hone.train.offline.CompletionReader;
 import dev.hone.train.offline.ReferenceModel;
 import dev.hone.train.online.collect.Attempt;
 import dev.hone.train.online.collect.RolloutGroup;
+import dev.hone.train.online.step.KlLimit;
 import dev.hone.train.online.step.RolloutInputBuilder;
 import dev.hone.train.plan.AdvantagePlan;
 import dev.hone.train.plan.Corrections;
@@ -45,9 +44,9 @@ public final class AdvantageMaker implements ExperienceMaker {
     private final Microbatches microbatches;
     private final ModelPlacement placement;
     private final boolean sharesPrompt;
+    private final Optional<CostConstraint> constraint;
     private KlController kl;
     private RunningMeanStd scores = RunningMeanStd.NONE;
-    private Optional<Lagrangian.Multiplier> multiplier;
 
     /**
      * Rows with the number of their sequences that belong to each completion: an episode can have several.
@@ -92,7 +91,7 @@ public final class AdvantageMaker implements ExperienceMaker {
         this.placement = placement;
         this.sharesPrompt = sharesPrompt;
         this.kl = method.kl();
-        this.multiplier = method.costBound().map(Lagrangian::start);
+        this.constraint = method.costBound().map(CostConstraint::new);
     }
 
     @Override public Result make(List<RolloutGroup> all, Turn turn) {
@@ -191,11 +190,8 @@ public final class AdvantageMaker implements ExperienceMaker {
 
     /** Starts to compute the reference's log-probs on the ranks that have it; empty without a reference. */
     private Supplier<List<float[]>> referenceReading(List<Example> rows) {
-        Microbatches amongPeers = new Microbatches(microbatches.tokens(), placement.peers());
-        return reference.map(other -> placement.reads(other.role(), float[].class,
-                () -> other
-                        .reading(() -> new CompletionReader(other.decoder(), rollouts.drawnAt()).logProbs(rows,
-                                amongPeers))))
+        return reference
+                .map(other -> KlMeter.referenceLogProbs(other, rows, rollouts.drawnAt(), microbatches, placement))
                 .orElse(List::of);
     }
 
@@ -238,7 +234,7 @@ public final class AdvantageMaker implements ExperienceMaker {
     /** Updates the KL weight. This comes last, because the rewards of these completions use the previous weight. */
     private void steer(double[] distances, Map<String, Double> metrics) {
         double mean = Arrays.stream(distances).average().orElseThrow();
-        metrics.put("objective/kl", mean);
+        metrics.put(KlLimit.DISTANCE, mean);
         metrics.put("objective/kl_coef", kl.beta());
         kl = kl.after(mean, distances.length);
     }
@@ -266,20 +262,22 @@ public final class AdvantageMaker implements ExperienceMaker {
     private Estimates estimates(List<RolloutGroup> groups, Rows rows, List<double[]> kl,
             Map<String, Double> metrics) {
         Experience rewards = experience(groups, rows, 0, rewards(groups, kl));
-        if (multiplier.isEmpty() || !(method.advantage() instanceof Gae gae)) {
+        if (constraint.isEmpty() || !(method.advantage() instanceof Gae gae)) {
             Estimate estimate = method.advantage().of(rewards);
             return new Estimates(List.of(estimate), estimate.advantages());
         }
         double[] costs = groups.stream().flatMap(group -> group.costs().stream()).mapToDouble(Score::total).toArray();
-        Lagrangian.Multiplier next = multiplier.get().after(costs);
-        multiplier = Optional.of(next);
-        metrics.put("train/lambda", next.lambda());
-        metrics.put("train/episode_cost", next.costs().stream().mapToDouble(cost -> cost).average().orElse(0));
-        // λ does not change the KL penalty, which is part of the rewards
-        double[][] shaped = IntStream.range(0, costs.length)
-                .mapToObj(n -> method.shaping().rewards(costs[n], -beta(), kl.get(n))).toArray(double[][]::new);
-        return next.estimate(gae, rewards, experience(groups, rows, 1, shaped));
+        double[] totals = groups.stream().flatMap(group -> group.scores().stream())
+                .mapToDouble(score -> method.shaping().score(score.total(), true)).toArray();
+        metrics.putAll(constraint.get().update(totals, costs));
+        double[][] shaped = new double[costs.length][];
+        for (int n = 0; n < costs.length; n++) {
+            shaped[n] = constraint.get().tokenCosts(method.shaping(), costs[n], beta(), kl.get(n));
+        }
+        return constraint.get().estimate(gae, rewards, experience(groups, rows, 1, shaped), beta());
     }
+
+    @Override public Optional<String> finalWarning() { return constraint.flatMap(CostConstraint::warning); }
 
     private Experience experience(List<RolloutGroup> groups, Rows rows, int critic, double[][] rewards) {
         int[] owners = IntStream.range(0, groups.size())
@@ -371,17 +369,12 @@ public final class AdvantageMaker implements ExperienceMaker {
     @Override public StateDict stateDict() {
         StateDict state = StateDict.ofValues(Map.of("beta", kl.beta()));
         if (method.scales()) { state = state.with("scaler", StateDict.of(scores)); }
-        return multiplier.isEmpty()
-                ? state
-                : state.with("multiplier", StateDict.ofValues(Map.of("eta",
-                        multiplier.get().eta(), "steps", multiplier.get().steps(), "costs", multiplier.get().costs())));
+        return constraint.isEmpty() ? state : state.with("multiplier", constraint.get().stateDict());
     }
 
     @Override public void loadStateDict(StateDict state) {
         kl = kl.withBeta(state.number("beta"));
         if (method.scales()) { scores = state.part("scaler").runningMeanStd(); }
-        StateDict stored = state.part("multiplier");
-        multiplier = multiplier.map(each -> new Lagrangian.Multiplier(each.settings(), stored.number("eta"),
-                stored.whole("steps"), Arrays.stream(stored.numbers("costs")).boxed().toList()));
+        constraint.ifPresent(each -> each.loadStateDict(state.part("multiplier")));
     }
 }

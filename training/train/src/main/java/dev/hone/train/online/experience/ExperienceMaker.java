@@ -31,4 +31,6 @@ public interface ExperienceMaker extends Stateful {
     /** @param groups at least one */
     Result make(List<RolloutGroup> groups, Turn turn);
 
+    /** A warning for the end of the run. */
+    default Optional<String> finalWarning() { return Optional.empty(); }
 }

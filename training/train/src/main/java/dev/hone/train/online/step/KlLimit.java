@@ -13,7 +13,8 @@ import dev.hone.train.loop.TrainStep;
  * it is too far from the policy that generated the completions, their remaining steps are skipped.
  */
 public final class KlLimit implements StepCallback {
-    static final String DISTANCE = "objective/kl";
+    /** Metric for the KL divergence from the reference, in nats per completion. */
+    public static final String DISTANCE = "objective/kl";
     static final String LEFT_OUT = "policy/left_out";
     private static final String APPROXIMATE = "policy/approxkl_avg";
     private static final String KEY = "kl_limit";
@@ -50,8 +51,8 @@ public final class KlLimit implements StepCallback {
         }
         return Optional.of(new RollBack(String.format(Locale.ROOT,
                 "after step %d the KL divergence from the reference model is %.3g nats per completion, expected at"
-                        + " most kl_limit (%.3g). Lower learning_rate, raise kl_coef, or check rollouts.jsonl: a"
-                        + " large divergence often means that the policy exploits the reward",
+                        + " most kl_limit (%.3g). Lower learning_rate, raise the KL penalty if there is one, or check"
+                        + " rollouts.jsonl: a large divergence often means that the policy exploits the reward",
                 step, distance, limits.reference()), good));
     }
 
