@@ -1,6 +1,7 @@
 package dev.hone.train.optim;
 
 import module java.base;
+import dev.hone.config.Internal;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.kernel.Kernels;
@@ -20,6 +21,15 @@ public final class GradientClip {
      * and the step must be skipped.
      */
     public static double norm(Collection<Parameter> parameters) { return Math.sqrt(squares(parameters)); }
+
+    /** Partitions the parameters: first all that are in none of the separate groups, then these groups. */
+    @Internal
+    public static List<List<Parameter>> groups(List<Parameter> all, List<List<Parameter>> separate) {
+        Set<Parameter> taken = Collections.newSetFromMap(new IdentityHashMap<>());
+        separate.forEach(taken::addAll);
+        List<Parameter> rest = all.stream().filter(parameter -> !taken.contains(parameter)).toList();
+        return Stream.concat(Stream.of(rest), separate.stream()).toList();
+    }
 
     /** Σ g², the square of {@link #norm}. */
     static double squares(Collection<Parameter> parameters) {
