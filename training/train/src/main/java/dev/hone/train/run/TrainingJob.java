@@ -57,6 +57,7 @@ import dev.hone.train.report.RunManifest;
 import dev.hone.train.report.RunReport;
 import dev.hone.train.report.StepNoise;
 import dev.hone.train.report.Trackers;
+import dev.hone.train.settings.CriticSettings;
 import dev.hone.train.settings.ForecastSettings.Sharding;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.ModelRole;
@@ -230,7 +231,8 @@ public final class TrainingJob<M extends Model> {
         TrainingSettings training = settings.training();
         Collective ranks = context.ranks();
         training.residualDropout().ifPresent(policy.backbone()::residualDropout);
-        ParameterPlan chosen = ParameterPlan.of(policy, settings.learning());
+        ParameterPlan chosen = ParameterPlan.of(policy, settings.learning(),
+                settings.find(CriticSettings.class).map(CriticSettings::criticLearningRate).orElse(0.0));
         Optional<LisaLayers> draws = chosen.draws(training.seed());
         draws.ifPresent(each -> each.select(0));
         Shards shards = models.deal(policy);
