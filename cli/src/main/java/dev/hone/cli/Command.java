@@ -60,6 +60,19 @@ public abstract class Command {
      */
     public Command meant(List<String> words, Commands commands, Consumer<String> notes) { return this; }
 
+    /** A command with its arguments, without its name. */
+    public record Invocation(Command command, List<String> arguments) {
+        /** The command's name and its arguments. */
+        public List<String> words() {
+            return Stream.concat(Stream.of(command.name()), arguments.stream()).toList();
+        }
+    }
+
+    /** As {@link #meant}, with the settings that this command adds to the arguments. */
+    public Invocation resolve(List<String> words, Commands commands, Consumer<String> notes) {
+        return new Invocation(meant(words, commands, notes), words);
+    }
+
     /** @return the exit code; mistakes of the user are exceptions */
     public abstract int run(Call call, Terminal terminal);
 }

@@ -8,22 +8,30 @@ import dev.hone.config.Config;
 import dev.hone.model.hub.Models;
 import dev.hone.objective.registry.Supervision;
 import dev.hone.train.run.MethodChoice;
-import dev.hone.train.settings.JobSettings;
-import dev.hone.train.settings.LabelledSettings;
+import dev.hone.train.run.TrainingChoice;
 import dev.hone.train.settings.Methods;
 
-/** {@code hone train}: runs the command that fits the data and settings. */
+/** {@code hone train}: runs the command that fits the data, and chooses the settings that are open. */
 public final class InferredCommand extends Command {
-    public InferredCommand() {
-        super("train", JobSettings.types(List.of(MethodChoice.Given.class, LabelledSettings.class)));
-    }
+    public InferredCommand() { super("train", TrainingChoice.TYPES); }
 
     @Override public Command meant(List<String> words, Commands commands, Consumer<String> notes) {
         Config given = Methods.reader(MethodChoice.SETTINGS).pick(reader().given(words, bare(words)));
-        Supervision found = MethodChoice.of(Models.names(notes).resolve(given), false);
-        List<String> same = Stream.concat(Stream.of("hone", found.method()), words.stream()).toList();
-        notes.accept("training on " + found.title() + "; equivalent command: " + Commands.typed(same));
-        return commands.require(found.method());
+        return announce(MethodChoice.of(Models.names(notes).resolve(given), false), words, commands, notes).command();
+    }
+
+    @Override public Invocation resolve(List<String> words, Commands commands, Consumer<String> notes) {
+        TrainingChoice choice = TrainingChoice.of(words, bare(words), notes);
+        return announce(choice.supervision(), Stream.concat(words.stream(), choice.flags().stream()).toList(), commands,
+                notes);
+    }
+
+    private static Invocation announce(Supervision found, List<String> words, Commands commands,
+            Consumer<String> notes) {
+        Invocation invocation = new Invocation(commands.require(found.method()), words);
+        notes.accept(
+                "training on " + found.title() + "; equivalent command: hone " + Commands.typed(invocation.words()));
+        return invocation;
     }
 
     @Override public int run(Call call, Terminal terminal) {

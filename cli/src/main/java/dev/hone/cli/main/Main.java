@@ -122,14 +122,14 @@ public final class Main {
             default -> {
                 Command named = commands.require(first);
                 if (!rest.contains("--help") && !rest.contains("-h")) {
-                    Command command = named.meant(rest, commands, terminal::note);
-                    Config config = command.reader().parse(command.own(rest), command.bare(rest));
+                    Command.Invocation invocation = named.resolve(rest, commands, terminal::note);
+                    Command command = invocation.command();
+                    Config config = command.reader().parse(command.own(invocation.arguments()), command.bare(rest));
                     config.notes().forEach(terminal::note);
                     ReadFiles.requireApart(config.toMap());
                     if (command instanceof StageCommand stage) { stage.require(config); }
                     Config here = Models.names(terminal::note).resolve(config);
-                    List<String> words = Stream.concat(Stream.of(command.name()), rest.stream()).toList();
-                    int code = command.run(new Command.Call(here, words, commands), terminal);
+                    int code = command.run(new Command.Call(here, invocation.words(), commands), terminal);
                     config.later().forEach(terminal::note);
                     return code;
                 }

@@ -1,7 +1,6 @@
 package dev.hone.train.run;
 
 import module java.base;
-import dev.hone.config.Config;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.io.Log;
 import dev.hone.environment.EnvironmentFactory;
@@ -20,7 +19,7 @@ import dev.hone.train.settings.ModelSettings;
 import dev.hone.train.settings.RolloutSettings;
 
 /**
- * Trains a model with settings by key. The method follows from the data and settings, as with {@code hone train}. The
+ * Trains a model with settings by key. The method and all open settings are chosen as with {@code hone train}. The
  * class {@code dev.hone.Hone} has a typed builder for each method.
  *
  * <pre>{@code
@@ -119,13 +118,10 @@ public record Hone(Map<String, Object> settings, List<NamedReward> rewards, List
      * @throws dev.hone.config.ConfigException if it is missing or ambiguous
      */
     public Supervision supervision() {
-        ConfigReader own = ConfigReader.of(MethodChoice.SETTINGS); // without its aliases for the keys of other tools
-        Map<String, Object> looked = new LinkedHashMap<>(settings);
-        looked.keySet().removeIf(key -> !own.knows(key));
-        Config given = Models.names(System.err::println)
-                .resolve(Methods.reader(MethodChoice.SETTINGS).bind(looked, ""));
-        return MethodChoice.of(given, !rewards.isEmpty() || environments.isPresent());
+        return MethodChoice.of(TrainingChoice.common(settings, System.err::println), isRewarded());
     }
+
+    private boolean isRewarded() { return !rewards.isEmpty() || environments.isPresent(); }
 
     /**
      * Trains the model and prints the progress to standard error.
@@ -133,11 +129,14 @@ public record Hone(Map<String, Object> settings, List<NamedReward> rewards, List
      * @throws dev.hone.config.ConfigException for invalid keys or values, or if the method is ambiguous
      */
     public RunSummary run() {
-        Supervision found = supervision();
+        TrainingChoice choice = TrainingChoice.of(settings, isRewarded(), System.err::println);
         TrainingJob.RunContext context = TrainingJob.RunContext.program();
         for (RunListener listener : listeners) { context = context.with(listener); }
-        context.out().println("learning from " + found.title() + ", by the method " + found.method());
-        JobSettings job = Methods.settings(found.method(), settings);
+        context.out().println("learning from " + choice.supervision().title() + ", by the method " + choice.method());
+        if (!choice.settings().isEmpty()) {
+            context.out().println("chosen settings: " + String.join(" ", choice.flags()));
+        }
+        JobSettings job = Methods.settings(choice.method(), choice.addedTo(settings));
         if (environments.isPresent()) {
             context = context.with(new EpisodePlayer(environments.get(), job.find(RolloutSettings.Environment.class)
                     .map(RolloutSettings.Environment::limits).orElse(EpisodeLimits.DEFAULT)));

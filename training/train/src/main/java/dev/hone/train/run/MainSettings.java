@@ -2,6 +2,8 @@ package dev.hone.train.run;
 
 import module java.base;
 import dev.hone.config.ConfigWriter;
+import dev.hone.model.adapter.Adapter;
+import dev.hone.model.adapter.LoraSpec;
 import dev.hone.text.encode.LossMode;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.RolloutSettings;
@@ -33,7 +35,14 @@ final class MainSettings {
         int rows = settings.training().rowsPerStep();
         (ROWS.stream().anyMatch(given::contains) ? chosen : usual).put("rows per step",
                 rows + (ranks > 1 ? " on " + ranks + " devices together" : ""));
-        Map<String, Object> common = settings.toMap();
+        Map<String, Object> common = new HashMap<>(settings.toMap());
+        settings.formerAdapter().map(Adapter::spec).ifPresent(saved -> {
+            common.remove("lora_target_modules");
+            if (saved instanceof LoraSpec lora) {
+                common.put("lora_r", lora.ranks().r());
+                common.put("lora_alpha", lora.ranks().alpha());
+            }
+        });
         Stream.of(OF_ALL, OF_METHOD, settings.adapter().trainMode().ranked() ? OF_ADAPTER : List.<String>of())
                 .flatMap(List::stream)
                 .filter(key -> common.containsKey(key) && (!OF_METHOD.contains(key) || values.containsKey(key)))
@@ -70,7 +79,7 @@ final class MainSettings {
                 .collect(Collectors.joining(", "));
     }
 
-    private static String formatValue(@org.jspecify.annotations.Nullable Object value) {
+    static String formatValue(@org.jspecify.annotations.Nullable Object value) {
         return switch (value) {
             case Double number when number == Math.rint(number) && Math.abs(number) < 1e15 ->
                 Long.toString(number.longValue());

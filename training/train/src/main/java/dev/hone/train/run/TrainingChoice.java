@@ -1,0 +1,175 @@
+package dev.hone.train.run;
+
+import module java.base;
+import dev.hone.config.Config;
+import dev.hone.config.ConfigException;
+import dev.hone.config.ConfigReader;
+import dev.hone.model.AdapterFolder;
+import dev.hone.model.HubConfig;
+import dev.hone.model.ModelException;
+import dev.hone.model.family.Families;
+import dev.hone.model.hub.GpuWeights;
+import dev.hone.model.hub.Models;
+import dev.hone.model.hub.ParameterCount;
+import dev.hone.objective.registry.Objectives;
+import dev.hone.objective.registry.Supervision;
+import dev.hone.tensor.Machine;
+import dev.hone.text.DataException;
+import dev.hone.train.checkpoint.CheckpointJson;
+import dev.hone.train.checkpoint.RunFolder;
+import dev.hone.train.plan.RunPlan;
+import dev.hone.train.run.SettingRules.ModelProfile;
+import dev.hone.train.settings.AdapterSettings;
+import dev.hone.train.settings.DataSettings;
+import dev.hone.train.settings.JobSettings;
+import dev.hone.train.settings.LabelledSettings;
+import dev.hone.train.settings.Methods;
+import dev.hone.train.settings.ModelSettings;
+import dev.hone.train.settings.RunSettings;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * The method and the settings that {@code hone train} chooses. A resumed run gets the settings that it has stored.
+ *
+ * @param settings values for the keys that the user has left open, as on the command line
+ */
+public record TrainingChoice(Supervision supervision, Map<String, String> settings) {
+    /** The records of the settings that do not depend on the method. */
+    public static final List<Class<? extends Record>> TYPES = List
+            .copyOf(JobSettings.types(List.of(MethodChoice.Given.class, LabelledSettings.class)));
+
+    public TrainingChoice { settings = Collections.unmodifiableMap(new LinkedHashMap<>(settings)); }
+
+    /** A reader of {@link #TYPES}. */
+    public static ConfigReader reader() { return Methods.reader(TYPES); }
+
+    /**
+     * Chooses for a command line.
+     *
+     * @param bare keys that words without a flag fill
+     * @param notes receives messages about downloads
+     */
+    public static TrainingChoice of(List<String> words, List<String> bare, Consumer<String> notes) {
+        Config common = Models.names(notes)
+                .resolve(Methods.reader(MethodChoice.SETTINGS).pick(reader().given(words, bare)));
+        return choose(common, false, reader -> reader.parse(words, bare));
+    }
+
+    /**
+     * Chooses for settings by key.
+     *
+     * @param rewarded whether the program adds a reward function or an environment
+     */
+    public static TrainingChoice of(Map<String, ?> given, boolean rewarded, Consumer<String> notes) {
+        return choose(common(given, notes), rewarded, reader -> reader.bind(given, ""));
+    }
+
+    /** Reads the settings that determine the method, and resolves hub names. */
+    static Config common(Map<String, ?> given, Consumer<String> notes) {
+        ConfigReader plain = ConfigReader.of(MethodChoice.SETTINGS); // without the keys of other tools
+        Map<String, Object> known = new LinkedHashMap<>(given);
+        known.keySet().removeIf(key -> !plain.knows(key));
+        return Models.names(notes).resolve(Methods.reader(MethodChoice.SETTINGS).bind(known, ""));
+    }
+
+    private static TrainingChoice choose(Config common, boolean rewarded, Function<ConfigReader, Config> read) {
+        Supervision signal = MethodChoice.of(common, rewarded);
+        ConfigReader reader = Methods.reader(Objectives.find(signal.method()).orElseThrow());
+        Config config = read.apply(reader);
+        Map<String, Object> given = new HashMap<>(config.toMap());
+        given.keySet().retainAll(config.origins().keySet());
+        ModelSettings model = common.get(ModelSettings.class);
+        Map<String, String> chosen = stored(config.get(RunSettings.class))
+                .map(values -> SettingRules.open(values, given.keySet()))
+                .orElseGet(() -> SettingRules.choose(signal, profile(model, config.get(AdapterSettings.class)),
+                        DataProfile.read(signal, model.text(), common.get(DataSettings.class),
+                                common.get(LabelledSettings.class)),
+                        given));
+        chosen.keySet().retainAll(reader.keys());
+        return new TrainingChoice(signal, chosen);
+    }
+
+    /** The values that a resumed run has set; empty for a new run. */
+    private static Optional<Map<String, String>> stored(RunSettings run) {
+        if (!run.resume()) { return Optional.empty(); }
+        try {
+            JsonNode manifest = CheckpointJson.MAPPER.readTree(Files.readAllBytes(new RunFolder(run.out()).manifest()));
+            Map<String, String> values = new HashMap<>();
+            for (String key : SettingRules.KEYS) {
+                JsonNode value = manifest.path("configuration").path(key);
+                if (manifest.path("origins").has(key) && value.isValueNode()) {
+                    values.put(key, value.isNumber() ? MainSettings.formatValue(value.asDouble()) : value.asString());
+                }
+            }
+            return Optional.of(values);
+        } catch (IOException | JacksonException missing) {
+            return Optional.empty(); // a checkpoint still refuses settings that differ from its run's
+        }
+    }
+
+    private static ModelProfile profile(ModelSettings model, AdapterSettings adapter) {
+        ParameterCount count = GpuWeights.count(model.model());
+        double bytes = model.computed().bytes();
+        return new ModelProfile(count.parameters(), (int) count.load().hidden(), isEncoder(model),
+                (count.parameters() - count.projected()) * bytes + count.projected() * count.frozenBytes(bytes),
+                Machine.memory(model.place()), adapter.former(model).isPresent());
+    }
+
+    static boolean isEncoder(ModelSettings model) {
+        return Families.encoders().contains(HubConfig.read(AdapterFolder.weights(model.model())).modelType());
+    }
+
+    /**
+     * The flags for rate and length that the rules choose for a run's model, data and {@code train_mode}. Empty if the
+     * run has these values already, or if the rules do not cover its method.
+     */
+    public static Optional<String> advice(JobSettings job) {
+        Optional<Supervision> signal = switch (RunPlan.of(job).kind()) {
+            case DEMONSTRATIONS -> Optional.of(Supervision.DEMONSTRATIONS);
+            case PAIRS -> Optional.of(Supervision.PAIRS);
+            case LABELS -> Optional.of(Supervision.VERDICTS);
+            case OFFLINE_RL -> Optional.of(Supervision.SCORES);
+            case DISTILLATION -> Optional.of(Supervision.TEACHER);
+            case POLICY_GRADIENT, ONLINE_PAIRS, SELECTION -> Optional.of(Supervision.REWARD);
+            case REWARD_MODEL -> Optional.empty();
+        };
+        if (signal.isEmpty()) { return Optional.empty(); }
+        Map<String, Object> values = job.toMap();
+        Map<String, Object> kept = new HashMap<>(values);
+        kept.keySet()
+                .removeAll(List.of(SettingRules.RATE, SettingRules.BATCH, SettingRules.EPOCHS, SettingRules.STEPS));
+        kept.remove("gradient_accumulation_steps", 1);
+        kept.remove("beta", 0.0);
+        Map<String, String> chosen;
+        try {
+            chosen = SettingRules.choose(signal.get(), profile(job.model(), job.adapter()),
+                    DataProfile.read(signal.get(),
+                            job.text(), job.data(),
+                            job.find(LabelledSettings.class).orElseGet(LabelledSettings::defaults)),
+                    kept);
+        } catch (DataException | ModelException | ConfigException unreadable) {
+            return Optional.empty(); // the files may be gone at the end of a run
+        }
+        if (chosen.containsKey(SettingRules.EPOCHS)) { chosen.put(SettingRules.STEPS, "-1"); }
+        chosen.keySet().retainAll(values.keySet());
+        chosen.entrySet().removeIf(each -> each.getValue().equals(MainSettings.formatValue(values.get(each.getKey()))));
+        return Optional.of(String.join(" ", new TrainingChoice(signal.get(), chosen).flags()))
+                .filter(text -> !text.isEmpty());
+    }
+
+    /** Name of the method's command. */
+    public String method() { return supervision.method(); }
+
+    /** The chosen settings as words of a command line. */
+    public List<String> flags() {
+        return settings.entrySet().stream().flatMap(each -> Stream.of("--" + each.getKey(), each.getValue())).toList();
+    }
+
+    /** The user's settings together with the chosen ones. */
+    public Map<String, Object> addedTo(Map<String, ?> given) {
+        Map<String, Object> all = new LinkedHashMap<>(given);
+        all.putAll(settings);
+        return all;
+    }
+}
