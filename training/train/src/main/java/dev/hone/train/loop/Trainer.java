@@ -20,6 +20,8 @@ public final class Trainer {
     private static final String SENT = "sent_mb";
 
     private final List<Parameter> parameters;
+    /** The parameters, in groups that are clipped by their own norms. */
+    private final List<List<Parameter>> clipGroups;
     private final TrainStep trainStep;
     private final List<StepCallback> callbacks;
     private final Optimizer optimizer;
@@ -69,6 +71,8 @@ public final class Trainer {
                     + ", expected 0: the gradient norm is known only after all layers have been updated");
         }
         this.parameters = List.copyOf(parameters);
+        this.clipGroups = GradientClip.groups(parameters,
+                callbacks.stream().flatMap(callback -> callback.clippedSeparately().stream()).toList());
         this.trainStep = trainStep;
         this.callbacks = List.copyOf(callbacks);
         this.optimizer = optimizer;
@@ -124,7 +128,7 @@ public final class Trainer {
         if (finite) {
             trainStep.stepped(stepsDone);
             optimizer.average(stepsDone);
-            callbacks.forEach(callback -> callback.stepped(stepsDone));
+            callbacks.forEach(callback -> callback.stepped(stepsDone, optimizer));
         }
         Map<String, Double> metrics = new LinkedHashMap<>(batch.metrics());
         metrics.putAll(result.metrics().reported());
@@ -164,8 +168,13 @@ public final class Trainer {
     private Gradients after(Batch batch, double rate) {
         GradientSum gradients = plan.gradients();
         TrainStep.Result result = learn(batch.among(gradients.peers(), gradients));
-        Gradients found = new Gradients(result, gradients.finish(parameters));
-        if (found.finite()) { optimizer.step(rate, GradientClip.factor(found.norm(), plan.maxGradientNorm())); }
+        double[] squares = gradients.finishGroups(clipGroups);
+        Gradients found = new Gradients(result, Math.sqrt(Arrays.stream(squares).sum()));
+        if (found.finite()) {
+            optimizer.stepGroups(clipGroups, rate,
+                    Arrays.stream(squares).map(sum -> GradientClip.factor(Math.sqrt(sum), plan.maxGradientNorm()))
+                            .toArray());
+        }
         parameters.forEach(Parameter::clearGradient);
         return found;
     }

@@ -1,6 +1,7 @@
 package dev.hone.train.optim;
 
 import module java.base;
+import dev.hone.config.Internal;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
@@ -167,9 +168,14 @@ public final class GradientSum implements Consumer<List<Parameter>> {
      *
      * @return the norm over all ranks, as in {@link GradientClip#norm}
      */
-    public double finish(List<Parameter> all) {
+    public double finish(List<Parameter> all) { return Math.sqrt(finishGroups(List.of(all))[0]); }
+
+    /** Like {@link #finish}, but returns the squared norm of each group of parameters. */
+    @Internal
+    public double[] finishGroups(List<List<Parameter>> groups) {
         if (peers().size() > 1) { collect(); }
-        return shards.split() ? Math.sqrt(ranks().sum(GradientClip.squares(all))[0]) : GradientClip.norm(all);
+        double[] squares = groups.stream().mapToDouble(GradientClip::squares).toArray();
+        return shards.split() ? ranks().sum(squares) : squares;
     }
 
     private void collect() {

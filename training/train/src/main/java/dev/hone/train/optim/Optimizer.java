@@ -1,6 +1,7 @@
 package dev.hone.train.optim;
 
 import module java.base;
+import dev.hone.config.Internal;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
@@ -101,7 +102,13 @@ public final class Optimizer implements Stateful, AutoCloseable {
      * @throws IllegalArgumentException if either is not finite; no weight is changed then
      */
     public void step(double learningRate, double gradientScale) {
-        step(trainees.parameters(), learningRate, gradientScale);
+        stepGroups(List.of(trainees.parameters()), learningRate, new double[]{gradientScale});
+    }
+
+    /** As {@link #step(double, double)}, with a gradient scale for each group of parameters. */
+    @Internal
+    public void stepGroups(List<List<Parameter>> groups, double learningRate, double[] gradientScales) {
+        for (int i = 0; i < groups.size(); i++) { step(groups.get(i), learningRate, gradientScales[i]); }
         trainees.shards().spread(training());
     }
 
