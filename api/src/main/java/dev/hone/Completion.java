@@ -3,6 +3,8 @@ package dev.hone;
 import module java.base;
 import dev.hone.reward.RewardInput;
 import dev.hone.rollout.StopReason;
+import dev.hone.rollout.constraint.AnswerType;
+import dev.hone.text.DataException;
 
 /** A model's reply to a prompt, as a {@link RowReward} sees it. */
 public final class Completion {
@@ -15,6 +17,15 @@ public final class Completion {
 
     /** The answer, without reasoning and tool calls. It is empty if the reply ends inside one of them. */
     public String text() { return input.answer(); }
+
+    /** The answer as a record, an enum constant or another value; empty if it does not fit the type. */
+    public <T> Optional<T> as(Class<T> type) {
+        try {
+            return Optional.of(AnswerType.of(type).parse(text()));
+        } catch (DataException doesNotFit) {
+            return Optional.empty();
+        }
+    }
 
     /** Everything that the model has written, including reasoning and tool calls. */
     public String raw() { return input.completion(); }

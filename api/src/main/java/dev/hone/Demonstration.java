@@ -1,6 +1,7 @@
 package dev.hone;
 
 import module java.base;
+import dev.hone.rollout.constraint.AnswerType;
 import dev.hone.text.Message;
 
 /**
@@ -15,6 +16,16 @@ public record Demonstration(List<Message> messages) {
     public static Demonstration of(String prompt, String completion) {
         return of(Message.user(Values.present("prompt", prompt)),
                 Message.assistant(Values.present("completion", completion)));
+    }
+
+    /**
+     * A user's message with a record or an enum constant as the reply, as {@code model.answer(prompt, type)} reads it.
+     *
+     * @throws dev.hone.config.ConfigException if the type cannot be described
+     */
+    public static Demonstration of(String prompt, Object answer) {
+        return of(prompt,
+                AnswerType.ofValue(Values.present("answer", answer)).text(Values.present("prompt", prompt), answer));
     }
 
     /** A conversation. */

@@ -55,6 +55,15 @@ public final class Hone {
      */
     public static MethodBuilder method(String name) { return new MethodBuilder(name); }
 
+    /** Trains with the method and the settings that fit the data. The model is a folder or a name on the hub. */
+    public static TaskBuilder train(String model) { return new TaskBuilder().model(model); }
+
+    /** Like {@link #train(String)}, with the model in a folder. */
+    public static TaskBuilder train(Path model) { return new TaskBuilder().model(model); }
+
+    /** Like {@link #train(String)}, with the model of a run. An adapter is trained further. */
+    public static TaskBuilder train(Trained model) { return new TaskBuilder().model(model); }
+
     /**
      * Trains with the method that fits a data file, as {@code hone train} does. This builder has only settings by key,
      * and prints its progress to standard error.

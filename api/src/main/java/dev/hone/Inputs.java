@@ -73,7 +73,27 @@ final class Inputs {
         set(key, all);
     }
 
+    boolean lists(String key, String entry) {
+        return settings.get(key) instanceof Collection<?> list && list.contains(entry);
+    }
+
     void records(String key, RowSource<Record> rows) { source(key, out -> rows.write(out, key, RECORDS, false)); }
+
+    /** Sets demonstrations whose answers are values of one type. */
+    <T> void examples(String key, RowSource<T> rows, Function<? super T, String> prompt,
+            Function<? super T, ?> answer) {
+        TypedAnswers<T> answers = new TypedAnswers<>(prompt, answer);
+        RowSource.Format<T> format = (row, _,
+                _) -> new TreeMap<>(Map.of("completion", answers.apply(row), PROMPT, prompt.apply(row)));
+        source(key, out -> rows.write(out, key, format, false));
+    }
+
+    /** Adds the column {@code answer} to the prompts, with the text of a typed value. */
+    <T> TypedAnswers<T> expected(Function<? super T, ?> answer) {
+        TypedAnswers<T> answers = new TypedAnswers<>(format().prompt(), answer);
+        column("answer", answers);
+        return answers;
+    }
 
     void query(String key, Query query) { source(key, out -> RowSource.of(query).write(out, key, COLUMNS, false)); }
 

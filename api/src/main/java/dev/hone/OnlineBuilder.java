@@ -52,6 +52,12 @@ public abstract class OnlineBuilder<B extends OnlineBuilder<B, T>, T> extends Tr
         return self();
     }
 
+    /** Rewards the share of fields that equal those of a record, or the right enum constant: {@code field_match}. */
+    public final B expected(Function<? super T, ?> answer) {
+        inputs.expected(answer);
+        return inputs.lists("reward", "field_match") ? self() : reward("field_match");
+    }
+
     /** Puts earlier turns, such as a system message, before each prompt. */
     public final B history(Function<? super T, List<Message>> turns) {
         inputs.history(turns);

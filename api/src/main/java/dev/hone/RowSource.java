@@ -1,6 +1,7 @@
 package dev.hone;
 
 import module java.base;
+import dev.hone.config.ConfigException;
 import dev.hone.config.io.AtomicFiles;
 import dev.hone.config.io.Log;
 import dev.hone.config.io.Sha256;
@@ -92,6 +93,8 @@ final class RowSource<T> {
                 });
             } catch (WriteException full) {
                 throw full.failure;
+            } catch (ConfigException ofAllRows) {
+                throw ofAllRows;
             } catch (RuntimeException failure) {
                 throw new DataException(key + ", row " + (done.get() + 1) + ": "
                         + (failure instanceof DataException ? failure.getMessage() : failure.toString())

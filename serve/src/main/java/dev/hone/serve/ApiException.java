@@ -1,9 +1,10 @@
 package dev.hone.serve;
 
 import module java.base;
+import dev.hone.config.HoneException;
 
 /** An error response in the format of OpenAI's API. */
-public final class ApiException extends RuntimeException {
+public final class ApiException extends HoneException {
     private final int status;
     private final String type;
     private final Optional<String> param;

@@ -3,7 +3,7 @@ package dev.hone.config;
 import module java.base;
 
 /** An invalid configuration, with all mistakes in it. */
-public final class ConfigException extends RuntimeException {
+public final class ConfigException extends HoneException {
     private static final int MAX_LISTED = 200;
 
     private final transient List<Problem> problems;

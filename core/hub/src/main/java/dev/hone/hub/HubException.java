@@ -1,7 +1,9 @@
 package dev.hone.hub;
 
+import dev.hone.config.HoneException;
+
 /** The hub or its cache cannot provide a file. The message names the problem, the expectation and the remedy. */
-public final class HubException extends RuntimeException {
+public final class HubException extends HoneException {
     private final boolean missing;
 
     HubException(String message) { this(message, false); }

@@ -1,11 +1,12 @@
 package dev.hone.tensor;
 
 import module java.base;
+import dev.hone.config.HoneException;
 
 /**
  * Thrown when libtorch cannot be loaded. The message names the missing requirement and a fix. Restart Hone afterwards.
  */
-public final class EngineException extends RuntimeException {
+public final class EngineException extends HoneException {
     /** Size of the unpacked native libraries in bytes. */
     private static final long UNPACKED = 400L << 20;
     private static final Pattern C_LIBRARY = Pattern.compile("version `(GLIBC\\w*_[\\d.]+)' not found");

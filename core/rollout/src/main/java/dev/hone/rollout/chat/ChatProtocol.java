@@ -1,6 +1,7 @@
 package dev.hone.rollout.chat;
 
 import module java.base;
+import dev.hone.config.Internal;
 import dev.hone.rollout.DrawKey;
 import dev.hone.rollout.EndTokens;
 import dev.hone.rollout.GenerationConfig;
@@ -9,6 +10,7 @@ import dev.hone.rollout.ReplyDecoder;
 import dev.hone.rollout.Request;
 import dev.hone.rollout.Rollout;
 import dev.hone.rollout.TokenListener;
+import dev.hone.rollout.constraint.GrammarConstraint;
 import dev.hone.rollout.constraint.TokenTexts;
 import dev.hone.rollout.sampling.AllowedTokens;
 import dev.hone.rollout.sampling.LogitsProcessor;
@@ -186,6 +188,39 @@ public final class ChatProtocol {
             throw refused;
         }
         return replies;
+    }
+
+    /** Waits for the probability of each text as the reply, if the model may write only these texts. */
+    double[] probabilities(ChatRequest request, List<String> choices, Requests requests) {
+        Prompts.Written written = prompts.write(request);
+        String text = written.text() + ReplyFormat.of(prompts.template()).answerOpening(written.text());
+        int[] prompt = prompts.encode(new Prompts.Written(text, written.cuts()));
+        List<int[]> replies = new ArrayList<>();
+        for (String choice : choices) { // the tokens of a text can depend on the text before it
+            int[] whole = prompts.encode(new Prompts.Written(text + choice, written.cuts()));
+            if (whole.length >= positions) { throw new PromptTooLongException(whole.length, positions); }
+            replies.add(Arrays.mismatch(prompt, whole) == prompt.length
+                    ? Arrays.copyOfRange(whole, prompt.length, whole.length)
+                    : tokenizer.encode(choice));
+        }
+        ChoiceTree tree = new ChoiceTree(replies, ends);
+        List<ChoiceTree.Walk> walks = tree.walks();
+        ReplyReader.Form form = form(ReplyFormat.DEFAULT.withoutReasoning(), ReplyOptions.DEFAULT, "", "");
+        try (Replies running = new Replies(walks.stream().map(_ -> new ReplyReader(form)).toList(), prompt.length)) {
+            for (int i = 0; i < walks.size(); i++) {
+                GenerationConfig config = new GenerationConfig(walks.get(i).tokens(), 1, Sampling.GREEDY, form.stop())
+                        .with(AllowedTokens.WHOLE.withConstraint(walks.get(i)));
+                running.add(i, requests.submit(new Request(prompt, config, new DrawKey(0, i, 0)), running.listener(i)));
+            }
+            running.await(event -> {});
+        }
+        return tree.probabilities();
+    }
+
+    /** The constraint of a format, for completions that do not pass through this class. */
+    @Internal
+    public LogitsProcessor constraint(TextFormat format) {
+        return new GrammarConstraint(constraints.of(Optional.of(format)).grammar().orElseThrow());
     }
 
     private void requireKnown(String name, Set<Integer> tokens) {

@@ -1,6 +1,7 @@
 package dev.hone.rollout.chat;
 
 import module java.base;
+import dev.hone.config.Internal;
 import dev.hone.config.io.Log;
 import dev.hone.model.AdapterFolder;
 import dev.hone.model.ModelException;
@@ -17,7 +18,10 @@ import dev.hone.rollout.Request;
 import dev.hone.rollout.Rollout;
 import dev.hone.rollout.RolloutEngine;
 import dev.hone.rollout.TokenListener;
+import dev.hone.rollout.constraint.AnswerType;
+import dev.hone.rollout.constraint.Grammar;
 import dev.hone.tensor.HelperThreads;
+import dev.hone.text.DataException;
 import dev.hone.text.Message;
 import dev.hone.text.template.ChatTemplate;
 import dev.hone.text.tokenizer.Tokenizer;
@@ -31,17 +35,20 @@ import dev.hone.text.tokenizer.Tokenizer;
  * }
  * }</pre>
  */
-public final class LocalModel implements AutoCloseable {
+public class LocalModel implements AutoCloseable {
     /** Maximum length of a reply if neither the request nor the model sets one. */
     public static final int MOST_TOKENS = 2048;
+
+    /** Limits for the strings of a typed answer. The next one applies if the answer does not end. */
+    private static final List<Integer> STRING_LIMITS = List.of(Grammar.ANY, 256, 16, 0);
 
     private final Path folder;
     private final GenerationDefaults defaults;
     private final ChatProtocol protocol;
     private final Function<Path, ModelText> texts;
-    private final Map<String, Added> adapters = new ConcurrentHashMap<>();
+    private final Map<String, Added> adapters;
     /** The label of the weights from each version on. */
-    private final NavigableMap<Integer, String> labels = new ConcurrentSkipListMap<>(Map.of(0, "default"));
+    private final NavigableMap<Integer, String> labels;
     private final EngineThread engine;
 
     /** An adapter with the chat template, end tokens and defaults of its training. */
@@ -53,6 +60,20 @@ public final class LocalModel implements AutoCloseable {
         this.defaults = text.defaults();
         this.protocol = new ChatProtocol(text.tokenizer(), text.template(), defaults, engine.engine().positions());
         this.engine = engine;
+        this.adapters = new ConcurrentHashMap<>();
+        this.labels = new ConcurrentSkipListMap<>(Map.of(0, "default"));
+    }
+
+    /** Another reference to an open model. */
+    @Internal
+    protected LocalModel(LocalModel model) {
+        this.texts = model.texts;
+        this.folder = model.folder;
+        this.defaults = model.defaults;
+        this.protocol = model.protocol;
+        this.engine = model.engine;
+        this.adapters = model.adapters;
+        this.labels = model.labels;
     }
 
     /**
@@ -186,6 +207,50 @@ public final class LocalModel implements AutoCloseable {
     /** Answers a conversation and waits for the reply. */
     public Reply answer(ChatRequest request) {
         return ask(request).await(event -> {}).getFirst();
+    }
+
+    /** Answers a question with a record, an enum constant or another value; see {@link #answer(ChatRequest, Class)}. */
+    public <T> T answer(String question, Class<T> type) { return answer(ChatRequest.of(question), type); }
+
+    /**
+     * Answers with a value of a type. Decoding is constrained to the type, and greedy unless the request has a
+     * temperature. If the answer does not end, the model answers again with shorter strings and lists.
+     *
+     * @throws dev.hone.config.ConfigException if the type {@linkplain AnswerType cannot be described}
+     * @throws DataException if a record's constructor refuses the values, or if no answer fits the length limit
+     */
+    public <T> T answer(ChatRequest request, Class<T> type) {
+        AnswerType<T> answer = AnswerType.of(type);
+        ReplyOptions options = request.options().greedyByDefault();
+        if (type == String.class) { return answer.parse(answer(request.with(options)).text()); }
+        for (int limit : STRING_LIMITS) {
+            Reply reply = answer(request.with(options.withFormat(TextFormat.ofAnswer(answer.schema(limit)))));
+            if (reply.end() == Reply.End.LENGTH) { continue; }
+            if (limit != Grammar.ANY) {
+                Log.message("warning: the answer did not end, so the strings of this " + type.getSimpleName()
+                        + " were limited to " + limit + " characters, and its lists were shortened");
+            }
+            return answer.parse(reply.text());
+        }
+        throw new DataException("no " + type.getSimpleName() + " fits the length limit of the reply: raise it with"
+                + " withMaxTokens, or send a shorter prompt");
+    }
+
+    /** The probability of each constant as the answer, the most probable one first. They add up to 1. */
+    public <E extends Enum<E>> SequencedMap<E, Double> probabilities(String question, Class<E> type) {
+        return probabilities(ChatRequest.of(question), type);
+    }
+
+    /** Like {@link #probabilities(String, Class)}, for a conversation. Of its options, only the adapter applies. */
+    public <E extends Enum<E>> SequencedMap<E, Double> probabilities(ChatRequest request, Class<E> type) {
+        List<E> constants = new ArrayList<>(EnumSet.allOf(type));
+        Optional<String> adapter = request.options().adapter();
+        double[] found = protocol(adapter).probabilities(request, constants.stream().map(Enum::name).toList(),
+                (each, listener) -> submit(each, adapter, listener));
+        constants.sort(Comparator.comparingDouble(constant -> -found[constant.ordinal()]));
+        SequencedMap<E, Double> sorted = new LinkedHashMap<>();
+        constants.forEach(constant -> sorted.put(constant, found[constant.ordinal()]));
+        return Collections.unmodifiableSequencedMap(sorted);
     }
 
     /**

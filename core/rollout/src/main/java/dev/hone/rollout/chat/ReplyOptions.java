@@ -62,6 +62,13 @@ public record ReplyOptions(Optional<Integer> maxTokens, Optional<Double> tempera
                 stopTokens, ignoreEnd, minTokens, samples, reported, adapter, penalties, format);
     }
 
+    /** Decodes greedily and without a repetition penalty, unless these options set one of them. */
+    ReplyOptions greedyByDefault() {
+        return new ReplyOptions(maxTokens, Optional.of(temperature.orElse(0.0)), topK, topP, minP,
+                Optional.of(repetitionPenalty.orElse(1.0)), seed, stop, stopTokens, ignoreEnd, minTokens, samples,
+                reported, adapter, penalties, format);
+    }
+
     public ReplyOptions withSeed(long value) {
         return new ReplyOptions(maxTokens, temperature, topK, topP, minP, repetitionPenalty, Optional.of(value), stop,
                 stopTokens, ignoreEnd, minTokens, samples, reported, adapter, penalties, format);

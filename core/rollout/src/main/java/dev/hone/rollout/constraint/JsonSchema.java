@@ -17,6 +17,9 @@ public final class JsonSchema {
     /** Any JSON object. */
     public static final Grammar OBJECT = JsonGrammar.OBJECT;
 
+    /** The keyword that lets the optional properties of an object appear at any place. */
+    static final String ANY_ORDER = "x-any-order";
+
     private static final int DEPTH = 200;
     private static final Set<String> REFUSED = Set.of("not", "if", "then", "else", "dependentRequired",
             "dependentSchemas", "dependencies", "contains", "unevaluatedProperties", "unevaluatedItems",
@@ -431,19 +434,31 @@ public final class JsonSchema {
                     "limits the number of its properties, which cannot be enforced together with named properties: make"
                             + " them required");
         }
-        Grammar first = Grammar.EMPTY; // the rest if there is no member yet
-        Grammar next = Grammar.EMPTY; // the rest after a member
+        SequencedMap<String, Grammar> members = new LinkedHashMap<>();
         for (String name : names.reversed()) {
             JsonNode value = properties.path(name);
-            Grammar member = JsonGrammar.member(constant(JsonNodeFactory.instance.stringNode(name)),
+            members.putFirst(name, JsonGrammar.member(constant(JsonNodeFactory.instance.stringNode(name)),
                     value.isMissingNode()
                             ? more.isObject() ? read(more, path + "/additionalProperties") : JsonGrammar.ANY_VALUE
-                            : read(value, path + "/properties/" + name));
+                            : read(value, path + "/properties/" + name)));
+        }
+        Grammar all = schema.path(ANY_ORDER).booleanValue(false)
+                ? AnyOrder.of(members, required)
+                : inOrder(members, required);
+        return Grammar.sequence(Grammar.text("{"), JsonGrammar.SPACE, all, JsonGrammar.SPACE, Grammar.text("}"));
+    }
+
+    private static Grammar inOrder(SequencedMap<String, Grammar> members, Set<String> required) {
+        Grammar first = Grammar.EMPTY; // the rest if there is no member yet
+        Grammar next = Grammar.EMPTY; // the rest after a member
+        for (Map.Entry<String, Grammar> entry : members.reversed().entrySet()) {
+            String name = entry.getKey();
+            Grammar member = entry.getValue();
             Grammar begun = Grammar.sequence(member, next);
             Grammar continued = Grammar.sequence(JsonGrammar.comma(), member, next);
             first = required.contains(name) ? begun : Grammar.choice(begun, first);
             next = required.contains(name) ? continued : Grammar.choice(continued, next);
         }
-        return Grammar.sequence(Grammar.text("{"), JsonGrammar.SPACE, first, JsonGrammar.SPACE, Grammar.text("}"));
+        return first;
     }
 }

@@ -1,9 +1,10 @@
 package dev.hone.tensor.pickle;
 
 import module java.base;
+import dev.hone.config.HoneException;
 
 /** Thrown when a file of {@code torch.save} cannot be read. */
-public final class TorchFileException extends RuntimeException {
+public final class TorchFileException extends HoneException {
     TorchFileException(String found, String expected, Path file, String advice) {
         super("Found " + printable(found) + ", expected " + expected + ", in " + file + ". " + advice);
     }

@@ -1,10 +1,12 @@
 package dev.hone.tensor.safetensors;
 
+import dev.hone.config.HoneException;
+
 /**
  * Thrown when a safetensors file or model folder cannot be read or written. The message contains the problem, the
  * expected state, the file or tensor, and a fix.
  */
-public final class SafetensorsException extends RuntimeException {
+public final class SafetensorsException extends HoneException {
     private static final int LONGEST_QUOTE = 120;
 
     public SafetensorsException(String message) { super(message); }

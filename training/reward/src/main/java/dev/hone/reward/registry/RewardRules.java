@@ -29,6 +29,7 @@ import dev.hone.reward.metric.SummaCConv;
 import dev.hone.reward.metric.TableRow;
 import dev.hone.reward.metric.TextMetric;
 import dev.hone.reward.rule.AnswerRules;
+import dev.hone.reward.rule.FieldMatch;
 import dev.hone.reward.rule.FormRules;
 import dev.hone.reward.rule.JsonRule;
 import dev.hone.reward.rule.LengthRules;
@@ -44,7 +45,8 @@ import dev.hone.reward.rule.StepRules;
 public final class RewardRules {
     /** The settings of each reward by its name, in the order of the documentation. */
     public static final Map<String, Class<? extends Record>> KINDS = kinds(AnswerRules.NumericMatch.class,
-            AnswerRules.ExactMatch.class, AnswerRules.RegexMatch.class, JsonRule.class, FormRules.FormatTags.class,
+            AnswerRules.ExactMatch.class, AnswerRules.RegexMatch.class, JsonRule.class, FieldMatch.class,
+            FormRules.FormatTags.class,
             FormRules.ThinkFormat.class, StepRules.TagCount.class, StepRules.ReasoningSteps.class,
             LengthRules.LengthTarget.class, LengthRules.CosineScaled.class,
             LengthRules.SoftOverlongPunishment.class, LengthRules.RepetitionPenalty.class, AnswerRules.WordList.class,

@@ -1,10 +1,11 @@
 package dev.hone.reward.judge.chat;
 
 import module java.base;
+import dev.hone.config.HoneException;
 import dev.hone.reward.Score;
 
 /** A judge gave no result at all, so the command has none either. */
-public final class JudgeException extends RuntimeException {
+public final class JudgeException extends HoneException {
     private static final long serialVersionUID = 1;
     private static final int SHOWN = 3;
 

@@ -1,7 +1,9 @@
 package dev.hone.reward.judge.grader;
 
+import dev.hone.config.HoneException;
+
 /** The definition of a grader is invalid or unsupported. */
-public final class GraderException extends RuntimeException {
+public final class GraderException extends HoneException {
     private final String field;
     private final String code;
 
