@@ -62,12 +62,11 @@ public final class LaunchCommand extends Command {
         }
     }
 
-    /** Replaces hone train by the method that it selects. */
+    /** Replaces hone train by the method and the settings that it selects. */
     private static List<String> named(List<String> method, Commands commands, Terminal terminal) {
         List<String> words = method.stream().skip(1).toList();
         return method.stream().limit(1).map(commands::require)
-                .flatMap(each -> Stream.concat(Stream.of(each.meant(words, commands, terminal::note).name()),
-                        words.stream()))
+                .flatMap(each -> each.resolve(words, commands, terminal::note).words().stream())
                 .toList();
     }
 

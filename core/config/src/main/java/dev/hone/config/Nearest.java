@@ -5,21 +5,28 @@ import module java.base;
 /** Finds the known name that a misspelt name probably means. */
 public final class Nearest {
     private static final int LONGEST = 64;
+    private static final Map<String, String> ABBREVIATIONS = Map.of("lr", "learning_rate", "bs", "train_batch_size",
+            "wd", "weight_decay",
+            "temp", "temperature", "len", "length", "grad", "gradient", "accum", "accumulation");
 
     private Nearest() {}
 
     /**
      * The nearest name by edit distance, up to a third of the length; a swap of neighbours counts as one edit.
      * Otherwise the shortest name that contains all words of the given one, such as {@code per_device_train_batch_size}
-     * for {@code batch_size}.
+     * for {@code batch_size}. Usual abbreviations, such as {@code lr}, count as their words.
      */
     public static Optional<String> of(String name, Collection<String> known) {
         String asked = Show.snake(name.length() > LONGEST ? name.substring(0, LONGEST) : name);
         int limit = Math.max(1, asked.length() / 3);
+        Optional<String> expanded = Optional
+                .of(Arrays.stream(asked.split("_")).map(word -> ABBREVIATIONS.getOrDefault(word, word))
+                        .collect(Collectors.joining("_")))
+                .filter(full -> !full.equals(asked));
         Optional<String> close = known.stream().filter(each -> Math.abs(each.length() - asked.length()) <= limit)
                 .filter(each -> distance(asked, each) <= limit).min(Comparator
                         .<String>comparingInt(each -> distance(asked, each)).thenComparing(Comparator.naturalOrder()));
-        return close.or(() -> byWords(asked, known));
+        return close.or(() -> expanded.flatMap(full -> byWords(full, known))).or(() -> byWords(asked, known));
     }
 
     private static Optional<String> byWords(String asked, Collection<String> known) {

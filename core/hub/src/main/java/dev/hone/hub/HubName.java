@@ -17,7 +17,8 @@ public record HubName(String repository, String revision, String part) {
             .compile("((?:" + WORD + "/)?" + WORD + ")(?:@(" + WORD + "(?:/" + WORD + ")*))?(?::([\\w./+-]+))?");
     /** Names with these endings are files, so a mistyped file name causes no request. */
     private static final Pattern FILE = Pattern
-            .compile("(?i).*\\.(json|jsonl|ndjson|csv|tsv|txt|parquet|gz|zst|ya?ml|safetensors|gguf|bin|jinja)");
+            .compile(
+                    "(?i).*\\.(json|jsonl|ndjson|csv|tsv|txt|xls[xm]?|parquet|gz|zst|ya?ml|safetensors|gguf|bin|jinja)");
 
     /** Parses a name; returns empty if the text is not a valid name. */
     static Optional<HubName> of(String text) {

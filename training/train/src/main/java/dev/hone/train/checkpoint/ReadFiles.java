@@ -61,7 +61,7 @@ public final class ReadFiles {
             List<?> given = value instanceof List<?> list ? list : List.of(value);
             try {
                 return DataFiles.find(given.stream().map(each -> Described.of(String.valueOf(each)).name()).toList())
-                        .stream().map(ReadFiles::real);
+                        .stream().map(DataFiles::onDisk).map(ReadFiles::real);
             } catch (DataException unreadable) {
                 return Stream.empty(); // reported when the data is read
             }

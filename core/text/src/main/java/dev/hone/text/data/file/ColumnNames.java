@@ -1,6 +1,7 @@
 package dev.hone.text.data.file;
 
 import module java.base;
+import dev.hone.text.DataException;
 
 /**
  * Usual names of columns in datasets. The readers use them to find the header of a table and the rows of a JSON
@@ -26,7 +27,36 @@ final class ColumnNames {
             "prefix");
     private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9]*([_.-][a-z0-9]+)*");
 
+    /** A sentence, which few columns have as their name. */
+    private static final Pattern TEXT = Pattern.compile("[.?!]$|\\n|.{60}");
+
     private ColumnNames() {}
+
+    /** The names in the cells of a header; empty for a column without a name. */
+    static List<String> ofHeader(List<String> cells, Origin origin) {
+        List<String> names = cells.stream().map(ColumnNames::clean).toList();
+        Set<String> seen = new HashSet<>();
+        for (String name : names) {
+            if (!name.isEmpty() && !seen.add(name)) {
+                throw new DataException(
+                        origin + ": the header names a column twice: " + cells + "; every column needs its own name");
+            }
+        }
+        return names;
+    }
+
+    /** A message about a header that looks like values or has text above it; otherwise empty. */
+    static String note(Collection<String> names, Origin header, List<String> above) {
+        if (names.stream().noneMatch(ColumnNames::isUsual)
+                && names.stream().anyMatch(name -> TEXT.matcher(name).find())) {
+            return "the header is read as " + CellReader.shortened(String.join(", ", names))
+                    + "; if these are values, add a first " + header.unit() + " with names";
+        }
+        if (above.isEmpty()) { return ""; }
+        return "the header is on " + header.unit() + " " + header.number() + ", the " + header.unit()
+                + "s above it are ignored: "
+                + CellReader.shortened(String.join(" ⏎ ", above));
+    }
 
     /** A name in a header without the blanks around it. */
     static String clean(String cell) {

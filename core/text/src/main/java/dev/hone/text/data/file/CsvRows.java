@@ -18,9 +18,6 @@ final class CsvRows extends RowReader {
     private static final Pattern NO_VALUE = Pattern
             .compile("NULL|<NULL>|\\[NULL]|\\(null\\)|<NA>|#(N/A|NAME\\?|REF!|VALUE!|DIV/0!|NULL!|NUM!)");
 
-    /** A sentence, which few columns have as their name. */
-    private static final Pattern TEXT = Pattern.compile("[.?!]$|\\n|.{60}");
-
     /** The line below the header in Markdown and in printed query results. */
     private static final Pattern RULE = Pattern.compile("[|+:\\s-]*-{3}[|+:\\s-]*");
 
@@ -65,25 +62,20 @@ final class CsvRows extends RowReader {
 
     @Override String note() {
         if (columns.isEmpty()) { readHeader(); }
-        return notes;
+        return Stream.of(notes, lines.encodingNote()).filter(note -> !note.isEmpty()).collect(Collectors.joining("; "));
     }
 
     private void readHeader() {
         form = TableForm.of(lines.ahead(LOOK), usual);
-        String above = IntStream.range(0, form.above()).mapToObj(i -> String.valueOf(lines.text()).strip())
+        List<String> above = IntStream.range(0, form.above()).mapToObj(i -> String.valueOf(lines.text()).strip())
                 .filter(line -> !line.replaceAll("[,;|\\s]", "").isEmpty()
                         && !line.toLowerCase(Locale.ROOT).contains("sep="))
-                .collect(Collectors.joining(" ⏎ "));
+                .toList();
         String line = lines.text();
         if (line == null) {
             throw new DataException(file + " is empty: expected a header line with the names of the columns");
         }
         Origin origin = lines.here();
-        if (file.toString().toLowerCase(Locale.ROOT).contains(".txt")) { notes = "its first line is read as a header"; }
-        if (!above.isEmpty()) {
-            notes = "the header is on line " + origin.number() + ", the lines above it are ignored: "
-                    + CellReader.shortened(above);
-        }
         cells = new CellReader(form.separator(), Quotes.DOUBLED, form.spaced());
         Cells header = cells.read(line, lines::text);
         if (lines.ahead(1).stream().findFirst().filter(next -> RULE.matcher(next).matches()).isPresent()) {
@@ -93,18 +85,10 @@ final class CsvRows extends RowReader {
         }
         quotedHeader = !header.quoted().isEmpty();
         if (numbersRows(header.texts().size())) { name("", 0); }
-        for (String cell : header.texts()) {
-            String name = ColumnNames.clean(cell);
-            if (columns.contains(name)) {
-                throw new DataException(origin + ": the header names a column twice: " + header.texts()
-                        + "; every column needs its own name");
-            }
-            name(name, columns.size() + 1);
-        }
-        if (columns.stream().noneMatch(ColumnNames::isUsual)
-                && columns.stream().anyMatch(name -> TEXT.matcher(name).find())) {
-            notes = "the header is read as " + CellReader.shortened(String.join(", ", columns))
-                    + "; if these are values, add a first line with names";
+        ColumnNames.ofHeader(header.texts(), origin).forEach(name -> name(name, columns.size() + 1));
+        notes = ColumnNames.note(columns, origin, above);
+        if (notes.isEmpty() && file.toString().toLowerCase(Locale.ROOT).contains(".txt")) {
+            notes = "its first line is read as a header";
         }
     }
 

@@ -1,6 +1,7 @@
 package dev.hone.text.data.file;
 
 import module java.base;
+import dev.hone.config.Internal;
 import dev.hone.text.DataException;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
@@ -12,7 +13,7 @@ public final class DataFiles {
     private static final Pattern NAME = Pattern
             .compile("(?:.*\\.)?(?:(parquet)|(jsonl|ndjson|json|csv|tsv|txt)(?:\\.(gz|zst))?)", Pattern.DOTALL);
     private static final Pattern TABLE = Pattern.compile("(?is).*\\.(csv|tsv|txt)(\\.(gz|zst))?");
-    private static final String KNOWN = ".jsonl, .ndjson, .json, .csv, .tsv, .txt (each also as .gz or .zst) and .parquet";
+    private static final String KNOWN = ".jsonl, .ndjson, .json, .csv, .tsv, .txt (each also as .gz or .zst), .xlsx and .parquet";
 
     /** Metadata next to the data files: Hugging Face Datasets, Kaggle, Frictionless and ML Commons. */
     private static final Set<String> NOTES = Set.of("dataset_infos.json", "dataset_info.json", "dataset_dict.json",
@@ -32,32 +33,32 @@ public final class DataFiles {
     }
 
     private static List<Path> find(String input) {
-        Path path = path(input);
-        if (Files.isDirectory(path)) { return below(path); }
-        List<Path> files = List.of(path);
-        if (!Files.isRegularFile(path)) {
-            if (!GLOB.matcher(input).find()) {
-                throw new DataException("data " + input + " does not exist: expected a file, a folder or a glob (looked"
-                        + " in " + Path.of("").toAbsolutePath() + ")");
+        if (isFolder(input)) { return below(Path.of(input)); }
+        List<Path> files = path(input).filter(path -> Files.isRegularFile(onDisk(path))).stream().toList();
+        if (files.isEmpty()) {
+            Matcher glob = GLOB.matcher(input);
+            if (!glob.find()) {
+                throw new DataException("data " + input + (path(input).isEmpty() ? " is not a path" : " does not exist")
+                        + ": expected a file, a folder or a glob (looked in " + Path.of("").toAbsolutePath() + ")");
             }
-            PathMatcher matcher = path.getFileSystem().getPathMatcher("glob:" + path.toString().replace("\\", "\\\\"));
-            files = below(withoutGlob(path), matcher::matches);
+            files = matching(input.replace(File.separatorChar, '/'), glob.start());
             if (files.isEmpty()) {
                 throw new DataException("no file matches " + input + ": check the pattern and the working folder "
                         + Path.of("").toAbsolutePath());
             }
         }
-        files.stream().filter(file -> !isTokens(file.toString())).forEach(DataFiles::name);
+        files.stream().filter(file -> !isTokens(file.toString()) && !Workbook.isNamed(file)).forEach(DataFiles::name);
         return files;
     }
 
-    /** The data files below a folder, sorted, without hidden files, .txt files and metadata. */
+    /** The data files below a folder, sorted, without hidden files, .txt files and metadata. Workbooks count only if there are no others. */
     static List<Path> below(Path folder) {
         List<Path> all = below(folder, file -> !isHidden(folder.relativize(file)));
         List<Path> files = all.stream().filter(file -> {
             Matcher name = matched(file);
             return name.matches() && !"txt".equals(name.group(2)) && !NOTES.contains(file.getFileName().toString());
         }).toList();
+        if (files.isEmpty()) { files = all.stream().filter(Workbook::isNamed).toList(); }
         if (files.isEmpty()) {
             throw new DataException("folder " + folder + " has no data file: expected files ending in " + KNOWN
                     + all.stream().flatMap(file -> OtherFormat.advice(file).stream()
@@ -67,27 +68,40 @@ public final class DataFiles {
         return files;
     }
 
-    private static Path path(String input) {
+    /** Empty for a text that cannot be a path, such as a glob on Windows. */
+    private static Optional<Path> path(String input) {
         try {
-            return FileSystems.getDefault().getPath(input);
+            return Optional.of(Path.of(input));
         } catch (InvalidPathException e) {
-            throw new DataException("data " + input + " is not a path: " + e.getReason(), e);
+            return Optional.empty();
         }
     }
 
-    private static Path withoutGlob(Path pattern) {
-        Path folder = pattern.isAbsolute() ? pattern.getRoot() : Path.of("");
-        for (Path part : pattern) {
-            if (GLOB.matcher(part.toString()).find()) { return folder; }
-            folder = folder.resolve(part);
+    static boolean isFolder(String input) { return path(input).filter(Files::isDirectory).isPresent(); }
+
+    /** The file that holds a result of {@link #find}. For the sheet {@code faq.xlsx#Prices}, this is the workbook. */
+    @Internal
+    public static Path onDisk(Path found) { return Workbook.file(found); }
+
+    private static List<Path> matching(String glob, int firstWildcard) {
+        int start = glob.lastIndexOf('/', firstWildcard) + 1;
+        try {
+            Path folder = Path.of(glob.substring(0, start));
+            PathMatcher matcher = folder.getFileSystem()
+                    .getPathMatcher("glob:" + glob.substring(start).replace("\\", "\\\\"));
+            return below(folder, file -> matcher.matches(folder.relativize(file)));
+        } catch (InvalidPathException | PatternSyntaxException e) {
+            throw new DataException(
+                    "data " + glob + " is neither a file nor a valid glob: check its name and its brackets", e);
         }
-        return folder;
     }
 
     private static List<Path> below(Path folder, Predicate<Path> wanted) {
         if (!Files.isDirectory(folder)) { return List.of(); }
         try (Stream<Path> all = Files.walk(folder, FileVisitOption.FOLLOW_LINKS)) {
-            return all.filter(Files::isRegularFile).filter(wanted).sorted().toList();
+            // Excel keeps a lock file ~$NAME beside an open workbook.
+            return all.filter(Files::isRegularFile).filter(file -> !file.getFileName().toString().startsWith("~$"))
+                    .filter(wanted).sorted().toList();
         } catch (IOException | UncheckedIOException e) {
             throw new DataException("folder " + folder + " cannot be read: " + e.getMessage(), e);
         }
@@ -121,6 +135,7 @@ public final class DataFiles {
                     file + " is named like a binidx file with tokens, which only hone sft reads: expected"
                             + " a name ending in " + KNOWN);
         }
+        if (Workbook.isNamed(file)) { return Workbook.open(file); }
         Matcher name = name(file);
         if (name.group(1) != null) { return new ParquetRows(file); }
         String kind = name.group(2);
@@ -149,6 +164,9 @@ public final class DataFiles {
 
     /** The whole text of a file, with its line breaks. */
     public static String text(Path file) {
+        if (Workbook.isNamed(file)) {
+            throw new DataException(file + " is a workbook, expected a running text: remove stream=true");
+        }
         try (InputStream in = new TextFile(file, String.valueOf(name(file).group(3))).open()) {
             return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(in.readAllBytes())).toString();
         } catch (CharacterCodingException other) {
@@ -161,7 +179,8 @@ public final class DataFiles {
 
     /** Whether the name of a file is that of a table, whose cells are all text. */
     public static boolean isTable(Path file) {
-        return file.getFileName() != null && TABLE.matcher(file.getFileName().toString()).matches();
+        return Workbook.isNamed(file)
+                || file.getFileName() != null && TABLE.matcher(file.getFileName().toString()).matches();
     }
 
     /**
@@ -174,7 +193,7 @@ public final class DataFiles {
      */
     public static Optional<RowReader> openWithoutHeader(Path file, List<String> columns,
             Predicate<List<String>> isRow) {
-        if (!isTable(file)) { return Optional.empty(); }
+        if (!isTable(file) || Workbook.isNamed(file)) { return Optional.empty(); }
         TextFile text = new TextFile(file, String.valueOf(name(file).group(3)));
         if (text.isParquet()) { return Optional.empty(); }
         return HeaderlessTable.of(text.head().lines().toList(), columns, isRow)

@@ -38,14 +38,14 @@ public final class DataFolder {
     }
 
     private static List<String> files(List<String> inputs, Function<DataFolder, List<Path>> chosen) {
-        return inputs.stream().flatMap(input -> Files.isDirectory(Path.of(input))
+        return inputs.stream().flatMap(input -> DataFiles.isFolder(input)
                 ? chosen.apply(new DataFolder(Path.of(input))).stream().map(Path::toString)
                 : Stream.of(input)).toList();
     }
 
     /** Messages about the inputs: training files and ignored files of each folder, and unusual headers of tables. */
     public static List<String> notes(List<String> inputs) {
-        Stream<String> folders = inputs.stream().map(Path::of).filter(Files::isDirectory).map(DataFolder::new)
+        Stream<String> folders = inputs.stream().filter(DataFiles::isFolder).map(Path::of).map(DataFolder::new)
                 .map(DataFolder::note);
         return Stream.concat(folders, unusual(inputs).stream()).toList();
     }

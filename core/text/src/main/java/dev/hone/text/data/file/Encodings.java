@@ -2,12 +2,47 @@ package dev.hone.text.data.file;
 
 import module java.base;
 
-/** Detects the encoding of text files. UTF-8, UTF-16 and UTF-32 are supported. */
+/** Detects the encoding of text files. UTF-8, UTF-16, UTF-32 and Windows-1252 are supported. */
 final class Encodings {
     private static final List<String> OTHERS = List.of("windows-1252", "windows-1251", "GB18030", "Shift_JIS");
     private static final int CONTEXT_BYTES = 12;
 
+    private static final Charset WINDOWS_1252 = Charset.forName("windows-1252");
+    /** Bytes of common characters in UTF-8, which Western text in Windows-1252 does not have. */
+    private static final Pattern UTF_8 = Pattern.compile("[\\xC2\\xC3][\\x80-\\xBF]|\\xE2[\\x80-\\xBF]{2}|\\xF0\\x9F");
+    /** What other encodings look like in Windows-1252: a long run of accents, or a capital or symbol inside a word. */
+    private static final Pattern GARBLED = Pattern.compile("[^\\p{ASCII}\\p{P}\\xA0€]{4}|\\p{Ll}[\\p{Lu}&&\\P{ASCII}]"
+            + "|\\p{L}[^\\p{ASCII}\\p{L}‘’“”–—…´·×°\\xA0\\xAD]\\p{L}|[ƒˆ˜¤¦¨¬¯¸]");
+
     private Encodings() {}
+
+    /** Decodes a line that has a character for each byte. Empty if it has undefined bytes or characters in UTF-8. */
+    static Optional<String> windows1252(String bytes) {
+        String text = new String(bytes.getBytes(StandardCharsets.ISO_8859_1), WINDOWS_1252);
+        return text.contains("\uFFFD") || UTF_8.matcher(bytes).find() ? Optional.empty() : Optional.of(text);
+    }
+
+    /** Whether lines are Western text in Windows-1252. At most a tenth of their words beyond ASCII may look garbled. */
+    static boolean isWindows1252(List<String> lines) {
+        int words = 0;
+        int garbled = 0;
+        for (String line : lines) {
+            Optional<String> text = windows1252(line);
+            if (text.isEmpty()) { return false; }
+            for (String word : text.get().split("[\\s,;]+")) {
+                if (!isAscii(word)) {
+                    words++;
+                    garbled += GARBLED.matcher(word).find() ? 1 : 0;
+                }
+            }
+        }
+        return garbled * 10 <= words;
+    }
+
+    static boolean isAscii(String text) {
+        for (int i = 0; i < text.length(); i++) { if (text.charAt(i) >= 0x80) { return false; } }
+        return true;
+    }
 
     /** The bytes of a text as UTF-8 without a byte-order mark. */
     static InputStream utf8(BufferedInputStream in) throws IOException {

@@ -46,6 +46,8 @@ abstract class LineRows extends RowReader {
     /** Each line is a text. */
     static LineRows texts(Path file, Lines lines) {
         return new LineRows(file, lines) {
+            @Override String note() { return lines.encodingNote(); }
+
             @Override Row read(String line) { return row(fields -> fields.put("text", line)); }
         };
     }

@@ -4,12 +4,18 @@ import module java.base;
 import dev.hone.text.DataException;
 import org.jspecify.annotations.Nullable;
 
-/** The lines of a text file in UTF-8, which end in LF, CR or both, with a look ahead. */
+/** The lines of a text file in UTF-8 or Windows-1252, which end in LF, CR or both, with a look ahead. */
 final class Lines implements AutoCloseable {
+    /** Number of characters used to detect the encoding. */
+    private static final int LOOK = 1 << 16;
+
     private final Path file;
     private final BufferedReader in;
     private final Deque<String> ahead = new ArrayDeque<>();
     private long number;
+    /** The first line beyond ASCII, at which the encoding is detected. */
+    private String sample = "";
+    private boolean windows1252;
 
     Lines(Path file, InputStream in) {
         this.file = file;
@@ -54,12 +60,29 @@ final class Lines implements AutoCloseable {
     @Nullable
     String text() {
         String line = bytes();
-        return line == null || isAscii(line) ? line : decoded(line);
+        if (line == null || Encodings.isAscii(line)) { return line; }
+        detectEncoding(line);
+        if (!windows1252) { return decoded(line); }
+        return Encodings.windows1252(line).orElseThrow(() -> new DataException(here()
+                + ": the line is not in Windows-1252, as earlier lines are; save the whole file as UTF-8"));
     }
 
-    private static boolean isAscii(String line) {
-        for (int i = 0; i < line.length(); i++) { if (line.charAt(i) >= 0x80) { return false; } }
-        return true;
+    private void detectEncoding(String line) {
+        if (!sample.isEmpty()) { return; }
+        sample = line;
+        ByteBuffer bytes = ByteBuffer.wrap(line.getBytes(StandardCharsets.ISO_8859_1));
+        windows1252 = StandardCharsets.UTF_8.newDecoder().decode(bytes, CharBuffer.allocate(line.length()), true)
+                .isError()
+                && Encodings.isWindows1252(Stream.concat(Stream.of(line), ahead(LOOK).stream()).toList());
+    }
+
+    /** A message with an example if the first lines are in Windows-1252, since similar encodings look the same. */
+    String encodingNote() {
+        ahead(LOOK).stream().filter(line -> !Encodings.isAscii(line)).findFirst().ifPresent(this::detectEncoding);
+        if (!windows1252) { return ""; }
+        String words = Stream.of(Encodings.windows1252(sample).orElse("").split("[\\s,;\"]+"))
+                .filter(word -> !Encodings.isAscii(word)).collect(Collectors.joining(" "));
+        return "read as Windows-1252; if \"" + CellReader.shortened(words) + "\" looks wrong, save the file as UTF-8";
     }
 
     /** Decodes a line that {@link #bytes} returned. */

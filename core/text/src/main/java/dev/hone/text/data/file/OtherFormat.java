@@ -6,8 +6,8 @@ import dev.hone.text.DataException;
 /** Formats that are not supported, each with a way to export the data. */
 enum OtherFormat {
     /** Before {@link #ARCHIVE}, since these are zip archives, too. */
-    WORKBOOK("xlsx|xlsm|xlsb|xls|ods|numbers", "a spreadsheet", "PK\3\4.{26}(\\[Content_Types]|_rels/|xl/|docProps/)",
-            "save the sheet with the rows as CSV (in Excel: Save As, \"CSV UTF-8\")"),
+    WORKBOOK("xlsb|xls|ods|numbers", "a spreadsheet", "PK\3\4.{26}(\\[Content_Types]|_rels/|xl/|docProps/)",
+            "save it as .xlsx, or the sheet with the rows as CSV (in Excel: Save As, \"CSV UTF-8\")"),
     /** Includes the files of {@code save_to_disk} in Hugging Face Datasets. */
     ARROW("arrow|feather|ipc", "an Arrow file", "ARROW1|FEA1|\u00ff\u00ff\u00ff\u00ff.\\x00\\x00",
             "write its rows as JSON Lines: load_from_disk(\"FOLDER\").to_json(\"rows.jsonl\") with Hugging Face Datasets,"

@@ -31,8 +31,45 @@ record TableForm(char separator, int above, boolean spaced) {
                 if (ColumnNames.areHeader(cells(lines.get(above), separator))) { return form(lines, above, separator); }
             }
         }
-        return form(lines, first, separators.stream().filter(separator -> isRegular(lines, first, separator))
-                .findFirst().orElse(usual));
+        for (char separator : separators) {
+            if (isRegular(lines, first, separator)) { // spreadsheets fill the line of a title with separators
+                List<List<String>> rows = lines.stream().skip(first).limit(LOOK).map(line -> cells(line, separator))
+                        .toList();
+                return form(lines, first + headerRow(rows), separator);
+            }
+        }
+        return form(lines, first, usual);
+    }
+
+    /** The index of the header among the first rows: the first with usual names, or else the first that is not a title. */
+    static int headerRow(List<List<String>> rows) {
+        int[] widths = rows.stream().mapToInt(row -> filled(row).size()).filter(count -> count > 0).sorted().toArray();
+        if (widths.length == 0) { return 0; }
+        int width = widths[widths.length * 2 / 3];
+        int candidates = Math.min(MOST_ABOVE, rows.size());
+        for (int i = 0; i < candidates; i++) {
+            List<String> names = filled(rows.get(i));
+            if (ColumnNames.areHeader(names)
+                    || width == 1 && names.size() == 1 && ColumnNames.isUsual(names.getFirst())) {
+                return i;
+            }
+        }
+        for (int i = 0; i < candidates - 1; i++) { if (!isTitle(rows.get(i), rows.get(i + 1), width)) { return i; } }
+        return 0;
+    }
+
+    /** A title or note fills at most half of the columns, or is a label with a value: {@code Exported:, 2024-05-01}. */
+    private static boolean isTitle(List<String> row, List<String> next, int width) {
+        List<String> texts = filled(row);
+        if (texts.isEmpty()) { return true; }
+        boolean unnamedIndex = row.getFirst().isBlank() && !next.isEmpty() && next.getFirst().matches("\\d+");
+        boolean labelled = texts.size() == 2 && (texts.getLast().matches("\\d+[-/.]\\d+[-/.]\\d+.*")
+                || texts.getFirst().endsWith(":") && !texts.getLast().endsWith(":"));
+        return labelled || !unnamedIndex && texts.size() * 2 <= width;
+    }
+
+    private static List<String> filled(List<String> row) {
+        return row.stream().map(String::strip).filter(cell -> !cell.isEmpty()).toList();
     }
 
     /** The possible separators. A blank is one only between quoted names, as R writes them. */
