@@ -17,3 +17,4 @@ lam: 0.95
 vf_coef: 0.5
 max_grad_norm: 0.5
 lr_scheduler_type: constant
+temperature: 1

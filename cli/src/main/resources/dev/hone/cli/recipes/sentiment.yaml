@@ -14,14 +14,16 @@ stages:
     data: stanfordnlp/imdb:plain_text/train
     min_new_tokens: 16
     train_mode: lora
-    critic: shared                # a value head on the policy, instead of a second model
-    value_head_init: zero         # a random head would start with large values on GPT-2
     per_device_train_batch_size: 16
-    num_mini_batches: 2           # 32 completions make two steps
+    num_iterations: 1             # each step has new completions
     max_steps: 32
-    learning_rate: 1.5e-3
-    lr_scheduler_type: constant
-    kl_coef: 0.1                  # lower values give more reward and stranger text
+    learning_rate: 1.2e-3
+    critic_learning_rate: 1.5e-3  # the critic is a second adapter
+    head_learning_rate: 3e-4      # its head reads GPT-2's large hidden states
+    adam_beta1: 0.5               # less momentum, so that the last batches of a short run count
+    lr_scheduler_type: warmup_stable_decay
+    lr_scheduler_kwargs: {num_decay_steps: 20}
+    kl_coef: 0.06                 # lower values give more reward and stranger text
     logging_steps: 2
   - command: evaluate             # beside the model before training
     data: stanfordnlp/imdb:plain_text/test(size=128)

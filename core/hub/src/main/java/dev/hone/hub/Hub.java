@@ -162,6 +162,10 @@ public final class Hub {
     public <R extends Record> R resolve(R settings) { return ConfigReader.renamed(settings, this::places); }
 
     private List<String> places(Setting.Names wanted, String given) {
+        if (wanted == Setting.Names.DATASET && given.startsWith(BuiltInData.PREFIX)) {
+            return List.of(
+                    BuiltInData.file(given, settings.get().cache().resolveSibling("hone").resolve("data")).toString());
+        }
         Optional<HubName> name = HubName.of(given.replace('\\', '/'));
         UnaryOperator<String> place = wanted == Setting.Names.DATASET
                 ? UnaryOperator.identity()

@@ -65,7 +65,8 @@ class SettingsPageTest {
         List<Class<? extends Record>> types = new ArrayList<>(JobSettings.types(List.of()));
         types.addAll(List.of(LabelledSettings.class, ReferenceSettings.class, ReferenceSync.class,
                 TeacherSettings.class, TeacherServer.class, RolloutSettings.class, RewardSettings.class,
-                KlSettings.class, CriticSettings.class, CostSettings.class, PtxSettings.class,
+                KlSettings.class, KlSettings.KlMetric.class, CriticSettings.class, CostSettings.class,
+                PtxSettings.class,
                 ComparisonSettings.Questions.class, RolloutSettings.Environment.class,
                 RolloutSettings.Asynchronous.class, SamplerSettings.class));
         return text + tables(types);

@@ -14,4 +14,12 @@ public record ReferenceSync(
         @Setting(value = "0.6", above = 0, max = 1, doc = "Share of the policy's weights in each update.")
         double refModelMixupAlpha,
         @Setting(value = "512", min = 1, doc = "Steps between updates of the reference model.")
-        int refModelSyncSteps) {}
+        int refModelSyncSteps,
+        @Setting(value = "false", doc = "Update the reference model from the policy's average (weight_averaging ema or"
+                + " bema) instead of its current weights. With ref_model_mixup_alpha 1, it becomes this average.")
+        boolean refModelFromAverage) {
+    /** Updates from the current weights. */
+    public ReferenceSync(boolean syncRefModel, double refModelMixupAlpha, int refModelSyncSteps) {
+        this(syncRefModel, refModelMixupAlpha, refModelSyncSteps, false);
+    }
+}

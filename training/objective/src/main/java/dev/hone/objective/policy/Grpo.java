@@ -36,7 +36,7 @@ public record Grpo(
         @Setting(value = "", above = 1, doc = "Maximum importance ratio of tokens with a negative advantage (arXiv"
                 + " 2505.07291).")
         Optional<Double> delta,
-        @Setting(value = "0", min = 0, doc = "Weight of the KL penalty; 0 = no reference model.")
+        @Setting(value = "0", min = 0, doc = "Weight of the KL penalty; 0 = no penalty.")
         double beta,
         @Setting(value = "true", doc = "Multiply the KL penalty by the importance ratio (arXiv 2512.02556).")
         boolean useBiasCorrectionKl,

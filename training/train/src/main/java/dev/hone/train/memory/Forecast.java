@@ -211,7 +211,9 @@ public final class Forecast {
     }
 
     /** Seconds of the forward passes over the completions by all models on this device. */
-    private double reading() { return local().mapToDouble(this::forward).sum(); }
+    private double reading() {
+        return local().mapToDouble(model -> plan.readShare(model.planned(), settings.rows()) * forward(model)).sum();
+    }
 
     private double learning() {
         return local().filter(ModelMemory::trains).mapToDouble(model -> {

@@ -1,13 +1,14 @@
 package dev.hone.train.offline;
 
 import module java.base;
-import dev.hone.model.layer.ModuleTree.ActiveAdapter;
 import dev.hone.model.backbone.Decoder;
+import dev.hone.model.layer.ModuleTree.ActiveAdapter;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.autograd.Parameter;
 import dev.hone.train.checkpoint.StateDict;
 import dev.hone.train.loop.StepCallback;
+import dev.hone.train.optim.Optimizer;
 
 /**
  * A second model that is updated towards the policy: a moving reference (TR-DPO, arXiv 2404.09656), or a teacher that
@@ -17,22 +18,31 @@ import dev.hone.train.loop.StepCallback;
  * @param decoder has the parameters of the policy; closed with this
  * @param rate weight of the policy in each update
  * @param every steps between two updates; 0 = only when {@link #follow} is called
+ * @param averaged whether it follows the optimizer's average of the policy (EMA or BEMA)
  */
 public record FollowingCopy(String key, Decoder decoder, Decoder policy, double rate,
-        int every) implements StepCallback, AutoCloseable {
+        int every, boolean averaged) implements StepCallback, AutoCloseable {
+    /** Follows the current weights of the policy. */
+    public FollowingCopy(String key, Decoder decoder, Decoder policy, double rate, int every) {
+        this(key, decoder, policy, rate, every, false);
+    }
+
     private static List<Parameter> learned(Decoder model) {
         return model.adapter().map(ActiveAdapter::parameters).orElseGet(model::parameters);
     }
 
     /** Sets the weights to share·policy + (1 − share)·copy. A share of 1 copies the policy exactly. */
-    public void follow(double share) {
-        List<Parameter> own = learned(decoder);
-        List<Parameter> other = learned(policy);
-        for (int i = 0; i < own.size(); i++) {
-            if (decoder.borrowed().contains(own.get(i))) { continue; }
+    public void follow(double share) { follow(share, Parameter::value); }
+
+    /** @param target the weights to follow, for a parameter of the policy */
+    private void follow(double share, Function<Parameter, Tensor> target) {
+        List<Parameter> copies = learned(decoder);
+        List<Parameter> originals = learned(policy);
+        for (int i = 0; i < copies.size(); i++) {
+            if (decoder.borrowed().contains(copies.get(i))) { continue; }
             try (Scope scope = Scope.open()) {
-                Tensor value = own.get(i).value();
-                Tensor now = other.get(i).value();
+                Tensor value = copies.get(i).value();
+                Tensor now = target.apply(originals.get(i));
                 now.unshard();
                 value.copyFrom(share == 1 ? now : now.mul(share).add(value.mul(1 - share)));
                 now.reshard();
@@ -40,7 +50,20 @@ public record FollowingCopy(String key, Decoder decoder, Decoder policy, double 
         }
     }
 
-    @Override public void stepped(long steps) { if (every > 0 && steps % every == 0) { follow(rate); } }
+    private boolean isDue(long steps) { return every > 0 && steps % every == 0; }
+
+    @Override public void stepped(long steps) { if (isDue(steps)) { follow(rate); } }
+
+    @Override public void stepped(long steps, Optimizer optimizer) {
+        if (!averaged) {
+            stepped(steps);
+        } else if (isDue(steps)) {
+            follow(rate, parameter -> parameter.trainable()
+                    ? optimizer.averaged(parameter, steps).to(decoder.device())
+                    : parameter.value());
+            optimizer.shards().meet(); // other ranks may still read this rank's average
+        }
+    }
 
     private StateDict weights() {
         Map<String, Tensor> weights = new LinkedHashMap<>();

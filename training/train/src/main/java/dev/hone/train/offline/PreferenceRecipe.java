@@ -173,6 +173,7 @@ public final class PreferenceRecipe extends OfflineRecipe<Decoder> {
             copy = ModelOpening.fitting(
                     opening.reference(named.refModel().orElse(settings.model().model()), policy), data.tokenizer());
         }
-        return new FollowingCopy("reference", copy, policy, sync.refModelMixupAlpha(), sync.refModelSyncSteps());
+        return new FollowingCopy("reference", copy, policy, sync.refModelMixupAlpha(), sync.refModelSyncSteps(),
+                sync.refModelFromAverage());
     }
 }

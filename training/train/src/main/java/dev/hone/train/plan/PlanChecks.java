@@ -6,12 +6,14 @@ import dev.hone.config.ConfigException;
 import dev.hone.config.Problem;
 import dev.hone.objective.Need;
 import dev.hone.objective.PreferenceObjective;
+import dev.hone.objective.advantage.ReferenceSync;
 import dev.hone.objective.advantage.Selection;
 import dev.hone.objective.policy.TopMask;
 import dev.hone.objective.policy.TrustRegionObjective;
 import dev.hone.tensor.ComputeDType;
 import dev.hone.tensor.Device;
 import dev.hone.train.data.PromptText;
+import dev.hone.train.optim.LearningSettings;
 import dev.hone.train.optim.OptimizerKind;
 import dev.hone.train.plan.PlannedModel.Use;
 import dev.hone.train.settings.CriticSettings;
@@ -65,9 +67,19 @@ final class PlanChecks {
     private static void requireReference(RunPlan plan) {
         Optional<Path> named = plan.model(Use.REFERENCE).filter(PlannedModel::follows).flatMap(PlannedModel::named);
         TrainMode mode = plan.settings().adapter().trainMode();
+        Optional<ReferenceSync> averaged = plan.settings().find(ReferenceSync.class)
+                .filter(ReferenceSync::refModelFromAverage);
         new Checks().require(named.isEmpty() || !mode.adapts(), "ref_model", named.map(Path::toString).orElse(""),
                 "no value with sync_ref_model and train_mode " + mode.key(),
-                "The reference that follows an adapter is a copy of this adapter on the same base.").done();
+                "The reference that follows an adapter is a copy of this adapter on the same base.")
+                .require(averaged.map(ReferenceSync::syncRefModel).orElse(true), "sync_ref_model", false,
+                        "true with ref_model_from_average", "Otherwise the reference model is never updated.")
+                .require(
+                        averaged.isEmpty()
+                                || plan.settings().learning().weightAveraging() != LearningSettings.Averaging.NONE,
+                        "weight_averaging", "none", "ema or bema with ref_model_from_average",
+                        "The reference model follows this average.")
+                .done();
     }
 
     private void requireReward() {

@@ -52,6 +52,7 @@ public record RunPlan(JobSettings settings, MethodKind kind, List<PlannedModel> 
                 "critic", "value_model", "num_value_layers_unfrozen"));
         forecast.rewardModel().ifPresent(folder -> values.put("teacher_model", folder.toString()));
         if (!forecast.trainMode().adapts()) { values.put("num_layers_unfrozen", forecast.numLayersUnfrozen()); }
+        if (forecast.reference().isEmpty()) { values.put("kl_samples", Methods.klSamples(forecast.objective())); }
         values.putAll(Map.of("data", List.of("unread.jsonl"), "out", "unwritten"));
         values.keySet().removeIf(key -> !reader.knows(key));
         return of(JobSettings.of(reader.bind(values, ""), records), ProgramInputs.NONE, forecast.reference());
@@ -88,6 +89,13 @@ public record RunPlan(JobSettings settings, MethodKind kind, List<PlannedModel> 
     public boolean referenceReadsAll() {
         return settings.objective().needs().contains(Need.REFERENCE)
                 || online.filter(each -> each.limitsKl() || each.klSamples() == 0).isPresent();
+    }
+
+    /** The share of this number of completions that a model reads. */
+    public double readShare(PlannedModel model, int completions) {
+        return model.use() != Use.REFERENCE || referenceReadsAll()
+                ? 1
+                : Math.min(1, online.orElseThrow().klSamples() / (double) completions);
     }
 
     /** The folder from which a model starts. */

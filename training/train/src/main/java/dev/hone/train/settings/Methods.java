@@ -5,6 +5,7 @@ import dev.hone.config.Config;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.Dialect;
 import dev.hone.config.ForeignTool;
+import dev.hone.config.Internal;
 import dev.hone.objective.Need;
 import dev.hone.objective.advantage.Advantage.Gae;
 import dev.hone.objective.advantage.ReferenceSync;
@@ -54,6 +55,12 @@ public final class Methods {
             case REWARD_MODEL -> List.of(LabelledSettings.class, objective, ScoreSettings.class);
             case POLICY_GRADIENT, SELECTION, ONLINE_PAIRS -> online(entry);
         };
+    }
+
+    /** The default of {@code kl_samples} in a new run of a method. */
+    @Internal
+    public static int klSamples(String method) {
+        return Integer.parseInt(MethodDefaults.of(method).of(_ -> Optional.empty()).getOrDefault("kl_samples", "0"));
     }
 
     /** Whether the method learns from the predictions of a teacher. */

@@ -18,7 +18,8 @@ sdft: {learning_rate: 5e-5, max_new_tokens: 256}
 # The following defaults are not TRL's. Stored runs keep those of the records. MethodDefaults.applies has the conditions.
 
 ppo-lag: {standardise_costs: true}
-ppo ppo-lag nlpo a2c trpo:
+trpo: {line_search_max_iter: 30} # 10 tries shorten a step only sevenfold
+ppo ppo-lag nlpo a2c trpo flowrl:
   critic_init: auto
   clip_critic_separately: true
   critic_learning_rate: 1e-5 # unless learning_rate is set

@@ -339,7 +339,8 @@ class ForecastTest {
     void eachMethodHasItsModels() {
         assertThat(names("ppo")).containsExactly("policy", "critic", "reference");
         assertThat(names("ppo", "--critic", "shared")).containsExactly("policy", "reference");
-        assertThat(names("grpo")).containsExactly("policy");
+        assertThat(names("grpo")).containsExactly("policy", "reference");
+        assertThat(names("grpo", "--reference", "false")).containsExactly("policy");
         assertThat(names("grpo", "--reference", "true")).containsExactly("policy", "reference");
         assertThat(names("rloo", "--train_mode", "lora")).containsExactly("policy");
         assertThat(names("online-dpo")).containsExactly("policy", "reference");

@@ -77,15 +77,14 @@ class MixedRunsTest {
     @ParameterizedTest
     @MethodSource("methods")
     void everyMethodTrains(String method, Path weights) {
-        // the line search of TRPO may reject the only step, so it gets a model on which it accepts it
-        Path model = withTokenizer(method.equals("trpo") ? Golden.path("mixed_models", "gemma4") : weights);
+        Path model = withTokenizer(weights);
         List<String> settings = new ArrayList<>(List.of("--max_steps", "1", "--learning_rate", "1e-3"));
         settings.addAll(switch (method) {
             case "sft" -> List.of("--prompt_field", "prompt", "--completion_field", "chosen", "--packing", "true");
             case "reward-bins" -> List.of("--reward_bins", "2");
             case "ppo-lag" -> List.of("--cost", "length(target=5)");
             case "sdpo" -> List.of("--success_reward_threshold", "0.5");
-            case "trpo" -> List.of("--cg_max_steps", "2");
+            case "trpo" -> List.of("--cg_max_steps", "2", "--line_search_max_iter", "30");
             default -> List.<String>of();
         });
         RecipeRuns runs = RecipeRuns.in(folder);
@@ -103,6 +102,10 @@ class MixedRunsTest {
         assertThat(DoubleStream.of(runs.history("run").curve("sampling/sampling_logp_difference/mean").ys()))
                 .allMatch(difference -> difference < 1e-3);
     }
+
+    /** On this model, the KL divergence of a short step is far above its quadratic estimate. */
+    @Test
+    void aLongLineSearchMovesAllLayers() { everyMethodTrains("trpo", Golden.path("mixed_models", "qwen3_next")); }
 
     /** The layers with a weight that a run has changed. The first one shows that the gradient has passed all mixers. */
     private static Set<Integer> changedLayers(Path initial, Path trained) {

@@ -62,6 +62,25 @@ class MethodDefaultsTest {
                 .containsEntry("learning_rate", 2e-5);
     }
 
+    @Test
+    void aDefaultAppliesOnlyIfItFitsTheOtherSettings() {
+        assertThat(read("ppo", Map.of())).containsEntry("value_head_init", "normal").containsEntry("adam_beta1", 0.9)
+                .containsEntry("critic_learning_rate", 1e-5).containsEntry("temperature", 0.7);
+        assertThat(read("ppo", Map.of("critic", "shared", "learning_rate", 1e-3, "max_steps", 50)))
+                .containsEntry("value_head_init", "zero").containsEntry("adam_beta1", 0.5)
+                .containsEntry("critic_learning_rate", 0.0);
+        assertThat(read("ppo", Map.of("sft_model_path", "m"))).containsEntry("clip_critic_separately", false);
+    }
+
+    @Test
+    void aStoredRunKeepsTheFormulasOfItsVersion() throws IOException {
+        assertThat(read("ppo-lag", Map.of())).containsEntry("standardise_costs", true);
+        Files.writeString(out.resolve("manifest.json"), "{\"configuration\": {\"learning_rate\": 3e-6}}");
+        assertThat(read("ppo-lag", Map.of("out", out.toString()))).containsEntry("standardise_costs", false)
+                .containsEntry("critic_init", "policy").containsEntry("clip_critic_separately", false)
+                .containsEntry("critic_learning_rate", 0.0);
+    }
+
     /** The run was made when the default was another; what its user chose has to be given again. */
     @Test
     void aRunThatGoesOnKeepsItsOwn() throws IOException {

@@ -10,6 +10,7 @@ import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.train.data.Batch;
 import dev.hone.train.loop.SequenceStep;
+import dev.hone.train.loop.StepCallback;
 import dev.hone.train.loop.TrainStep;
 import dev.hone.train.optim.Flat;
 import dev.hone.train.optim.GradientSum;
@@ -20,6 +21,7 @@ import dev.hone.train.optim.GradientSum;
  * ∇D(θ − εv))/2ε.
  */
 public final class TrustRegionStep implements TrainStep {
+    private static final String TAKEN = "policy/step_taken";
     /** Length of εv: large enough for float32 precision, small enough for a linear approximation. */
     private static final double REACH = 1e-2;
 
@@ -65,7 +67,7 @@ public final class TrustRegionStep implements TrainStep {
             Optional<Tensor> found = region.step(search(batch, seed, step, gradient, start), loss);
             found.ifPresent(each -> policy.set(start.add(each)));
             double reached = found.isPresent() ? distance.evaluate(batch).loss() : 0;
-            return MetricTotals.mean("policy/step_taken", found.isPresent() ? 1 : 0, 1)
+            return MetricTotals.mean(TAKEN, found.isPresent() ? 1 : 0, 1)
                     .plus(MetricTotals.mean("policy/step_kl", reached, 1));
         }
     }
@@ -113,4 +115,16 @@ public final class TrustRegionStep implements TrainStep {
     }
 
     @Override public Result evaluate(Batch batch) { return surrogate.evaluate(batch); }
+
+    /** Warns about the first search that leaves the policy unchanged. */
+    public static final class RejectionWarning implements StepCallback {
+        private boolean warned;
+
+        @Override public Optional<String> warning(Map<String, Double> metrics) {
+            if (warned || metrics.getOrDefault(TAKEN, 1.0) > 0) { return Optional.empty(); }
+            warned = true;
+            return Optional.of("the line search accepted no step, so the policy is unchanged in this generation. If "
+                    + TAKEN + " is often 0, raise line_search_max_iter or cg_damping");
+        }
+    }
 }
