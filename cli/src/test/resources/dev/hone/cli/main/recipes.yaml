@@ -81,7 +81,7 @@
 - {name: DPO with LoRA, command: dpo, flags: --use_peft --lora_r 32 --lora_alpha 16, hone: {train_mode: lora, lora_r: 32, lora_alpha: 16, lora_target_modules: PEFT}}
 - {name: reward model with LoRA, command: reward, flags: --use_peft --lora_task_type SEQ_CLS, hone: {train_mode: lora, lora_target_modules: PEFT}}
 - {name: gkd.py, command: gkd, flags: --teacher_model_name_or_path t --gradient_accumulation_steps 8, hone: {teacher_model: t, gradient_accumulation_steps: 8, learning_rate: 2e-5}}
-- {name: ppo_tldr.py, command: ppo, flags: --model_name_or_path m --sft_model_path p --reward_model_path r --missing_eos_penalty 1.0 --stop_token eos --response_length 53, hone: {model: p, reward_model: r, missing_eos_penalty: 1, max_completion_length: 53, learning_rate: 3e-6, num_iterations: 4, temperature: 0.7}}
+- {name: ppo_tldr.py, command: ppo, flags: --model_name_or_path m --sft_model_path p --reward_model_path r --missing_eos_penalty 1.0 --stop_token eos --response_length 53, hone: {model: p, reward_model: r, missing_eos_penalty: 1, max_completion_length: 53, learning_rate: 3e-6, num_iterations: 4, temperature: 0.7, critic_init: policy, critic_learning_rate: 0, clip_critic_separately: false}}
 - {name: bco.py, command: bco, flags: --no_remove_unused_columns --warmup_steps 0.1, hone: {warmup_steps: 0.1, learning_rate: 5e-7}}
 - {name: cpo.py, command: cpo, flags: --no_remove_unused_columns --no_bf16, hone: {dtype: fp32, learning_rate: 1e-6}}
 - {name: gspo.py, command: grpo, flags: "--importance_sampling_level sequence --epsilon 3e-4 --epsilon_high 4e-4 --beta 0.0 --use_peft --lora_target_modules q_proj, v_proj", hone: {importance_sampling_level: sequence, epsilon: 3e-4, epsilon_high: 4e-4, beta: 0, train_mode: lora, lora_target_modules: [q_proj, v_proj]}}

@@ -28,7 +28,7 @@ public record Gmpo(
         double epsilon,
         @Setting(value = "", above = 0, doc = "Upper clip range. Default: epsilon.")
         Optional<Double> epsilonHigh,
-        @Setting(value = "0", min = 0, doc = "Weight of the KL penalty; 0 = no reference model.")
+        @Setting(value = "0", min = 0, doc = "Weight of the KL penalty; 0 = no penalty.")
         double beta,
         @Setting(value = "0", min = 0, doc = "Weight of the entropy bonus.")
         double entropyCoef) implements Objective<RolloutInputs> {
