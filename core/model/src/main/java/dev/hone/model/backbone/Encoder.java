@@ -82,12 +82,29 @@ public final class Encoder extends Backbone {
                         rows.starts(), rows.packed().parents(), rows.packed().shared(), 0, false, dropout, angles,
                         Optional.empty())));
         Attending attending = Attending.of(attention, Optional.empty(), dropout > 0);
-        Tensor last = through(tape, x,
-                (on, rowsIn, layer, how) -> layers.get(layer).forward(on, rowsIn,
-                        qkv -> attending.attend(on, qkv, layer), how),
-                options, 0,
-                entering);
+        int[] read = IntStream.of(options.read()).distinct().toArray();
+        Optional<Tensor> needed = read.length == 0 ? Optional.empty() : Optional.of(TokenBatch.index(read, device));
+        LayerStack.Pass pass = (on, input, layer, how) -> new LayerPass(on, attending, layer,
+                layer + 1 == layers.size() ? needed : Optional.empty()).run(layers.get(layer), input, how);
+        Tensor last = through(tape, x, pass, options, 0, entering);
         return spec.norm().first() ? norm.apply(tape, last) : last;
+    }
+
+    /** @param read the only rows that the layer computes after its attention; empty = all */
+    private record LayerPass(Tape tape, Attending attending, int index,
+            Optional<Tensor> read) implements ResidualLayer.Context {
+        @Override public Tensor attend(Tensor qkv) { return attending.attend(tape, qkv, index); }
+
+        @Override
+        public Tensor needed(Tensor rows) { return read.isEmpty() ? rows : Ops.rows(tape, rows, read.get()); }
+
+        Tensor run(ResidualLayer layer, Tensor x, ForwardOptions options) {
+            Tensor rows = layer.forward(tape, x, this, options);
+            if (read.isEmpty()) { return rows; }
+            try (Tensor zeros = Tensors.zerosLike(x)) {
+                return Ops.replaceRows(tape, zeros, read.get(), rows);
+            }
+        }
     }
 
     private Tensor embed(Tape tape, TokenBatch rows, int[] tokenTypes) {
