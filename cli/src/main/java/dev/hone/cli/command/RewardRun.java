@@ -9,6 +9,7 @@ import dev.hone.model.head.RewardModel;
 import dev.hone.model.head.RewardScorer;
 import dev.hone.model.head.ScoreMeaning;
 import dev.hone.model.hub.WeightFormat;
+import dev.hone.reward.judge.Calibration;
 import dev.hone.text.DataException;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Dataset;
@@ -148,8 +149,11 @@ final class RewardRun {
             Map<String, Double> scores = new LinkedHashMap<>();
             IntStream.range(0, score.length).forEach(label -> scores.put(labels.get(label), score[label]));
             json.put("scores", scores);
-            json.put("label", labels.get(IntStream.range(0, score.length)
-                    .reduce((a, b) -> score[b] > score[a] ? b : a).orElseThrow()));
+            int best = Calibration.best(score);
+            json.put("label", labels.get(best));
+            if (!scorer.meaning().classes().isEmpty()) {
+                json.put("probability", Calibration.probabilities(score, 1)[best]);
+            }
         }
         json.put("token_count", tokens);
         return json;

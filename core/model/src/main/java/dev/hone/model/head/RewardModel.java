@@ -202,7 +202,11 @@ public final class RewardModel implements Model {
 
     public int labels() { return head.labels(); }
 
-    public List<String> labelNames() { return ScoreConfig.names(backbone.config(), labels()); }
+    public List<String> labelNames() {
+        return meaning.classes().size() == labels()
+                ? meaning.classes()
+                : ScoreConfig.names(backbone.config(), labels());
+    }
 
     public ScoreMeaning meaning() { return meaning; }
 
@@ -277,11 +281,12 @@ public final class RewardModel implements Model {
             rows.requireSeparate("pooling at " + pooling + " needs the hidden states of the whole sequence");
         }
         int[] starts = Arrays.copyOf(rows.starts(), sequences + 1);
-        int[] last = IntStream.of(starts).map(start -> start - 1).filter(row -> row >= 0).distinct().toArray();
+        int[] read = IntStream.range(0, sequences).filter(n -> starts[n] < starts[n + 1])
+                .map(n -> pooling == Pooling.LAST ? starts[n + 1] - 1 : starts[n]).toArray();
         // Fewer rows would change the dropout masks of a stored run.
-        boolean readsAll = pooling != Pooling.LAST || tape.drops() && options.dropout();
+        boolean readsAll = pooling == Pooling.MEAN || tape.drops() && options.dropout();
         return head.scores(tape,
-                pooling.pool(tape, hidden(tape, rows, readsAll ? options : options.reading(last)), starts));
+                pooling.pool(tape, hidden(tape, rows, readsAll ? options : options.reading(read)), starts));
     }
 
     /** The raw scores at every given token, [T, labels] float32, for values, step rewards and token-level losses. */

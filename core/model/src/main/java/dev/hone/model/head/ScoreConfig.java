@@ -101,7 +101,10 @@ public final class ScoreConfig {
             case "steps" -> ScoreMeaning.steps(config.text(SEPARATOR).filter(text -> !text.isEmpty())
                     .orElseThrow(() -> config.wrong(SEPARATOR, "nothing", "the text that ends a step")));
             default -> throw config.wrong(KIND, kind, "bins or steps");
-        }).orElse(ScoreMeaning.LABELS);
+        }).orElseGet(() -> {
+            List<String> names = names(config, config.json().path(LABELS).size());
+            return names.size() < 2 || names.contains("LABEL_0") ? ScoreMeaning.LABELS : ScoreMeaning.classes(names);
+        });
     }
 
     /** Whether the model has role embeddings for prompt and answer. */
@@ -150,13 +153,15 @@ public final class ScoreConfig {
         String side = config.modelType().endsWith("_text") ? "Text" : ""; // the shorter name is the multimodal class
         json.putArray("architectures").add(Families.of(config).label() + side + SCORES);
         boolean named = json.path(LABELS).isObject() && json.get(LABELS).size() == labels;
-        if (!named) {
+        boolean classes = meaning.classes().size() == labels;
+        if (classes || !named) {
             json.remove(List.of("num_labels", "_num_labels", PROBLEM));
             ObjectNode names = json.putObject(LABELS);
             ObjectNode ids = json.putObject("label2id");
             for (int label = 0; label < labels; label++) {
-                names.put(Integer.toString(label), "LABEL_" + label);
-                ids.put("LABEL_" + label, label);
+                String name = classes ? meaning.classes().get(label) : "LABEL_" + label;
+                names.put(Integer.toString(label), name);
+                ids.put(name, label);
             }
         }
         if (!json.hasNonNull(PROBLEM)) {

@@ -8,12 +8,24 @@ import module java.base;
  * @param stepSeparator text at the end of each step of an answer, for models that score steps; else empty
  * @param lowest score of the first bin
  * @param width distance between the scores of adjacent bins
+ * @param classes the names of the labels of a classifier; else empty
  */
-public record ScoreMeaning(Kind kind, String stepSeparator, double lowest, double width) {
+public record ScoreMeaning(Kind kind, String stepSeparator, double lowest, double width, List<String> classes) {
     /** One score, or an independent score for each label. */
     public static final ScoreMeaning LABELS = new ScoreMeaning(Kind.LABELS, "", 0, 1);
     /** Label k is the logit of the score k. */
     public static final ScoreMeaning BINS = bins(0, 1);
+
+    public ScoreMeaning { classes = List.copyOf(classes); }
+
+    public ScoreMeaning(Kind kind, String stepSeparator, double lowest, double width) {
+        this(kind, stepSeparator, lowest, width, List.of());
+    }
+
+    /** Label k is the logit of the class with the k-th name. */
+    public static ScoreMeaning classes(List<String> names) {
+        return new ScoreMeaning(Kind.LABELS, "", 0, 1, names);
+    }
 
     /** The type of the outputs. */
     public enum Kind {

@@ -13,11 +13,18 @@ import org.jspecify.annotations.Nullable;
  * checkpoint names.
  */
 public final class Parameter implements AutoCloseable {
+    /**
+     * From this size in bytes, the C library maps new pages for each block. For the embeddings of a small encoder, that
+     * takes 7 % of a step. So gradients of rows keep their memory, up to three times this size.
+     */
+    private static final long MAPPED = 32L << 20;
+
     private final List<Slice> slices;
     private final Tensor value;
     private boolean trainable = true;
     private String role = "";
     private @Nullable Tensor gradient;
+    private @Nullable Tensor rowGradients;
 
     /**
      * A named range of rows.
@@ -92,7 +99,7 @@ public final class Parameter implements AutoCloseable {
     public void accumulateRows(Tensor index, Tensor rows) {
         Tensor sum = gradient;
         if (sum == null) {
-            sum = Scope.release(Tensors.zeros(value.dtype().wide(), value.device(), value.shape()));
+            sum = Scope.release(zeros());
             gradient = sum;
         }
         if (sum.dtype() == DType.BFLOAT16 || sum.dtype() == DType.FLOAT16) {
@@ -104,6 +111,17 @@ public final class Parameter implements AutoCloseable {
         } else {
             sum.indexAddInPlace(0, index, rows.to(sum.dtype()));
         }
+    }
+
+    private Tensor zeros() {
+        DType wide = value.dtype().wide();
+        long bytes = value.count() * wide.bytes();
+        if (!value.device().isCpu() || bytes < MAPPED || bytes > 3 * MAPPED) {
+            return Tensors.zeros(wide, value.device(), value.shape());
+        }
+        if (rowGradients == null) { rowGradients = Scope.release(Tensors.empty(wide, value.device(), value.shape())); }
+        rowGradients.fill(0);
+        return rowGradients.view(value.shape());
     }
 
     /** Widens only the affected rows to float32 and rounds each once. */
@@ -150,6 +168,7 @@ public final class Parameter implements AutoCloseable {
     @Override public void close() {
         clearGradient();
         value.close();
+        if (rowGradients != null) { rowGradients.close(); }
     }
 
     @Override

@@ -87,7 +87,7 @@ public final class SchemaDetector {
                 && Stream.of("ranks", "best").noneMatch(schema.fields()::containsKey);
     }
 
-    private static List<Row> firstRows(List<String> inputs, ReadOptions options) {
+    static List<Row> firstRows(List<String> inputs, ReadOptions options) {
         Set<String> names = options.columns().names();
         List<Row> rows = new ArrayList<>();
         for (Path file : DataFiles.find(inputs)) {

@@ -185,6 +185,8 @@ public final class RewardObjectives {
 
         @Override public int classes() { return rewardBins; }
 
+        @Override public ClassObjective withClasses(int count) { return new BinnedReward(count, labelSmoothing); }
+
         @Override public boolean ofSteps() { return false; }
 
         @Override public Tensor compute(ClassInputs s) {

@@ -2,6 +2,7 @@ package dev.hone.train.data;
 
 import module java.base;
 import dev.hone.config.Checks;
+import dev.hone.config.Internal;
 import dev.hone.config.io.RowList;
 import dev.hone.model.family.Families;
 import dev.hone.rollout.ModelText;
@@ -59,7 +60,8 @@ public record TrainingData(DataKind kind, ModelText modelText, EncodedDataset tr
      * only evenly spaced rows remain.
      */
     public static TrainingData look(DataKind kind, Path model, DataSettings data, LabelledSettings labelled) {
-        return load(kind, model, data, labelled, SampleOrder.Reads.ALL, Runtime.getRuntime().maxMemory() / LOOK);
+        return load(kind, model, data, labelled, SampleOrder.Reads.ALL, Runtime.getRuntime().maxMemory() / LOOK,
+                Optional.empty());
     }
 
     /** Loads demonstrations for supervised fine-tuning. */
@@ -76,7 +78,14 @@ public record TrainingData(DataKind kind, ModelText modelText, EncodedDataset tr
      */
     public static TrainingData load(DataKind kind, Path model, DataSettings data, LabelledSettings labelled,
             SampleOrder.Reads reads) {
-        return load(kind, model, data, labelled, reads, Long.MAX_VALUE);
+        return load(kind, model, data, labelled, reads, Long.MAX_VALUE, Optional.empty());
+    }
+
+    /** Loads texts with named classes. */
+    @Internal
+    public static TrainingData classes(NamedClasses classes, Path model, DataSettings data, LabelledSettings labelled) {
+        return load(DataKind.GRADED, model, data, labelled, SampleOrder.Reads.ALL, Long.MAX_VALUE,
+                Optional.of(classes));
     }
 
     /** Whether a row for training or evaluation has an image. */
@@ -90,7 +99,7 @@ public record TrainingData(DataKind kind, ModelText modelText, EncodedDataset tr
     public Optional<ChatTemplate> template() { return modelText.template(); }
 
     private static TrainingData load(DataKind kind, Path model, DataSettings data, LabelledSettings labelled,
-            SampleOrder.Reads reads, long characters) {
+            SampleOrder.Reads reads, long characters, Optional<NamedClasses> classes) {
         labelled.requireFor(kind, data);
         new Checks().require(data.promptTokens() == 0, "prompt_tokens", data.promptTokens(), "0",
                 "It applies where the model generates completions: in RL methods and in hone evaluate.").done();
@@ -102,10 +111,12 @@ public record TrainingData(DataKind kind, ModelText modelText, EncodedDataset tr
         ReadOptions reading = data.forModel(
                 demonstrations ? data.readOptions() : labelled.readOptions(data, kind), modelText)
                 .withFields(data.fields()).withCharacters(characters);
-        DataSplit split = demonstrations || kind == DataKind.PROMPTS
-                ? DataSplit.byRule(data, files -> Dataset.read(files, reading))
-                : DataSplit.byPrompt(data, reading);
-        if (!demonstrations) { requireColumns(split.training(), reading); }
+        DataSplit split = classes.isPresent()
+                ? classes.get().split(data, reading, tokenizer, Families.window(model, data.maxLength()))
+                : demonstrations || kind == DataKind.PROMPTS
+                        ? DataSplit.byRule(data, files -> Dataset.read(files, reading))
+                        : DataSplit.byPrompt(data, reading);
+        if (!demonstrations && classes.isEmpty()) { requireColumns(split.training(), reading); }
         int window = Families.window(model, data.maxLength());
         EncodeOptions options = demonstrations
                 ? EncodeOptions.of(lossMode(data, split.training()), window).withTruncation(data.truncationMode())

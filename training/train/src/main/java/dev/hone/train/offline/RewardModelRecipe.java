@@ -15,6 +15,8 @@ import dev.hone.objective.ClassObjective;
 import dev.hone.objective.LossDivisors;
 import dev.hone.objective.LossInputs;
 import dev.hone.objective.Objective;
+import dev.hone.reward.answer.FieldAccuracy;
+import dev.hone.reward.judge.Calibration;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.RunningMeanStd;
@@ -27,8 +29,10 @@ import dev.hone.text.encode.Encoded;
 import dev.hone.text.encode.EncodedDataset;
 import dev.hone.text.encode.Example;
 import dev.hone.train.data.Batch;
+import dev.hone.train.data.NamedClasses;
 import dev.hone.train.data.RowColumns;
 import dev.hone.train.data.SampleOrder;
+import dev.hone.train.data.TrainingData;
 import dev.hone.train.loop.LossInputBuilder;
 import dev.hone.train.loop.Outputs;
 import dev.hone.train.loop.Run;
@@ -46,23 +50,47 @@ import dev.hone.train.settings.ScoreSettings;
 public final class RewardModelRecipe<S extends LossInputs> extends OfflineRecipe<RewardModel> {
     private static final int SCORED_TOGETHER = 2048;
     private static final int MOST_SCORED = 2000;
+    private static final int LEAST_CALIBRATED = 20;
 
     private final Objective<S> objective;
     private final ScoreKind<S> kind;
+    /** Empty unless the model is a classifier. */
+    private final List<String> classNames;
 
-    public RewardModelRecipe(JobSettings settings, Objective<S> objective) {
+    public RewardModelRecipe(JobSettings settings, Objective<S> given) {
+        Optional<NamedClasses> classes = given instanceof ClassObjective counted && !counted.ofSteps()
+                ? NamedClasses.of(settings)
+                : Optional.empty();
+        Objective<S> objective = classes.isEmpty() ? given : withClasses(given, classes.get().names().size(), settings);
         ScoreKind<S> scores = ScoreKind.of(objective);
         new Checks().require(!(objective instanceof ClassObjective)
                 || !settings.own(ScoreSettings.class).normaliseScores(), "normalise_scores", true, "false, for classes",
                 "Normalising each class separately would change the class probabilities.").done();
-        super(settings, labelled(settings, scores.data(),
-                scores.data() == DataKind.PREFERENCES ? SampleOrder.Reads.of(settings) : SampleOrder.Reads.ALL));
+        super(settings, classes.isPresent()
+                ? TrainingData.classes(classes.get(), settings.text(), settings.data(),
+                        settings.own(LabelledSettings.class))
+                : labelled(settings, scores.data(),
+                        scores.data() == DataKind.PREFERENCES
+                                ? SampleOrder.Reads.of(settings)
+                                : SampleOrder.Reads.ALL));
         this.objective = objective;
         this.kind = scores;
+        this.classNames = classes.map(NamedClasses::names).orElse(List.of());
         if (objective instanceof ClassObjective && scores.data() == DataKind.GRADED) {
             requireClasses(data.training());
             data.evaluation().ifPresent(this::requireClasses);
         }
+    }
+
+    @SuppressWarnings("unchecked") // both objectives have the inputs of classes
+    private static <S extends LossInputs> Objective<S> withClasses(Objective<S> given, int count,
+            JobSettings settings) {
+        ClassObjective stated = (ClassObjective) given;
+        ClassObjective fitted = stated.withClasses(count);
+        boolean chosen = settings.origins().containsKey("reward_bins");
+        new Checks().require((chosen ? stated : fitted).classes() == count, "reward_bins", stated.classes(),
+                count + ", the number of classes in the data", "Remove the setting.").done();
+        return (Objective<S>) fitted;
     }
 
     private void requireClasses(EncodedDataset rows) {
@@ -76,7 +104,9 @@ public final class RewardModelRecipe<S extends LossInputs> extends OfflineRecipe
         }
     }
 
-    @Override public String title() { return "A model that scores answers"; }
+    @Override public String title() {
+        return classNames.isEmpty() ? "A model that scores answers" : "A model that classifies texts";
+    }
 
     @Override public RewardModel open(DType dtype, Device device) {
         return ModelOpening.of(settings).scorer(options(), dtype, device);
@@ -89,6 +119,7 @@ public final class RewardModelRecipe<S extends LossInputs> extends OfflineRecipe
     }
 
     private ScoreMeaning meaning() {
+        if (!classNames.isEmpty()) { return ScoreMeaning.classes(classNames); }
         if (kind.data() == DataKind.STEPS) {
             return ScoreMeaning.steps(settings.own(LabelledSettings.class).separator());
         }
@@ -104,7 +135,28 @@ public final class RewardModelRecipe<S extends LossInputs> extends OfflineRecipe
                 : PrefixSharing.NONE;
         TrainStep step = new SequenceStep<>(new ScoreInputBuilder<>(model, plan.options(), kind, sharing), objective);
         return rows.with(sharing).trainedBy(step, plan, RowColumns.NONE, samples(model))
-                .endingWith(() -> quality(model));
+                .endingWith(() -> classNames.isEmpty() ? quality(model) : calibrate(model));
+    }
+
+    /** Fits a classifier's temperature to the held-out rows, stores it as the normaliser, and lists the confusions. */
+    private Training.FinalMetrics calibrate(RewardModel model) {
+        List<Example> held = data.evaluation().map(EncodedDataset::examples).orElse(List.of());
+        List<String> warnings = new ArrayList<>(model.notes());
+        if (held.size() < LEAST_CALIBRATED) {
+            warnings.add("the probabilities are not calibrated: hold out at least " + LEAST_CALIBRATED
+                    + " rows with eval_split");
+        }
+        if (held.isEmpty()) { return new Training.FinalMetrics(Map.of(), List.of(), warnings); }
+        List<double[]> scores = new RewardScorer(model, SCORED_TOGETHER)
+                .score(held.stream().map(row -> row.sequence(0)).toList());
+        int[] classes = held.stream().mapToInt(row -> row.numbers(Label.SCORE).getFirst().intValue()).toArray();
+        double temperature = held.size() < LEAST_CALIBRATED ? 1 : Calibration.temperature(scores, classes);
+        model.normaliser(new ScoreNormaliser(held.size(), Collections.nCopies(kind.labels(), 0.0),
+                Collections.nCopies(kind.labels(), temperature)));
+        FieldAccuracy accuracy = FieldAccuracy.of(IntStream.of(classes).mapToObj(classNames::get).toList(),
+                scores.stream().map(row -> classNames.get(Calibration.best(row))).toList());
+        return new Training.FinalMetrics(Map.of("class_temperature", temperature),
+                List.of("held-out " + String.join("\n", accuracy.lines())), warnings);
     }
 
     /**
@@ -140,9 +192,11 @@ public final class RewardModelRecipe<S extends LossInputs> extends OfflineRecipe
                 + data.tokenizer().decodeWithoutSpecialTokens(each.getValue().ids()).strip()).toList(),
                 () -> new RewardScorer(model, SCORED_TOGETHER)
                         .score(reportRows.stream().map(Map.Entry::getValue).toList()).stream()
-                        .map(scores -> Arrays.stream(scores)
-                                .mapToObj(score -> String.format(Locale.ROOT, "%.3f", score))
-                                .collect(Collectors.joining(", ")))
+                        .map(scores -> !classNames.isEmpty()
+                                ? classNames.get(Calibration.best(scores))
+                                : Arrays.stream(scores)
+                                        .mapToObj(score -> String.format(Locale.ROOT, "%.3f", score))
+                                        .collect(Collectors.joining(", ")))
                         .toList());
     }
 
