@@ -6,6 +6,9 @@ import dev.hone.train.run.TrainingJob;
 
 /** A command that can be a stage of a pipeline: it writes to a folder {@code out}, which later stages can use. */
 public abstract class StageCommand extends Command {
+    /** The file in {@code out} of a stage that makes data. */
+    public static final String ROWS = "rows.jsonl";
+
     private final Makes makes;
 
     protected StageCommand(String name, Makes makes, List<Class<? extends Record>> settings) {
@@ -17,9 +20,11 @@ public abstract class StageCommand extends Command {
         this.makes = makes;
     }
 
-    /** The type of the model in {@code out/model}. */
+    /** The result for later stages: a model in {@code out/model}, or data in {@link #ROWS}. */
     public enum Makes {
-        POLICY, REWARD_MODEL, NOTHING
+        POLICY, REWARD_MODEL, NOTHING, DATA;
+
+        public boolean isModel() { return this == POLICY || this == REWARD_MODEL; }
     }
 
     /** The result of a stage: whether it finished, and its metrics by name. */

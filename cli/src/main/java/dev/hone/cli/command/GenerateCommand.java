@@ -1,16 +1,17 @@
 package dev.hone.cli.command;
 
 import module java.base;
-import dev.hone.cli.Command;
 import dev.hone.cli.DraftSettings;
 import dev.hone.cli.LoadedModel;
 import dev.hone.cli.ReplyStream;
 import dev.hone.cli.Results;
 import dev.hone.cli.ScoredCompletions;
+import dev.hone.cli.StageCommand;
 import dev.hone.cli.Terminal;
 import dev.hone.cli.TextGenerator;
 import dev.hone.cli.WeightSettings;
 import dev.hone.config.Checks;
+import dev.hone.config.Config;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
 import dev.hone.reward.NamedReward;
@@ -33,11 +34,12 @@ import dev.hone.text.data.Passage;
 import dev.hone.text.data.ReadOptions;
 import dev.hone.text.data.Sample;
 import dev.hone.train.loop.Resources;
+import dev.hone.train.run.TrainingJob;
 import dev.hone.train.settings.ModelSettings;
 import dev.hone.train.settings.RewardSettings;
 
 /** {@code hone generate}: completions of prompts. */
-public final class GenerateCommand extends Command {
+public final class GenerateCommand extends StageCommand {
     @SettingGroup("Prompts and output")
     record Settings(
             @Setting(doc = "Prompt: a user message if the model has a chat template, otherwise a text to"
@@ -120,7 +122,7 @@ public final class GenerateCommand extends Command {
     }
 
     public GenerateCommand() {
-        super("generate", List.of(ModelSettings.class, WeightSettings.class, Settings.class,
+        super("generate", Makes.DATA, List.of(ModelSettings.class, WeightSettings.class, Settings.class,
                 TextGenerator.Settings.class, DraftSettings.class));
     }
 
@@ -130,25 +132,46 @@ public final class GenerateCommand extends Command {
     }
 
     @Override public int run(Call call, Terminal terminal) {
-        Settings settings = call.get(Settings.class);
-        List<RewardRules.Chosen> chosen = RewardSettings.chosen(settings.rewardModel(), settings.reward());
-        List<Sample> prompts = settings.prompts(call.get(ModelSettings.class).model());
-        List<AutoCloseable> opened = new ArrayList<>();
-        try {
-            List<NamedReward> rewards = chosen.stream().map(each -> each.open(opened)).toList();
-            generate(call, prompts, rewards, terminal);
-        } finally {
-            Resources.close(opened);
-        }
+        generate(call.config(), call.get(Settings.class).out(), terminal);
         return 0;
     }
 
-    private static void generate(Call call, List<Sample> prompts, List<NamedReward> rewards, Terminal terminal) {
-        Settings settings = call.get(Settings.class);
-        ModelSettings files = call.get(ModelSettings.class);
-        TextGenerator.Settings sampling = call.get(TextGenerator.Settings.class);
-        try (TextGenerator generator = call.get(DraftSettings.class).open(files, sampling,
-                () -> TextGenerator.open(files, call.get(WeightSettings.class), settings.chatTemplate(),
+    @Override public void require(Config config) {
+        Settings settings = config.get(Settings.class);
+        RewardSettings.chosen(settings.rewardModel(), settings.reward());
+    }
+
+    @Override public void requireData(Config config) {
+        config.get(Settings.class).prompts(config.get(ModelSettings.class).model());
+    }
+
+    /** In a pipeline, {@code out} is the folder of the stage. */
+    @Override public Outcome perform(Config config, TrainingJob.RunContext context) {
+        generate(config, config.get(Settings.class).out().map(folder -> folder.resolve(ROWS)),
+                Terminal.of(InputStream.nullInputStream(), context.out(), context.out()));
+        return new Outcome(true, Map.of());
+    }
+
+    private static void generate(Config config, Optional<Path> out, Terminal terminal) {
+        Settings settings = config.get(Settings.class);
+        List<RewardRules.Chosen> chosen = RewardSettings.chosen(settings.rewardModel(), settings.reward());
+        List<Sample> prompts = settings.prompts(config.get(ModelSettings.class).model());
+        List<AutoCloseable> opened = new ArrayList<>();
+        try {
+            List<NamedReward> rewards = chosen.stream().map(each -> each.open(opened)).toList();
+            generate(config, out, prompts, rewards, terminal);
+        } finally {
+            Resources.close(opened);
+        }
+    }
+
+    private static void generate(Config config, Optional<Path> out, List<Sample> prompts, List<NamedReward> rewards,
+            Terminal terminal) {
+        Settings settings = config.get(Settings.class);
+        ModelSettings files = config.get(ModelSettings.class);
+        TextGenerator.Settings sampling = config.get(TextGenerator.Settings.class);
+        try (TextGenerator generator = config.get(DraftSettings.class).open(files, sampling,
+                () -> TextGenerator.open(files, config.get(WeightSettings.class), settings.chatTemplate(),
                         settings.chatTemplateKwargs(), sampling.withLargestBeta(), settings.numReturnSequences(),
                         settings.choices(), terminal::note))) {
             Generation generation = new Generation(generator, settings, prompts, rewards, terminal);
@@ -156,7 +179,7 @@ public final class GenerateCommand extends Command {
             if (single && !generation.writesRows() && sampling.ilqlBeta().size() < 2) {
                 generation.stream();
             } else {
-                generation.write(sampling.ilqlBeta());
+                generation.write(out, sampling.ilqlBeta());
             }
             generator.draft().ifPresent(draft -> draft.acceptance().ifPresent(share -> terminal.note(
                     String.format(Locale.ROOT, "%.0f %% of the draft model's tokens were accepted", 100 * share))));
@@ -183,9 +206,9 @@ public final class GenerateCommand extends Command {
         }
 
         /** @param betas values of {@code ilql_beta}; with several, all prompts are completed for each */
-        void write(List<Double> betas) {
+        void write(Optional<Path> out, List<Double> betas) {
             List<PromptTokens> tokens = tokens();
-            try (Results results = new Results(settings.out(), terminal::result)) {
+            try (Results results = new Results(out, terminal::result)) {
                 if (betas.size() < 2) {
                     write(tokens, generator.config(), results::write, "");
                 } else {

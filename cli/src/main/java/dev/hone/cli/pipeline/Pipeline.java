@@ -98,10 +98,11 @@ public final class Pipeline {
             String name = stage.name();
             if (part(stage) != Part.STAYS) {
                 plan.stages().stream().filter(other -> stage.uses().contains(other.name())
-                        && part(other) == Part.STAYS && !Files.isDirectory(other.model()))
+                        && part(other) == Part.STAYS && other.lacksResult())
                         .forEach(other -> problems.add(new Problem("stage " + name,
-                                "no model of the stage " + other.name() + ", which is skipped",
-                                "an existing initial model", other.model().toString(),
+                                "no " + (other.makesModel() ? "model" : "data") + " of the stage " + other.name()
+                                        + ", which is skipped",
+                                "the result of that stage", other.result().toString(),
                                 "Run the stage " + other.name() + " first.")));
             }
             if (part(stage) == Part.RUNS_IF_NEEDED && !settings.resume() && interrupted(stage)
@@ -122,6 +123,7 @@ public final class Pipeline {
     private void requireData() {
         List<String> faults = new ArrayList<>();
         for (PipelineStage stage : plan.stages().stream().filter(this::runs).skip(1).toList()) {
+            if (plan.readsGeneratedData(stage)) { continue; }
             try {
                 stage.command().requireData(plan.provisional(stage));
             } catch (DataException | ConfigException refused) {

@@ -68,6 +68,11 @@ final class PipelinePlan {
         return this;
     }
 
+    /** Whether a stage reads data that an earlier one writes, so that they cannot be checked in advance. */
+    boolean readsGeneratedData(PipelineStage stage) {
+        return makers(each -> each.makes() == Makes.DATA).stream().anyMatch(stage.uses()::contains);
+    }
+
     /** The number of devices that train a stage together. */
     int devices(PipelineStage stage) { return devices.getOrDefault(stage.name(), 1); }
 
@@ -99,7 +104,7 @@ final class PipelinePlan {
 
     private static String text(Config config, String key) { return config.toMap().getOrDefault(key, "").toString(); }
 
-    /** Whether a value stands for the model of another stage. */
+    /** Whether a value stands for the result of another stage. */
     static boolean isReference(String value) { return value.equals("previous") || value.startsWith(STAGE); }
 
     Path out() { return out; }
@@ -148,7 +153,7 @@ final class PipelinePlan {
         private final ConfigReader reader;
         private final List<Problem> own = new ArrayList<>();
         private final Set<String> uses = new LinkedHashSet<>();
-        /** Models that will exist when the stage runs. */
+        /** Models and data that will exist when the stage runs. */
         private final Set<Path> there = new HashSet<>();
         private final Section shared;
         private Section section;
@@ -167,6 +172,7 @@ final class PipelinePlan {
         void read() {
             devices();
             models();
+            PipelineStage.DATA.forEach(this::data);
             Path folder = out.resolve(name);
             section = section.with("out", folder.toString());
             missing(section);
@@ -228,7 +234,7 @@ final class PipelinePlan {
             String text = section.text(key).orElse("");
             if (!isReference(text)) { return; }
             boolean previous = text.equals("previous");
-            List<String> makers = makers(each -> previous ? each.makes() == wanted : each.makes() != Makes.NOTHING);
+            List<String> makers = makers(each -> previous ? each.makes() == wanted : each.makes().isModel());
             String stage = previous && !makers.isEmpty() ? makers.getLast() : text.replaceFirst(STAGE, "").strip();
             if (makers.contains(stage)) {
                 use(key, stage);
@@ -243,6 +249,27 @@ final class PipelinePlan {
             there.add(Path.of("none"));
         }
 
+        /** Replaces {@code stage NAME} by the file that this stage writes. */
+        private void data(String key) {
+            List<String> given = section.texts(key);
+            if (given.size() != 1 || !given.getFirst().startsWith(STAGE)
+                    || Files.exists(Path.of(PipelineStage.withoutOptions(given.getFirst())))) {
+                return;
+            }
+            String reference = PipelineStage.withoutOptions(given.getFirst());
+            String stage = reference.substring(STAGE.length()).strip();
+            List<String> makers = makers(each -> each.makes() == Makes.DATA);
+            if (!makers.contains(stage)) {
+                own.add(section.problem(key, "files, or an earlier stage that writes data"
+                        + (makers.isEmpty() ? "" : ": " + String.join(", ", makers)),
+                        "Only the command generate writes data."));
+            }
+            Path rows = out.resolve(stage).resolve(StageCommand.ROWS);
+            section = section.with(key, rows + given.getFirst().substring(reference.length()));
+            uses.add(stage);
+            there.add(rows);
+        }
+
         private void use(String key, String stage) {
             Path model = out.resolve(stage).resolve("model");
             section = section.with(key, model.toString());
@@ -250,12 +277,12 @@ final class PipelinePlan {
             there.add(model);
         }
 
-        /** Paths that do not exist, except models of other stages. */
+        /** Paths that do not exist, except results of other stages. */
         private void missing(Section in) {
             Stream.concat(PipelineStage.DATA.stream(), Stream.of("dataset_name", "dataset")).forEach(key -> in
                     .texts(key).stream().map(PipelineStage::withoutOptions)
                     .filter(text -> !PipelineStage.GLOB.matcher(text).find() && !Files.exists(Path.of(text))
-                            && !Hub.isName(text))
+                            && !there.contains(Path.of(text)) && !Hub.isName(text))
                     .forEach(text -> own.add(in.problem(key, "existing files", "There is no " + text + "."))));
             MODELS.forEach(key -> in.texts(key).stream().map(Path::of)
                     .filter(folder -> !there.contains(folder) && !Files.isDirectory(folder)

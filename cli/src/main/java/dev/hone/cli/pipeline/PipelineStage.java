@@ -11,7 +11,7 @@ import dev.hone.train.checkpoint.FileDigest;
 
 /**
  * A command with its settings, in which references to stages are replaced by folders. {@code uses} has the earlier
- * stages whose models it needs.
+ * stages whose results it needs.
  */
 public record PipelineStage(String name, StageCommand command, Section section, Section shared, List<String> uses,
         Path folder, Config config) {
@@ -29,7 +29,18 @@ public record PipelineStage(String name, StageCommand command, Section section, 
 
     public Path model() { return folder.resolve("model"); }
 
-    boolean makesModel() { return command.makes() != StageCommand.Makes.NOTHING; }
+    boolean makesModel() { return command.makes().isModel(); }
+
+    /** The model or the data that later stages read; for other stages, the folder. */
+    Path result() {
+        return switch (command.makes()) {
+            case POLICY, REWARD_MODEL -> model();
+            case DATA -> folder.resolve(StageCommand.ROWS);
+            case NOTHING -> folder;
+        };
+    }
+
+    boolean lacksResult() { return command.makes() != StageCommand.Makes.NOTHING && !Files.exists(result()); }
 
     boolean hasCheckpoint() {
         return Stream.ofNullable(folder.toFile().list()).flatMap(Arrays::stream)

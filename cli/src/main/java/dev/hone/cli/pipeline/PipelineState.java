@@ -31,9 +31,7 @@ public record PipelineState(Map<String, Entry> stages) {
 
     Optional<Entry> find(PipelineStage stage) { return Optional.ofNullable(stages.get(stage.name())); }
 
-    boolean isDone(PipelineStage stage) {
-        return find(stage).filter(Entry::done).isPresent() && (!stage.makesModel() || Files.isDirectory(stage.model()));
-    }
+    boolean isDone(PipelineStage stage) { return find(stage).filter(Entry::done).isPresent() && !stage.lacksResult(); }
 
     void put(PipelineStage stage, Entry entry) {
         stages.put(stage.name(), entry.finite());

@@ -192,7 +192,8 @@ class DocCommandsTest {
                 words.add(word.equals("DIR") ? model(words.getLast()) : place(MEANT.getOrDefault(word, word)));
             }
         }
-        if (command instanceof StageCommand && !line.contains(".yaml")) {
+        if (command instanceof StageCommand stage && stage.makes() != StageCommand.Makes.DATA
+                && !line.contains(".yaml")) {
             GIVEN.forEach((key, value) -> {
                 boolean rewarded = words.contains("--reward_model");
                 if (reader.keys().contains(key) && !words.contains("--" + key)

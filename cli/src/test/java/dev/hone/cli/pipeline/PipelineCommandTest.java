@@ -61,7 +61,7 @@ class PipelineCommandTest {
         Path file = file(stage("sft", "rows.jsonl", "max_steps: 2"), stage("reward", "pairs.jsonl", "max_steps: 2"),
                 stage("gate", "pairs.jsonl", "reward_model: stage reward", "gate_accuracy: 0.000001"),
                 stage("ppo", "prompts.jsonl", "reward_model: previous", "max_steps: 2", "max_completion_length: 6",
-                        "per_device_train_batch_size: 4"),
+                        "per_device_train_batch_size: 4", "num_iterations: 1"),
                 stage("evaluate", "prompts.jsonl", "reward_model: stage reward", "reward: length(target=5):0",
                         "max_completion_length: 6", "max_samples: 5"));
         Cli first = run(file);
@@ -78,6 +78,23 @@ class PipelineCommandTest {
                 "Time per phase", "advantage");
         assertThat(Files.readAllLines(folder.resolve("out/ppo/rollouts.jsonl"))).hasSize(8)
                 .allMatch(line -> line.contains("\"advantage\":") && line.contains("\"kl\":"));
+    }
+
+    @Test
+    void trainsOnThePairsOfAnEarlierStage() throws IOException {
+        Path file = file(stage("generate", "prompts.jsonl", "reward: length(target=99, unit=characters)", "pairs: true",
+                "num_return_sequences: 4", "temperature: 1", "max_new_tokens: 6"),
+                "  - command: dpo\n    data: stage generate(size=4)\n    max_steps: 1\n");
+        assertThat(run(file, "--skip", "generate").refusal()).contains("no data of the stage generate");
+        assertThat(run(file, "--dpo.data", "stage other").refusal()).contains("stage that writes data: generate");
+        assertThat(run(file, "--dpo.model", "stage generate").refusal()).contains("an earlier stage with a model");
+        ended(run(file));
+        assertThat(folder.resolve("out/generate/rows.jsonl")).content().contains("\"chosen\"", "\"rejected\"");
+        FileTime first = written("dpo");
+        ended(run(file));
+        assertThat(written("dpo")).isEqualTo(first);
+        ended(run(file, "--generate.seed", "4"));
+        assertThat(written("dpo")).isNotEqualTo(first);
     }
 
     @Test
