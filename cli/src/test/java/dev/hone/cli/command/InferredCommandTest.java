@@ -22,6 +22,7 @@ class InferredCommandTest {
             "classes", "{\"prompt\": \"Say %d\", \"completion\": \" It is.\", \"label\": %d}",
             "scores", "{\"prompt\": \"Say %d\", \"completion\": \" It is.\", \"reward\": 0.%d}",
             "lists", "{\"prompt\": \"Say %d\", \"responses\": [\"a\", \"b\"], \"scores\": [1, 0.%d]}",
+            "calls", "{\"prompt\": \"Say %d\", \"completion\": \"say(%d)\"}",
             "prompts", "{\"prompt\": \"Say %d\"}",
             "unknown", "{\"frage\": \"Say %d\", \"antwort\": \"%d\"}",
             "own", "{\"q\": \"Say %d\", \"good\": \" It is.\", \"bad\": \" No, %d.\"}");
@@ -56,6 +57,32 @@ class InferredCommandTest {
         List<String> told = new ArrayList<>();
         assertThat(found(words(rows, more), told::add)).isEqualTo(method);
         assertThat(told).singleElement().asString().contains("equivalent command: hone " + method + " --model ");
+    }
+
+    private static String resolved(List<String> words) {
+        return String.join(" ", Main.COMMANDS.require("train").resolve(words, Main.COMMANDS, _ -> {}).words());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"demonstrations, '', --num_train_epochs 30", "calls, '', --load_best_model_at_end false",
+            "verdicts, '', --num_train_epochs 3", "scores, '', --num_train_epochs 3", "lists, '', --num_train_epochs 3",
+            "own, '--columns prompt=q,chosen=good,rejected=bad', --num_train_epochs 3",
+            "prompts, --reward length(target=5), --max_steps 32",
+            "demonstrations, --privileged_context completion, --num_train_epochs 3"})
+    void choosesSettingsForEachKindOfData(String rows, String more, String flag) throws IOException {
+        assertThat(resolved(words(rows, more))).contains("--learning_rate", flag);
+    }
+
+    @Test
+    void aResumedRunKeepsItsSettingsAndSavesACompleteModel() throws IOException {
+        String flags = "--lora_r 2 --max_steps 2 --samples 0 --chat_template none --dtype fp32";
+        for (String more : List.of(" --stop_at 1 --learning_rate 0.0123", " --resume")) {
+            Cli cli = Cli.run(Stream.concat(Stream.of("train"), words("demonstrations", flags + more).stream())
+                    .toArray(String[]::new));
+            assertThat(cli.code()).as(cli.err()).isZero();
+            assertThat(cli.err()).contains("--learning_rate 0.0123", "--train_mode lora");
+        }
+        assertThat(folder.resolve("run/model/model.safetensors")).exists();
     }
 
     @Test

@@ -41,9 +41,10 @@ final class SettingRules {
      * @param frozenBytes memory of the weights if they do not train
      * @param memory all bytes of the device, so that other processes do not change the choice
      * @param adapted whether the run continues a saved adapter
+     * @param mergeable whether the host has the memory to merge an adapter into dense float32 weights
      */
     record ModelProfile(long parameters, int width, boolean encoder, double frozenBytes, long memory,
-            boolean adapted) {}
+            boolean adapted, boolean mergeable) {}
 
     private final Supervision signal;
     private final ModelProfile model;
@@ -90,7 +91,10 @@ final class SettingRules {
                 || (prefersFull && (double) FULL_BYTES * model.parameters() <= room))) {
             return;
         }
-        chosen.put(MODE, quantises || model.frozenBytes() > room ? "qlora" : "lora");
+        chosen.put(MODE,
+                quantises || model.frozenBytes() > room || (!model.mergeable() && !given.containsKey("merge_adapter"))
+                        ? "qlora"
+                        : "lora");
         chosen.put("merge_adapter", "true");
         if (!model.adapted()) {
             put("lora_r", RANK);

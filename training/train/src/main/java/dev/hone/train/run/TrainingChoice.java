@@ -13,6 +13,7 @@ import dev.hone.model.hub.Models;
 import dev.hone.model.hub.ParameterCount;
 import dev.hone.objective.registry.Objectives;
 import dev.hone.objective.registry.Supervision;
+import dev.hone.tensor.Device;
 import dev.hone.tensor.Machine;
 import dev.hone.text.DataException;
 import dev.hone.train.checkpoint.CheckpointJson;
@@ -110,10 +111,15 @@ public record TrainingChoice(Supervision supervision, Map<String, String> settin
 
     private static ModelProfile profile(ModelSettings model, AdapterSettings adapter) {
         ParameterCount count = GpuWeights.count(model.model());
-        double bytes = model.computed().bytes();
-        return new ModelProfile(count.parameters(), (int) count.load().hidden(), isEncoder(model),
-                (count.parameters() - count.projected()) * bytes + count.projected() * count.frozenBytes(bytes),
-                Machine.memory(model.place()), adapter.former(model).isPresent());
+        double frozen = weightBytes(count, model.computed().bytes());
+        double merging = weightBytes(count, Float.BYTES) + (model.place().isCpu() ? frozen : 0);
+        return new ModelProfile(count.parameters(), count.load().hidden(), isEncoder(model), frozen,
+                Machine.memory(model.place()),
+                adapter.former(model).isPresent(), merging <= 0.8 * Machine.memory(Device.CPU));
+    }
+
+    private static double weightBytes(ParameterCount count, double each) {
+        return (count.parameters() - count.projected()) * each + count.projected() * count.frozenBytes(each);
     }
 
     static boolean isEncoder(ModelSettings model) {
