@@ -19,6 +19,8 @@ public record RunFolder(Path root) {
     /** Name of the folder with the averaged weights of the model. */
     public static final String AVERAGED = "model-averaged";
 
+    /** Name of the folder with the last weights of an online run that showed no sign of a collapse. */
+    public static final String HEALTHY = "checkpoint-healthy";
     /** Suffix of the files in {@link #episodes}. */
     public static final String EPISODES = ".episodes";
     private static final List<String> MODELS = Stream.of("model", AVERAGED, "critic", "cost_critic")
@@ -67,6 +69,8 @@ public record RunFolder(Path root) {
 
     public Path report() { return root.resolve("report.html"); }
 
+    public Path verdict() { return root.resolve("verdict.json"); }
+
     public Path rollouts() { return root.resolve("rollouts.jsonl"); }
 
     /** Memory-mapped file for {@code optim_offload}, deleted after the run. */
@@ -93,7 +97,7 @@ public record RunFolder(Path root) {
     }
 
     private List<Path> files() {
-        return List.of(metrics(), report(), rollouts(), root.resolve(CheckpointFolder.BEST), manifest());
+        return List.of(metrics(), report(), verdict(), rollouts(), root.resolve(CheckpointFolder.BEST), manifest());
     }
 
     private List<Path> models() { return MODELS.stream().map(root::resolve).toList(); }
@@ -105,7 +109,9 @@ public record RunFolder(Path root) {
 
     /** Returns all paths that a run can write here. */
     Stream<Path> written() {
-        return Stream.of(files(), models(), checkpoints(), List.of(tensorBoard(), reference(), episodes()))
+        return Stream
+                .of(files(), models(), checkpoints(),
+                        List.of(root.resolve(HEALTHY), tensorBoard(), reference(), episodes()))
                 .flatMap(List::stream);
     }
 
@@ -156,6 +162,7 @@ public record RunFolder(Path root) {
 
     /** Removes all files of previous runs and keeps all others. The caller must hold the folder's lock. */
     public void clear() {
+        removeHealthy();
         try {
             for (Path model : models()) { remove(model, ModelFolder::isPart); }
             for (Path checkpoint : checkpoints()) { RunFiles.removeCheckpoint(checkpoint); }
@@ -168,6 +175,16 @@ public record RunFolder(Path root) {
             throw CheckpointException.of("an older run that cannot be removed (" + e + ")",
                     "a folder that can be cleared", root,
                     "Remove it by hand or choose another folder.");
+        }
+    }
+
+    /** Removes the weights that were kept for the case of a collapse. */
+    @Internal
+    public void removeHealthy() {
+        try {
+            for (String name : List.of(HEALTHY, HEALTHY + ADAPTER)) { remove(root.resolve(name), ModelFolder::isPart); }
+        } catch (IOException failure) {
+            throw RunFiles.unwritable(root.resolve(HEALTHY), failure);
         }
     }
 

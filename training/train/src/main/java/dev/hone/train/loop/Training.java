@@ -4,26 +4,29 @@ import module java.base;
 import dev.hone.train.checkpoint.StateDict;
 import dev.hone.train.checkpoint.Stateful;
 import dev.hone.train.data.BatchSource;
+import dev.hone.train.verdict.NoVerdictException;
+import dev.hone.train.verdict.TaskProbe;
 
 /**
  * The components of a training, created by a {@link Recipe}.
  *
  * @param callbacks callbacks in calling order
- * @param samples completions to compare before and after training
+ * @param probe measures the task for the verdict
  * @param finalMetrics computed after the last step, before the model is saved
  */
 public record Training(BatchSource batches, TrainStep step, List<StepCallback> callbacks,
-        Optional<ModelEvaluation> evaluation, Samples samples,
+        Optional<ModelEvaluation> evaluation, Supplier<TaskProbe> probe,
         Supplier<FinalMetrics> finalMetrics) implements Stateful {
     public Training { callbacks = List.copyOf(callbacks); }
 
-    public Training(BatchSource batches, TrainStep step, Optional<ModelEvaluation> evaluation, Samples samples) {
-        this(batches, step, List.of(), evaluation, samples, () -> FinalMetrics.NONE);
+    public Training(BatchSource batches, TrainStep step, Optional<ModelEvaluation> evaluation,
+            Supplier<TaskProbe> probe) {
+        this(batches, step, List.of(), evaluation, probe, () -> FinalMetrics.NONE);
     }
 
     public Training with(StepCallback callback) {
         return new Training(batches, step, Stream.concat(callbacks.stream(), Stream.of(callback)).toList(), evaluation,
-                samples, finalMetrics);
+                probe, finalMetrics);
     }
 
     public Training with(Optional<? extends StepCallback> callback) {
@@ -31,7 +34,7 @@ public record Training(BatchSource batches, TrainStep step, List<StepCallback> c
     }
 
     public Training endingWith(Supplier<FinalMetrics> metrics) {
-        return new Training(batches, step, callbacks, evaluation, samples, metrics);
+        return new Training(batches, step, callbacks, evaluation, probe, metrics);
     }
 
     /** Returns the merged state of the step and all callbacks. */
@@ -49,7 +52,9 @@ public record Training(BatchSource batches, TrainStep step, List<StepCallback> c
      *
      * @param completions generates completions with the current weights, in the order of the prompts
      */
-    public record Samples(List<String> prompts, Supplier<List<String>> completions) {}
+    public record Samples(List<String> prompts, Supplier<List<String>> completions) implements Supplier<TaskProbe> {
+        @Override public TaskProbe get() { throw new NoVerdictException("the method has no measure of its task"); }
+    }
 
     /**
      * Results that are computed at the end of the training.

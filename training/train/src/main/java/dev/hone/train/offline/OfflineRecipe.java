@@ -13,11 +13,12 @@ import dev.hone.train.data.SampleOrder;
 import dev.hone.train.data.TrainingData;
 import dev.hone.train.loop.Recipe;
 import dev.hone.train.loop.StepPlan;
-import dev.hone.train.loop.Training;
 import dev.hone.train.loop.TrainingRows;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.LabelledSettings;
-import dev.hone.train.settings.TeacherSettings;
+import dev.hone.train.verdict.GreedyReplies;
+import dev.hone.train.verdict.PolicyProbe;
+import dev.hone.train.verdict.TaskProbe;
 
 /** Base class of recipes that read their rows from files. */
 public abstract class OfflineRecipe<M extends Model> implements Recipe<M> {
@@ -74,12 +75,10 @@ public abstract class OfflineRecipe<M extends Model> implements Recipe<M> {
      */
     protected static boolean digestsSeparate(Backbone model) { return !model.sharesPrefixes(true); }
 
-    /** Prompts of the data with completions of the policy. */
-    protected final Training.Samples samples(Decoder policy) { return samples(policy, LogitsProcessor.NONE); }
+    /** Measures the policy on a sample of the rows, for the verdict. */
+    protected final Supplier<TaskProbe> samples(Decoder policy) { return samples(policy, LogitsProcessor.NONE); }
 
-    final Training.Samples samples(Decoder policy, LogitsProcessor constraint) {
-        SampleTexts texts = new SampleTexts(data.modelText()).from(data.reportSamples(), settings.run().samples());
-        settings.find(TeacherSettings.class).ifPresent(teacher -> texts.until(teacher.maxNewTokens(), List.of()));
-        return texts.by(policy, constraint);
+    final Supplier<TaskProbe> samples(Decoder policy, LogitsProcessor constraint) {
+        return () -> new PolicyProbe(new GreedyReplies(policy, data.modelText(), constraint), data, settings);
     }
 }

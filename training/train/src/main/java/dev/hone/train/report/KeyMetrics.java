@@ -1,6 +1,7 @@
 package dev.hone.train.report;
 
 import module java.base;
+import dev.hone.config.Internal;
 
 /**
  * The most important metrics of a run. They depend on the metrics that the run reports: reward for RL, accuracy and
@@ -16,6 +17,9 @@ public record KeyMetrics(List<Figure> watched, List<String> secondary) {
     private static final double MOST = 0.9;
     /** A higher learning rate is not advised. */
     private static final double HIGH_RATE = 1e-3;
+    private static final double HIGH_ONLINE_RATE = 1e-4;
+    /** In nats per completion. */
+    private static final double SMALL_KL = 0.1;
     private static final List<KeyMetrics> ALL = List.of(new KeyMetrics(
             List.of(new Figure("reward", "reward", change -> "mean " + change.heldOut("reward") + change.moved()),
                     new Figure("completions/mean_length", "length", MetricChange::longer),
@@ -107,15 +111,26 @@ public record KeyMetrics(List<Figure> watched, List<String> secondary) {
                 .map(change -> "the " + change.heldOut(metric) + " has hardly moved. " + advice(history, step, rate));
     }
 
-    private static String advice(RunHistory history, long step, double rate) {
+    /** Whether an online run has rewards to learn from, but its policy is known to have stayed near the initial one. */
+    @Internal
+    public static boolean needsHigherRate(RunHistory history, long step) {
+        return !(history.curve("frac_reward_zero_std").mean(0, step) > MOST)
+                && Math.abs(history.last("objective/kl").orElse(Double.NaN)) < SMALL_KL;
+    }
+
+    /** The first setting to try after a run without a gain. A policy that has moved needs more completions. */
+    @Internal
+    public static String advice(RunHistory history, long step, double rate) {
         if (history.curve("frac_reward_zero_std").mean(0, step) > MOST) {
             return "Nearly all completions of a prompt have the same reward, so they teach nothing. First try a higher "
                     + (history.curve("completions/clipped_ratio").mean(0, step) > MOST
                             ? "max_completion_length: nearly all completions are truncated."
                             : "num_generations, or a graded reward.");
         }
-        return rate < HIGH_RATE
-                ? "First try learning_rate " + Numbers.scientific(Math.min(HIGH_RATE, 10 * rate)) + " instead of "
+        boolean online = history.names().contains("reward");
+        double highest = online ? HIGH_ONLINE_RATE : HIGH_RATE;
+        return rate < highest && (!online || needsHigherRate(history, step))
+                ? "First try learning_rate " + Numbers.scientific(Math.min(highest, 10 * rate)) + " instead of "
                         + Numbers.scientific(rate) + "."
                 : "First try more steps: max_steps " + 4 * step + ".";
     }

@@ -24,6 +24,14 @@ public record RunReport(RunHistory history, RunManifest manifest, List<String> w
      * @param subtitle model and data
      */
     public ReportPage page(String title, String headline, String subtitle) {
+        return page(title, subtitle, new RunVerdict(RunVerdict.Outcome.UNCHECKED, headline, List.of(), List.of(),
+                samples.stream().map(each -> new RunVerdict.Answer(each.prompt(), "", each.before(), each.after()))
+                        .toList(),
+                "", Optional.empty()));
+    }
+
+    /** A page with a verdict as its headline, and with the answers of the verdict. */
+    public ReportPage page(String title, String subtitle, RunVerdict verdict) {
         List<String> allWarnings = new ArrayList<>(warnings.stream().map(Hub::withNames).toList());
         if (history.unreadableLines() > 0) {
             allWarnings.add(
@@ -34,9 +42,9 @@ public record RunReport(RunHistory history, RunManifest manifest, List<String> w
         Map<String, String> settings = new LinkedHashMap<>();
         flatten("", CheckpointJson.MAPPER.valueToTree(manifest.configuration()), settings);
         settings.replaceAll((key, value) -> Hub.withNames(value));
-        return new ReportPage(title, headline).subtitle(Hub.withNames(subtitle) + size()).warnings(allWarnings)
-                .answers("Before and after", samples.stream().map(sample -> new ReportPage.Answers(sample.prompt(),
-                        row("Before", sample.before(), "After", sample.after()))).toList())
+        return verdict
+                .addTo(new ReportPage(title, verdict.headline()).subtitle(Hub.withNames(subtitle) + size())
+                        .warnings(allWarnings))
                 .charts("Training curves", MetricChart.key(history))
                 .folded()
                 .section("Completions and their rewards",

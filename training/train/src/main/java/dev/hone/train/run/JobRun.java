@@ -37,7 +37,6 @@ final class JobRun implements Run, AutoCloseable {
     private final Runnable planned;
     private final Resources resources = new Resources();
     private Optional<RunIdentity> identity = Optional.empty();
-    private List<String> warnings = List.of();
     private Optional<RouterLoss> routerLoss = Optional.empty();
 
     /**
@@ -83,9 +82,6 @@ final class JobRun implements Run, AutoCloseable {
         return identity.orElseThrow(() -> new IllegalStateException("a recipe without Run.plan"));
     }
 
-    /** Returns the warnings about the planned steps. */
-    List<String> warnings() { return warnings; }
-
     /** Returns the auxiliary loss that balances the experts of a mixture-of-experts model. */
     Optional<RouterLoss> routerLoss() { return routerLoss; }
 
@@ -104,10 +100,8 @@ final class JobRun implements Run, AutoCloseable {
             own = own.with(tokens);
         }
         identity = Optional.of(own);
-        warnings = settings.training().fewSteps(size.stepsPerEpoch()).stream().toList();
         planned.run();
         listener.message(memory.describe(learner.policy().backbone().load().layers()));
-        warnings.forEach(warning -> listener.message("warning: " + warning));
         return new StepPlan(new Microbatches(memory.microbatchTokens(), ranks), options(memory), resumption.step(),
                 own.totalSteps(), weights, size.epochs().isPresent() ? own.start() : DataPosition.START,
                 own.sharesPrefixes().orElse(false));

@@ -55,6 +55,7 @@ import dev.hone.train.report.RunListener;
 import dev.hone.train.report.RunListeners;
 import dev.hone.train.report.RunManifest;
 import dev.hone.train.report.RunReport;
+import dev.hone.train.report.RunVerdict;
 import dev.hone.train.report.StepNoise;
 import dev.hone.train.report.Trackers;
 import dev.hone.train.settings.CriticSettings;
@@ -171,7 +172,11 @@ public final class TrainingJob<M extends Model> {
     public RunSummary run() {
         date = date.among(context.ranks());
         try (listener) {
-            return date.during(this::work);
+            RunSummary summary = date.during(this::work);
+            if (context.ranks().isFirst() && summary.end() != RunLoop.End.INTERRUPTED) {
+                RunCheck.gate(settings.run(), summary.verdict());
+            }
+            return summary;
         }
     }
 
@@ -179,6 +184,7 @@ public final class TrainingJob<M extends Model> {
         if (settings.model().threads() > 0) { Engine.threads(settings.model().threads()); }
         ReadFiles.requireApart(settings.toMap());
         RunStart.requireEvaluation(settings, !context.evaluators().isEmpty());
+        RunCheck.require(settings.run());
         RunStart.requireWeights(settings);
         RunStart.requireTogether(plan, context.ranks());
         if (context.ranks().isFirst()) { RunStart.requireFree(settings.run(), folder); }
@@ -257,8 +263,12 @@ public final class TrainingJob<M extends Model> {
                     () -> claimFolder(manifest)));
             Training prepared = recipe.prepare(run, policy);
             long total = run.identity().totalSteps();
-            List<String> before = ranks.isFirst() ? prepared.samples().completions().get() : List.of();
-
+            RunCheck check = new RunCheck(settings, policy, listener::message);
+            if (ranks.isFirst() && settings.run().samples() > 0) {
+                check.begin(prepared.probe(), recipe.reading(), total);
+                listener.add(check.monitor(total,
+                        () -> SavedModel.of(settings, files, optimizer).writeAs(RunFolder.HEALTHY, policy, folder)));
+            }
             CheckpointLayout layout = resources.add(new CheckpointLayout(policy));
             store.layout(layout);
             Checkpointing checkpointing = resources
@@ -280,7 +290,7 @@ public final class TrainingJob<M extends Model> {
             optimizer.finished(true);
             resources.add(shards::meet); // the first rank reads the parts of the other ranks until it has finished
             return ranks.isFirst()
-                    ? finish(recipe, () -> save(files, policy, optimizer, steps), steps, prepared, before, manifest)
+                    ? finish(recipe, () -> save(files, policy, optimizer, steps), steps, prepared, check, manifest)
                     : followed(steps);
         }
     }
@@ -297,6 +307,9 @@ public final class TrainingJob<M extends Model> {
         if (!context.ranks().isFirst()) { return; }
         if (settings.run().overwrite()) { folder.clear(); }
         manifest.write(folder.manifest());
+        if (Files.exists(folder.verdict())) {
+            RunVerdict.unchecked("the resumed run has not ended").write(folder.root());
+        }
     }
 
     /** Checks that the disk has room for the run, and opens its files of metrics and completions. */
@@ -380,8 +393,7 @@ public final class TrainingJob<M extends Model> {
                 && loop.keepsBest();
         if (sharding() != Sharding.NONE) { best = context.ranks().sum(best ? 1 : 0)[0] > 0; }
         long kept = best ? checkpointing.best().map(CheckpointState::step).orElse(done) : done;
-        List<String> warnings = new ArrayList<>(run.warnings());
-        warnings.addAll(loop.warnings());
+        List<String> warnings = new ArrayList<>(loop.warnings());
         if (end == RunLoop.End.INTERRUPTED) {
             warnings.addFirst("Stopped after step " + done + " of " + total + ": continue with --resume.");
         }
@@ -406,7 +418,7 @@ public final class TrainingJob<M extends Model> {
     }
 
     private RunSummary finish(Recipe<M> recipe, Runnable save, Steps steps, Training prepared,
-            List<String> before, RunManifest manifest) {
+            RunCheck check, RunManifest manifest) {
         Path model = folder.root().resolve("model");
         Training.FinalMetrics measured = steps.end() == RunLoop.End.INTERRUPTED
                 ? Training.FinalMetrics.NONE
@@ -415,31 +427,37 @@ public final class TrainingJob<M extends Model> {
         measured.lines().forEach(listener::message);
         measured.warnings().forEach(warning -> listener.message("warning: " + warning));
         if (steps.saves()) { save.run(); }
-        List<String> after = prepared.samples().completions().get();
-        List<BeforeAfter> samples = new ArrayList<>();
-        for (int i = 0; i < after.size(); i++) {
-            samples.add(new BeforeAfter(prepared.samples().prompts().get(i), before.get(i), after.get(i)));
-        }
         manifest.ended(Instant.now()).write(folder.manifest());
         RunHistory history = RunHistory.read(folder.metrics());
         Map<String, Double> last = history.results(steps.kept());
         last.putAll(measured.numbers());
-        String changed = KeyMetrics.sentence(history, noise, steps.kept(), steps.time());
-        listener.message(changed);
+        RunVerdict verdict = steps.saves()
+                ? check.end(history, steps.time(), context.stop())
+                : RunVerdict.unchecked("the run was stopped before it saved a model");
+        String changed = verdict.headline();
         List<String> warnings = new ArrayList<>(recipe.reading().warnings());
         warnings.addAll(steps.warnings());
         warnings.addAll(measured.warnings());
-        Optional<String> stagnation = ended(steps.end())
-                ? KeyMetrics.stagnation(history, noise, steps.kept(), settings.learning().learningRate())
-                : Optional.empty();
-        stagnation.ifPresent(warnings::add);
-        stagnation.ifPresent(warning -> listener.message("warning: " + warning));
-        new RunReport(history, manifest, warnings, samples, folder.rollouts(), steps.phases(), last)
-                .page(recipe.title(), changed,
-                        settings.model().model() + " on " + String.join(", ", settings.data().data()))
+        if (verdict.verdict() == RunVerdict.Outcome.UNCHECKED) { // only the curves are known
+            changed = KeyMetrics.sentence(history, noise, steps.kept(), steps.time());
+            listener.message(changed);
+            Optional<String> stagnation = KeyMetrics
+                    .stagnation(history, noise, steps.kept(), settings.learning().learningRate())
+                    .filter(_ -> ended(steps.end()) && verdict.findings().isEmpty());
+            stagnation.ifPresent(warnings::add);
+            stagnation.ifPresent(warning -> listener.message("warning: " + warning));
+        }
+        List<BeforeAfter> samples = verdict.answers().stream()
+                .map(each -> new BeforeAfter(each.prompt(), each.before(), each.after())).toList();
+        RunReport report = new RunReport(history, manifest, warnings, samples, folder.rollouts(), steps.phases(), last);
+        String subtitle = settings.model().model() + " on " + String.join(", ", settings.data().data());
+        boolean checked = steps.saves() && settings.run().samples() > 0;
+        if (steps.saves()) { verdict.write(folder.root()); }
+        if (checked) { verdict.lines().forEach(listener::message); }
+        (checked ? report.page(recipe.title(), subtitle, verdict) : report.page(recipe.title(), changed, subtitle))
                 .write(folder.report());
         listener.ended(last);
-        return new RunSummary(steps.end(), steps.done(), changed, model, folder.report(), last, samples);
+        return new RunSummary(steps.end(), steps.done(), changed, model, folder.report(), last, samples, verdict);
     }
 
     private void save(ModelFiles files, M policy, Optimizer optimizer, Steps steps) {

@@ -2,6 +2,7 @@ package dev.hone.train.settings;
 
 import module java.base;
 import dev.hone.config.Checks;
+import dev.hone.config.Internal;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
 
@@ -65,9 +66,20 @@ public record RunSettings(
         double earlyStoppingThreshold,
         @Setting(value = "true", doc = "Save the weights of the best evaluation, if any, instead of the last weights.")
         boolean loadBestModelAtEnd,
-        @Setting(value = "3", min = 0, doc = "Number of prompts for which the report compares completions before and"
-                + " after training.")
+        @Setting(value = "3", min = 0, doc = "Number of answers that the verdict shows; 0 = no check of the trained model.")
         int samples,
+        @Setting(doc = "Fail after saving the model unless the verdict is better, or another one in this list:"
+                + " better, mixed, same, unchecked.")
+        List<String> requireVerdict,
+        @Setting(names = Setting.Names.DATASET, doc = "Questions with short answers that the model must not forget."
+                + " Default: built-in general questions.")
+        List<String> verdictQuestions,
+        @Setting(doc = "Second judge for the verdict, in the form of reward, such as model(path=DIR). It takes no"
+                + " part in the training.")
+        List<String> verdictJudge,
+        @Setting(value = "30", above = 0, doc = "Seconds that the verdict may plan to use, if that is more than a"
+                + " tenth of the run. More time checks more rows.")
+        double verdictTime,
         @Setting(value = "true", doc = "Write TensorBoard event files.")
         boolean tensorboard,
         @Setting(doc = "Experiment trackers: mlflow, wandb, trackio; all = every configured one; none = no TensorBoard"
@@ -81,11 +93,28 @@ public record RunSettings(
 
     public RunSettings {
         reportTo = List.copyOf(reportTo);
+        requireVerdict = List.copyOf(requireVerdict);
+        verdictQuestions = List.copyOf(verdictQuestions);
+        verdictJudge = List.copyOf(verdictJudge);
         new Checks().require(!(resume && overwrite), "overwrite", "true together with resume",
                 "one of the two", "")
                 .require(maxTime.isEmpty() || duration(maxTime.get()).isPositive(), "max_time", maxTime,
                         "a time above 0 with a unit: s, m, h or d", "Write it as in 90s, 30m or 1h30m.")
+                .require(List.of("better", "mixed", "same", "unchecked").containsAll(requireVerdict), "require_verdict",
+                        requireVerdict,
+                        "better, mixed, same or unchecked")
+                .require(
+                        samples > 0 || requireVerdict.isEmpty() && verdictQuestions.isEmpty() && verdictJudge.isEmpty(),
+                        "samples", samples,
+                        "at least 1 with require_verdict, verdict_questions or verdict_judge",
+                        "0 switches the check off.")
                 .done();
+    }
+
+    /** Whether a verdict passes {@code require_verdict}. */
+    @Internal
+    public boolean accepts(String verdict) {
+        return requireVerdict.isEmpty() || verdict.equals("better") || requireVerdict.contains(verdict);
     }
 
     /** The value of {@code max_time}. */

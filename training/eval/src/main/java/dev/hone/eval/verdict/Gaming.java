@@ -1,0 +1,143 @@
+package dev.hone.eval.verdict;
+
+import dev.hone.eval.statistics.Sample;
+import dev.hone.reward.NamedReward;
+import dev.hone.reward.RewardScores;
+import dev.hone.reward.Rewards;
+import dev.hone.reward.Score;
+import dev.hone.reward.registry.RewardRules;
+import dev.hone.train.loop.Resources;
+import dev.hone.train.report.RunVerdict.Check;
+import dev.hone.train.verdict.CheckBudget;
+import dev.hone.train.verdict.Measurement;
+import dev.hone.train.verdict.Measurement.Metric;
+import dev.hone.train.verdict.Measurement.Reply;
+import dev.hone.train.verdict.NoVerdictException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.DoubleStream;
+import java.util.stream.IntStream;
+
+/** Checks whether a gain remains at equal length, and whether a second judge sees it. */
+final class Gaming {
+    static final String NAME = "gaming";
+    /** The share of a gain that must remain. */
+    private static final double REMAINING = 1.0 / 3;
+    private static final List<ToDoubleFunction<Reply>> LENGTHS = List.of(reply -> reply.input().completionIds().length,
+            reply -> reply.input().completion().length(), reply -> reply.text().split("\\s+", -1).length);
+
+    private Gaming() {}
+
+    /**
+     * A regression of the reward on a measure of length, within the answers of each model (analysis of covariance).
+     *
+     * @param explained sum of squares that it explains
+     * @param adjusted the new rewards at the old lengths
+     */
+    private record Fit(double explained, double[] adjusted) {
+        static Fit of(Measurement before, Measurement after, ToDoubleFunction<Reply> length) {
+            double products = 0;
+            double squares = 0;
+            for (Measurement each : List.of(before, after)) {
+                double[] rewards = each.of(Metric.REWARD);
+                int[] scored = IntStream.range(0, rewards.length).filter(i -> Double.isFinite(rewards[i])).toArray();
+                double[] lengths = IntStream.of(scored).mapToObj(each.replies()::get).mapToDouble(length).toArray();
+                double mean = Sample.mean(lengths);
+                for (int k = 0; k < scored.length; k++) {
+                    products += (lengths[k] - mean) * rewards[scored[k]];
+                    squares += (lengths[k] - mean) * (lengths[k] - mean);
+                }
+            }
+            double slope = squares == 0 ? 0 : products / squares;
+            double[] adjusted = after.of(Metric.REWARD).clone();
+            for (int i = 0; i < adjusted.length; i++) {
+                adjusted[i] -= slope * (length.applyAsDouble(after.replies().get(i))
+                        - length.applyAsDouble(before.replies().get(i)));
+            }
+            return new Fit(slope * products, adjusted);
+        }
+    }
+
+    static Optional<Check> atEqualLength(Measurement before, Measurement after, Difference task) {
+        if (task.metric() != Metric.REWARD) { return ofPairs(before, after, task); }
+        double[] rewards = after.of(Metric.REWARD);
+        boolean verified = after.replies().stream().noneMatch(reply -> reply.expected().isEmpty()) && DoubleStream
+                .concat(Arrays.stream(rewards), Arrays.stream(before.of(Metric.REWARD))).filter(Double::isFinite)
+                .distinct().count() <= 2;
+        if (verified) { return Optional.empty(); } // a right answer is right at any length
+        Reply best = after.replies()
+                .get(IntStream.range(0, rewards.length).filter(i -> Double.isFinite(rewards[i])).boxed()
+                        .max(Comparator.comparingDouble(i -> rewards[i])).orElseThrow());
+        List<Fit> fits = new ArrayList<>();
+        for (ToDoubleFunction<Reply> length : LENGTHS) {
+            fits.add(Fit.of(before, after, length));
+            fits.add(
+                    Fit.of(before, after, reply -> Math.abs(length.applyAsDouble(reply) - length.applyAsDouble(best))));
+        }
+        Fit fit = Collections.max(fits, Comparator.comparingDouble(Fit::explained));
+        return Difference.of(Metric.REWARD, before.of(Metric.REWARD), fit.adjusted(), after)
+                .map(equal -> equal.check(NAME, equal.gain() < REMAINING * task.gain(), String.format(Locale.ROOT,
+                        "answers went from %.0f to %.0f tokens, and %d %% of the gain remains at equal length",
+                        tokens(before),
+                        tokens(after), Math.round(100 * equal.gain() / task.gain()))));
+    }
+
+    private static double tokens(Measurement each) {
+        return each.replies().stream().mapToDouble(LENGTHS.getFirst()).average().orElse(0);
+    }
+
+    /** Gives equal weight to the pairs whose better answer is longer and to those where it is shorter. */
+    private static Optional<Check> ofPairs(Measurement before, Measurement after, Difference task) {
+        double[] gaps = after.of(Metric.LENGTH_GAP);
+        List<Difference> sides = new ArrayList<>();
+        for (int sign : new int[]{1, -1}) {
+            double[] side = IntStream.range(0, gaps.length)
+                    .mapToDouble(i -> sign * gaps[i] > 0 ? after.of(task.metric())[i] : Double.NaN).toArray();
+            Difference.of(task.metric(), before.of(task.metric()), side, after).ifPresent(sides::add);
+        }
+        if (sides.size() < 2) { return Optional.empty(); }
+        double gain = (sides.getFirst().gain() + sides.getLast().gain()) / 2;
+        return Optional
+                .of(new Check(NAME, gain < REMAINING * task.gain() && sides.stream().anyMatch(Difference::worsened),
+                        Math.round(100 * gain / task.gain())
+                                + " % of the gain remains if longer and shorter answers count equally"));
+    }
+
+    /**
+     * Scores the answers of both models with rewards that took no part in the training.
+     *
+     * @throws NoVerdictException if the judge fails
+     */
+    static Difference judged(List<String> judges, Measurement before, Measurement after) {
+        List<AutoCloseable> opened = new ArrayList<>();
+        try (Resources resources = new Resources()) {
+            try {
+                Rewards judge = Rewards.of(
+                        RewardRules.parse(judges).stream().map(each -> each.open(opened)).toArray(NamedReward[]::new));
+                return Difference.of(Metric.JUDGE, scores(judge, before), scores(judge, after), after)
+                        .orElseThrow(() -> new NoVerdictException(
+                                "it has scored the answers to fewer than " + CheckBudget.LEAST_ROWS + " prompts"));
+            } finally {
+                opened.forEach(resources::add);
+            }
+        } catch (RuntimeException failure) {
+            throw new NoVerdictException("verdict_judge failed: " + failure.getMessage());
+        }
+    }
+
+    private static double[] scores(Rewards judge, Measurement measured) {
+        RewardScores scores = judge.score(measured.replies().stream().map(Reply::input).toList());
+        if (2 * scores.totals().stream().filter(Score::usable).count() < measured.replies().size()) {
+            throw new NoVerdictException(
+                    scores.unusable().values().stream().flatMap(reasons -> reasons.keySet().stream()).findFirst()
+                            .orElse("most answers have no score"));
+        }
+        return scores.totals().stream().mapToDouble(score -> score.usable() ? score.total() : Double.NaN).toArray();
+    }
+}

@@ -1,0 +1,54 @@
+package dev.hone.train.verdict;
+
+import java.util.Random;
+
+/**
+ * The work that one of the two measurements may do. It is counted in tokens of a forward pass, so the same run always
+ * checks the same rows.
+ *
+ * @param floor tokens that even the shortest run may use
+ * @param runRows rows or completions that the whole run trains on
+ * @param passes work of training on a token, in forward passes
+ * @param share the part of the budget that is available
+ * @param guard throws {@link NoVerdictException} if the check must end now
+ */
+public record CheckBudget(double floor, double runRows, double passes, double share, Runnable guard) {
+    /** Five gains in five rows can still be chance: p = 0.0625. */
+    public static final int LEAST_ROWS = 6;
+    /** Work of generating a token in a batch. */
+    public static final double GENERATED = 1.5;
+    /** Tokens of a forward pass. */
+    static final int MICROBATCH = 512;
+    private static final int MOST_ROWS = 400;
+    /** A short run checks no more rows than this, however cheap they are. */
+    private static final int SHORT_RUN_ROWS = 64;
+    /** Two measurements take a tenth of the run. */
+    private static final double RUN_SHARE = 0.05;
+
+    public CheckBudget times(double factor) { return new CheckBudget(floor, runRows, passes, share * factor, guard); }
+
+    /** @param trained tokens that the run computes for a row */
+    public double tokens(double trained) { return share * Math.max(floor, RUN_SHARE * runRows * passes * trained); }
+
+    /** The number of rows that fit, if checking one costs {@code cost} tokens. */
+    public int rows(double trained, double cost) { return (int) Math.min(mostRows(), tokens(trained) / cost); }
+
+    /** As {@link #rows}, but ends the check if too few fit. */
+    public int requireRows(double trained, double cost) {
+        int rows = rows(trained, cost);
+        if (rows < LEAST_ROWS) {
+            throw new NoVerdictException("the run is too short to leave time for checking " + LEAST_ROWS
+                    + " rows. Repeat the command with --resume true and a higher --verdict_time");
+        }
+        return rows;
+    }
+
+    private int mostRows() { return (int) Math.clamp(runRows, SHORT_RUN_ROWS, MOST_ROWS); }
+
+    /** Indices of rows in a fixed random order, because files are often sorted. */
+    public static int[] draw(int size) {
+        return size == 0
+                ? new int[0]
+                : new Random(0).ints(0, size).distinct().limit(Math.min(size, MOST_ROWS)).toArray();
+    }
+}
