@@ -4,6 +4,7 @@ import module java.base;
 import module java.net.http;
 import dev.hone.config.Config;
 import dev.hone.config.ConfigReader;
+import dev.hone.config.Internal;
 import dev.hone.config.Setting;
 import dev.hone.config.io.Log;
 import tools.jackson.databind.JsonNode;
@@ -159,6 +160,19 @@ public final class Hub {
     /** Fetches the models and data sets that the settings name, and replaces the names by local paths. */
     public Config resolve(Config config) { return config.map(this::resolve); }
 
+    /** Like {@link #resolve(Config)}, but leaves the models as they are. */
+    @Internal
+    public Config resolveData(Config config) {
+        return config.map(settings -> ConfigReader.renamed(settings,
+                (kind, name) -> kind == Setting.Names.DATASET ? places(kind, name) : List.of(name)));
+    }
+
+    /** Whether a text can be a name on the hub, and is not a local file or folder. */
+    @Internal
+    public static boolean isRemote(String given) {
+        return HubName.of(given.replace('\\', '/')).isPresent() && !new File(given).exists(); // Windows has no Path for name:split
+    }
+
     public <R extends Record> R resolve(R settings) { return ConfigReader.renamed(settings, this::places); }
 
     private List<String> places(Setting.Names wanted, String given) {
@@ -170,7 +184,7 @@ public final class Hub {
         UnaryOperator<String> place = wanted == Setting.Names.DATASET
                 ? UnaryOperator.identity()
                 : path -> opened.apply(Path.of(path)).toString();
-        if (name.isEmpty() || Files.exists(Path.of(given))) { return List.of(place.apply(given)); }
+        if (name.isEmpty() || !isRemote(given)) { return List.of(place.apply(given)); }
         try {
             return fetch(wanted, name.get()).stream().map(path -> place.apply(path.toString())).toList();
         } catch (HubException none) {

@@ -24,12 +24,10 @@ import dev.hone.train.loop.Recipe;
 import dev.hone.train.loop.Run;
 import dev.hone.train.loop.StepPlan;
 import dev.hone.train.loop.StepSize;
-import dev.hone.train.loop.Training;
 import dev.hone.train.offline.CompletionReader;
 import dev.hone.train.offline.FollowingCopy;
 import dev.hone.train.offline.ModelOpening;
 import dev.hone.train.offline.ReferenceModel;
-import dev.hone.train.offline.SampleTexts;
 import dev.hone.train.online.collect.BackgroundSource;
 import dev.hone.train.online.collect.CompletionSource;
 import dev.hone.train.online.collect.EpisodeStore;
@@ -51,6 +49,7 @@ import dev.hone.train.settings.ForecastSettings.Sharding;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.ModelRole;
 import dev.hone.train.settings.RolloutSettings;
+import dev.hone.train.verdict.TaskProbe;
 
 /** Base class of recipes that learn from completions of the policy. It provides prompts, rewards and sampling. */
 public abstract class OnlineRecipe<M extends Model> implements Recipe<M> {
@@ -249,10 +248,8 @@ public abstract class OnlineRecipe<M extends Model> implements Recipe<M> {
         return ExampleEncoder.of(text.tokenizer(), text.template(), EncodeOptions.of(Integer.MAX_VALUE));
     }
 
-    Training.Samples samples(Decoder policy) {
-        return new SampleTexts(text.modelText())
-                .fromPrompts(text.evaluation().isEmpty() ? text.training() : text.evaluation(),
-                        settings.run().samples())
-                .until(rollouts.maxCompletionLength(), rollouts.stopStrings()).by(policy);
+    /** Measures the rewards of new completions, for the verdict. */
+    Supplier<TaskProbe> probe(Sources sources, Decoder policy) {
+        return () -> new RewardProbe(sources.training(), policy, text);
     }
 }

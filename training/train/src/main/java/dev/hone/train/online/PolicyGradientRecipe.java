@@ -153,7 +153,8 @@ public final class PolicyGradientRecipe extends OnlineRecipe<ActorCritic> {
                 ? new TrustRegionStep(inputs, searched, rollouts.steps())
                 : new SequenceStep<>(inputs, objective);
         if (!demonstrationRows.isEmpty()) { step = mixed(step, policy, steps); }
-        return new Training(batches, step, evaluation(sources.of(policy)), samples(policy)).with(following).with(mask)
+        return new Training(batches, step, evaluation(sources.of(policy)), probe(sources, policy)).with(following)
+                .with(mask)
                 .with(check(policy)).with(klLimit(model)).with(new TrustRegionStep.RejectionWarning())
                 .with(gradient.critic().map(critic -> new CriticUpdates(model, critic)))
                 .endingWith(() -> new Training.FinalMetrics(Map.of(), List.of(), warning.get().stream().toList()));
