@@ -78,4 +78,14 @@ public final class ApiException extends HoneException {
         error.put("code", Json.orNull(code));
         return Map.of("error", error);
     }
+
+    /** The response body in the format of Anthropic's API. */
+    public Map<String, Object> anthropicBody() {
+        String name = switch (status) {
+            case 404 -> "not_found_error";
+            case 413 -> "request_too_large";
+            default -> status < 500 ? type : "api_error";
+        };
+        return Json.object("type", "error", "error", Json.object("type", name, "message", message()));
+    }
 }
