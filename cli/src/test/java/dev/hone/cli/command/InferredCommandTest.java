@@ -15,17 +15,18 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code hone train} finds the method that a person who knows them all would begin with, or says what is unclear. */
 class InferredCommandTest {
-    private static final Map<String, String> ROWS = Map.of(
-            "demonstrations", "{\"prompt\": \"Say %d\", \"completion\": \" It is %d.\"}",
-            "pairs", "{\"prompt\": \"Say %d\", \"chosen\": \" It is.\", \"rejected\": \" No, %d.\"}",
-            "verdicts", "{\"prompt\": \"Say %d\", \"completion\": \" It is.\", \"label\": true}",
-            "classes", "{\"prompt\": \"Say %d\", \"completion\": \" It is.\", \"label\": %d}",
-            "scores", "{\"prompt\": \"Say %d\", \"completion\": \" It is.\", \"reward\": 0.%d}",
-            "lists", "{\"prompt\": \"Say %d\", \"responses\": [\"a\", \"b\"], \"scores\": [1, 0.%d]}",
-            "calls", "{\"prompt\": \"Say %d\", \"completion\": \"say(%d)\"}",
-            "prompts", "{\"prompt\": \"Say %d\"}",
-            "unknown", "{\"frage\": \"Say %d\", \"antwort\": \"%d\"}",
-            "own", "{\"q\": \"Say %d\", \"good\": \" It is.\", \"bad\": \" No, %d.\"}");
+    private static final Map<String, String> ROWS = Map.ofEntries(
+            Map.entry("demonstrations", "{\"prompt\": \"Say %d\", \"completion\": \" It is %d.\"}"),
+            Map.entry("pairs", "{\"prompt\": \"Say %d\", \"chosen\": \" It is.\", \"rejected\": \" No, %d.\"}"),
+            Map.entry("verdicts", "{\"prompt\": \"Say %d\", \"completion\": \" It is.\", \"label\": true}"),
+            Map.entry("classes", "{\"prompt\": \"Say %d\", \"completion\": \" It is.\", \"label\": %d}"),
+            Map.entry("scores", "{\"prompt\": \"Say %d\", \"completion\": \" It is.\", \"reward\": 0.%d}"),
+            Map.entry("lists", "{\"prompt\": \"Say %d\", \"responses\": [\"a\", \"b\"], \"scores\": [1, 0.%d]}"),
+            Map.entry("calls", "{\"prompt\": \"Say %d\", \"completion\": \"say(%d)\"}"),
+            Map.entry("named", "{\"text\": \"Say %d\", \"category\": \"kind %d\"}"),
+            Map.entry("prompts", "{\"prompt\": \"Say %d\"}"),
+            Map.entry("unknown", "{\"frage\": \"Say %d\", \"antwort\": \"%d\"}"),
+            Map.entry("own", "{\"q\": \"Say %d\", \"good\": \" It is.\", \"bad\": \" No, %d.\"}"));
 
     @TempDir
     Path folder;
@@ -65,7 +66,8 @@ class InferredCommandTest {
 
     @ParameterizedTest
     @CsvSource({"demonstrations, '', --num_train_epochs 30", "calls, '', --load_best_model_at_end false",
-            "verdicts, '', --num_train_epochs 3", "scores, '', --num_train_epochs 3", "lists, '', --num_train_epochs 3",
+            "named, '', label=category", "verdicts, '', --num_train_epochs 3", "scores, '', --num_train_epochs 3",
+            "lists, '', --num_train_epochs 3",
             "own, '--columns prompt=q,chosen=good,rejected=bad', --num_train_epochs 3",
             "prompts, --reward length(target=5), --max_steps 32",
             "demonstrations, --privileged_context completion, --num_train_epochs 3"})

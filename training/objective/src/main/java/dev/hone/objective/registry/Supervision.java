@@ -10,7 +10,8 @@ public enum Supervision {
     REWARD("a reward", "grpo"),
     TEACHER("a teacher", "gkd"),
     FOREIGN_TEACHER("a teacher with a different tokenizer", "gold"),
-    HINT("a hint in each row", "sdft");
+    HINT("a hint in each row", "sdft"),
+    CLASSES("texts with classes", "reward-bins");
 
     private final String title;
     private final String method;

@@ -3,6 +3,7 @@ package dev.hone.train.run;
 import module java.base;
 import dev.hone.objective.registry.Supervision;
 import dev.hone.text.data.file.DataFolder;
+import dev.hone.text.data.ClassColumns;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Dataset;
 import dev.hone.text.data.Passage;
@@ -43,11 +44,14 @@ record DataProfile(int rows, Answers answers, boolean splittable) {
             case DEMONSTRATIONS -> data.readOptions();
             case PAIRS -> labelled.readOptions(data, DataKind.PREFERENCES);
             case VERDICTS -> labelled.readOptions(data, DataKind.JUDGED);
-            case SCORES -> labelled.readOptions(data, DataKind.GRADED);
+            case SCORES, CLASSES -> labelled.readOptions(data, DataKind.GRADED);
             case REWARD, TEACHER, FOREIGN_TEACHER, HINT -> data.promptOptions();
         };
-        List<Sample> samples = Dataset.read(DataFolder.forTraining(data.inputs()),
-                data.forModel(options, data.text(model)).withFields(data.fields())).samples();
+        List<String> files = DataFolder.forTraining(data.inputs());
+        ReadOptions reading = data.forModel(options, data.text(model)).withFields(data.fields());
+        List<Sample> samples = signal == Supervision.CLASSES
+                ? ClassColumns.find(files, options, true).orElseThrow().read(files, reading).samples()
+                : Dataset.read(files, reading).samples();
         int[] epoch = Mixture.heldOut(data.parts(), samples);
         int count = Math.min(epoch.length, INSPECTED);
         List<Sample> inspected = IntStream.range(0, count)

@@ -8,7 +8,9 @@ import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
 import dev.hone.model.AdapterFolder;
 import dev.hone.objective.registry.Supervision;
+import dev.hone.text.data.ClassColumns;
 import dev.hone.text.data.DataKind;
+import dev.hone.text.data.file.DataFolder;
 import dev.hone.text.data.SchemaDetector;
 import dev.hone.train.plan.SharedVocabulary;
 import dev.hone.train.settings.DataSettings;
@@ -54,6 +56,7 @@ public final class MethodChoice {
      */
     public static Supervision of(Config given, boolean rewarded) {
         List<Supervision> found = new ArrayList<>(configuredSignals(given, rewarded));
+        if (found.isEmpty() && classes(given).isPresent()) { return Supervision.CLASSES; }
         List<DataKind> kinds = kinds(given.get(DataSettings.class), given.get(LabelledSettings.class), found.isEmpty());
         if (kinds.contains(DataKind.PREFERENCES)) {
             found.add(Supervision.PAIRS);
@@ -79,6 +82,17 @@ public final class MethodChoice {
                         ? "Give a reward for the model's completions (reward, reward_model), or a teacher_model; if"
                                 + " a column has the completions, name it with prompt_field and completion_field. "
                         : "") + "Or call the method by its name: " + names + "."));
+    }
+
+    /** The columns of texts and of their classes, if the data is for a classifier. */
+    static Optional<ClassColumns> classes(Config given) {
+        DataSettings data = given.get(DataSettings.class);
+        boolean encoder = TrainingChoice.isEncoder(given.get(ModelSettings.class));
+        if (data.hasStreams() || (!encoder && !(data.datasetTextField() + data.messagesField()).isEmpty())) {
+            return Optional.empty();
+        }
+        return ClassColumns.find(DataFolder.forTraining(data.inputs()),
+                given.get(LabelledSettings.class).readOptions(data, DataKind.GRADED), encoder);
     }
 
     private static List<Supervision> configuredSignals(Config config, boolean rewarded) {

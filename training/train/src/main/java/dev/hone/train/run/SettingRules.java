@@ -109,6 +109,7 @@ final class SettingRules {
                 epochs(0.2, Math.max(batch(), data.rows() < 500 ? 8 : 16), toSee(1000, 3));
                 holdOut(300);
             }
+            case CLASSES -> classes();
             case REWARD -> rewards();
             case TEACHER, FOREIGN_TEACHER, HINT -> epochs(0.25, Math.max(8, batch()), toSee(1000, 3));
         }
@@ -132,6 +133,14 @@ final class SettingRules {
         if (data.answers() != Answers.STRUCTURED && mode().matches("full|q?lora") && number("samples", 1) > 0) {
             chosen.put("update_share", "auto");
         }
+    }
+
+    private void classes() {
+        int batch = data.rows() < 300 ? 8 : data.rows() < 2000 ? 16 : 32;
+        int epochs = !model.encoder() ? 2 : data.rows() < 5000 ? 4 : 3;
+        epochs(model.encoder() ? 1 : 0.5, batch, Math.max(epochs, toSee(150.0 * batch, model.encoder() ? 20 : 6)));
+        holdOut(200);
+        chosen.put("load_best_model_at_end", "false");
     }
 
     private void rewards() {

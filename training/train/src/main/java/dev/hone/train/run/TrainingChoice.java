@@ -16,6 +16,7 @@ import dev.hone.objective.registry.Supervision;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.Machine;
 import dev.hone.text.DataException;
+import dev.hone.text.data.ClassColumns;
 import dev.hone.train.checkpoint.CheckpointJson;
 import dev.hone.train.checkpoint.RunFolder;
 import dev.hone.train.plan.RunPlan;
@@ -87,6 +88,11 @@ public record TrainingChoice(Supervision supervision, Map<String, String> settin
                         DataProfile.read(signal, model.text(), common.get(DataSettings.class),
                                 common.get(LabelledSettings.class)),
                         given));
+        if (signal == Supervision.CLASSES && !given.containsKey("columns")) {
+            ClassColumns columns = MethodChoice.classes(common).orElseThrow();
+            chosen.put("columns", (given.containsKey("prompt_field") ? "" : "completion=" + columns.text() + ",")
+                    + "label=" + columns.label());
+        }
         chosen.keySet().retainAll(reader.keys());
         return new TrainingChoice(signal, chosen);
     }
