@@ -1,6 +1,7 @@
 package dev.hone.text.data;
 
 import module java.base;
+import dev.hone.config.Internal;
 import dev.hone.text.DataException;
 import dev.hone.text.data.file.BadRowException;
 import dev.hone.text.data.file.DataFiles;
@@ -61,6 +62,30 @@ public final class SchemaDetector {
     }
 
     /**
+     * Checks that the first rows of some files fit one of several ways to read them.
+     *
+     * @throws DataException with the problem of the first way
+     */
+    @Internal
+    public static void requireAny(List<String> inputs, List<ReadOptions> readings) {
+        List<DataException> problems = new ArrayList<>();
+        for (ReadOptions options : readings) {
+            try {
+                List<Row> rows = firstRows(inputs, options);
+                if (rows.isEmpty()) {
+                    Dataset.read(inputs, options); // says why there are no rows
+                } else {
+                    new SchemaDetector(rows).detect(options.kind(), options.columns());
+                }
+                return;
+            } catch (DataException problem) {
+                problems.add(problem);
+            }
+        }
+        throw problems.getFirst();
+    }
+
+    /**
      * The schema of rows of any kind: several answers if they are compared, else demonstrations, texts with a score or
      * prompts. A list of answers without ranks or scores is not assumed to be ordered; it stays a field of its prompt.
      *
@@ -92,7 +117,7 @@ public final class SchemaDetector {
         List<Row> rows = new ArrayList<>();
         for (Path file : DataFiles.find(inputs)) {
             if (rows.size() == ROWS) { break; }
-            try (RowReader reader = DataFiles.open(file, false)) {
+            try (RowReader reader = DataFiles.open(file, options.kind() == DataKind.RANKED)) {
                 GroupedRows grouped = new GroupedRows(reader);
                 for (boolean more = true; more && rows.size() < ROWS;) {
                     try {
@@ -135,8 +160,41 @@ public final class SchemaDetector {
             String inner = sampled.values(outer).findFirst().filter(JsonNode::isObject)
                     .map(value -> ", and " + outer + " has " + String.join(", ", value.propertyNames())).orElse("");
             throw new DataException(where + ": there is no column " + column + "; the rows have "
-                    + String.join(", ", sampled.all()) + inner);
+                    + String.join(", ", sampled.all()) + inner
+                    + ". Correct the name in dataset_text_field, prompt_field,"
+                    + " completion_field or columns" + (textColumns().size() == 1
+                            ? ", as in --dataset_text_field " + textColumns().getFirst()
+                            : ""));
         }
+    }
+
+    /** The columns with words, quoted for a shell. */
+    private List<String> textColumns() {
+        return sampled.all().stream()
+                .filter(column -> sampled.fits(column, SampledColumns::isText)
+                        && sampled.values(column)
+                                .anyMatch(value -> value.stringValue().chars().anyMatch(Character::isLetter)))
+                .map(column -> column.matches("[\\w.-]+") ? column : quoted(column)).toList();
+    }
+
+    private static String quoted(String name) {
+        return name.matches("[^\"$`!\\\\]*") ? "\"" + name + "\"" : "'" + name.replace("'", "'\\''") + "'";
+    }
+
+    /** The flags that name the first columns with words. */
+    private String suggestion(DataKind kind) {
+        List<String> texts = textColumns();
+        if (texts.isEmpty()) { return ""; }
+        String flags = switch (kind) {
+            case DEMONSTRATIONS -> texts.size() == 1
+                    ? "--dataset_text_field " + texts.getFirst()
+                    : "--prompt_field " + texts.get(0) + " --completion_field " + texts.get(1);
+            case PROMPTS -> "--prompt_field " + texts.getFirst();
+            case PREFERENCES ->
+                texts.size() < 3 ? "" : "--columns prompt=%s chosen=%s rejected=%s".formatted(texts.toArray());
+            default -> "";
+        };
+        return flags.isEmpty() ? "" : ". Say what they mean, for example with " + flags;
     }
 
     private DataException unknown(DataKind kind) {
@@ -155,7 +213,8 @@ public final class SchemaDetector {
                 .findFirst().map(shape -> ". They look like " + DataKind.of(shape).title()
                         + ", for which there are other methods")
                 .orElse("");
-        return new DataException(found + hint + ". Expected one of:" + kind.examples() + "\nor name the "
+        return new DataException(found + (hint.isEmpty() ? suggestion(kind) : hint) + ".\nExpected one of:"
+                + kind.examples() + "\nor name the "
                 + switch (kind) {
                     case DEMONSTRATIONS -> "columns: dataset_text_field for texts, messages_field for dialogues, or"
                             + " prompt_field and completion_field (translation.en is a field inside a column)";

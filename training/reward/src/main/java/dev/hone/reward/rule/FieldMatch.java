@@ -13,12 +13,12 @@ import dev.hone.reward.answer.AnswerFields;
 @SettingGroup("field_match")
 public record FieldMatch(
         @Setting(value = "answer", doc = "Column with the expected answer.")
-        String field,
+        String fact,
         @Setting(value = "false", doc = "Give 1 if all fields are right, and otherwise 0.")
         boolean all) implements RewardFunction {
     @Override public Score score(RewardInput input) {
-        Optional<String> expected = input.fact(field).filter(text -> !text.isBlank());
-        if (expected.isEmpty()) { return References.missing(field); }
+        Optional<String> expected = input.fact(fact).filter(text -> !text.isBlank());
+        if (expected.isEmpty()) { return References.missing(fact); }
         // JSON with a name and arguments also reads as a tool call
         String answer = input.answer().isBlank() ? input.answerWithCalls() : input.answer();
         double share = AnswerFields.agreement(expected.get(), answer);

@@ -23,7 +23,8 @@ public final class WeightUpdates implements Stateful {
         EQUAL_AND_TRUNCATED("all completions of a prompt had the same reward, and all were truncated at"
                 + " max_completion_length. Raise max_completion_length, and read rollouts.jsonl"),
         EQUAL_REWARDS("all completions of a prompt had the same reward, so none had an advantage. Read"
-                + " rollouts.jsonl; then use a graded reward, easier prompts, or a higher num_generations"),
+                + " rollouts.jsonl; then use a graded reward, easier prompts, or a higher num_generations."
+                + " If the completions are all right already, use harder prompts"),
         NO_GRADIENT("the gradient was 0. Check the rewards, or use hone data to see which tokens have a loss"),
         NO_RATE("the learning rate was 0, as it is in the first step of a warmup. Set a learning_rate above 0, and"
                 + " more steps than the warmup has");

@@ -24,7 +24,6 @@ import dev.hone.tensor.autograd.Tape;
 import dev.hone.text.DataException;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Label;
-import dev.hone.text.encode.DataReport;
 import dev.hone.text.encode.Encoded;
 import dev.hone.text.encode.EncodedDataset;
 import dev.hone.text.encode.Example;
@@ -45,6 +44,7 @@ import dev.hone.train.loop.TrainingRows;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.LabelledSettings;
 import dev.hone.train.settings.ScoreSettings;
+import dev.hone.train.verdict.ScorerProbe;
 
 /** Trains a model that scores completions. */
 public final class RewardModelRecipe<S extends LossInputs> extends OfflineRecipe<RewardModel> {
@@ -134,7 +134,7 @@ public final class RewardModelRecipe<S extends LossInputs> extends OfflineRecipe
                 ? sharing(plan, model.backbone())
                 : PrefixSharing.NONE;
         TrainStep step = new SequenceStep<>(new ScoreInputBuilder<>(model, plan.options(), kind, sharing), objective);
-        return rows.with(sharing).trainedBy(step, plan, RowColumns.NONE, samples(model))
+        return rows.with(sharing).trainedBy(step, plan, RowColumns.NONE, () -> new ScorerProbe(model, data, settings))
                 .endingWith(() -> classNames.isEmpty() ? quality(model) : calibrate(model));
     }
 
@@ -181,22 +181,6 @@ public final class RewardModelRecipe<S extends LossInputs> extends OfflineRecipe
                 quality.map(RewardQuality::numbers).or(() -> ranking.map(RankingQuality::numbers)).orElse(Map.of()),
                 quality.map(RewardQuality::render).or(() -> ranking.map(RankingQuality::render)).stream().toList(),
                 Stream.concat(model.notes().stream(), quality.stream().flatMap(each -> each.warnings().stream()))
-                        .toList());
-    }
-
-    /** Completions from the data with their scores. */
-    private Training.Samples samples(RewardModel model) {
-        List<Map.Entry<String, Encoded>> reportRows = data.evaluation().orElse(data.training()).examples().stream()
-                .limit(settings.run().samples()).flatMap(row -> DataReport.named(row, data.kind()).stream()).toList();
-        return new Training.Samples(reportRows.stream().map(each -> each.getKey() + ": "
-                + data.tokenizer().decodeWithoutSpecialTokens(each.getValue().ids()).strip()).toList(),
-                () -> new RewardScorer(model, SCORED_TOGETHER)
-                        .score(reportRows.stream().map(Map.Entry::getValue).toList()).stream()
-                        .map(scores -> !classNames.isEmpty()
-                                ? classNames.get(Calibration.best(scores))
-                                : Arrays.stream(scores)
-                                        .mapToObj(score -> String.format(Locale.ROOT, "%.3f", score))
-                                        .collect(Collectors.joining(", ")))
                         .toList());
     }
 
