@@ -77,6 +77,8 @@ public final class Main {
     private Main() {}
 
     public static void main(String[] args) {
+        // Some libraries log through SLF4J, which warns if it finds no provider.
+        System.getProperties().putIfAbsent("slf4j.internal.verbosity", "ERROR");
         // warnings of the libraries look like Hone's other messages
         if (System.getProperty(LOG_FORMAT) == null) { System.setProperty(LOG_FORMAT, "hone: %5$s%6$s%n"); }
         System.exit(runWatched(List.of(args), Terminal.standard()));
