@@ -1,9 +1,12 @@
 package dev.hone.eval.verdict;
 
+import dev.hone.train.optim.LearningSettings;
 import dev.hone.train.report.KeyMetrics;
 import dev.hone.train.report.Numbers;
 import dev.hone.train.report.RunHistory;
 import dev.hone.train.report.RunVerdict;
+import dev.hone.train.settings.ForecastSettings;
+import dev.hone.train.settings.JobSettings;
 import dev.hone.train.verdict.Measurement.Metric;
 import dev.hone.train.verdict.VerdictJudge;
 import java.util.List;
@@ -15,7 +18,8 @@ record Advice(VerdictJudge.Evidence run) {
         List<String> findings = verdict.findings();
         if (findings.contains("collapse")) { return slower(); }
         if (findings.contains("cost")) {
-            return "Check that some answers in rollouts.jsonl cost less than --threshold. If so, train for more steps; if not, raise it.";
+            return "Check that some answers in rollouts.jsonl cost less than --threshold."
+                    + " If so, train for more steps; if not, raise it.";
         }
         if (findings.contains("gaming")) {
             return "Read the answers in the report, and correct the reward or the pairs before you train more.";
@@ -50,7 +54,16 @@ record Advice(VerdictJudge.Evidence run) {
     }
 
     private String lessForgetting() {
-        return "Save a smaller part of the update, without more training: repeat the command with --resume true --update_share 0.5.";
+        JobSettings settings = run.settings();
+        boolean scalable = settings.training().sharding() == ForecastSettings.Sharding.NONE
+                && !settings.adapter().trainMode().virtual()
+                && settings.learning().weightAveraging() == LearningSettings.Averaging.NONE
+                && settings.learning().lisaActivatedLayers() == 0;
+        if (!scalable || !settings.run().updateShare().equals("1")) {
+            return "Train again from the start with --learning_rate " + Numbers.scientific(rate() / 2) + ".";
+        }
+        return "Save a smaller part of the update, without more training:"
+                + " repeat the command with --resume true --update_share 0.7.";
     }
 
     private String stronger() {
@@ -61,7 +74,8 @@ record Advice(VerdictJudge.Evidence run) {
         }
         Optional<Difference> change = Difference.of(task, run.before(), run.after());
         if (change.filter(each -> each.gain() > 5 * each.least()).isPresent()) {
-            return "The gain may be real, but these rows cannot show it. Check more rows: a larger --eval_data and a higher --verdict_time.";
+            return "The gain may be real, but these rows cannot show it."
+                    + " Check more rows: a larger --eval_data and a higher --verdict_time.";
         }
         if (task == Metric.REWARD) {
             return run.flags().filter(_ -> KeyMetrics.needsHigherRate(history, history.lastStep())).map(this::chosen)

@@ -105,6 +105,7 @@ final class RunCheck {
         fresh.ifPresent(Adapter::off);
         baseline = attempt(() -> baseline(probes.get(), reading, steps));
         fresh.ifPresent(Adapter::on);
+        spent = System.nanoTime() - begun;
     }
 
     private Baseline baseline(TaskProbe probe, Recipe.Reading reading, long steps) {
@@ -166,8 +167,6 @@ final class RunCheck {
                 default -> "the check failed: " + message;
             };
             return Optional.empty();
-        } finally {
-            spent += System.nanoTime() - begun;
         }
     }
 
@@ -180,11 +179,11 @@ final class RunCheck {
 
     boolean isSpecialist() { return baseline.filter(Baseline::specialist).isPresent(); }
 
-    /** General questions that the verdict does not ask. */
+    /** General questions that the verdict does not ask. Choosing between close scores needs more of them. */
     Optional<GeneralQuestions> tuningQuestions() {
         return baseline.flatMap(each -> each.replies().map(model -> new GeneralQuestions(model,
                 GeneralQuestions.builtIn(GeneralQuestions.TUNING, model.text().template().isPresent()),
-                each.generalTokens(), () -> {})));
+                3 * each.generalTokens(), () -> {})));
     }
 
     /** @param save saves the current weights as the last healthy ones */
@@ -218,6 +217,7 @@ final class RunCheck {
         allowedSeconds = Math.max(allowedSeconds, trained.toSeconds() / 10.0);
         RunVerdict verdict = baseline.flatMap(each -> attempt(() -> compare(each, history)))
                 .orElseGet(() -> RunVerdict.of(RunVerdict.Outcome.UNCHECKED, reason, known, ""));
+        if (baseline.isPresent()) { spent += System.nanoTime() - begun; }
         if (spent >= 1e9) { messages.accept("time of the check: " + Math.round(spent / 1e9) + " s"); }
         boolean collapsed = verdict.findings().contains("collapse")
                 || known.stream().anyMatch(check -> check.name().equals("collapse"));

@@ -185,6 +185,7 @@ public final class TrainingJob<M extends Model> {
         ReadFiles.requireApart(settings.toMap());
         RunStart.requireEvaluation(settings, !context.evaluators().isEmpty());
         RunCheck.require(settings.run());
+        UpdateShare.require(settings);
         RunStart.requireWeights(settings);
         RunStart.requireTogether(plan, context.ranks());
         if (context.ranks().isFirst()) { RunStart.requireFree(settings.run(), folder); }
@@ -269,6 +270,7 @@ public final class TrainingJob<M extends Model> {
                 listener.add(check.monitor(total,
                         () -> SavedModel.of(settings, files, optimizer).writeAs(RunFolder.HEALTHY, policy, folder)));
             }
+            UpdateShare share = resources.add(new UpdateShare(settings, policy, optimizer, check, listener::message));
             CheckpointLayout layout = resources.add(new CheckpointLayout(policy));
             store.layout(layout);
             Checkpointing checkpointing = resources
@@ -289,6 +291,7 @@ public final class TrainingJob<M extends Model> {
 
             optimizer.finished(true);
             resources.add(shards::meet); // the first rank reads the parts of the other ranks until it has finished
+            if (ranks.isFirst() && steps.saves()) { share.apply(); }
             return ranks.isFirst()
                     ? finish(recipe, () -> save(files, policy, optimizer, steps), steps, prepared, check, manifest)
                     : followed(steps);

@@ -66,6 +66,9 @@ public record RunSettings(
         double earlyStoppingThreshold,
         @Setting(value = "true", doc = "Save the weights of the best evaluation, if any, instead of the last weights.")
         boolean loadBestModelAtEnd,
+        @Setting(value = "1", doc = "Share of the weights' change to save, above 0 and up to 1; less reduces forgetting."
+                + " auto chooses it by measuring. With --resume, a finished run saves another share.")
+        String updateShare,
         @Setting(value = "3", min = 0, doc = "Number of answers that the verdict shows; 0 = no check of the trained model.")
         int samples,
         @Setting(doc = "Fail after saving the model unless the verdict is better, or another one in this list:"
@@ -98,6 +101,8 @@ public record RunSettings(
         verdictJudge = List.copyOf(verdictJudge);
         new Checks().require(!(resume && overwrite), "overwrite", "true together with resume",
                 "one of the two", "")
+                .require(updateShare.matches("auto|1(\\.0*)?|0?\\.0*[1-9]\\d*"), "update_share", updateShare,
+                        "auto, or a number above 0 and up to 1")
                 .require(maxTime.isEmpty() || duration(maxTime.get()).isPositive(), "max_time", maxTime,
                         "a time above 0 with a unit: s, m, h or d", "Write it as in 90s, 30m or 1h30m.")
                 .require(List.of("better", "mixed", "same", "unchecked").containsAll(requireVerdict), "require_verdict",

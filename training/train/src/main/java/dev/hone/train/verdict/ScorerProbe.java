@@ -13,6 +13,7 @@ import dev.hone.train.settings.JobSettings;
 import dev.hone.train.verdict.Measurement.Metric;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -128,12 +129,24 @@ public record ScorerProbe(RewardModel model, CheckRows rows, Tokenizer tokenizer
         for (Example row : rows.first(shown)) {
             for (Map.Entry<String, Encoded> answer : DataReport.named(row, rows.kind())) {
                 double[] scores = scorer.score(List.of(answer.getValue())).getFirst();
+                String label = model.meaning().classes().isEmpty()
+                        ? answer.getKey()
+                        : model.meaning().classes().get(row.numbers(Label.SCORE).getFirst().intValue());
                 examples.add(Map.entry(
-                        answer.getKey() + ": " + tokenizer.decodeWithoutSpecialTokens(answer.getValue().ids()).strip(),
-                        Arrays.stream(scores).mapToObj(score -> String.format(Locale.ROOT, "%.3f", score))
-                                .collect(Collectors.joining(", "))));
+                        label + ": " + tokenizer.decodeWithoutSpecialTokens(answer.getValue().ids()).strip(),
+                        describe(scores)));
             }
         }
         return examples;
+    }
+
+    /** The name of the most probable class, or else all scores. */
+    private String describe(double[] scores) {
+        List<String> classes = model.meaning().classes();
+        return classes.isEmpty()
+                ? Arrays.stream(scores).mapToObj(score -> String.format(Locale.ROOT, "%.3f", score))
+                        .collect(Collectors.joining(", "))
+                : classes.get(IntStream.range(0, scores.length).boxed().max(Comparator.comparingDouble(i -> scores[i]))
+                        .orElseThrow());
     }
 }
