@@ -10,6 +10,7 @@ import os
 import re
 import shutil
 import sys
+import tempfile
 import time
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
@@ -113,6 +114,8 @@ def train(job: Training, side: str, options: argparse.Namespace) -> Row:
         finished = run(*trl, BENCH / "peer.py", job.method, json.dumps(settings | job.peer_settings))
     else:
         hone = options.earlier if side == "earlier" else options.hone
+        if job.method == "grpo" and "kl_samples" in run(hone, "config", "grpo").output:
+            settings["kl_samples"] = 0  # TRL measures no KL without a penalty
         finished = run(hone, job.method, *flags(**settings, shuffle_dataset=False, samples=0, save_steps=0))
     steps = read_rows(out / "metrics.jsonl")
     if len(steps) != options.steps or any(step.get("frac_reward_zero_std") for step in steps):
@@ -136,6 +139,16 @@ def training(job: Training, options: argparse.Namespace) -> Iterator[Row]:
             yield measured
         if min(tokens.values()) < (1 - TOKEN_TOLERANCE) * max(tokens.values()):
             sys.exit(f"{job.title}: the sides did not do the same work. Their tokens: {tokens}")
+
+
+def recipe(name: str, options: argparse.Namespace) -> Iterator[Row]:
+    """The verdict and the scores of each build. They are comparable only if both builds have the same task."""
+    script = [sys.executable, BENCH / "recipes/run.py"]
+    for side in ["hone", "earlier"] if options.earlier else ["hone"]:
+        work = tempfile.mkdtemp(prefix=f"{name}-{side}-", dir=options.work)
+        run(*script, "data", options.data, work)
+        output = run("env", f"HONE={Path(getattr(options, side)).resolve()}", *script, name, work).output
+        yield {"side": side, **json.loads(output.splitlines()[-1])}
 
 
 def cells(ours: list[Row], theirs: list[Row]) -> list[str]:
@@ -171,7 +184,8 @@ def arguments() -> argparse.Namespace:
     parser.add_argument("work", type=Path)
     parser.add_argument("--llama", type=Path, help="a folder with llama.cpp's programs, built for this processor")
     parser.add_argument("--python", type=Path, help="a Python with the packages of requirements.txt")
-    parser.add_argument("--jobs", nargs="*", choices=JOBS, default=list(JOBS))
+    parser.add_argument("--jobs", nargs="*", choices=JOBS, help="default: all, unless you name recipes")
+    parser.add_argument("--recipes", nargs="+", default=[], help="prints what each build of Hone learns in them")
     parser.add_argument("--rounds", type=int, default=3)
     parser.add_argument("--steps", type=int, default=2, help="of each training run; the first is not counted")
     parser.add_argument("--threads", type=int, default=os.cpu_count())
@@ -182,6 +196,8 @@ def arguments() -> argparse.Namespace:
     options = parser.parse_args()
     if options.steps < 2 or options.rounds < 1:
         parser.error("expected at least 2 steps and 1 round")
+    if options.jobs is None:
+        options.jobs = [] if options.recipes else list(JOBS)
     options.sides = ["hone"] + ([] if options.no_peer else ["peer"]) + (["earlier"] if options.earlier else [])
     return options
 
@@ -199,6 +215,9 @@ def main() -> None:
             print(json.dumps(measurements[-1]), flush=True)
         if not options.no_peer:
             write_rows(file, measurements)
+    for name in options.recipes:
+        for row in recipe(name, options):
+            print(json.dumps(row), flush=True)
     page = PAGE.read_text(encoding="utf-8")
     for model in (REAL, SMALL, LARGE):
         if text := table(measurements, model, "peer"):
