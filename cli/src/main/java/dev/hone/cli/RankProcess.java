@@ -37,6 +37,13 @@ public record RankProcess(Optional<Rank> rank, boolean launched) {
         }
     }
 
+    /** @throws ConfigException on Windows, whose natives lack Gloo, which connects the ranks */
+    public static void requireTransport(int ranks) {
+        new Checks().require(!System.getProperty("os.name", "").startsWith("Windows"), "devices", ranks,
+                "a single process on Windows, where libtorch cannot connect ranks",
+                "Run the command without hone launch, or run Hone on Linux, for example in WSL 2.").done();
+    }
+
     /** Index of this rank's device on its host. */
     public int device() { return rank.map(Rank::localRank).orElse(0); }
 
@@ -53,6 +60,7 @@ public record RankProcess(Optional<Rank> rank, boolean launched) {
                         : "Each row is split among this number of devices.")
                 .done();
         if (rank.isEmpty()) { return Collective.ALONE; }
+        requireTransport(size);
         int neighbours = rank.get().localSize();
         if (neighbours > 1) { Engine.threads(Math.max(1, Math.min(Engine.threads(), Machine.cores() / neighbours))); }
         return ProcessGroup.join(rank.get(), ARRIVAL, contextSize);

@@ -291,11 +291,11 @@ sweep:
 
 data:
   summary: show how a training run reads data files, and warn of problems
-  usage: FILE… --model DIR [--kind KIND] [--key value …]
+  usage: FILE… [--model DIR] [--kind KIND] [--key value …]
   purpose: |
     Reads the files like a training run. Prints the detected columns, row counts, a histogram of row lengths,
     the share of rows that teach the model to stop, and a few rows token by token with the trained tokens marked.
-    Warns if the loss covers no tokens or the wrong ones.
+    Warns if the loss covers no tokens or the wrong ones. Without a model, it checks only rows and columns.
     Options after a file set the part that an epoch uses: 'b.jsonl(share=0.2)', size=1000, weight=2,
     priority=COLUMN.
     Demonstrations are the default. --kind reads other data: preferences (pairs), judged (completions labelled

@@ -48,7 +48,7 @@ final class Access {
                 || given.filter(other -> others.open(path, other)).isPresent()) {
             return;
         }
-        throw ApiException.of(401, (headers.containsKey("Authorization")
+        throw ApiException.of(401, (given.isPresent() || headers.containsKey("Authorization")
                 ? "the key is wrong: expected the server's own"
                 : "the key is missing") + ", sent as Authorization: Bearer KEY")
                 .code("invalid_api_key").with("WWW-Authenticate", "Bearer");
@@ -77,7 +77,8 @@ final class Access {
     private static Optional<String> given(Headers headers) {
         return Optional.ofNullable(headers.getFirst("Authorization"))
                 .filter(header -> header.regionMatches(true, 0, "Bearer ", 0, "Bearer ".length()))
-                .map(header -> header.substring("Bearer ".length()).strip());
+                .map(header -> header.substring("Bearer ".length()).strip())
+                .or(() -> Optional.ofNullable(headers.getFirst("X-Api-Key")));
     }
 
     private boolean isKey(String given) { return key.isEmpty() || MessageDigest.isEqual(key.get(), digest(given)); }

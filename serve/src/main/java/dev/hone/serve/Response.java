@@ -56,8 +56,8 @@ public record Response(int status, String type, Map<String, String> headers, Opt
         void write(EventStream stream) throws IOException;
     }
 
-    static Response of(ApiException error) {
-        Response reply = json(error.status(), error.body());
+    static Response of(ApiException error, String path) {
+        Response reply = json(error.status(), path.startsWith("/v1/messages") ? error.anthropicBody() : error.body());
         return new Response(reply.status, reply.type, error.headers(), reply.length, reply.content);
     }
 

@@ -104,6 +104,7 @@ public final class WebServer implements AutoCloseable {
     private void serve(HttpExchange exchange) throws IOException {
         int now = running.incrementAndGet();
         try {
+            String path = String.valueOf(exchange.getRequestURI().getRawPath());
             Response reply;
             try {
                 if (closing) { throw ApiException.of(503, "the server is being stopped"); }
@@ -113,13 +114,13 @@ public final class WebServer implements AutoCloseable {
                 }
                 reply = answer(exchange);
             } catch (ApiException refused) {
-                reply = Response.of(refused);
+                reply = Response.of(refused, path);
             } catch (InterruptedException stopped) {
-                reply = Response.of(ApiException.of(503, "the server is being stopped"));
+                reply = Response.of(ApiException.of(503, "the server is being stopped"), path);
             } catch (IOException gone) {
                 throw gone; // the client has disconnected
             } catch (Exception | StackOverflowError | OutOfMemoryError failure) {
-                reply = Response.of(failed(exchange, failure));
+                reply = Response.of(failed(exchange, failure), path);
             }
             try {
                 write(exchange, reply);
@@ -178,9 +179,12 @@ public final class WebServer implements AutoCloseable {
             return ApiException.of(405, path + " knows " + methods + ", found " + method).with("Allow", methods);
         }
         boolean versionless = routes.stream().anyMatch(route -> route.match(Paths.parts("/v1" + path)).isPresent());
+        Optional<String> advice = path.startsWith("/v1/v1/")
+                ? Optional.of("this client adds /v1 itself, so remove it from the base URL")
+                : MissingRoutes.advice(path);
         return ApiException.notFound("there is no " + path + (versionless
                 ? ", but /v1" + path + ": the client's base URL must end with /v1"
-                : " on this server")).code("unknown_url");
+                : " on this server" + advice.map(text -> ": " + text).orElse(""))).code("unknown_url");
     }
 
     private static void requireBody(Headers headers, Route route, long most) {

@@ -66,7 +66,8 @@ public final class ChatCommand extends Command {
                 PrepackedWeights _ = generator.prepacked();
                 Chat chat = new Chat(generator, settings.system(), terminal)) {
             if (terminal.interactive()) {
-                terminal.note("Chat with " + files.model() + ". /quit or Ctrl-D leaves, /help lists more.");
+                terminal.note("Chat with " + ServeCommand.usualName(files.model())
+                        + ". /quit or Ctrl-D leaves, /help lists more.");
             }
             if (generator.model().template().isEmpty()) {
                 terminal.note(

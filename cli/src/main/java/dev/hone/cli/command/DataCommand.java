@@ -4,12 +4,16 @@ import module java.base;
 import dev.hone.cli.Command;
 import dev.hone.cli.LoadedModel;
 import dev.hone.cli.Terminal;
+import dev.hone.config.Checks;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
 import dev.hone.model.AdapterFolder;
 import dev.hone.model.HubConfig;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.text.data.DataKind;
+import dev.hone.text.data.Dataset;
+import dev.hone.text.data.ReadOptions;
+import dev.hone.text.data.Sample;
 import dev.hone.text.data.SchemaDetector;
 import dev.hone.text.data.file.DataFolder;
 import dev.hone.text.encode.Example;
@@ -19,11 +23,13 @@ import dev.hone.train.settings.LabelledSettings;
 
 /** {@code hone data}: shows how training reads some files. */
 public final class DataCommand extends Command {
+    private static final int SHOWN_ROWS = 3;
+
     @SettingGroup("Model and kind of data")
     record Settings(
-            @Setting(names = Setting.Names.TOKENIZER, required = true, aliases = "model_name_or_path", doc = "Model folder; only tokenizer, chat"
-                    + " template and configuration are read.")
-            Path model,
+            @Setting(names = Setting.Names.TOKENIZER, aliases = "model_name_or_path", doc = "Model folder; only tokenizer, chat"
+                    + " template and configuration are read. Without it, only rows and columns are checked.")
+            Optional<Path> model,
             @Setting(doc = "Kind of data that a training method expects. Default: demonstrations, if the"
                     + " columns fit.")
             Optional<DataKind> kind) {}
@@ -31,12 +37,17 @@ public final class DataCommand extends Command {
     public DataCommand() { super("data", List.of(Settings.class, DataSettings.class, LabelledSettings.class)); }
 
     @Override public int run(Call call, Terminal terminal) {
-        Path model = call.get(Settings.class).model();
+        Optional<Path> folder = call.get(Settings.class).model();
         DataSettings data = call.get(DataSettings.class);
         LabelledSettings labelled = call.get(LabelledSettings.class);
-        LoadedModel.requireFolder(model);
+        folder.ifPresent(LoadedModel::requireFolder);
         DataFolder.notes(data.inputs()).forEach(terminal::note);
         DataKind kind = call.get(Settings.class).kind().orElseGet(() -> detected(data, labelled, terminal));
+        if (folder.isEmpty()) {
+            showRows(kind, data, labelled, terminal);
+            return 0;
+        }
+        Path model = folder.get();
         TrainingData read = TrainingData.look(kind, AdapterFolder.text(model), data, labelled);
         if (Files.exists(AdapterFolder.weights(model).resolve("config.json"))) {
             Decoder.requireFits(read.tokenizer().vocabulary(), HubConfig.read(model));
@@ -52,6 +63,40 @@ public final class DataCommand extends Command {
                     bins.size(), data.maxLength(), 100.0 * tokens / ((double) bins.size() * data.maxLength())));
         }
         return 0;
+    }
+
+    private static void showRows(DataKind kind, DataSettings data, LabelledSettings labelled, Terminal terminal) {
+        new Checks()
+                .require(!data.hasStreams() && !data.packing(), "model", "no model", "a model for streams and packing",
+                        "Add --model DIR: they need its tokenizer.")
+                .done();
+        labelled.requireFor(kind, data);
+        ReadOptions options = (kind == DataKind.DEMONSTRATIONS ? data.readOptions() : labelled.readOptions(data, kind))
+                .withFields(data.fields());
+        Dataset rows = Dataset.read(DataFolder.forTraining(data.inputs()), options);
+        terminal.result("columns         " + rows.schema().describe());
+        terminal.result(String.format(Locale.ROOT, "samples         %,d", rows.size()));
+        if (!data.evalData().isEmpty()) {
+            terminal.result(String.format(Locale.ROOT, "evaluation      %,d rows",
+                    Dataset.read(DataFolder.forEvaluation(data.evalInputs()), options).size()));
+        }
+        for (Sample sample : rows.samples().subList(0, Math.min(SHOWN_ROWS, rows.size()))) {
+            terminal.result(
+                    String.format(Locale.ROOT, "%-16s%s", sample.origin().unit() + " " + sample.origin().number(),
+                            Stream.concat(Stream.of(sample.prompt()), sample.answers().stream())
+                                    .map(passage -> excerpt(passage.text()))
+                                    .filter(text -> !text.isEmpty()).collect(Collectors.joining(" → "))));
+        }
+        rows.schema().warnings().forEach(warning -> terminal.result("warning: " + warning));
+        if (rows.skipped().rows() > 0) {
+            terminal.result("warning: " + rows.skipped().rows() + " bad rows were skipped; the first: "
+                    + rows.skipped().examples().getFirst());
+        }
+        terminal.note("add --model DIR to see lengths, trained tokens and the effect of the other settings");
+    }
+
+    private static String excerpt(String text) {
+        return text.replaceFirst("(?s)^(.{100}).+", "$1…").replaceAll("[\\s\\p{Cc}]+", " ").strip();
     }
 
     /** Demonstrations if the rows fit; otherwise the kind of labelled data that they resemble. */

@@ -145,7 +145,7 @@ public final class DoctorCommand extends Command {
 
     static Finding kernels(NativeKernels.Choice choice) {
         boolean loaded = choice.library().isPresent();
-        boolean offered = Machine.instructions().contains("avx2");
+        boolean offered = System.getProperty("os.name", "").equals("Linux") && Machine.instructions().contains("avx2");
         return Finding.check("kernels", (loaded ? "native, for " : "Java, because ") + choice.text(),
                 loaded || !offered, "Generation is faster with the native kernels. Use a release archive,"
                         + " or install gcc and run ./mvnw clean in the clone.");

@@ -5,6 +5,7 @@ import dev.hone.cli.Command;
 import dev.hone.cli.LoadedModel;
 import dev.hone.cli.Terminal;
 import dev.hone.cli.WeightSettings;
+import dev.hone.config.Checks;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
 import dev.hone.hub.Hub;
@@ -76,6 +77,33 @@ public final class ServeCommand extends Command {
         return new ModelSettings(folder, given.dtype(), given.device(), given.threads());
     }
 
+    /** The setting {@code image_processor} applies only to the models that see. */
+    private static LocalModel open(Path folder, Call call, Terminal terminal) {
+        Settings settings = call.get(Settings.class);
+        WeightSettings given = call.get(WeightSettings.class);
+        WeightSettings weights = given.imageProcessor().isEmpty() || sees(folder)
+                ? given
+                : new WeightSettings(given.quantisation(), given.gpuLayers(), Map.of());
+        return LocalModel.open(folder,
+                () -> LoadedModel.open(files(call, folder), weights, settings.chatTemplate(), terminal::note).model(),
+                each -> ModelText.open(each, settings.chatTemplate(), settings.chatTemplateKwargs(),
+                        weights.imageProcessor()),
+                settings.maxQueue());
+    }
+
+    private static boolean sees(Path folder) {
+        LoadedModel.requireFolder(folder);
+        return ModelText.open(folder, "none").seesImages();
+    }
+
+    private static void requireImageModel(Call call) {
+        Map<String, String> changes = call.get(WeightSettings.class).imageProcessor();
+        Stream<Path> folders = Stream.concat(Stream.of(call.get(ModelSettings.class).model()),
+                call.get(Settings.class).models().values().stream().map(place -> GgufFolder.of(Hub.model(place))));
+        new Checks().require(changes.isEmpty() || folders.anyMatch(ServeCommand::sees), "image_processor", changes,
+                "no value, because each model reads only text", "Remove it, or serve a model that sees.").done();
+    }
+
     private static void add(ServedModels models, String name, Path folder, Call call, Terminal terminal) {
         LoadedModel.requireFolder(folder);
         if (ScoringModel.isIn(folder)) {
@@ -129,12 +157,8 @@ public final class ServeCommand extends Command {
         Optional<String> key = web.key(System.getenv());
         settings.samplerWeights().ifPresent(folder -> WeightRoutes.require(folder, key, web.apiKeyEnv()));
         Metrics metrics = new Metrics();
-        Function<Path, LocalModel> opener = folder -> LocalModel.open(folder,
-                () -> LoadedModel.open(files(call, folder),
-                        call.get(WeightSettings.class), settings.chatTemplate(), terminal::note).model(),
-                each -> ModelText.open(each, settings.chatTemplate(), settings.chatTemplateKwargs(),
-                        call.get(WeightSettings.class).imageProcessor()),
-                settings.maxQueue());
+        Function<Path, LocalModel> opener = folder -> open(folder, call, terminal);
+        requireImageModel(call);
         try (Interrupts interrupts = Interrupts.listen(signal -> terminal.note("\n" + signal
                 + ": finishing the running replies; press again to stop at once"));
                 Jobs jobs = new Jobs(jobs(call, terminal));

@@ -3,6 +3,7 @@ package dev.hone.cli.launch;
 import module java.base;
 import dev.hone.cli.Command;
 import dev.hone.cli.Commands;
+import dev.hone.cli.RankProcess;
 import dev.hone.cli.StageCommand;
 import dev.hone.cli.Terminal;
 import dev.hone.config.Config;
@@ -41,6 +42,7 @@ public final class LaunchCommand extends Command {
 
     @Override public int run(Call call, Terminal terminal) {
         Settings settings = call.get(Settings.class);
+        RankProcess.requireTransport(settings.devices());
         List<String> rest = call.words().subList(1, call.words().size());
         List<String> method = named(rest.subList(own(rest).size(), rest.size()), call.commands(), terminal);
         Config config = config(method, call.commands());

@@ -4,6 +4,7 @@ import module java.base;
 import dev.hone.cli.Command;
 import dev.hone.cli.Commands;
 import dev.hone.cli.LoadedModel;
+import dev.hone.cli.StageCommand;
 import dev.hone.cli.Terminal;
 import dev.hone.cli.WeightSettings;
 import dev.hone.config.ConfigReader;
@@ -17,6 +18,7 @@ import dev.hone.serve.Metrics;
 import dev.hone.serve.Route;
 import dev.hone.serve.ServerSettings;
 import dev.hone.serve.board.Board;
+import dev.hone.serve.board.FormCommand;
 import dev.hone.serve.board.RunStarter;
 import dev.hone.serve.openai.OpenAiRoutes;
 import dev.hone.serve.openai.ServedModels;
@@ -49,7 +51,11 @@ public final class BoardCommand extends Command {
     @Override public int run(Call call, Terminal terminal) {
         Settings settings = call.get(Settings.class);
         Path folder = settings.runs();
-        Board board = new Board(folder, Optional.of(new RunStarter(folder, settings.files(), main, Commands::typed)));
+        StageCommand evaluate = (StageCommand) call.commands().require("evaluate");
+        FormCommand evaluation = new FormCommand(evaluate.name(), evaluate.manual().summary(), evaluate::reader,
+                evaluate::require);
+        Board board = new Board(folder,
+                Optional.of(new RunStarter(folder, settings.files(), main, Commands::typed, List.of(evaluation))));
         try (ServedModels models = new ServedModels(model -> open(model, board, call, terminal), board::models)) {
             List<Route> routes = Stream.of(Pages.board(), board.routes(), OpenAiRoutes.chat(models, new Metrics()))
                     .flatMap(List::stream).toList();

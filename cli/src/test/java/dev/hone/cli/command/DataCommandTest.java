@@ -115,4 +115,14 @@ class DataCommandTest {
                 "model: " + Cli.MODEL + "\ndata: " + rows(ROWS) + "\nchat_template: chatml\n");
         assertThat(Cli.run("data", config.toString()).out()).contains("samples         3");
     }
+
+    @Test
+    void columnsAreCheckedWithoutAModel() throws IOException {
+        String file = Files.writeString(folder.resolve("faq.csv"), "No,Customer asks,Our reply\n1,How long?,27 days\n")
+                .toString();
+        assertThat(Cli.run("data", file).refusal().lines().findFirst().orElseThrow())
+                .contains("--prompt_field \"Customer asks\" --completion_field \"Our reply\"");
+        assertThat(Cli.run("data", file, "--prompt_field", "Customer asks", "--completion_field", "Our reply").out())
+                .contains("samples         1", "How long? → 27 days");
+    }
 }

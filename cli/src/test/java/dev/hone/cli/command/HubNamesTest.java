@@ -142,4 +142,22 @@ class HubNamesTest {
         assertThat(missing.err()).contains("there is no folder org/nothing here");
         assertThat(missing.code()).isEqualTo(2);
     }
+
+    @Test
+    void dataIsCheckedBeforeAModelIsFetched() throws IOException {
+        String odd = Files.writeString(folder.resolve("odd.csv"), "Customer asks,Our reply\nHow long?,27 days\n")
+                .toString();
+        String broken = Files.writeString(folder.resolve("faq.xlsx"), "PK").toString();
+        for (String command : List.of("train", "sft", "dpo", "reward", "grpo --reward exact_match",
+                "evaluate --reward exact_match", "generate", "score")) {
+            Map.of(odd, "do not fit", broken, "cannot be read as a workbook", "none.xlsx", "does not exist")
+                    .forEach((data, message) -> {
+                        Stream<String> flags = Stream.of("--model", "org/tiny", "--data", data, "--out",
+                                folder.resolve("out").toString());
+                        assertThat(Cli.run(Stream.concat(Stream.of(command.split(" ")), flags).toArray(String[]::new))
+                                .refusal()).contains(message);
+                        assertThat(folder.resolve("hf")).as(command).doesNotExist();
+                    });
+        }
+    }
 }

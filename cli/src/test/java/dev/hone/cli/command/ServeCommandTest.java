@@ -1,5 +1,6 @@
 package dev.hone.cli.command;
 
+import static dev.hone.serve.Waiting.patiently;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -54,5 +55,21 @@ class ServeCommandTest {
         await().atMost(Duration.ofMinutes(2)).until(() -> !server.isAlive() || ADDRESS.matcher(printed.get()).find());
         return ADDRESS.matcher(printed.get()).results().findFirst().orElseThrow(() -> new AssertionError(printed.get()))
                 .group(1);
+    }
+
+    @Test
+    void theImageProcessorAppliesToTheModelsThatSee() throws Exception {
+        List<String> words = new ArrayList<>(List.of("serve", "--model", Cli.MODEL.toString(), "--image_processor",
+                "do_image_splitting=false", "--port", "0"));
+        assertThat(Cli.run(words.toArray(String[]::new)).refusal()).contains("each model reads only text");
+        words.addAll(List.of("--models", "sees=" + Golden.path("vision", "smolvlm")));
+        ByteArrayOutputStream log = new ByteArrayOutputStream();
+        PrintStream terminal = new PrintStream(log, true, StandardCharsets.UTF_8);
+        Thread server = Thread.ofPlatform()
+                .start(() -> Main.run(words, InputStream.nullInputStream(), terminal, terminal));
+        patiently().until(() -> !server.isAlive() || log.toString().contains("chat in the browser"));
+        server.interrupt();
+        server.join();
+        assertThat(log.toString()).containsPattern("serving .*sees");
     }
 }

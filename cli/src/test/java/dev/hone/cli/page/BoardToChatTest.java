@@ -10,6 +10,7 @@ import com.microsoft.playwright.options.AriaRole;
 import com.microsoft.playwright.options.ColorScheme;
 import dev.hone.serve.openai.SmallServer;
 import dev.hone.serve.pages.TestBrowser;
+import dev.hone.train.report.RunVerdict;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,9 +44,11 @@ class BoardToChatTest {
             Page page = browser.page(1280, ColorScheme.LIGHT);
             page.navigate(board.address());
             button(page, "Start a run").click();
+            page.getByLabel("Method").selectOption("sft");
+            assertThat(page.locator("[data-key=learning_rate]")).isVisible();
             page.getByLabel("Name").fill("greeter");
             page.getByLabel("Choose model").selectOption(base.toString());
-            page.locator("[data-key=data] input").fill("missing.jsonl");
+            page.locator("[data-key=data] input[type=text]").fill("missing.jsonl");
             assertThat(page.locator("#form .mistake")).containsText("missing.jsonl does not exist");
             page.getByLabel("Choose data").selectOption(data.toString());
             Map.of("chat_template", "chatml", "max_steps", "80", "learning_rate", "0.02", "threads", "1")
@@ -57,7 +60,7 @@ class BoardToChatTest {
             button(page, "Stop").click();
             assertThat(page.locator(".state")).hasText("stopped");
             button(page, "Change settings").click();
-            assertThat(page.locator("[data-key=data] input")).hasValue(data.toString());
+            assertThat(page.locator("[data-key=data] input[type=text]")).hasValue(data.toString());
             button(page, "Cancel").click();
             button(page, "Resume").click();
             assertThat(page.locator(".state")).hasText("finished");
@@ -73,6 +76,53 @@ class BoardToChatTest {
             assertThat(page.locator("#verdict")).isVisible();
             assertThat(page.locator(".assistant .words").first()).hasText("Hello");
             assertThat(page.locator(".assistant .words").last().textContent()).isNotBlank().doesNotContain("Hello");
+            browser.requireFaultless(page);
+        }
+    }
+
+    @Test
+    void aUserWithAPhoneGetsFromACsvToAVerdictAndAGgufFile() throws IOException {
+        Path base = SmallServer.folder(Files.createDirectory(folder.resolve("base")));
+        Path data = Files.writeString(folder.resolve("our faq.csv"), "Customer asks,Our reply\n"
+                + IntStream.range(0, 12).mapToObj(i -> "Hi " + i + ",Hello\n").collect(Collectors.joining()));
+        Path questions = Files.writeString(folder.resolve("test.csv"), "question,answer\nHi 20,Hello\nHi 21,Hello\n");
+        try (TestBrowser browser = TestBrowser.open();
+                RunningCommand board = RunningCommand.start("board", folder.resolve("runs").toString(), "--files",
+                        folder.toString(), "--port", "0")) {
+            Page page = browser.page(390, ColorScheme.LIGHT);
+            page.navigate(board.address());
+            button(page, "Start a run").click();
+            assertThat(page.locator("#form")).containsText("Still needed: model and data");
+            assertThat(page.locator("#form .mistake")).isEmpty();
+            page.getByLabel("Name").fill("faq");
+            page.getByLabel("Choose model").selectOption(base.toString());
+            page.getByLabel("Upload a file").setInputFiles(data);
+            assertThat(page.locator("[data-key=data] .mistake")).containsText("--prompt_field");
+            browser.requireFaultless(page);
+            page.locator("[data-key=prompt_field] input").fill("Customer asks");
+            page.locator("[data-key=completion_field] input").fill("Our reply");
+            Map.of("chat_template", "chatml", "max_steps", "30", "threads", "1")
+                    .forEach((key, value) -> set(page, key, value));
+            assertThat(page.getByLabel("Command line")).containsText("hone train ");
+            button(page, "Start").click();
+            assertThat(page.locator(".state")).hasText("finished");
+            assertThat(page.locator(".verdict h2"))
+                    .hasText(RunVerdict.read(folder.resolve("runs/faq")).orElseThrow().headline());
+            button(page, "Export as GGUF").click();
+            Locator link = page.locator("a[download='model.gguf']");
+            assertThat(link).isVisible();
+            assertThat(Files.readString(page.waitForDownload(link::click).path(), StandardCharsets.ISO_8859_1))
+                    .startsWith("GGUF");
+            browser.requireFaultless(page);
+
+            button(page, "Evaluate").click();
+            page.getByLabel("Name").fill("scores");
+            page.getByLabel("Choose data").selectOption(questions.toString());
+            Map.of("chat_template", "chatml", "max_completion_length", "8", "threads", "1")
+                    .forEach((key, value) -> set(page, key, value));
+            button(page, "Start").click();
+            assertThat(page.locator(".state")).hasText(new String[]{"finished", "finished"});
+            assertThat(page.locator(".verdict h2")).containsText("exact_match");
             browser.requireFaultless(page);
         }
     }

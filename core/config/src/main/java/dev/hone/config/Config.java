@@ -36,6 +36,10 @@ public final class Config {
         return type.cast(record);
     }
 
+    /** All records, in the order of the reader. */
+    @Internal
+    public List<Record> records() { return List.copyOf(records.values()); }
+
     /** Replaces each record by another one of the same type. */
     public Config map(UnaryOperator<Record> each) {
         Map<Class<? extends Record>, Record> mapped = new LinkedHashMap<>();

@@ -30,4 +30,14 @@ class NearestTest {
         assertThat(Nearest.of("epoch_num", List.of("total_num_epoch_count", "num_every_epoch")))
                 .contains("num_every_epoch");
     }
+
+    @Test
+    void abbreviationsCountAsTheirWords() {
+        List<String> known = List.of("lr_scheduler_type", "learning_rate", "critic_learning_rate",
+                "gradient_accumulation_steps");
+        Map.of("lr", "learning_rate", "critic_lr", "critic_learning_rate", "lr_scheduler", "lr_scheduler_type",
+                "grad_accum",
+                "gradient_accumulation_steps")
+                .forEach((typed, meant) -> assertThat(Nearest.of(typed, known)).contains(meant));
+    }
 }

@@ -40,10 +40,12 @@ public final class Board {
     public List<Route> routes() {
         List<Route> watching = List.of(Route.get("/board/runs", "Lists the runs with their states.",
                 _ -> Response.json(list())),
-                Route.get("/board/curves", "Returns the metrics and warnings of `?run=`.",
+                Route.get("/board/curves", "Returns the metrics, verdict and warnings of `?run=`.",
                         request -> Response.json(curves(run(request)))),
                 Route.get("/board/answers", "Returns the latest completions of `?run=`.",
                         request -> Response.json(answers(run(request)))),
+                Route.get("/board/download", "Returns a report or an exported file of `?run=` by its `name`.",
+                        request -> download(run(request), request.query("name").orElse(""))),
                 Route.get("/board/about", "Returns the settings and the log of `?run=`.",
                         request -> Response.json(about(run(request)))));
         return Stream.concat(watching.stream(),
@@ -60,6 +62,7 @@ public final class Board {
         Map<String, Object> json = run.json(starter.flatMap(each -> each.state(run)));
         json.put("controlled", starter.filter(each -> each.controls(run)).isPresent());
         if ("failed".equals(json.get("state"))) { json.put("error", error(run)); }
+        starter.flatMap(each -> each.exports().json(run)).ifPresent(export -> json.put("export", export));
         json.put("chat", starter.isPresent() ? List.copyOf(models(run).keySet()) : List.of());
         return json;
     }
@@ -131,6 +134,7 @@ public final class Board {
             throw ApiException.of(500, "the metrics of " + run.id() + " cannot be read: " + unreadable.getMessage());
         }
         Map<String, Object> json = new LinkedHashMap<>(own.json());
+        json.put("verdict", run.verdict());
         json.put("warnings", Stream.concat(warnings(run), RunWarnings.of(own).stream()).distinct().toList());
         return json;
     }
@@ -143,10 +147,18 @@ public final class Board {
     /** The end of the log. Fine-tuning jobs have it one folder higher. */
     private static String log(ListedRun run) {
         Path root = run.folder().root();
-        String own = ListedRun.tail(root.resolve(RunFinder.LOG), LOG_TAIL);
+        String own = ListedRun.messages(root.resolve(RunFinder.LOG), LOG_TAIL);
         boolean job = own.isEmpty() && String.valueOf(AtomicFiles.folderOf(root).getFileName()).startsWith("ftjob-");
-        return (job ? ListedRun.tail(root.resolveSibling("log.txt"), LOG_TAIL) : own).lines()
-                .filter(line -> !line.contains("incubator modules")).collect(Collectors.joining("\n"));
+        return job ? ListedRun.messages(root.resolveSibling("log.txt"), LOG_TAIL) : own;
+    }
+
+    private static Response download(ListedRun run, String name) throws IOException {
+        if (!run.downloads().contains(name)) {
+            throw ApiException
+                    .notFound("the run '" + run.id() + "' has no such file: expected one of " + run.downloads());
+        }
+        return Response.file("application/octet-stream", run.folder().root().resolve(name))
+                .with("Content-Disposition", "attachment; filename=\"" + name + "\"");
     }
 
     /** The latest completions, newest first. */

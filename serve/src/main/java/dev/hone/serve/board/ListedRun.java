@@ -10,8 +10,11 @@ import dev.hone.train.report.MetricRow;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
-/** A run in the list of the board. It reads only the manifest and the end of the metrics, and only if they changed. */
+/** A run in the list of the board. It reads only the manifest, the verdict and the end of the metrics, and only if they changed. */
 final class ListedRun {
+    static final String EVALUATION = "evaluation.json";
+    static final String VERDICT = "verdict.json";
+    private static final Pattern EXPORTED = Pattern.compile("[\\w.-]+\\.gguf(\\.Modelfile)?");
     private static final String LOCK = ".checkpoints.lock";
     private static final int TAIL = 1 << 16;
     private static final Pattern MEMORY = Pattern.compile("VmHWM:\\s+(\\d{1,15}) kB\\s+VmRSS:\\s+(\\d{1,15}) kB");
@@ -25,6 +28,8 @@ final class ListedRun {
     private JsonNode about = Json.MAPPER.createObjectNode();
     private Map<String, Double> last = Map.of();
     private long step;
+    private Stamp judged = Stamp.NONE;
+    private JsonNode verdict = Json.MAPPER.createObjectNode();
 
     ListedRun(String id, Path folder) {
         this.id = id;
@@ -54,7 +59,49 @@ final class ListedRun {
         return about;
     }
 
+    /** The content of the run's verdict file. An evaluation of a single model has only a headline. */
+    synchronized JsonNode verdict() {
+        refresh();
+        return verdict;
+    }
+
+    boolean isEvaluation() {
+        return Files.exists(folder.root().resolve(EVALUATION))
+                || !Files.exists(folder.manifest())
+                        && read(folder.root().resolve(RunStarter.FORM)).path("method").asString("").equals("evaluate");
+    }
+
+    /** The names of the files to download: the reports, and exports that are not older than the model. */
+    List<String> downloads() {
+        Instant saved = model().map(model -> Stamp.of(model).time()).orElse(Instant.MAX);
+        List<String> names = new ArrayList<>();
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(folder.root())) {
+            for (Path file : files) {
+                String name = String.valueOf(file.getFileName());
+                boolean offered = name.equals("report.html") || name.equals("pipeline.html")
+                        || EXPORTED.matcher(name).matches() && !Stamp.of(file).time().isBefore(saved);
+                if (offered && Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) { names.add(name); }
+            }
+        } catch (IOException | DirectoryIteratorException gone) {
+            return List.of();
+        }
+        return names.stream().sorted().toList();
+    }
+
+    /** The end of a log, without the JVM's warning. */
+    static String messages(Path log, int bytes) {
+        return tail(log, bytes).lines().filter(line -> !line.contains("incubator modules"))
+                .collect(Collectors.joining("\n"));
+    }
+
     private void refresh() {
+        boolean compared = Files.exists(folder.root().resolve(VERDICT));
+        Path result = folder.root().resolve(compared ? VERDICT : EVALUATION);
+        Stamp written = Stamp.of(result);
+        if (!written.equals(judged)) {
+            judged = written;
+            verdict = compared ? read(result) : Json.MAPPER.createObjectNode().put("headline", scores(read(result)));
+        }
         Stamp description = Stamp.of(folder.manifest());
         if (!description.equals(manifest)) {
             manifest = description;
@@ -70,6 +117,18 @@ final class ListedRun {
             });
             last = values;
         }
+    }
+
+    private static String scores(JsonNode evaluation) {
+        StringJoiner headline = new StringJoiner(", ",
+                "Scores on " + evaluation.path("prompts").asInt(0) + " questions: ", "").setEmptyValue("");
+        for (Map.Entry<String, JsonNode> score : evaluation.path("scores").properties()) {
+            JsonNode mean = score.getValue().path("value");
+            if (mean.isNumber()) {
+                headline.add(String.format(Locale.ROOT, "%s %.3f", score.getKey(), mean.doubleValue()));
+            }
+        }
+        return headline.toString();
     }
 
     private static JsonNode read(Path file) {
@@ -110,6 +169,7 @@ final class ListedRun {
 
     /** A run that was stopped has an end in its manifest, too, but it has checkpoints instead of a model. */
     private boolean isFinished() {
+        if (about.isEmpty()) { return !judged.equals(Stamp.NONE); }
         return about.has("ended")
                 && (model().isPresent() || share() >= 1
                         || new CheckpointFolder(folder.root(), _ -> {}).steps().isEmpty());
@@ -124,11 +184,17 @@ final class ListedRun {
         String state = started.orElseGet(() -> running ? "running" : isFinished() ? "finished" : "stopped");
         Map<String, Double> latest = new LinkedHashMap<>();
         KeyMetrics.of(last.keySet()).names().stream().limit(2).forEach(name -> latest.put(name, last.get(name)));
+        long changed = Math.max(metrics.time().toEpochMilli(), judged.time().toEpochMilli());
         Map<String, Object> run = Json.object("id", id, "state", state, "method",
-                about.path("command").path(0).asString(""), "model",
-                about.path("configuration").path("model").asString(""), "started", about.path("started").asString(""),
-                "step", step, "share", share(), "values", latest, "changed", metrics.time().toEpochMilli(), "version",
-                metrics.size() + "-" + metrics.time().toEpochMilli());
+                about.path("command").path(0).asString(isEvaluation() ? "evaluate" : ""), "model",
+                about.path("configuration").path("model").asString(""), "started",
+                about.path("started").asString(judged.equals(Stamp.NONE) ? "" : judged.time().toString()),
+                "step", step, "share", share(), "values", latest, "changed", changed, "version",
+                metrics.size() + "-" + changed + "-" + state);
+        if (state.equals("finished")) {
+            run.put("verdict", verdict.path("verdict").asString(""));
+            run.put("downloads", downloads());
+        }
         process.flatMap(ListedRun::memory).ifPresent(memory -> run.put("memory", memory));
         return run;
     }

@@ -1,22 +1,28 @@
 package dev.hone.serve.board;
 
 import module java.base;
+import dev.hone.config.Config;
 import dev.hone.hub.Hub;
 import dev.hone.model.AdapterFolder;
+import dev.hone.model.ModelException;
 import dev.hone.serve.ApiException;
 import dev.hone.text.DataException;
 import dev.hone.text.data.file.DataFiles;
-import dev.hone.train.checkpoint.RunFolder;
+import dev.hone.train.run.DataCheck;
 import dev.hone.train.settings.DataPart;
-import dev.hone.train.settings.JobSettings;
+import dev.hone.train.settings.DataSettings;
+import dev.hone.train.settings.ModelSettings;
 
 /** The models and data files that the form of the board offers. Their names are as a command line needs them. */
 record LocalFiles(SortedSet<String> models, SortedSet<String> data) {
+    static final long MAX_UPLOAD_BYTES = 256L << 20;
+    private static final int MAX_NAME_LENGTH = 80;
     private static final int DEPTH = 4;
     private static final int MOST_FOLDERS = 2000;
     private static final int MOST_NAMES = 500;
-    private static final Pattern DATA = Pattern.compile("(?i).+\\.(jsonl|json|csv|tsv|parquet)(\\.gz|\\.zst)?");
-    private static final Pattern SKIPPED = Pattern.compile("\\..*|target|build|src|node_modules|venv|checkpoint-\\d+");
+    private static final Pattern DATA = Pattern.compile("(?i).+\\.(jsonl|json|csv|tsv|xls[xm]|parquet)(\\.gz|\\.zst)?");
+    private static final Pattern SKIPPED = Pattern
+            .compile("\\..*|~\\$.*|target|build|src|node_modules|venv|checkpoint-\\d+");
 
     /** Searches folders with their subfolders, and the models in the cache of the hub. */
     static LocalFiles in(List<Path> roots) {
@@ -48,7 +54,7 @@ record LocalFiles(SortedSet<String> models, SortedSet<String> data) {
             add(models, folder);
             return List.of();
         }
-        boolean run = Files.exists(new RunFolder(folder).metrics());
+        boolean run = RunFinder.marks(folder).anyMatch(Files::exists);
         List<Path> folders = new ArrayList<>();
         for (Path child : children(folder)) {
             String name = String.valueOf(child.getFileName());
@@ -80,15 +86,45 @@ record LocalFiles(SortedSet<String> models, SortedSet<String> data) {
         }
     }
 
-    /** @throws ApiException with status 400 if the model or a data file of a run does not exist */
-    static void require(JobSettings settings) {
-        Path model = settings.model().model();
+    /** Stores an uploaded file below the board's folder. It never replaces a file, since a run may need that to resume. */
+    static Path store(Path board, String name, InputStream content) throws IOException {
+        if (!DATA.matcher(name).matches() || name.length() > MAX_NAME_LENGTH) {
+            throw ApiException.badField("data", "expected a file name of at most " + MAX_NAME_LENGTH
+                    + " characters that ends in .csv, .tsv, .xlsx, .jsonl, .json or .parquet");
+        }
+        String plain = name.replaceAll("^\\.|[^\\p{L}\\p{N}_.-]", "_");
+        Path uploads = board.resolve("uploads");
+        try {
+            Path partial = Files.createTempFile(Files.createDirectories(uploads), ".", ".partial");
+            try {
+                Files.copy(content, partial, StandardCopyOption.REPLACE_EXISTING);
+                Path file = uploads.resolve(plain);
+                for (int copy = 2; Files.exists(file); copy++) { file = uploads.resolve(copy + "-" + plain); }
+                return Files.move(partial, file);
+            } finally {
+                Files.deleteIfExists(partial);
+            }
+        } catch (FileSystemException unwritable) {
+            throw ApiException.of(500, "the file cannot be stored in " + uploads + ": " + unwritable);
+        }
+    }
+
+    /** @throws ApiException with status 400 if the model or a data file does not exist, or if the columns do not fit */
+    static void require(Config config) {
+        Path model = config.get(ModelSettings.class).model();
         if (!Files.exists(model) && !isOnHub(model.toString())) {
             throw ApiException.badField("model", "model: there is no folder " + model + " in "
                     + Path.of("").toAbsolutePath() + ". Choose one from the list, or give a name on the hub: ORG/NAME");
         }
-        requireData("data", settings.data().data());
-        requireData("eval_data", settings.data().evalData());
+        requireData("data", config.get(DataSettings.class).data());
+        requireData("eval_data", config.get(DataSettings.class).evalData());
+        try {
+            DataCheck.require(config);
+        } catch (ModelException unusable) {
+            throw ApiException.badField("model", String.valueOf(unusable.getMessage()));
+        } catch (DataException unusable) {
+            throw ApiException.badField("data", String.valueOf(unusable.getMessage()).lines().findFirst().orElse(""));
+        }
     }
 
     private static void requireData(String key, List<String> entries) {

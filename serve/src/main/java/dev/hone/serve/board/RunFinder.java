@@ -42,10 +42,7 @@ final class RunFinder {
         } catch (IOException | DirectoryIteratorException gone) {
             return; // deleted or forbidden
         }
-        Path metrics = new RunFolder(folder).metrics();
-        if (inside.contains(metrics) || inside.contains(folder.resolve(LOG))) {
-            found.put(id.isEmpty() ? "." : id, folder);
-        }
+        if (marks(folder).anyMatch(inside::contains)) { found.put(id.isEmpty() ? "." : id, folder); }
         if (depth == 0) { return; }
         for (Path child : inside) {
             String name = String.valueOf(child.getFileName());
@@ -53,5 +50,11 @@ final class RunFinder {
                 search(child, id.isEmpty() ? name : id + "/" + name, depth - 1, found, left);
             }
         }
+    }
+
+    /** The files of which a run, an evaluation or a finished pipeline has at least one. */
+    static Stream<Path> marks(Path folder) {
+        return Stream.of(new RunFolder(folder).metrics(), folder.resolve(LOG), folder.resolve(ListedRun.EVALUATION),
+                folder.resolve(ListedRun.VERDICT));
     }
 }

@@ -1,24 +1,22 @@
 package dev.hone.serve.board;
 
 import module java.base;
+import dev.hone.config.Config;
 import dev.hone.config.ConfigException;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.Descriptions;
+import dev.hone.config.Problem;
 import dev.hone.config.io.AtomicFiles;
-import dev.hone.objective.registry.Objectives;
 import dev.hone.serve.ApiException;
 import dev.hone.serve.Fields;
 import dev.hone.serve.JavaProcess;
 import dev.hone.serve.Json;
 import dev.hone.serve.Response;
 import dev.hone.serve.Route;
-import dev.hone.train.run.Recipes;
-import dev.hone.train.settings.JobSettings;
-import dev.hone.train.settings.Methods;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Starts training runs as own processes, without a shell. Only a method and its settings come from the page; they are
+ * Starts training runs and evaluations as separate processes, without a shell. Only a method and its settings come from the page; they are
  * checked as on the command line. The output folder is always a new folder of the board.
  */
 public final class RunStarter {
@@ -27,12 +25,14 @@ public final class RunStarter {
     private static final Set<String> OWN = Set.of(OUT, "output_dir", "resume", "resume_from_checkpoint",
             "overwrite", "overwrite_output_dir");
     /** The form of a run that the board started, for resuming it. */
-    private static final String FORM = "run-form.json";
+    static final String FORM = "run-form.json";
 
     private final Path folder;
     private final Path files;
     private final String main;
     private final Function<List<String>, String> quoted;
+    private final List<FormCommand> commands;
+    private final RunExports exports;
     private final Map<Path, Process> started = new ConcurrentHashMap<>();
     private final Set<ProcessHandle> stopping = ConcurrentHashMap.newKeySet();
 
@@ -47,6 +47,14 @@ public final class RunStarter {
 
     /** @param files a further folder in which the form finds models and data files */
     public RunStarter(Path folder, Path files, String main, Function<List<String>, String> quoted) {
+        this(folder, files, main, quoted, List.of());
+    }
+
+    /** @param others commands that the form offers after the training methods */
+    public RunStarter(Path folder, Path files, String main, Function<List<String>, String> quoted,
+            List<FormCommand> others) {
+        this.commands = Stream.concat(FormCommand.training().stream(), others.stream()).toList();
+        this.exports = new RunExports(main);
         this.folder = folder;
         this.files = files;
         this.main = main;
@@ -55,13 +63,19 @@ public final class RunStarter {
 
     List<Route> routes(Function<String, ListedRun> runs, Runnable refresh) {
         return List.of(
-                Route.get("/board/methods", "Lists the training methods.", _ -> Response.json(methods().map(
+                Route.get("/board/methods", "Lists the training methods.", _ -> Response.json(commands.stream().map(
                         entry -> Json.object("name", entry.name(), "summary", entry.summary())).toList())),
                 Route.get("/board/methods/{name}", "Returns the settings of a method as a JSON schema.",
                         request -> Response.json(Json.MAPPER.readTree(
-                                Descriptions.jsonSchema(Methods.reader(method(request.part("name"))))))),
+                                Descriptions.jsonSchema(method(request.part("name")).reader().get())))),
                 Route.get("/board/files", "Lists the models and data files that the form offers.",
                         _ -> Response.json(LocalFiles.in(List.of(folder, files)))),
+                Route.post("/board/data", "Stores a data file under `?name=` for the form.",
+                        request -> Response.json(Map.of("file",
+                                LocalFiles.store(folder, request.query("name").orElse(""), request.body()).toString())))
+                        .taking("application/octet-stream", LocalFiles.MAX_UPLOAD_BYTES),
+                Route.post("/board/export", "Writes the model of a run as a GGUF file.",
+                        request -> Response.json(exports.start(runs.apply(request.json().requiredText("run"))))),
                 Route.post("/board/command", "Checks a form and returns its command line.",
                         request -> Response.json(command(request.json()))),
                 Route.post("/board/start", "Starts a run.", request -> {
@@ -75,10 +89,10 @@ public final class RunStarter {
                         request -> Response.json(resume(runs.apply(request.json().requiredText("run"))))));
     }
 
-    private static Stream<Objectives.Entry> methods() { return Objectives.commands().stream(); }
+    RunExports exports() { return exports; }
 
-    private static Objectives.Entry method(String name) {
-        return methods().filter(entry -> entry.name().equals(name)).findFirst()
+    private FormCommand method(String name) {
+        return commands.stream().filter(entry -> entry.name().equals(name)).findFirst()
                 .orElseThrow(() -> ApiException.badField("method", "there is no method '" + name + "'"));
     }
 
@@ -97,8 +111,8 @@ public final class RunStarter {
     }
 
     private List<String> words(Fields form) {
-        Objectives.Entry entry = method(form.requiredText("method"));
-        ConfigReader reader = Methods.reader(entry);
+        FormCommand entry = method(form.requiredText("method"));
+        ConfigReader reader = entry.reader().get();
         List<String> words = new ArrayList<>();
         Fields settings = form.requiredObject("settings");
         for (String key : settings.names()) {
@@ -113,17 +127,27 @@ public final class RunStarter {
                     ? List.of("--" + key + "=" + value)
                     : List.of("--" + key, value));
         }
+        // The default interval gives a short run too few points for a curve. It can also be the interval of evaluations.
+        if (reader.knows("logging_steps")
+                && settings.names().stream().noneMatch(key -> key.matches("logging_.*|eval.*_strategy"))) {
+            words.addAll(List.of("--logging_steps", "1"));
+        }
         words.addAll(List.of("--" + OUT, folder.resolve(name(form)).toString()));
         try {
-            JobSettings job = JobSettings.of(reader.parse(words, List.of()), Methods.settings(entry));
-            Recipes.require(job);
-            LocalFiles.require(job);
+            Config config = reader.parse(words, List.of());
+            entry.check().accept(config);
+            LocalFiles.require(config);
         } catch (ConfigException mistake) {
             throw ApiException.badField(mistake.problems().getFirst().key().replaceFirst("^--", ""),
-                    mistake.problems().stream().map(problem -> problem.text()).collect(Collectors.joining("\n")));
+                    mistake.problems().stream().map(RunStarter::message).collect(Collectors.joining("\n")));
         }
         words.addFirst(entry.name());
         return words;
+    }
+
+    /** The message stands beside its field, so it names no flag. */
+    private static String message(Problem problem) {
+        return new Problem(problem.key(), problem.found(), problem.expected(), "", problem.advice()).text();
     }
 
     private Map<String, Object> start(Fields form) throws IOException {
@@ -183,7 +207,7 @@ public final class RunStarter {
             }
             JsonNode form = form(run).orElseThrow().json().asObject().put("name", run.id());
             List<String> words = words(Fields.of(form, ""));
-            words.add("--resume=true");
+            if (method(words.getFirst()).reader().get().knows("resume")) { words.add("--resume=true"); }
             started.put(run.folder().root(), start(words, run.folder().root().resolve(RunFinder.LOG)));
         }
         return Json.object("run", run.id());
@@ -195,8 +219,12 @@ public final class RunStarter {
             return Optional.of("stopping");
         }
         return Optional.ofNullable(started.get(run.folder().root())).flatMap(process -> {
-            if (run.model().isPresent()) { return Optional.empty(); }
-            if (process.isAlive()) { return Optional.of(run.process().isPresent() ? "running" : "starting"); }
+            if (run.model().isPresent() && !process.isAlive()) { return Optional.empty(); }
+            if (process.isAlive()) {
+                return Optional.of(run.process().isPresent() || run.model().isPresent() || run.isEvaluation()
+                        ? "running"
+                        : "starting");
+            }
             if (JavaProcess.wasStopped(process)) { return Optional.of("stopped"); }
             return process.exitValue() == 0 ? Optional.empty() : Optional.of("failed");
         });

@@ -21,7 +21,12 @@ public final class OpenAiRoutes {
         metrics.gauge("hone_tokens_per_second", "Tokens generated per second, over the last few seconds.",
                 () -> sum(models, EngineLoad::tokensPerSecond));
         TokenRoutes tokens = new TokenRoutes(models);
+        MessagesRoute messages = new MessagesRoute(metrics);
         List<Route> others = List.of(
+                Route.post("/v1/messages", "Replies in the form of Anthropic's Messages API.", request -> {
+                    Fields body = request.json();
+                    return messages.answer(body, ChatRoute.Answerer.of(models.requested(body)));
+                }),
                 Route.post("/v1/completions", "Continues plain texts. With `echo` and `logprobs`, scores given texts.",
                         new CompletionRoute(models, new Answering(metrics))::answer),
                 Route.get("/v1/models/{name...}", "Describes a model.", request -> {

@@ -30,7 +30,8 @@ public final class Pages {
 
     /** The page of {@link dev.hone.serve.annotate.Annotation}. */
     public static List<Route> annotation() {
-        return pages(Map.of("/", "annotate.html"), List.of("annotate.css", "annotate.js"));
+        return pages(Map.of("/", "annotate.html"),
+                List.of("annotate.css", "annotate.js", "markdown.js", "markdown-it.js"));
     }
 
     /** @param html the pages by their paths */

@@ -1,5 +1,6 @@
 // The annotation page. What an annotator enters is kept in the browser until the server has stored it.
 import { ask, make } from '/pages/dom.js';
+import { markdown } from '/pages/markdown.js';
 
 const $ = id => document.getElementById(id);
 const NAME = 'hone-annotator';
@@ -101,9 +102,17 @@ function parts(content) {
     : make('img', { src: `/annotate/image?tag=${encodeURIComponent(part)}`, alt: 'Image of the prompt' }));
 }
 
+/** A text of a model. Its Markdown is rendered, unless the annotator wants the raw text. */
+function reply(source, element = make('div', { className: 'text reply', dir: 'auto', source })) {
+  element.classList.toggle('markdown', !$('raw').checked);
+  element.replaceChildren(...($('raw').checked ? [source] : markdown(source)));
+  return element;
+}
+
 function turn({ role, content }) {
   const who = { user: 'Prompt', assistant: 'Model', system: 'System', tool: 'Tool' }[role] ?? role;
-  return make('div', { className: 'turn' }, make('div', { className: 'who', textContent: who }), make('div', { className: 'text', dir: 'auto' }, ...parts(content)));
+  return make('div', { className: 'turn' }, make('div', { className: 'who', textContent: who }),
+    role === 'assistant' ? reply(content) : make('div', { className: 'text', dir: 'auto' }, ...parts(content)));
 }
 
 function question() {
@@ -167,9 +176,9 @@ function answer(text, place) {
     head.append(make('button', { textContent: 'Begin with this', 'data-name': 'answer-' + place }));
   }
   return make('article', { className: classes.filter(Boolean).join(' '), 'aria-label': `Answer ${place + 1}`, onclick: event => {
-    if (getSelection().toString() || event.target.closest('.rates')) { return; } // somebody copies text
+    if (getSelection().toString() || event.target.closest('.rates, a')) { return; } // somebody copies text
     if (about.task === 'rank') { choose(place); } else if (writes()) { improve(text); } else { entry.current = place; update(); }
-  } }, head, make('div', { className: 'text', dir: 'auto', textContent: text }),
+  } }, head, reply(text),
   record.truncated?.[place] ? make('div', { className: 'cut', textContent: 'Cut off at the length limit.'
     + (about.keep_truncated ? '' : ' It is not used as a good example.') }) : '',
   ...(rates ? [make('div', { className: 'rates', role: 'group', 'aria-label': `Label of answer ${place + 1}` }, ...rates.map(([name, value]) =>
@@ -368,6 +377,7 @@ $('login').onclose = () => { annotator = $('name').value.trim() || annotator; na
 $('past').ontoggle = past;
 
 about = await insist('/annotate/task');
+$('raw').onchange = () => document.querySelectorAll('.reply').forEach(element => { reply(element.source, element); });
 $('guidelines').textContent = about.guidelines;
 $('guide').hidden = !about.guidelines;
 $('keys').append(...[...KEYS[about.task], ...COMMON].flatMap(([keys, meaning]) =>

@@ -5,8 +5,14 @@ import { StartForm } from '/pages/start.js';
 const $ = id => document.getElementById(id);
 const form = new StartForm($('form'), run => board.expect(run));
 
+/** Opens the form for a comparison of a run's model with its base. The user chooses the questions. */
+async function evaluate(id) {
+  const { folder, settings } = await ask('/board/about?run=' + encodeURIComponent(id));
+  await form.open({ form: { method: 'evaluate', settings: { model: folder + '/model', before: settings.model, reward: 'exact_match' } } });
+}
+
 /** The buttons of a run. The board stops and resumes only runs that it started. */
-function actions({ id, state, controlled, chat }) {
+function actions({ id, state, controlled, chat, export: exported }) {
   const ended = state === 'stopped' || state === 'failed';
   return [
     controlled && ['starting', 'running'].includes(state) && ['Stop', () => ask('/board/stop', { run: id })],
@@ -14,6 +20,8 @@ function actions({ id, state, controlled, chat }) {
     controlled && ended && ['Change settings', async () => form.open(await ask('/board/about?run=' + encodeURIComponent(id)))],
     state === 'finished' && chat.length && [chat.length > 1 ? 'Chat beside its base' : 'Chat',
       async () => location.assign('/chat?' + new URLSearchParams(chat.map(name => ['model', name])))],
+    state === 'finished' && chat.length && ['Evaluate', () => evaluate(id)],
+    state === 'finished' && chat.length && exported?.state !== 'running' && ['Export as GGUF', () => ask('/board/export', { run: id })],
   ].filter(Boolean);
 }
 

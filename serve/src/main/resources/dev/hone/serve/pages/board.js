@@ -55,6 +55,8 @@ export class Board {
     this.note = make('p', { className: 'note', role: 'status' });
     this.gone = make('p', { className: 'note', role: 'status' });
     this.failure = make('p', { className: 'failure', role: 'alert', hidden: true });
+    this.verdict = make('div', { hidden: true });
+    this.files = make('div', { className: 'bar files', role: 'status' });
     this.actions = make('div', { className: 'bar actions' });
     this.warnings = make('div', { className: 'warnings', hidden: true });
     this.tabs = make('div', { role: 'tablist', 'aria-label': 'View' }, ...Object.entries(VIEWS).map(([name, title]) =>
@@ -78,8 +80,8 @@ export class Board {
     this.rest = make('details', { className: 'rest', open: true }, make('summary', { textContent: 'All other curves' }), this.others);
     this.curves = make('div', {}, this.key, this.rest);
     this.panel = make('div', { id: 'panel', role: 'tabpanel', tabIndex: 0 });
-    this.main = make('section', { className: 'view', 'aria-label': 'Chosen runs' }, this.note, this.gone, this.actions, this.failure, this.warnings,
-      make('div', { className: 'bar' }, this.tabs, this.controls), this.panel);
+    this.main = make('section', { className: 'view', 'aria-label': 'Chosen runs' }, this.note, this.gone, this.verdict, this.actions, this.files,
+      this.failure, this.warnings, make('div', { className: 'bar' }, this.tabs, this.controls), this.panel);
     root.classList.add('board');
     root.replaceChildren(this.side, this.main);
     this.open('curves');
@@ -193,6 +195,7 @@ export class Board {
 
   /** What can be done with the chosen run, and why it failed. */
   control(run) {
+    this.showFiles(run);
     const told = this.jobs?.get(run?.id);
     const error = told?.error ?? run?.error ?? '';
     this.failure.hidden = !error;
@@ -204,6 +207,37 @@ export class Board {
     this.actions.dataset.signature = signature;
     this.actions.replaceChildren(...!actions.length ? [] : [make('b', { textContent: this.name(run.id) }), ...actions.map(([textContent, act]) =>
       make('button', { textContent, onclick: () => act().then(() => this.poll(), failure => this.refused(failure)) }))]);
+  }
+
+  /** The links to a run's reports and exported files, and the messages of its export. */
+  showFiles({ id, downloads = [], export: exported } = {}) {
+    const signature = JSON.stringify([id, downloads, exported]);
+    if (this.files.signature === signature) { return; }
+    this.files.signature = signature;
+    const links = downloads.map(name =>
+      make('a', { href: '/board/download?' + new URLSearchParams({ run: id, name }), download: name, textContent: name }));
+    this.files.replaceChildren(...(exported?.state === 'running' ? ['Writing the GGUF file …'] : links));
+    if (exported?.state === 'finished') { this.files.append(make('pre', { className: 'faint', textContent: exported.log })); }
+    if (exported?.state === 'failed') { this.files.append(make('pre', { className: 'failure', textContent: 'The export failed.\n' + exported.log })); }
+  }
+
+  /** The headline of a finished run, with its failed checks and the advice. The other checks and the answers are folded. */
+  showVerdict(run) {
+    const found = this.runs.get(run?.id)?.state === 'finished' ? run.data?.verdict : undefined;
+    this.verdict.hidden = !found?.headline;
+    if (this.verdict.hidden || this.verdict.shown === found) { return; }
+    this.verdict.shown = found;
+    const { verdict = '', headline, checks = [], answers = [], advice } = found;
+    const lines = failed => checks.filter(check => check.failed === failed && !headline.includes(check.text))
+      .map(check => make('p', { textContent: check.text }));
+    const part = ([name, textContent]) => make('div', {}, make('div', { className: 'who', textContent: name }),
+      make('div', { className: 'text', dir: 'auto', textContent }));
+    const cards = answers.map(({ prompt, expected, before, after }) => make('article', { className: 'card answer' },
+      ...Object.entries({ prompt, expected, before, after }).filter(([name, text]) => text || name === 'after').map(part)));
+    this.verdict.className = 'card verdict ' + verdict;
+    this.verdict.replaceChildren(make('h2', { textContent: headline }), ...lines(true), advice ? make('p', { textContent: advice }) : '',
+      make('details', { hidden: !cards.length && !lines(false).length }, make('summary', { textContent: 'Checks and answers' }),
+        ...lines(false), make('div', { className: 'answers' }, ...cards)));
   }
 
   /** Shows why an action was refused, until the next one or another run is chosen. */
@@ -233,6 +267,7 @@ export class Board {
         onchange: () => this.pick(run.id, true) }),
       make('div', {}, make('button', { onclick: () => this.pick(run.id, false) }, make('span', { className: 'name', textContent: name }),
         make('span', { className: 'line' }, make('span', { className: 'state ' + state, textContent: state.replaceAll('_', ' ') }),
+          run.verdict ? make('b', { className: 'outcome ' + run.verdict, textContent: run.verdict }) : '',
           ...[run.method, run.step ? `step ${run.step.toLocaleString('en')}` : '', live ? '' : ago(run.changed)].filter(Boolean)
             .map(textContent => make('span', { textContent }))),
         make('span', { className: 'line' }, ...Object.entries(run.values).slice(0, 1).map(([metric, value]) =>
@@ -258,6 +293,7 @@ export class Board {
 
   show() {
     this.drawn = true;
+    this.showVerdict(this.chosen.at(-1));
     const runs = this.chosen.filter(run => run.data);
     const warnings = runs.flatMap(run => run.data.warnings.map(text => (this.chosen.length > 1 ? this.name(run.id) + ': ' : '') + text));
     this.warnings.hidden = !warnings.length;
@@ -268,7 +304,10 @@ export class Board {
       return;
     }
     if (this.page === 'curves' && !runs.some(run => Object.keys(run.data.curves).length)) {
-      this.panel.replaceChildren(make('p', { className: 'empty', textContent: 'There are no metrics yet. Curves appear with the first steps.' }));
+      const { state, method } = this.runs.get(this.chosen.at(-1).id) ?? {};
+      const curveless = state === 'finished' || method === 'evaluate';
+      this.panel.replaceChildren(make('p', { className: 'empty', textContent: curveless ? 'This run has no curves. Its report has the details.'
+        : 'There are no metrics yet. Curves appear with the first steps.' }));
     } else if (this.page === 'curves') {
       if (this.panel.firstChild !== this.curves) { this.panel.replaceChildren(this.curves); }
       this.draw();

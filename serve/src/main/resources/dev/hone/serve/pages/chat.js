@@ -6,10 +6,12 @@ import { markdown } from '/pages/markdown.js';
 const $ = id => document.getElementById(id);
 const KEPT = 'hone-rows';
 const CONVERSATION = 'hone-chat' + location.search;
+const CHATS = 'hone-chats';
 const CONTROLS = ['system', 'temperature', 'tokens', 'seed'];
 const CUT = { length: 'Cut off at the length limit.', stopped: 'Stopped before its end.' };
 /** A file with more bytes is sent as a JPEG of at most this many pixels on a side, to fit the request limit. */
 const LARGE = { bytes: 2e6, side: 2048 };
+let chatId;
 let attached = [];
 let models = [];
 let columns = [];
@@ -44,6 +46,7 @@ class Column {
     const words = make('div', { className: 'words', dir: 'auto' });
     if (!running.length) {
       who.append(make('button', { textContent: 'Edit', onclick: () => this.edit(turn, index, words) }));
+      who.append(make('button', { textContent: 'Copy', onclick: () => copy(turn.content, words) }));
       if (!user && index === this.turns.length - 1) {
         who.append(make('button', { textContent: 'Regenerate', onclick: () => { this.turns.pop(); answer([this]); } }));
       }
@@ -168,13 +171,53 @@ function spans(tokens) {
   return all;
 }
 
+/** Browsers offer the clipboard only on localhost and with HTTPS. Elsewhere the text is selected. */
+async function copy(text, element) {
+  try {
+    await navigator.clipboard.writeText(text);
+    status('Copied.');
+  } catch {
+    getSelection().selectAllChildren(element);
+    status('This page may not use the clipboard. The text is selected: copy it with Ctrl-C.');
+  }
+}
+
+function conversation() {
+  return { id: chatId, columns: columns.map(column => ({ model: column.choice.value, turns: column.turns })),
+    controls: Object.fromEntries(CONTROLS.map(id => [id, $(id).value])) };
+}
+
+function restore(state) {
+  Object.entries(state.controls ?? {}).forEach(([id, value]) => { $(id).value = value; });
+  chatId = state.id ?? Date.now();
+  columns = state.columns.map(({ model, turns }) => new Column(models.includes(model) ? model : models[0], turns));
+  $('compare').checked = columns.length > 1;
+  arrange();
+}
+
+const serialised = (state, omitted) => JSON.stringify(state, (key, value) => omitted.includes(key) && typeof value === 'object' ? undefined : value);
+const otherChats = () => JSON.parse(localStorage.getItem(CHATS) ?? '[]').filter(chat => chat.id !== chatId);
+
+/** Stores this chat among the earlier ones, unless it is empty, and lists the others by their first message. */
+function listChats() {
+  const others = otherChats();
+  const begun = columns[0].turns.length > 0;
+  try {
+    localStorage.setItem(CHATS, serialised(begun ? [conversation(), ...others] : others, ['parts', 'tokens']));
+  } catch { status('This browser has no room for this chat in its list: delete earlier chats.'); }
+  $('chats').replaceChildren(make('option', { value: '', textContent: 'Earlier chats' }), ...others.map(chat =>
+    make('option', { value: chat.id, textContent: chat.columns[0].turns[0].content.slice(0, 60) || 'Picture' })));
+  $('chats').hidden = !others.length;
+  $('chats').disabled = running.length > 0;
+  $('delete').hidden = !begun;
+}
+
 /** Keeps the conversation for a reload. If the browser has too little room, it keeps it without probabilities. */
 function keep() {
-  const state = { columns: columns.map(column => ({ model: column.choice.value, turns: column.turns })),
-    controls: Object.fromEntries(CONTROLS.map(id => [id, $(id).value])) };
+  listChats();
   for (const omitted of [['parts'], ['parts', 'tokens']]) {
     try {
-      sessionStorage.setItem(CONVERSATION, JSON.stringify(state, (key, value) => omitted.includes(key) && typeof value === 'object' ? undefined : value));
+      sessionStorage.setItem(CONVERSATION, serialised(conversation(), omitted));
       return;
     } catch { /* no room */ }
   }
@@ -336,7 +379,13 @@ $('question').onkeydown = event => {
 };
 document.onkeydown = event => { if (event.key === 'Escape') { $('stop').onclick(); } };
 $('stop').onclick = () => running.forEach(abort => abort.abort());
+$('chats').onchange = () => restore(otherChats().find(chat => String(chat.id) === $('chats').value) ?? conversation());
 $('clear').onclick = () => {
+  keep();
+  chatId = Date.now();
+  $('delete').onclick();
+};
+$('delete').onclick = () => {
   $('stop').onclick();
   columns.forEach(column => { column.turns = []; column.show(); });
   show();
@@ -360,13 +409,10 @@ try {
 }
 const kept = JSON.parse(sessionStorage.getItem(CONVERSATION) ?? 'null');
 const wanted = new URLSearchParams(location.search).getAll('model').slice(0, 2).map(model => ({ model }));
-Object.entries(kept?.controls ?? {}).forEach(([id, value]) => { $(id).value = value; });
-columns = (kept?.columns ?? (wanted.length ? wanted : [{}])).map(({ model, turns }) => new Column(models.includes(model) ? model : models[0], turns));
-$('compare').checked = columns.length > 1;
 $('back').hidden = location.pathname === '/';
 $('send').disabled = !models.length;
 if (!models.length) { status('This server has no model that writes text.'); }
-arrange();
+restore(kept ?? { columns: wanted.length ? wanted : [{}] });
 
 /** The jobs of OpenAI's interface, by their runs on the board. */
 async function jobs() {

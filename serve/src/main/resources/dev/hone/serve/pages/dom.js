@@ -23,10 +23,11 @@ export class Refused extends Error {
   }
 }
 
-/** Sends a request with JSON. Without a body it is a GET. */
+/** Sends a request with JSON or a file. Without a body it is a GET. */
 export async function ask(path, body) {
+  const [type, content] = body instanceof Blob ? ['application/octet-stream', body] : ['application/json', JSON.stringify(body)];
   const response = await fetch(path, body === undefined ? {}
-    : { method: 'POST', headers: { 'Content-Type': 'application/json' }, body: JSON.stringify(body) });
+    : { method: 'POST', headers: { 'Content-Type': type }, body: content });
   const answer = await response.json();
   if (!response.ok) { throw new Refused(response.status, answer.error); }
   return answer;

@@ -5,7 +5,7 @@ const renderer = globalThis.markdownit({ html: false, breaks: true }).disable("i
 /** The elements of a Markdown text. */
 export function markdown(text) {
   const template = document.createElement("template");
-  template.innerHTML = renderer.render(text);
+  template.innerHTML = renderer.render(text).trimEnd();
   for (const link of template.content.querySelectorAll("a")) {
     link.target = "_blank";
     link.rel = "noopener noreferrer";

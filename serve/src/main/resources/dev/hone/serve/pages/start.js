@@ -3,9 +3,11 @@ import { ask, make } from '/pages/dom.js';
 
 /** Settings that most runs of a method have, in this order; all others can be added. */
 const USUAL = ['model', 'data', 'reward', 'teacher_model', 'learning_rate', 'num_train_epochs', 'train_mode'];
+const USUAL_OF = { train: ['model', 'data'], evaluate: ['model', 'data', 'before', 'reward'] };
+const REQUIRED = ['model', 'data'];
 const OWN = new Set(['out', 'output_dir', 'resume', 'resume_from_checkpoint', 'overwrite', 'overwrite_output_dir']);
 /** The list of the server from which a setting can be picked. */
-const PICKED = { model: 'models', teacher_model: 'models', ref_model: 'models', data: 'data', eval_data: 'data' };
+const PICKED = { model: 'models', teacher_model: 'models', ref_model: 'models', before: 'models', data: 'data', eval_data: 'data' };
 const PAUSE = 300;
 
 export class StartForm {
@@ -20,7 +22,7 @@ export class StartForm {
   async open(about) {
     this.methods ??= await ask('/board/methods');
     this.files = await ask('/board/files');
-    const [method, ...words] = about?.form ? [about.form.method] : about?.command ?? [this.method?.value ?? 'sft'];
+    const [method, ...words] = about?.form ? [about.form.method] : about?.command ?? [this.method?.value ?? 'train'];
     if (about) { this.values = { ...about.form?.settings }; }
     for (let i = 0; i < words.length; i++) {
       const [, key, given] = words[i].match(/^--([\w-]+)(?:=(.*))?$/s) ?? [];
@@ -30,7 +32,7 @@ export class StartForm {
       this.values[key.replaceAll('-', '_')] = list.length ? list.join(',') : 'true';
     }
     OWN.forEach(key => delete this.values[key]);
-    this.build(this.methods.some(each => each.name === method) ? method : 'sft');
+    this.build(this.methods.some(each => each.name === method) ? method : 'train');
     this.dialog.showModal();
   }
 
@@ -49,6 +51,7 @@ export class StartForm {
         this.field(key)?.querySelector('input, select').focus();
       }
     } });
+    this.name.setAttribute('aria-label', 'Name');
     this.command = make('pre', { role: 'group', 'aria-label': 'Command line' });
     this.needed = make('span', { className: 'faint', role: 'status' });
     this.mistake = make('p', { className: 'mistake', role: 'alert' });
@@ -58,7 +61,7 @@ export class StartForm {
       make('label', {}, 'Method', this.method), make('label', {}, 'Name', this.name, make('small', { textContent: 'The folder of the run on this board.' })),
       this.settings, this.more, this.known,
       make('div', {}, make('small', { className: 'faint', textContent: 'The same in a terminal:' }), this.command),
-      make('div', { className: 'end' }, this.mistake, make('div', { className: 'actions' }, this.needed, make('span', { className: 'space' }),
+      this.mistake, make('div', { className: 'end' }, make('div', { className: 'actions' }, this.needed, make('span', { className: 'space' }),
         make('button', { type: 'button', textContent: 'Cancel', onclick: () => this.dialog.close() }), this.go))));
     this.fields();
   }
@@ -70,8 +73,7 @@ export class StartForm {
     this.known.replaceChildren(...Object.keys(properties).filter(key => !OWN.has(key) && !aliases.includes(key))
       .map(key => make('option', { value: key, textContent: properties[key].description })));
     this.settings.replaceChildren();
-    const required = (this.schema.required ?? []).filter(key => !OWN.has(key));
-    [...new Set([...required, ...USUAL, ...Object.keys(this.values)])].filter(key => properties[key]).forEach(key => this.field(key));
+    [...new Set([...USUAL_OF[this.method.value] ?? USUAL, ...Object.keys(this.values)])].filter(key => properties[key]).forEach(key => this.field(key));
     this.check();
   }
 
@@ -80,19 +82,44 @@ export class StartForm {
     const there = this.settings.querySelector(`[data-key="${CSS.escape(key)}"]`);
     if (there) { return there; }
     const { description, type, enum: constants, default: usual } = this.schema.properties[key];
-    const shown = usual === undefined || Array.isArray(usual) && !usual.length ? '' : String(usual);
+    const shown = this.method.value === 'train' || usual === undefined || Array.isArray(usual) && !usual.length ? '' : String(usual);
     const options = constants ?? (type === 'boolean' ? ['true', 'false'] : undefined);
     const change = event => { this.values[key] = event.target.value; this.check(); };
-    const input = options ? make('select', { onchange: change }, make('option', { value: '', textContent: shown || '–' }),
+    const input = options ? make('select', { onchange: change }, make('option', { value: '', textContent: shown || 'automatic' }),
       ...options.filter(each => String(each) !== shown).map(each => make('option', { value: each, textContent: each })))
-      : make('input', { type: 'text', placeholder: shown, required: (this.schema.required ?? []).includes(key), oninput: change });
+      : make('input', { type: 'text', placeholder: shown, required: REQUIRED.includes(key), oninput: change });
     input.value = this.values[key] ?? '';
     input.setAttribute('aria-label', key);
     input.setAttribute('aria-describedby', 'about-' + key);
-    const label = make('label', { 'data-key': key }, key, ...this.picker(key, input), input,
+    const label = make('label', { 'data-key': key }, key, ...this.picker(key, input), input, key === 'data' ? this.upload(input) : '',
       make('small', { id: 'about-' + key, textContent: description }));
     this.settings.append(label);
     return label;
+  }
+
+  /** Sends a file from the user's device to the board, and fills a field with its path. */
+  upload(input) {
+    const file = make('input', { type: 'file', 'aria-label': 'Upload a file', onchange: async () => {
+      const [chosen] = file.files;
+      if (!chosen) { return; }
+      try {
+        input.value = (await ask('/board/data?name=' + encodeURIComponent(chosen.name), chosen)).file;
+        input.dispatchEvent(new Event('input'));
+      } catch (failure) { this.report({ message: failure.message, param: 'data' }); }
+    } });
+    return file;
+  }
+
+  /** Shows a mistake below its field, and adds the fields that it suggests. Without a mistake, removes the last one. */
+  report({ message = '', param } = {}) {
+    for (const [, key] of message.matchAll(/--(\w+_field|columns) /g)) { if (this.schema.properties[key]) { this.field(key); } }
+    const input = param === 'name' ? this.name
+      : this.schema.properties[param] && !OWN.has(param) && this.field(param).querySelector('[aria-describedby]');
+    this.dialog.querySelector('[aria-invalid]')?.removeAttribute('aria-invalid');
+    if (input) { input.setAttribute('aria-invalid', 'true'); }
+    (input || this.command).after(this.mistake);
+    this.mistake.textContent = message;
+    this.needed.textContent = message ? `Check ${input ? param : 'the settings'}` : '';
   }
 
   /** A list of the models or files on the server, which fills a field. */
@@ -119,29 +146,28 @@ export class StartForm {
   check() {
     clearTimeout(this.timer);
     const missing = [...this.settings.querySelectorAll(':invalid')].map(input => input.closest('label').dataset.key);
-    this.needed.textContent = missing.length ? `Still needed: ${missing.join(' and ')}` : '';
+    this.timer = undefined;
     if (missing.length) {
-      this.command.textContent = this.mistake.textContent = '';
+      this.report();
+      this.needed.textContent = `Still needed: ${missing.join(' and ')}`;
+      this.command.textContent = '';
       this.go.disabled = true;
       return;
     }
-    this.timer = setTimeout(async () => {
-      try {
-        this.command.textContent = (await ask('/board/command', this.form())).command;
-        this.mistake.textContent = '';
-        this.go.disabled = false;
-      } catch (failure) {
-        this.command.textContent = '';
-        this.mistake.textContent = failure.message;
-        this.go.disabled = true;
-      }
+    const timer = setTimeout(async () => {
+      const { command = '', failure } = await ask('/board/command', this.form()).catch(failure => ({ failure }));
+      if (timer !== this.timer) { return; } // the form has changed meanwhile
+      this.command.textContent = command;
+      this.go.disabled = Boolean(failure);
+      this.report(failure);
     }, PAUSE);
+    this.timer = timer;
   }
 
   async start() {
     try {
       this.started((await ask('/board/start', this.form())).run);
       this.dialog.close();
-    } catch (failure) { this.mistake.textContent = failure.message; }
+    } catch (failure) { this.report(failure); }
   }
 }

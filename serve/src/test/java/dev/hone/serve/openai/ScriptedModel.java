@@ -40,6 +40,8 @@ public final class ScriptedModel {
                 request -> new ResponsesRoute(new Metrics()).answer(request.json(), model, store)));
         routes.add(Route.post("/v1/chat/completions",
                 request -> new ChatRoute(new Metrics()).answer(request.json(), model)));
+        routes.add(
+                Route.post("/v1/messages", request -> new MessagesRoute(new Metrics()).answer(request.json(), model)));
         routes.add(Route.get("/v1/models",
                 _ -> Response.json(Map.of("data", List.of(Map.of("id", "zeta"), Map.of("id", "alpha"))))));
         return routes;

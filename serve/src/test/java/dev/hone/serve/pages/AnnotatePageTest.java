@@ -148,4 +148,16 @@ class AnnotatePageTest {
         }
         assertThat(file("written-prompts.jsonl").lines()).hasSize(2);
     }
+
+    @Test
+    void answersAreMarkdownUnlessTheRawTextIsWanted() throws IOException {
+        try (AnnotationServer server = serve(0, Map.of(),
+                "{\"prompt\": \"one\", \"responses\": [\"**a**\", \"**b**\"]}")) {
+            Page page = named(server, "Ada", 390, ColorScheme.LIGHT);
+            assertThat(page.locator(".answer strong")).hasCount(2);
+            browser.requireFaultless(page);
+            page.getByLabel("Raw text").check();
+            assertThat(page.locator(".answers")).containsText("**a**");
+        }
+    }
 }

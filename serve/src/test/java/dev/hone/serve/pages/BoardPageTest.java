@@ -85,11 +85,13 @@ class BoardPageTest {
             Page page = browser.page(server, 380, ColorScheme.DARK);
             assertThat(page.getByText("There are no runs")).isVisible();
             button(page, "Start a run").click();
+            page.getByLabel("Method").selectOption("sft");
+            assertThat(page.locator("[data-key=learning_rate]")).isVisible();
             page.getByLabel("Name").fill("mine");
             page.locator("[data-key=model] input").fill("some/model");
-            page.locator("[data-key=data] input").fill("some/rows");
+            page.locator("[data-key=data] input[type=text]").fill("some/rows");
             assertThat(page.getByLabel("Command line")).hasText(Pattern.compile(
-                    "hone sft --model some/model --data some/rows --out .*mine"));
+                    "hone sft --model some/model --data some/rows --logging_steps 1 --out .*mine"));
             browser.requireFaultless(page);
             page.locator("[data-key=learning_rate] input").fill("fast");
             assertThat(page.getByRole(AriaRole.ALERT)).containsText("learning_rate: found \"fast\"");

@@ -101,4 +101,25 @@ class ChatPageTest {
         patiently().until(() -> server.running() == 0);
         browser.requireFaultless(page);
     }
+
+    @Test
+    void earlierChatsAreListedAndRepliesCopied() {
+        model.willSay("**One**", "Two");
+        Page page = browser.page(server, 390, ColorScheme.LIGHT);
+        page.context().grantPermissions(List.of("clipboard-read", "clipboard-write"));
+        for (String question : List.of("First", "Second")) {
+            send(page, question);
+            assertThat(button(page, "Save as data")).isVisible();
+            button(page, "New chat").click();
+        }
+        page.reload();
+        page.getByLabel("Earlier chats").selectOption("First");
+        button(page, "Copy").last().click();
+        assertThat(page.locator("#status")).hasText("Copied.");
+        assertThat((String) page.evaluate("navigator.clipboard.readText()")).isEqualTo("**One**");
+        browser.requireFaultless(page);
+        button(page, "Delete chat").click();
+        page.reload();
+        assertThat(page.locator("#chats option")).hasText(new String[]{"Earlier chats", "Second"});
+    }
 }

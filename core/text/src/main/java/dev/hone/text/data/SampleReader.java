@@ -179,7 +179,7 @@ public final class SampleReader extends PassageReader {
     }
 
     private double number(JsonNode found, String at) {
-        JsonNode value = Verdict.single(found);
+        JsonNode value = BinaryLabel.single(found);
         return value.isBoolean() ? value.booleanValue() ? 1 : 0 : row.number(value, at);
     }
 
@@ -269,7 +269,7 @@ public final class SampleReader extends PassageReader {
         double score = SampledColumns.isNumber(label)
                 || !Part.LABEL.isNamed(field) && !Part.normal(field).equals("class")
                         ? number(label, field)
-                        : Verdict.of(label).map(verdict -> verdict == Verdict.GOOD ? 1.0 : 0.0)
+                        : BinaryLabel.of(label).map(verdict -> verdict == BinaryLabel.GOOD ? 1.0 : 0.0)
                                 .orElseThrow(() -> row.unexpected(field, label, "a number: 0, 1 … for the classes"));
         String text = column("completion");
         if (!schema.prompt().isEmpty() || !row.required(text).isString()) { return labelled(Label.SCORE, score); }
@@ -318,8 +318,8 @@ public final class SampleReader extends PassageReader {
             throw row.bad(field,
                     "found 0, which is neutral in data with -1 and 1: expected -1 or 1");
         }
-        return Verdict.of(value).orElseThrow(() -> row.unexpected(field, value,
-                "true or false (or yes and no, 1 and 0, good and bad …)")) == Verdict.GOOD ? 1 : 0;
+        return BinaryLabel.of(value).orElseThrow(() -> row.unexpected(field, value,
+                "true or false (or yes and no, 1 and 0, good and bad …)")) == BinaryLabel.GOOD ? 1 : 0;
     }
 
     private Sample steps() {

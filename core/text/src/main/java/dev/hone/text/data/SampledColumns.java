@@ -80,7 +80,7 @@ final class SampledColumns {
 
     /** A number or truth value; can be text or a list with one element. */
     static boolean isNumber(JsonNode found) {
-        JsonNode value = Verdict.single(found);
+        JsonNode value = BinaryLabel.single(found);
         if (value.isNumber() || value.isBoolean()) { return true; }
         try {
             return value.isString() && Double.isFinite(Double.parseDouble(value.stringValue().strip()));

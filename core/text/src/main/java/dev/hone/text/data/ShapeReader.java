@@ -104,11 +104,11 @@ final class ShapeReader {
                     && optional("reference", Part.REFERENCE, value -> true)
                     && note(Schema.Note.WHOLE, hasPrompt("chosen") && hasPrompt("rejected"));
             case JUDGED -> withPrompt() && answer(Part.COMPLETION.names())
-                    && take("label", Part.LABEL.names(), value -> Verdict.of(value).isPresent())
+                    && take("label", Part.LABEL.names(), value -> BinaryLabel.of(value).isPresent())
                     && note(Schema.Note.NEUTRAL, isSigned(columns.values(fields.getOrDefault("label", ""))));
             case GRADED -> answer(distinct(Part.TEXT.names(), Part.COMPLETION.names()))
                     && (take("score", Part.SCORE.names(), SampledColumns::isNumber) || take("score",
-                            List.of("label", "class"), value -> Verdict.of(value).isPresent()))
+                            List.of("label", "class"), value -> BinaryLabel.of(value).isPresent()))
                     && withPrompt();
             case SCORED -> several() && numbers("scores", Part.SCORES) && withPrompt();
             case RANKED -> ranked();
@@ -142,7 +142,7 @@ final class ShapeReader {
 
     /** Whether labels are −1 for bad, 1 for good and 0 for neutral. */
     private static boolean isSigned(Stream<JsonNode> verdicts) {
-        return verdicts.map(Verdict::single).anyMatch(value -> value.asString("").startsWith("-1"));
+        return verdicts.map(BinaryLabel::single).anyMatch(value -> value.asString("").startsWith("-1"));
     }
 
     /** The labels of all steps, in a separate list or inside the steps. */

@@ -177,11 +177,11 @@ final class TurnReader {
     /** Whether a reply is only context: OpenAI uses a weight of 0, other formats train or loss. */
     private boolean isContext(JsonNode turn, String at) {
         JsonNode weight = turn.path("weight");
-        if (!weight.isMissingNode() && !weight.isNull() && Verdict.of(weight).isEmpty()) {
+        if (!weight.isMissingNode() && !weight.isNull() && BinaryLabel.of(weight).isEmpty()) {
             throw row.unexpected(at + ".weight", weight, "1 to train on the reply, or 0 to use it only as context");
         }
         return Stream.of("weight", "train", "loss").map(turn::path)
-                .anyMatch(flag -> Verdict.of(flag).equals(Optional.of(Verdict.BAD)));
+                .anyMatch(flag -> BinaryLabel.of(flag).equals(Optional.of(BinaryLabel.BAD)));
     }
 
     /** Tool calls in ShareGPT's format: JSON text with name and arguments, or a list of them. */

@@ -93,7 +93,8 @@ record TwoAnswers(SampledColumns columns, Map<String, String> named, String wher
 
     /** 0 if a value names the first answer, 1 for the second, −1 for neither; empty for other values. */
     static OptionalInt place(JsonNode value, List<String> answers) {
-        String normalised = Verdict.single(value).asString("").replaceFirst("\\.0$", "").replaceAll("[^\\p{L}\\p{N}]+",
+        String normalised = BinaryLabel.single(value).asString("").replaceFirst("\\.0$", "").replaceAll(
+                "[^\\p{L}\\p{N}]+",
                 " ");
         if (TIE.matcher(Part.normal(normalised)).matches()) { return OptionalInt.of(-1); }
         List<String> words = words(normalised);

@@ -170,7 +170,7 @@ class BadDataTest {
                 .hasMessageContaining("a.csv, line 3: found 3 cells, expected 2 (prompt, completion)");
         refused("a.csv", "text,text\na,b\n").hasMessageContaining("names a column twice");
         Path latin = Files.write(folder.resolve("latin.csv"),
-                "text\nGr\u00fc\u00dfe\n".getBytes(StandardCharsets.ISO_8859_1));
+                "text\nGr\u0081\u00e1e\n".getBytes(StandardCharsets.ISO_8859_1));
         refused(latin.toString()).hasMessageContaining("not UTF-8");
     }
 

@@ -51,7 +51,7 @@ public final class DataFiles {
         return files;
     }
 
-    /** The data files below a folder, sorted, without hidden files, .txt files and metadata. Workbooks count only if there are no others. */
+    /** The sorted data files below a folder, without hidden files, .txt files and metadata; or else its workbooks. */
     static List<Path> below(Path folder) {
         List<Path> all = below(folder, file -> !isHidden(folder.relativize(file)));
         List<Path> files = all.stream().filter(file -> {

@@ -41,9 +41,21 @@ class EncodingsTest {
     }
 
     @Test
+    void westernTablesAreReadInWindows1252() throws IOException {
+        for (String text : List.of("„Größe“ – 5 €", "l’été à 20 °C", "informação", "¿Qué año?")) {
+            assertThat(read("a.csv", "windows-1252", "text\nplain\n" + text)).endsWith("{\"text\":\"" + text + "\"}");
+        }
+        assertThat(DataFolder.notes(List.of(folder.resolve("a.csv").toString())).getFirst()).contains("Windows-1252",
+                "¿Qué año?");
+        Map.of("windows-1251", "Привет", "windows-1250", "Błąd był mały", "IBM850", "Grüße")
+                .forEach((charset, text) -> assertThatThrownBy(() -> read("a.csv", charset, "text\n" + text))
+                        .hasMessageContaining("not UTF-8"));
+    }
+
+    @Test
     void otherEncodingsAreNamedWithThePlace() throws IOException {
         for (String name : List.of("a.csv", "a.txt")) {
-            Path file = Files.write(folder.resolve(name), "text\nplain\nEine Größe\n".getBytes("windows-1252"));
+            Path file = Files.write(folder.resolve(name), "text\nUTF-8: Ã¤\nEine Größe\n".getBytes("windows-1252"));
             assertThatThrownBy(() -> TestRows.read(file)).isInstanceOf(DataException.class)
                     .hasMessageContaining(name + ", line 3: not UTF-8 text: byte 8 of the line is 0xF6")
                     .hasMessageContaining("\"Eine Größe\" in windows-1252")

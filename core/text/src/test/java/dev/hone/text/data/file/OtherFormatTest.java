@@ -22,7 +22,8 @@ class OtherFormatTest {
 
     @Test
     void filesOfOtherProgramsAreRefusedWithTheWayToExport() throws IOException {
-        refused("a.xlsx", "PK", "a spreadsheet", "CSV UTF-8");
+        refused("a.xls", "PK", "a spreadsheet", "CSV UTF-8");
+        refused("a.xlsx", "PK", "cannot be read as a workbook", "CSV UTF-8");
         refused("a.ods", "PK", "a spreadsheet");
         refused("a.zip", "PK", "an archive", "unpack it");
         refused("a.feather", "ARROW1", "an Arrow file", "to_json");

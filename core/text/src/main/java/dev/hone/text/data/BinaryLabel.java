@@ -4,7 +4,7 @@ import module java.base;
 import tools.jackson.databind.JsonNode;
 
 /** Values for good and bad answers, as people and programs write them. */
-enum Verdict {
+enum BinaryLabel {
     GOOD("true|1|1.0|+1|yes|y|t|good|up|thumbs_up|thumbsup|thumb_up|like|liked|positive|correct|right|accept|accepted|approve"
             + "|approved|desirable|chosen|preferred|pass|passed|helpful|👍|✅|✔|✓|☑"),
     BAD("false|0|0.0|_1|_1.0|no|n|f|bad|down|thumbs_down|thumbsdown|thumb_down|dislike|disliked|negative|incorrect|wrong"
@@ -15,9 +15,9 @@ enum Verdict {
 
     private final Set<String> words;
 
-    Verdict(String words) { this.words = Set.of(words.split("\\|")); }
+    BinaryLabel(String words) { this.words = Set.of(words.split("\\|")); }
 
-    static Optional<Verdict> of(JsonNode value) {
+    static Optional<BinaryLabel> of(JsonNode value) {
         JsonNode one = single(value);
         if (!one.isString() && !one.isNumber() && !one.isBoolean()) { return Optional.empty(); }
         String word = Part.normal(VARIANTS.matcher(one.isString() ? one.stringValue() : one.toString()).replaceAll(""));

@@ -1,0 +1,29 @@
+package dev.hone.serve.board;
+
+import module java.base;
+import dev.hone.config.Config;
+import dev.hone.config.ConfigReader;
+import dev.hone.objective.registry.Objectives;
+import dev.hone.train.run.Recipes;
+import dev.hone.train.run.TrainingChoice;
+import dev.hone.train.settings.JobSettings;
+import dev.hone.train.settings.Methods;
+
+/**
+ * A command that the board's form starts. It has the settings {@code model}, {@code data} and {@code out}.
+ *
+ * @param check throws a {@link dev.hone.config.ConfigException} for settings that the command would refuse
+ */
+public record FormCommand(String name, String summary, Supplier<ConfigReader> reader, Consumer<Config> check) {
+    /** {@code hone train}, followed by the methods. */
+    static List<FormCommand> training() {
+        List<FormCommand> commands = new ArrayList<>();
+        commands.add(
+                new FormCommand("train", "Hone chooses the method and the settings", TrainingChoice::reader, _ -> {}));
+        for (Objectives.Entry entry : Objectives.commands()) {
+            commands.add(new FormCommand(entry.name(), entry.summary(), () -> Methods.reader(entry),
+                    config -> Recipes.require(JobSettings.of(config, Methods.settings(entry)))));
+        }
+        return commands;
+    }
+}

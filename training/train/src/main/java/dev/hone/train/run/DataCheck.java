@@ -1,0 +1,130 @@
+package dev.hone.train.run;
+
+import module java.base;
+import dev.hone.config.Config;
+import dev.hone.config.ConfigReader;
+import dev.hone.config.ConfigWriter;
+import dev.hone.config.Setting;
+import dev.hone.hub.Hub;
+import dev.hone.objective.ClassObjective;
+import dev.hone.objective.Objective;
+import dev.hone.objective.registry.MethodKind;
+import dev.hone.text.data.ClassColumns;
+import dev.hone.text.data.DataKind;
+import dev.hone.text.data.ReadOptions;
+import dev.hone.text.data.Sample;
+import dev.hone.text.data.SchemaDetector;
+import dev.hone.text.data.file.DataFiles;
+import dev.hone.text.data.file.DataFolder;
+import dev.hone.train.settings.DataSettings;
+import dev.hone.train.settings.LabelledSettings;
+import dev.hone.train.settings.ModelSettings;
+import dev.hone.train.settings.RolloutSettings;
+
+/** Checks data files and the columns of their first rows without a model, so that a mistake costs no download. */
+public final class DataCheck {
+    private static final Set<String> READING_KEYS = Set.of("data", "dataset_text_field", "messages_field",
+            "prompt_field",
+            "completion_field");
+
+    private DataCheck() {}
+
+    /** Like {@link Hub#resolve(Config)}, but fetches and checks the data before it fetches a model. */
+    public static Config resolve(Config config, Hub hub) {
+        List<String> models = names(config.records(), kind -> kind != Setting.Names.DATASET);
+        if (models.stream().noneMatch(Hub::isRemote)) { return hub.resolve(config); }
+        Config withData = hub.resolveData(config);
+        require(withData);
+        return hub.resolve(withData);
+    }
+
+    /**
+     * Checks the local data of any command. Data sets on the hub are left out.
+     *
+     * @throws dev.hone.text.DataException if a file is missing or unreadable, or if its columns do not fit the command
+     */
+    public static void require(Config config) {
+        List<Record> records = config.records();
+        for (String input : local(names(records, Setting.Names.DATASET::equals))) { DataFiles.find(List.of(input)); }
+        Optional<DataSettings> settings = find(records, DataSettings.class).or(() -> asDataSettings(records));
+        if (settings.isEmpty() || settings.get().hasStreams()) { return; }
+        DataSettings data = settings.get();
+        LabelledSettings labelled = find(records, LabelledSettings.class).orElseGet(LabelledSettings::defaults);
+        if (mayBeClasses(records, data, labelled)) { return; }
+        List<ReadOptions> readings = kinds(records, data).stream()
+                .map(kind -> kind == DataKind.DEMONSTRATIONS ? data.readOptions() : labelled.readOptions(data, kind))
+                .toList();
+        for (List<String> inputs : List.of(DataFolder.forTraining(local(data.inputs())),
+                DataFolder.forEvaluation(local(data.evalInputs())))) {
+            if (!inputs.isEmpty()) { SchemaDetector.requireAny(inputs, readings); }
+        }
+    }
+
+    /** For {@code hone train}, the model decides whether two columns with other names are a text and its class. */
+    private static boolean mayBeClasses(List<Record> records, DataSettings data, LabelledSettings labelled) {
+        boolean certain = find(records, ClassObjective.class).isPresent();
+        List<String> inputs = DataFolder.forTraining(local(data.inputs()));
+        if (!certain && find(records, MethodChoice.Given.class).isEmpty()) { return false; }
+        if (data.promptField().isEmpty() != data.completionField().isEmpty()) { return false; }
+        ReadOptions options = labelled.readOptions(data, DataKind.GRADED);
+        if (inputs.isEmpty() || ClassColumns.find(inputs, options, certain).isPresent()) { return true; }
+        Optional<ClassColumns> possible = ClassColumns.find(inputs, options, true);
+        if (possible.isEmpty()) { return false; }
+        ModelSettings model = find(records, ModelSettings.class).orElseThrow();
+        if (Files.isDirectory(model.model())) { return TrainingChoice.isEncoder(model); }
+        List<Sample> rows = possible.get().read(inputs, options).samples();
+        return rows.stream().map(row -> possible.get().name(row)).distinct().count() * 2 <= rows.size(); // classes repeat
+    }
+
+    /** The kinds of data that the command may accept. If none fits, the message is about the first. */
+    private static List<DataKind> kinds(List<Record> records, DataSettings data) {
+        Optional<Record> objective = records.stream().filter(Objective.class::isInstance).findFirst();
+        if (objective.isEmpty()) {
+            return data.promptField().isEmpty() == data.completionField().isEmpty()
+                    ? List.of(DataKind.values())
+                    : List.of(DataKind.PROMPTS);
+        }
+        if (objective.get() instanceof ClassObjective classes) {
+            return List.of(classes.ofSteps() ? DataKind.STEPS : DataKind.GRADED);
+        }
+        return switch (MethodKind.of(objective.get().getClass(), find(records, RolloutSettings.class).isPresent())) {
+            case DEMONSTRATIONS, DISTILLATION -> List.of(DataKind.DEMONSTRATIONS);
+            case PAIRS -> List.of(DataKind.PREFERENCES);
+            case LABELS -> List.of(DataKind.JUDGED);
+            case OFFLINE_RL -> List.of(DataKind.GRADED);
+            case REWARD_MODEL -> List.of(DataKind.PREFERENCES, DataKind.RANKED, DataKind.GRADED, DataKind.SAFETY);
+            case POLICY_GRADIENT, SELECTION, ONLINE_PAIRS -> List.of(DataKind.PROMPTS);
+        };
+    }
+
+    /** Commands such as {@code generate} and {@code score} declare the keys for files and columns in other records. */
+    private static Optional<DataSettings> asDataSettings(List<Record> records) {
+        Map<String, Object> values = new HashMap<>(ConfigWriter.toMap(records));
+        boolean namesRoles = values.get("columns") instanceof Map<?, ?> roles && !roles.isEmpty();
+        values.keySet().retainAll(READING_KEYS);
+        boolean readsRows = values.containsKey("prompt_field") && values.get("data") instanceof List<?> files
+                && !files.isEmpty();
+        return readsRows && !namesRoles
+                ? Optional.of(ConfigReader.record(DataSettings.class, values))
+                : Optional.empty();
+    }
+
+    private static List<String> local(List<String> inputs) {
+        return inputs.stream().filter(input -> !Hub.isRemote(input)).toList();
+    }
+
+    private static List<String> names(List<Record> records, Predicate<Setting.Names> wanted) {
+        List<String> names = new ArrayList<>();
+        for (Record settings : records) {
+            ConfigReader.renamed(settings, (kind, name) -> {
+                if (wanted.test(kind) && !name.isEmpty()) { names.add(name); }
+                return List.of(name);
+            });
+        }
+        return names;
+    }
+
+    private static <T> Optional<T> find(List<Record> records, Class<T> type) {
+        return records.stream().filter(type::isInstance).map(type::cast).findFirst();
+    }
+}
