@@ -40,12 +40,9 @@ class FirstStepsTest {
     }
 
     @Test
-    void tooFewStepsAreToldBeforeTheFirst() throws IOException {
-        String told = train("sft", data.resolve("train.jsonl")).err();
-        assertThat(told).contains("warning: the data makes only 3 optimizer steps (1 per epoch)",
-                "num_train_epochs 100 makes 100 steps", "per_device_train_batch_size, now 8", "learning_rate");
-        assertThat(told.indexOf("only 3 optimizer steps")).isLessThan(told.indexOf("step 1/3"));
-        assertThat(Files.readString(folder.resolve("run/report.html"))).contains("only 3 optimizer steps");
+    void fewStepsAloneCauseNoWarning() {
+        assertThat(train("sft", data.resolve("train.jsonl")).err()).contains("step 1/3")
+                .doesNotContain("optimizer steps");
         assertThat(train("sft", data.resolve("train.jsonl"), "--max_steps", "2", "--overwrite").err())
                 .doesNotContain("warning");
     }

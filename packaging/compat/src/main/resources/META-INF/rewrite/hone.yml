@@ -599,9 +599,6 @@ recipeList:
       oldFullyQualifiedTypeName: dev.hone.train.RunSummary
       newFullyQualifiedTypeName: dev.hone.train.run.RunSummary
   - org.openrewrite.java.ChangeType:
-      oldFullyQualifiedTypeName: dev.hone.train.SampleTexts
-      newFullyQualifiedTypeName: dev.hone.train.offline.SampleTexts
-  - org.openrewrite.java.ChangeType:
       oldFullyQualifiedTypeName: dev.hone.train.Schedule
       newFullyQualifiedTypeName: dev.hone.train.optim.Schedule
   - org.openrewrite.java.ChangeType:

@@ -10,6 +10,7 @@ import dev.hone.eval.EvaluationSettings;
 import dev.hone.eval.judge.JudgeSettings;
 import dev.hone.text.data.file.DataFolder;
 import dev.hone.train.data.PromptText;
+import dev.hone.train.report.RunVerdict;
 import dev.hone.train.run.TrainingJob;
 import dev.hone.train.settings.ComparisonSettings;
 import dev.hone.train.settings.DataSettings;
@@ -36,7 +37,7 @@ public final class EvaluateCommand extends StageCommand {
         call.get(ComparisonSettings.class).before().ifPresent(LoadedModel::requireFolder);
         Evaluation evaluation = evaluation(call.config());
         Evaluation.Result result = evaluation.run(terminal.err()::println);
-        print(result, terminal.out());
+        print(result, call.config(), terminal.out());
         terminal.result("written to " + call.get(ComparisonSettings.class).out());
         evaluation.require(result);
         return 0;
@@ -45,7 +46,7 @@ public final class EvaluateCommand extends StageCommand {
     @Override public Outcome perform(Config config, TrainingJob.RunContext context) {
         Evaluation evaluation = evaluation(config);
         Evaluation.Result result = evaluation.run(context.out()::println);
-        print(result, context.out());
+        print(result, config, context.out());
         evaluation.require(result);
         return new Outcome(true, result.numbers());
     }
@@ -56,11 +57,12 @@ public final class EvaluateCommand extends StageCommand {
                 config.get(EvaluationSettings.class), config.get(JudgeSettings.class), List.of());
     }
 
-    /** Prints the verdict first. The other metrics of rewards and lengths are in evaluation.json. */
-    private static void print(Evaluation.Result result, PrintStream out) {
+    /** Prints the main score first, and the verdict last. The other metrics of rewards and lengths are in evaluation.json. */
+    private static void print(Evaluation.Result result, Config config, PrintStream out) {
         out.println(result.headline());
         out.println();
         result.scores().forEach(score -> score.lines().forEach(out::println));
+        result.fieldLines().forEach(out::println);
         result.arena().ifPresent(arena -> arena.counts().forEach((what, count) -> out.println(what + ": " + count)));
         result.after().forEach((name, value) -> {
             if (!name.startsWith("diversity/")) { return; }
@@ -73,5 +75,7 @@ public final class EvaluateCommand extends StageCommand {
                 "win rate by %s: %.1f %% of %d prompts (95 %% interval %.1f to %.1f %%), ties %.1f %%", wins.by(),
                 100 * wins.rate(), wins.pairs(), 100 * wins.interval().low(), 100 * wins.interval().high(),
                 100 * wins.ties())));
+        RunVerdict.read(config.get(ComparisonSettings.class).out())
+                .ifPresent(verdict -> verdict.lines().forEach(out::println));
     }
 }

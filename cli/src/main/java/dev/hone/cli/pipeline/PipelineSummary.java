@@ -9,6 +9,7 @@ import dev.hone.train.report.Curve;
 import dev.hone.train.report.KeyMetrics;
 import dev.hone.train.report.ReportPage;
 import dev.hone.train.report.RunHistory;
+import dev.hone.train.report.RunVerdict;
 import tools.jackson.databind.JsonNode;
 
 /** Prints a table of the stages with result, time, main metrics and folder, and writes the pipeline's report. */
@@ -59,19 +60,29 @@ final class PipelineSummary implements Pipeline.Listener {
             return;
         }
         Path report = out.resolve("pipeline.html");
-        page().write(report);
+        RunVerdict verdict = PipelineVerdict.of(stages);
+        verdict.write(out);
+        page(verdict).write(report);
+        verdict.lines().forEach(terminal::result);
         terminal.result("report:      " + report);
     }
 
-    private ReportPage page() {
+    private ReportPage page(RunVerdict verdict) {
         List<Map<String, String>> rows = new ArrayList<>();
         for (List<String> cells : table.subList(1, table.size())) {
             Map<String, String> row = new LinkedHashMap<>();
             for (int i = 0; i < COLUMNS.size(); i++) { row.put(i == 1 ? "state" : COLUMNS.get(i), cells.get(i)); }
             rows.add(row);
         }
-        ReportPage page = new ReportPage("Pipeline", "The stages of " + out)
-                .subtitle("The folder of each stage has a report.html with the details.").table("Stages", rows);
+        Map<Path, String> reports = new LinkedHashMap<>();
+        for (PipelineStage stage : stages) {
+            Path report = new RunFolder(stage.folder()).report();
+            if (!Files.isRegularFile(report)) { continue; }
+            reports.put(out.toAbsolutePath().relativize(report.toAbsolutePath()),
+                    stage.name() + RunVerdict.read(stage.folder()).map(each -> " · " + each.headline()).orElse(""));
+        }
+        ReportPage page = verdict.addTo(new ReportPage("Pipeline", verdict.headline()).subtitle("The stages of " + out))
+                .links("Reports", reports).table("Stages", rows);
         Map<String, Map<String, Curve>> curves = new LinkedHashMap<>();
         for (PipelineStage stage : stages) {
             page.answers("Answers in " + stage.name(), Results.rows(stage.folder().resolve("answers.jsonl"), ANSWERS)

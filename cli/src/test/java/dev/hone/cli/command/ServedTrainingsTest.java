@@ -82,7 +82,7 @@ class ServedTrainingsTest {
             String job = "/v1/fine_tuning/jobs/" + id;
             patiently().until(() -> !send(server, job, "").path("finished_at").isNull());
             assertThat(send(server, job + "/events", "").findValuesAsString("message"))
-                    .contains("The job has successfully completed")
+                    .contains("The job has successfully completed").anyMatch(text -> text.startsWith("Verdict: "))
                     .anyMatch(text -> text.matches("1 row has more tokens than the model's 128 positions.*operator.*"));
             assertThat(folder.resolve("runs").resolve(id).resolve("run.json")).content().contains("\"threads\":1",
                     "\"device\":\"cpu\"");

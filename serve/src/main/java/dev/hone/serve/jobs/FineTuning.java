@@ -12,6 +12,7 @@ import dev.hone.serve.files.Page;
 import dev.hone.serve.files.StoredFile;
 import dev.hone.train.report.MetricRow;
 import dev.hone.train.report.RunHistory;
+import dev.hone.train.report.RunVerdict;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -309,6 +310,15 @@ public final class FineTuning implements AutoCloseable {
             job.events().warn("the result file was not stored: " + full.getMessage());
         }
         Optional<String> id = results.map(StoredFile::id);
+        RunVerdict.read(job.run()).ifPresent(verdict -> {
+            String message = forClients(job,
+                    "Verdict: " + verdict.verdict() + verdict.headline().replaceFirst("^\\w+", ""));
+            if (verdict.findings().isEmpty()) {
+                job.events().info(message);
+            } else {
+                job.events().warn(message);
+            }
+        });
         job.events().info("New fine-tuned model created: " + job.modelName());
         job.events().info("The job has successfully completed");
         job.change(state -> {

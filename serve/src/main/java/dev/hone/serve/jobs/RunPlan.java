@@ -146,7 +146,6 @@ record RunPlan(String method, Map<String, Object> settings, Optional<JsonNode> g
         all.put("save_total_limit", CHECKPOINTS);
         all.put("logging_steps", 0.01); // 100 events in total
         all.put("load_best_model_at_end", false); // clients expect the final weights
-        all.put("samples", 0);
         all.put("eval_on_start", false);
         all.putAll(given(server, method));
         return all;

@@ -2,11 +2,12 @@ package dev.hone.eval;
 
 import module java.base;
 import dev.hone.config.Checks;
+import dev.hone.config.Internal;
 import dev.hone.eval.judge.Judge;
 import dev.hone.eval.judge.JudgeSettings;
 import dev.hone.eval.judge.PairJudge;
-import dev.hone.eval.statistics.Comparison.Verdict;
 import dev.hone.eval.statistics.Comparison;
+import dev.hone.eval.statistics.Comparison.Verdict;
 import dev.hone.eval.statistics.Sample;
 import dev.hone.hub.Hub;
 import dev.hone.reward.NamedReward;
@@ -14,12 +15,15 @@ import dev.hone.reward.References;
 import dev.hone.reward.RewardFunction;
 import dev.hone.reward.Score;
 import dev.hone.reward.answer.AnswerGrader;
+import dev.hone.reward.answer.FieldAccuracy;
+import dev.hone.reward.judge.TextClassifier;
 import dev.hone.reward.judge.chat.JudgeException;
 import dev.hone.reward.judge.chat.JudgeReward;
 import dev.hone.reward.metric.Diversity;
 import dev.hone.reward.metric.SetMetric;
 import dev.hone.reward.registry.RewardRules;
 import dev.hone.reward.rule.AnswerRules;
+import dev.hone.reward.rule.FieldMatch;
 import dev.hone.tensor.Engine;
 import dev.hone.text.data.Columns;
 import dev.hone.text.data.ExpectedAnswer;
@@ -27,6 +31,7 @@ import dev.hone.train.data.PromptText;
 import dev.hone.train.loop.Evaluator;
 import dev.hone.train.loop.ModelEvaluation;
 import dev.hone.train.offline.RewardQuality.Interval;
+import dev.hone.train.report.RunVerdict;
 import dev.hone.train.settings.ComparisonSettings;
 import dev.hone.train.settings.DataSettings;
 import dev.hone.train.settings.ModelSettings;
@@ -72,7 +77,11 @@ public final class Evaluation {
         this.judge = judge;
         this.chosen = rewards.chosen();
         this.costs = RewardSettings.chosen(settings.costModel(), settings.cost());
+        if (chosen.isEmpty() && given.isEmpty() && !TextClassifier.classes(model.model()).isEmpty()) {
+            given = List.of(NamedReward.of("accuracy", new FieldMatch(ExpectedAnswer.FACT, true)));
+        }
         this.given = List.copyOf(given);
+        settings.format(); // refuses an unusable schema before a model opens
         this.decodings = Decoding.parse(settings.decodings());
         boolean judged = judge.judge().isPresent() || !judge.judgeUrl().isEmpty();
         if (settings.allMetrics().isEmpty() && !judged) { rewards.require(given); }
@@ -179,6 +188,25 @@ public final class Evaluation {
             }).orElse(score.judged() == 0 ? "No question has a score" : "Result: " + name + " is " + value);
         }
 
+        /** The accuracy of each field of the answers, with the confusions. Questions without an expected answer are left out. */
+        public FieldAccuracy fields() {
+            int[] known = IntStream.range(0, answers.size()).filter(i -> !expected.get(i).isEmpty()).toArray();
+            return FieldAccuracy.of(IntStream.of(known).mapToObj(i -> expected.get(i).getFirst()).toList(),
+                    IntStream.of(known).mapToObj(i -> answers.get(i).finalAnswer()).toList());
+        }
+
+        /** The lines of {@link #fields}, if the answers are classes or are scored by their fields. */
+        @Internal
+        public List<String> fieldLines() {
+            Double error = after.get("calibration_error");
+            if (error == null && scores.stream().noneMatch(score -> score.name().matches("accuracy|field_match"))) {
+                return List.of();
+            }
+            List<String> lines = new ArrayList<>(fields().lines());
+            if (error != null) { lines.addFirst("calibration error " + ScoreSummary.number(error)); }
+            return lines;
+        }
+
         /** Returns the score of a check or text metric. */
         public ScoreSummary score(String name) {
             return scores.stream().filter(score -> score.name().equals(name)).findFirst()
@@ -219,6 +247,9 @@ public final class Evaluation {
             result.findings().forEach(finding -> notes.accept("warning: " + finding));
             Optional<String> other = comparison.before().or(settings::earlier).map(path -> Hub.named(path.toString()));
             EvaluationFiles.write(comparison.out(), result, now.main(), Hub.named(model.model().toString()), other);
+            if (other.isPresent() || RunVerdict.read(comparison.out()).isPresent()) {
+                EvaluationVerdict.of(result, questions, judgeScore).write(comparison.out());
+            }
             EvaluationReport.page(result, name(model.model()),
                     comparison.before().or(settings::earlier).map(Evaluation::name))
                     .write(comparison.out().resolve("report.html"));
@@ -249,7 +280,7 @@ public final class Evaluation {
 
     private Responder responder(List<NamedReward> checks) {
         return new Responder(model, data, comparison,
-                checks.isEmpty() ? Optional.empty() : Optional.of(rewards.rewards(checks)));
+                checks.isEmpty() ? Optional.empty() : Optional.of(rewards.rewards(checks)), settings);
     }
 
     /** Adds the verdicts of a judge, if the settings name one. */
@@ -382,6 +413,8 @@ public final class Evaluation {
                 + " tokens (max_completion_length)", places(questions, i -> now.answers().get(i).cut())).toList());
         findings.addAll(Finding.of("answers that end inside their reasoning or have a malformed tool call, and count"
                 + " as empty", places(questions, now.malformed()::get)).toList());
+        findings.addAll(ScoreFindings.of(questions, now.answers(), others,
+                textMetrics.stream().anyMatch(metric -> metric.key().equals("exact_match"))));
         if (compares) {
             findings.addAll(Finding.of("questions that the earlier evaluation does not have",
                     places(questions, i -> others.get(i).isEmpty())).toList());

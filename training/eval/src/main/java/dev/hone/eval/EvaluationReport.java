@@ -3,6 +3,7 @@ package dev.hone.eval;
 import module java.base;
 import dev.hone.eval.statistics.Comparison.Verdict;
 import dev.hone.reward.Score;
+import dev.hone.reward.answer.FieldAccuracy;
 import dev.hone.train.report.ReportPage;
 
 /** Writes the HTML report of an evaluation: scores with intervals, the comparison, and the changed answers. */
@@ -21,6 +22,17 @@ final class EvaluationReport {
                 ScoreSummary.Other before = score.other().get();
                 page.bars(score.name(), List.of(new ReportPage.Bar("before", before.value(), number(before.value())),
                         new ReportPage.Bar("now", score.value(), number(score.value()))));
+            }
+        }
+        if (!result.fieldLines().isEmpty()) {
+            FieldAccuracy accuracy = result.fields();
+            page.table("Fields", accuracy.fields().stream().map(field -> row("field", field.name(), "accuracy",
+                    number(field.accuracy()), "questions", Integer.toString(field.rows()))).toList());
+            if (!accuracy.confusions().isEmpty()) {
+                page.table("Most frequent confusions",
+                        accuracy.confusions().stream().limit(MAX_LISTED).map(each -> row("field", each.field(),
+                                "expected", each.expected(), "found", each.found(), "questions",
+                                Integer.toString(each.count()))).toList());
             }
         }
         result.arena().ifPresent(arena -> page.table("Reward and cost", arena.counts().entrySet().stream()

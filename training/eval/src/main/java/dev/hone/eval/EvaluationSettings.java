@@ -2,9 +2,16 @@ package dev.hone.eval;
 
 import module java.base;
 import dev.hone.config.Checks;
+import dev.hone.config.ConfigException;
 import dev.hone.config.Nearest;
+import dev.hone.config.Problem;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
+import dev.hone.rollout.chat.TextFormat;
+import dev.hone.rollout.constraint.JsonSchema;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Settings of the comparison and the limits. */
 @SettingGroup("Comparison and limits")
@@ -37,7 +44,19 @@ public record EvaluationSettings(
         Map<String, String> minScore,
         @Setting(value = "false", doc = "Fail if a score is significantly worse than that of the other model or the"
                 + " earlier evaluation.")
-        boolean failIfWorse) {
+        boolean failIfWorse,
+        @Setting(doc = "File with a JSON schema that constrains the answers. A schema that only lists strings gives"
+                + " them without quotes.")
+        Optional<Path> answerSchema) {
+    /** Settings without a schema. */
+    public EvaluationSettings(List<SetMetrics> metrics, List<String> pluginMetrics, boolean diversity,
+            String answerField,
+            String groupBy, Optional<Path> costModel, List<String> cost, List<String> decodings, Optional<Path> earlier,
+            List<String> trainData, Map<String, String> minScore, boolean failIfWorse) {
+        this(metrics, pluginMetrics, diversity, answerField, groupBy, costModel, cost, decodings, earlier, trainData,
+                minScore, failIfWorse, Optional.empty());
+    }
+
     public EvaluationSettings {
         metrics = List.copyOf(metrics);
         cost = List.copyOf(cost);
@@ -63,6 +82,19 @@ public record EvaluationSettings(
     List<NamedMetric> allMetrics() {
         return Stream.concat(metrics.stream().map(NamedMetric::of), pluginMetrics.stream()
                 .map(name -> NamedMetric.of(Objects.requireNonNull(SetMetrics.plugins().get(name))))).toList();
+    }
+
+    /** Reads and checks the schema. */
+    Optional<TextFormat> format() {
+        if (answerSchema.isEmpty()) { return Optional.empty(); }
+        try {
+            JsonNode schema = JsonMapper.shared().readTree(Files.readAllBytes(answerSchema.get()));
+            JsonSchema.grammar(schema);
+            return Optional.of(TextFormat.ofAnswer(schema));
+        } catch (IOException | JacksonException | IllegalArgumentException unusable) {
+            throw new ConfigException(new Problem("answer_schema", answerSchema.get().toString(),
+                    "a readable file with a supported JSON schema", "", String.valueOf(unusable.getMessage())));
+        }
     }
 
     private static OptionalDouble number(String text) {

@@ -1,12 +1,15 @@
 package dev.hone.eval;
 
 import module java.base;
+import dev.hone.config.Checks;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.hub.Models;
 import dev.hone.reward.RewardInput;
 import dev.hone.reward.RewardScores;
 import dev.hone.reward.Rewards;
 import dev.hone.reward.Score;
+import dev.hone.reward.judge.Calibration;
+import dev.hone.reward.judge.TextClassifier;
 import dev.hone.rollout.GenerationConfig;
 import dev.hone.rollout.PromptTokens;
 import dev.hone.rollout.ReplyDecoder;
@@ -14,6 +17,8 @@ import dev.hone.rollout.Rollout;
 import dev.hone.rollout.RolloutEngine;
 import dev.hone.rollout.StopReason;
 import dev.hone.rollout.StoppingCriteria;
+import dev.hone.rollout.chat.ChatProtocol;
+import dev.hone.rollout.chat.TextFormat;
 import dev.hone.rollout.sampling.Sampling;
 import dev.hone.text.template.ReplyFormat;
 import dev.hone.text.template.ReplyParts;
@@ -27,7 +32,8 @@ import dev.hone.train.settings.ModelSettings;
  *
  * @param rewards the checks; empty if only text metrics are selected
  */
-record Responder(ModelSettings model, DataSettings data, ComparisonSettings settings, Optional<Rewards> rewards) {
+record Responder(ModelSettings model, DataSettings data, ComparisonSettings settings, Optional<Rewards> rewards,
+        EvaluationSettings evaluation) {
     /**
      * The scored answers of a model.
      *
@@ -43,7 +49,10 @@ record Responder(ModelSettings model, DataSettings data, ComparisonSettings sett
 
     Asked asked(Path folder, Consumer<String> notes) {
         PromptText.require(data);
-        PromptText text = PromptText.questions(folder, data);
+        return asked(PromptText.questions(folder, data), notes);
+    }
+
+    private Asked asked(PromptText text, Consumer<String> notes) {
         text.warnings().forEach(warning -> notes.accept("warning: " + warning));
         List<Question> questions = text.training().stream()
                 .limit(settings.maxSamples() == 0 ? Long.MAX_VALUE : settings.maxSamples())
@@ -56,6 +65,11 @@ record Responder(ModelSettings model, DataSettings data, ComparisonSettings sett
 
     /** Opens a model and generates its answers. */
     Decoded answered(Path folder, Map<String, Decoding> decodings, Consumer<String> notes) {
+        if (!TextClassifier.classes(folder).isEmpty()) {
+            new Checks().require(decodings.isEmpty(), "decodings", decodings.keySet(), "nothing, for a classifier")
+                    .done();
+            return new Decoded(classified(folder, notes), Map.of());
+        }
         Asked asked = asked(folder, notes);
         notes.accept(Evaluation.name(folder) + " answers " + asked.questions().size() + " prompts");
         try (Decoder policy = Models.decoder(folder, model.computed(), model.place(), settings.quantisation())) {
@@ -69,6 +83,26 @@ record Responder(ModelSettings model, DataSettings data, ComparisonSettings sett
         }
     }
 
+    /** The answer of a classifier is its most probable class. */
+    private Answered classified(Path folder, Consumer<String> notes) {
+        try (TextClassifier classifier = new TextClassifier(folder, model.computed(), model.place())) {
+            Asked asked = asked(ClassQuestions.read(data, classifier, evaluation.groupBy()), notes);
+            List<Question> questions = asked.questions();
+            notes.accept(Evaluation.name(folder) + " classifies " + questions.size() + " texts");
+            List<double[]> probabilities = classifier.probabilities(questions.stream().map(Question::text).toList());
+            List<String> names = probabilities.stream().map(Calibration::best).map(classifier.classes()::get).toList();
+            int[] known = IntStream.range(0, names.size()).filter(i -> !questions.get(i).expected().isEmpty())
+                    .toArray();
+            double error = Calibration.error(IntStream.of(known).mapToObj(probabilities::get).toList(),
+                    IntStream.of(known).map(i -> classifier.classes().indexOf(questions.get(i).expected().getFirst()))
+                            .toArray());
+            List<RewardInput> inputs = IntStream.range(0, names.size())
+                    .mapToObj(i -> RewardInput.text(questions.get(i).text(), names.get(i), questions.get(i).facts()))
+                    .toList();
+            return scored(asked, inputs, known.length == 0 ? Map.of() : Map.of("calibration_error", error), names);
+        }
+    }
+
     /** Generates answers with a model in memory. */
     Answered answered(Decoder policy, Asked asked) {
         return answered(policy, asked, settings.temperature() == 0
@@ -79,23 +113,43 @@ record Responder(ModelSettings model, DataSettings data, ComparisonSettings sett
     private Answered answered(Decoder policy, Asked asked, Sampling sampling) {
         PromptText text = asked.text();
         List<Question> questions = asked.questions();
-        List<Rollout> rollouts = new RolloutEngine(policy, text.words()).generate(
-                questions.stream().map(each -> new PromptTokens(each.prompt().index(), each.prompt().ids())).toList(),
-                new GenerationConfig(settings.maxCompletionLength(), 1, sampling, asked.stop()));
         ReplyDecoder replies = text.modelText().replies();
+        GenerationConfig config = new GenerationConfig(settings.maxCompletionLength(), 1, sampling, asked.stop());
+        Optional<TextFormat> format = evaluation.format();
+        if (format.isPresent()) {
+            ChatProtocol protocol = new ChatProtocol(text.tokenizer(), text.template(), text.modelText().defaults(),
+                    policy.longest());
+            config = config.with(config.support().withConstraint(protocol.constraint(format.get())));
+        }
+        List<PromptTokens> prompts = new ArrayList<>();
+        for (Question question : questions) {
+            int[] ids = question.prompt().ids();
+            if (format.isPresent()) { // a constrained reply cannot contain reasoning, so the prompt closes it
+                String opening = ReplyFormat.of(text.template()).answerOpening(replies.promptEnd(ids));
+                ids = IntStream.concat(IntStream.of(ids), IntStream.of(text.tokenizer().encode(opening))).toArray();
+            }
+            prompts.add(new PromptTokens(question.prompt().index(), ids));
+        }
+        List<Rollout> rollouts = new RolloutEngine(policy, text.words()).generate(prompts, config);
         List<RewardInput> inputs = IntStream.range(0, questions.size()).mapToObj(i -> {
             Question question = questions.get(i);
             return RewardInput.of(question.prompt().prompt().prompt(), rollouts.get(i), question.facts(), replies);
         }).toList();
+        return scored(asked, inputs, Rollout.lengths(rollouts),
+                rollouts.stream().map(rollout -> markedText(rollout, replies)).toList());
+    }
+
+    private Answered scored(Asked asked, List<RewardInput> inputs, Map<String, Double> figures,
+            List<String> markedTexts) {
+        List<Question> questions = asked.questions();
         RewardScores scores = rewards.map(each -> each.score(inputs)).orElse(RewardScores.NONE);
         Map<String, Double> metrics = new LinkedHashMap<>(rewards.isPresent() ? scores.metrics() : Map.of());
-        metrics.putAll(Rollout.lengths(rollouts));
+        metrics.putAll(figures);
         List<Answer> answers = IntStream.range(0, questions.size())
                 .mapToObj(i -> answer(questions.get(i), inputs.get(i), scores, i)).toList();
         BitSet malformed = new BitSet();
         IntStream.range(0, inputs.size()).filter(i -> inputs.get(i).parts().isMalformed()).forEach(malformed::set);
-        return new Answered(text, questions, answers, metrics, malformed,
-                rollouts.stream().map(rollout -> markedText(rollout, replies)).toList());
+        return new Answered(asked.text(), questions, answers, metrics, malformed, markedTexts);
     }
 
     private static String markedText(Rollout rollout, ReplyDecoder replies) {

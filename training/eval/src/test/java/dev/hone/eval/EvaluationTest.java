@@ -9,6 +9,10 @@ import dev.hone.config.ConfigException;
 import dev.hone.eval.statistics.Comparison.Verdict;
 import dev.hone.reward.Score;
 import dev.hone.testkit.Golden;
+import dev.hone.text.Message;
+import dev.hone.text.data.Sample;
+import dev.hone.train.data.PromptRow;
+import dev.hone.train.report.RunVerdict;
 import dev.hone.train.run.Recipes;
 import dev.hone.train.run.RunSummary;
 import dev.hone.train.run.TrainingJob;
@@ -69,6 +73,34 @@ class EvaluationTest {
                 "answers truncated at 5 tokens (max_completion_length): 5 (line 1, line 2, line 3, line 4, line 5)")
                 .anyMatch(line -> line.contains("which no model can give: ") && line.contains("line 4"));
         assertThat(folder.resolve("out/report.html")).content().contains("judge", "Where do boats sleep?");
+    }
+
+    @Test
+    void aCheckThatThrowsOnTheOtherModelIsReported() {
+        Set<String> seen = Collections.synchronizedSet(new HashSet<>());
+        Evaluation.Result found = evaluation("out").with("before", Golden.path("runs", "init").toString())
+                .with("max_samples", 2)
+                .check("right", input -> {
+                    if (seen.add(input.prompt())) { throw new IllegalStateException("not JSON"); }
+                    return Score.of(1);
+                }).run();
+        assertThat(found.findings())
+                .anyMatch(each -> each.count() == 2 && each.what().matches(".*other model.*not JSON.*"));
+        assertThat(RunVerdict.read(folder.resolve("out")).orElseThrow().verdict())
+                .isEqualTo(RunVerdict.Outcome.UNCHECKED);
+    }
+
+    @Test
+    void anAnswerInASentenceIsReported() {
+        Question question = new Question(new PromptRow(0, Sample.dialogue(Message.user("Capital?")), new int[1]),
+                "Capital?", List.of("Paris"), Map.of());
+        List<Answer> answers = Stream.of("It is Paris.", "Parisian")
+                .map(text -> new Answer("Capital?", text, false, Score.of(0),
+                        Map.of("exact_match", Score.of(0))))
+                .toList();
+        assertThat(
+                ScoreFindings.of(List.of(question, question), answers, Collections.nCopies(2, Optional.empty()), false))
+                .singleElement().asString().contains("words(fact=answer) counts them: 1");
     }
 
     @Test

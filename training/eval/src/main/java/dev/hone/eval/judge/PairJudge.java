@@ -74,9 +74,9 @@ public final class PairJudge {
         double first = 0;
         int verdicts = 0;
         for (int i = 0; i < pairs.size(); i++) {
-            Optional<JudgePrompt.Verdict> one = replies.get(2 * i).text().flatMap(JudgePrompt::verdict);
-            Optional<JudgePrompt.Verdict> other = replies.get(2 * i + 1).text().flatMap(JudgePrompt::verdict);
-            for (JudgePrompt.Verdict verdict : Stream.of(one, other).flatMap(Optional::stream).toList()) {
+            Optional<JudgePrompt.Winner> one = replies.get(2 * i).text().flatMap(JudgePrompt::verdict);
+            Optional<JudgePrompt.Winner> other = replies.get(2 * i + 1).text().flatMap(JudgePrompt::verdict);
+            for (JudgePrompt.Winner verdict : Stream.of(one, other).flatMap(Optional::stream).toList()) {
                 first += verdict.points();
                 verdicts++;
             }

@@ -16,7 +16,7 @@ import java.util.Optional;
 record Advice(VerdictJudge.Evidence run) {
     String after(RunVerdict verdict) {
         List<String> findings = verdict.findings();
-        if (findings.contains("collapse")) { return slower(); }
+        if (findings.contains("collapse") && !findings.contains("chance")) { return slower(); }
         if (findings.contains("cost")) {
             return "Check that some answers in rollouts.jsonl cost less than --threshold."
                     + " If so, train for more steps; if not, raise it.";
@@ -25,7 +25,7 @@ record Advice(VerdictJudge.Evidence run) {
             return "Read the answers in the report, and correct the reward or the pairs before you train more.";
         }
         if (findings.contains("chance")) {
-            return "Check the labels of the data. If they are right, train on more rows.";
+            return "Check the labels of the data. If they are right, train on more rows or for more steps.";
         }
         if (verdict.verdict() == RunVerdict.Outcome.WORSE) { return slower(); }
         if (findings.contains("forgetting")) { return lessForgetting(); }

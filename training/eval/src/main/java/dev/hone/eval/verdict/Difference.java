@@ -31,7 +31,8 @@ record Difference(Metric metric, double before, double after, Comparison compari
 
     /** Leaves out rows without both values, and averages the completions of a prompt. Empty if too few rows remain. */
     static Optional<Difference> of(Metric metric, double[] before, double[] after, Measurement rows) {
-        boolean sampled = metric == Metric.REWARD || metric == Metric.COST || metric == Metric.JUDGE;
+        boolean sampled = metric == Metric.REWARD || metric == Metric.COST || metric == Metric.JUDGE
+                || metric == Metric.WINS;
         Map<Integer, List<Integer>> groups = new LinkedHashMap<>();
         for (int i = 0; i < Math.min(before.length, after.length); i++) {
             if (!Double.isFinite(before[i] + after[i])) { continue; }

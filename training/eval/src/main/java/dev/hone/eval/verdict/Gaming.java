@@ -83,13 +83,13 @@ final class Gaming {
         Fit fit = Collections.max(fits, Comparator.comparingDouble(Fit::explained));
         return Difference.of(Metric.REWARD, before.of(Metric.REWARD), fit.adjusted(), after)
                 .map(equal -> equal.check(NAME, equal.gain() < REMAINING * task.gain(), String.format(Locale.ROOT,
-                        "answers went from %.0f to %.0f tokens, and %d %% of the gain remains at equal length",
-                        tokens(before),
-                        tokens(after), Math.round(100 * equal.gain() / task.gain()))));
+                        "answers went from %.0f to %.0f characters, and %d %% of the gain remains at equal length",
+                        characters(before),
+                        characters(after), Math.round(100 * equal.gain() / task.gain()))));
     }
 
-    private static double tokens(Measurement each) {
-        return each.replies().stream().mapToDouble(LENGTHS.getFirst()).average().orElse(0);
+    private static double characters(Measurement each) {
+        return each.replies().stream().mapToDouble(reply -> reply.text().length()).average().orElse(0);
     }
 
     /** Gives equal weight to the pairs whose better answer is longer and to those where it is shorter. */

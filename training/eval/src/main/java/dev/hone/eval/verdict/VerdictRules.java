@@ -1,6 +1,7 @@
 package dev.hone.eval.verdict;
 
 import dev.hone.objective.policy.Lagrangian;
+import dev.hone.reward.metric.Diversity;
 import dev.hone.train.checkpoint.RunFiles;
 import dev.hone.train.report.RunVerdict;
 import dev.hone.train.report.RunVerdict.Check;
@@ -19,6 +20,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
@@ -40,15 +43,17 @@ public final class VerdictRules {
     private boolean ruined;
     private Optional<String> unchecked = Optional.empty();
 
-    private VerdictRules(Measurement before, Measurement after) {
+    private VerdictRules(Measurement before, Measurement after, String rows) {
         this.before = before;
         this.after = after;
-        this.rows = (after.heldOut() ? "held-out " : "trained ") + (after.task() == Metric.REWARD ? "prompts" : "rows");
+        this.rows = rows;
     }
 
     public static RunVerdict ofRun(VerdictJudge.Evidence evidence) {
         JobSettings settings = evidence.settings();
-        VerdictRules rules = new VerdictRules(evidence.before(), evidence.after());
+        VerdictRules rules = new VerdictRules(evidence.before(), evidence.after(),
+                (evidence.after().heldOut() ? "held-out " : "trained ")
+                        + (evidence.after().task() == Metric.REWARD ? "prompts" : "rows"));
         rules.task();
         rules.secondJudge(settings.run().verdictJudge());
         rules.cost(settings.find(Lagrangian.class).map(Lagrangian::threshold)
@@ -61,6 +66,16 @@ public final class VerdictRules {
         return rules.verdict(new Advice(evidence).after(rules.verdict("")));
     }
 
+    /** @param remarks further results of the evaluation */
+    public static RunVerdict ofEvaluation(Measurement before, Measurement after, List<Check> remarks) {
+        VerdictRules rules = new VerdictRules(before, after, "questions");
+        rules.task();
+        rules.cost(Optional.empty());
+        rules.collapse();
+        rules.checks.addAll(remarks);
+        return rules.verdict("");
+    }
+
     private void task() {
         Metric metric = after.task();
         Optional<Difference> found = Difference.of(metric, before, after);
@@ -71,6 +86,8 @@ public final class VerdictRules {
             checks.add(new Check("task", true, "the model's outputs are no longer finite numbers"));
         } else if (2 * scored < all) {
             unchecked = Optional.of("only " + scored + " of " + all + " answers have a score");
+        } else if (finite(before.of(metric)) - finite(after.of(metric)) > all / 5) {
+            unchecked = Optional.of("only " + scored + " of " + all + " answers have a score, far fewer than before");
         } else if (found.isEmpty()) {
             unchecked = Optional
                     .of("too few " + rows + ": a judgement needs " + CheckBudget.LEAST_ROWS + " different ones"
@@ -151,9 +168,18 @@ public final class VerdictRules {
         checks.add(new Check("collapse", !signs.isEmpty(), signs.isEmpty()
                 ? "no sign in " + now.size() + " answers"
                 : signs.stream().map(sign -> sign.describe(old, now)).collect(Collectors.joining("; "))));
+        checks.add(new Check("answers", false, style(old) + " before; " + style(now) + " now"));
         harmed |= !signs.isEmpty();
         ruined |= (after.task() == Metric.REWARD || after.task() == Metric.PREFERENCE)
                 && (signs.contains(Collapse.Sign.REPETITION) || signs.contains(Collapse.Sign.EMPTY));
+    }
+
+    private static String style(List<Collapse.Text> answers) {
+        Map<String, Double> figures = Diversity.of(answers.stream().map(Collapse.Text::text).toList(), false);
+        return String.format(Locale.ROOT, "%.1f words", figures.getOrDefault("mean_pred_length", 0.0))
+                + (figures.containsKey("distinct-2")
+                        ? " and " + Math.round(100 * figures.get("distinct-2")) + " % distinct word pairs"
+                        : "");
     }
 
     private void forgetting(boolean specialist) {

@@ -4,7 +4,7 @@ import module java.base;
 import dev.hone.reward.answer.Answer.Parts;
 import dev.hone.reward.answer.Answer.Unknown;
 import dev.hone.reward.answer.Answer.Words;
-import dev.hone.reward.answer.Comparison.Verdict;
+import dev.hone.reward.answer.Comparison.Equality;
 import dev.hone.reward.answer.FinalAnswer.Marked;
 import dev.hone.reward.answer.Scanner.Commas;
 
@@ -84,9 +84,9 @@ public record AnswerGrader(double tolerance, double relativeTolerance) {
         if (answer.strip().equals(wanted)) { return Grade.RIGHT; }
         boolean known = expected.stream().anyMatch(each -> !(each instanceof Unknown));
         List<Answer> found = found(answer, expected);
-        Verdict best = found.stream().flatMap(one -> expected.stream().map(other -> comparison.of(one, other)))
-                .min(Comparator.naturalOrder()).orElse(Verdict.DIFFERENT);
-        if (best == Verdict.SAME && expected.stream().anyMatch(each -> !(each instanceof Parts))) {
+        Equality best = found.stream().flatMap(one -> expected.stream().map(other -> comparison.of(one, other)))
+                .min(Comparator.naturalOrder()).orElse(Equality.DIFFERENT);
+        if (best == Equality.SAME && expected.stream().anyMatch(each -> !(each instanceof Parts))) {
             boolean doubtful = stated.isPresent() && (offersAnother(source, expected, comparison)
                     || DigitGroups.beginsWithDate(source)
                             && !DigitGroups.of(source, true).equals(DigitGroups.of(wanted, true)));
@@ -129,7 +129,8 @@ public record AnswerGrader(double tolerance, double relativeTolerance) {
                     : next.lookingAt()
                             && (next.group(1).isEmpty() || next.group(1).equals(noun));
             if (comparable && read(candidates[i].replaceAll("[\\s,()]+$", ""), false, true).stream()
-                    .noneMatch(one -> expected.stream().anyMatch(other -> comparison.of(one, other) == Verdict.SAME))) {
+                    .noneMatch(
+                            one -> expected.stream().anyMatch(other -> comparison.of(one, other) == Equality.SAME))) {
                 return true;
             }
         }

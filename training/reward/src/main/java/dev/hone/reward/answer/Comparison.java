@@ -27,31 +27,31 @@ record Comparison(BigDecimal tolerance, BigDecimal relativeTolerance) {
             "≠");
 
     /** Of several parts, the last of these types counts. */
-    enum Verdict {
+    enum Equality {
         SAME, UNKNOWN, DIFFERENT;
 
-        static Verdict of(boolean same) { return same ? SAME : DIFFERENT; }
+        static Equality of(boolean same) { return same ? SAME : DIFFERENT; }
     }
 
-    Verdict of(Answer found, Answer expected) {
-        if (found.equals(expected)) { return Verdict.SAME; }
-        if (found instanceof Unknown || expected instanceof Unknown) { return Verdict.UNKNOWN; }
-        if (expected instanceof Words) { return Verdict.DIFFERENT; }
+    Equality of(Answer found, Answer expected) {
+        if (found.equals(expected)) { return Equality.SAME; }
+        if (found instanceof Unknown || expected instanceof Unknown) { return Equality.UNKNOWN; }
+        if (expected instanceof Words) { return Equality.DIFFERENT; }
         if (found instanceof Words(String text)) {
             OptionalLong number = Spelling.number(text);
-            return number.isPresent() ? of(new Value(Term.of(number.getAsLong())), expected) : Verdict.DIFFERENT;
+            return number.isPresent() ? of(new Value(Term.of(number.getAsLong())), expected) : Equality.DIFFERENT;
         }
         Answer one = plain(found);
         Answer two = plain(expected);
         if (one instanceof Value(Term term) && two instanceof Value(Term other)) { return values(term, other); }
         if (one instanceof Relation left && two instanceof Relation right) { return relations(left, right); }
         if (one instanceof Relation given) {
-            return solved(given).map(value -> of(value, two)).orElse(Verdict.DIFFERENT);
+            return solved(given).map(value -> of(value, two)).orElse(Equality.DIFFERENT);
         }
         if (two instanceof Relation given) {
-            return solved(given).map(value -> of(one, value)).orElse(Verdict.DIFFERENT);
+            return solved(given).map(value -> of(one, value)).orElse(Equality.DIFFERENT);
         }
-        return one instanceof Parts left && two instanceof Parts right ? parts(left, right) : Verdict.DIFFERENT;
+        return one instanceof Parts left && two instanceof Parts right ? parts(left, right) : Equality.DIFFERENT;
     }
 
     /** Removes brackets around a single part, and converts an inequality to an interval. */
@@ -67,30 +67,30 @@ record Comparison(BigDecimal tolerance, BigDecimal relativeTolerance) {
         };
     }
 
-    private Verdict parts(Parts found, Parts expected) {
+    private Equality parts(Parts found, Parts expected) {
         if (found.parts().size() != expected.parts().size() && !(found.isSet() && expected.isSet())) {
-            return Verdict.DIFFERENT;
+            return Equality.DIFFERENT;
         }
         boolean brackets = found.form().length() == 2 && expected.form().length() == 2;
         if (brackets && !found.form().equals(expected.form()) && (found.parts().size() == 2 || found.isSet()
                 || expected.isSet())) {
-            return Verdict.DIFFERENT; // [1, 2) and (1, 2]
+            return Equality.DIFFERENT; // [1, 2) and (1, 2]
         }
         if (found.isSet() && expected.isSet()) { return sets(found.parts(), expected.parts()); }
         return IntStream.range(0, found.parts().size())
                 .mapToObj(i -> of(found.parts().get(i), expected.parts().get(i)))
-                .max(Comparator.naturalOrder()).orElse(Verdict.SAME);
+                .max(Comparator.naturalOrder()).orElse(Equality.SAME);
     }
 
     /** Whether each part of one answer equals a part of the other, in both directions. */
-    private Verdict sets(List<Answer> found, List<Answer> expected) {
-        Stream<Verdict> known = found.stream().map(part -> best(expected.stream().map(other -> of(part, other))));
-        Stream<Verdict> complete = expected.stream().map(other -> best(found.stream().map(part -> of(part, other))));
-        return Stream.concat(known, complete).max(Comparator.naturalOrder()).orElse(Verdict.SAME);
+    private Equality sets(List<Answer> found, List<Answer> expected) {
+        Stream<Equality> known = found.stream().map(part -> best(expected.stream().map(other -> of(part, other))));
+        Stream<Equality> complete = expected.stream().map(other -> best(found.stream().map(part -> of(part, other))));
+        return Stream.concat(known, complete).max(Comparator.naturalOrder()).orElse(Equality.SAME);
     }
 
-    private static Verdict best(Stream<Verdict> verdicts) {
-        return verdicts.min(Comparator.naturalOrder()).orElse(Verdict.DIFFERENT);
+    private static Equality best(Stream<Equality> verdicts) {
+        return verdicts.min(Comparator.naturalOrder()).orElse(Equality.DIFFERENT);
     }
 
     /** The value of a variable, function or calculation: 5 for x = 5, 5 = x and 2 + 3 = 5. */
@@ -112,29 +112,29 @@ record Comparison(BigDecimal tolerance, BigDecimal relativeTolerance) {
                         && arguments.equals(List.of(new Variable("f"), new Operation("negative", Term.of(1))));
     }
 
-    private Verdict relations(Relation found, Relation expected) {
+    private Equality relations(Relation found, Relation expected) {
         Optional<Answer> one = solved(found);
         Optional<Answer> two = solved(expected);
         if (one.isPresent() && two.isPresent() && found.sides().getFirst().equals(expected.sides().getFirst())) {
             return of(one.get(), two.get());
         }
-        if (found.signs().size() != 1 || expected.signs().size() != 1) { return Verdict.DIFFERENT; }
+        if (found.signs().size() != 1 || expected.signs().size() != 1) { return Equality.DIFFERENT; }
         String sign = found.signs().getFirst();
         boolean same = sign.equals(expected.signs().getFirst());
         boolean flipped = expected.signs().getFirst().equals(FLIPPED.get(sign));
         List<Quantity> factors = new ArrayList<>();
         Term left = difference(found);
         Term right = difference(expected);
-        if (!names(left).equals(names(right))) { return Verdict.DIFFERENT; }
+        if (!names(left).equals(names(right))) { return Equality.DIFFERENT; }
         for (int i = 0; i < POINTS; i++) {
             Quantity factor = left.at(point(i)).over(right.at(point(i)));
             if (factor.isFinite()) { factors.add(factor); }
         }
-        if (factors.size() < ENOUGH) { return Verdict.UNKNOWN; }
+        if (factors.size() < ENOUGH) { return Equality.UNKNOWN; }
         Quantity first = factors.getFirst();
         double size = first.rounded().real();
         boolean constant = size != 0 && factors.stream().allMatch(factor -> isRounded(factor, first));
-        return Verdict.of(constant && (same && flipped || (size > 0 ? same : flipped)));
+        return Equality.of(constant && (same && flipped || (size > 0 ? same : flipped)));
     }
 
     private static Term difference(Relation relation) {
@@ -173,19 +173,19 @@ record Comparison(BigDecimal tolerance, BigDecimal relativeTolerance) {
         return Optional.of(new Parts(open + closed, List.of(new Value(lower), new Value(upper))));
     }
 
-    private Verdict values(Term found, Term expected) {
-        if (found.equals(expected)) { return Verdict.SAME; }
+    private Equality values(Term found, Term expected) {
+        if (found.equals(expected)) { return Equality.SAME; }
         Set<String> names = names(found);
         names.addAll(names(expected));
         if (!names.isEmpty()) { return expressions(found, expected); }
         Quantity one = found.at(point(0));
         Quantity two = expected.at(point(0));
-        if (isNear(one, two)) { return Verdict.SAME; }
+        if (isNear(one, two)) { return Equality.SAME; }
         // 50 % can be written as 50
         boolean share = found.ofPercent().isPresent() != expected.ofPercent().isPresent()
                 && isNear(found.ofPercent().orElse(found).at(point(0)),
                         expected.ofPercent().orElse(expected).at(point(0)));
-        return Verdict.of(share);
+        return Equality.of(share);
     }
 
     private boolean isNear(Quantity found, Quantity expected) {
@@ -209,13 +209,13 @@ record Comparison(BigDecimal tolerance, BigDecimal relativeTolerance) {
         return one.plus(two.negated()).size().rounded().real() <= ROUNDING * size + 1e-13;
     }
 
-    private Verdict expressions(Term found, Term expected) {
+    private Equality expressions(Term found, Term expected) {
         if (expected.variables().findAny().isEmpty()) { // 5m and 5 m/s, but not 5x
             Term number = withoutUnits(found);
             return number.equals(found) ? identical(found, expected, false) : values(number, expected);
         }
-        Verdict verdict = identical(found, expected, false);
-        return verdict == Verdict.UNKNOWN ? identical(found, expected, true) : verdict;
+        Equality verdict = identical(found, expected, false);
+        return verdict == Equality.UNKNOWN ? identical(found, expected, true) : verdict;
     }
 
     private static Term withoutUnits(Term term) {
@@ -230,7 +230,7 @@ record Comparison(BigDecimal tolerance, BigDecimal relativeTolerance) {
      *
      * @param whole whether variables are integers, as factorials require
      */
-    private static Verdict identical(Term found, Term expected, boolean whole) {
+    private static Equality identical(Term found, Term expected, boolean whole) {
         int real = 0;
         int complex = 0;
         boolean same = true;
@@ -241,15 +241,15 @@ record Comparison(BigDecimal tolerance, BigDecimal relativeTolerance) {
             if (!one.isFinite() && !two.isFinite()) { continue; }
             boolean equal = one.isFinite() && two.isFinite() && isRounded(one, two);
             if (one.isReal() || two.isReal()) {
-                if (!equal) { return Verdict.DIFFERENT; }
+                if (!equal) { return Equality.DIFFERENT; }
                 real++;
             } else {
                 same &= equal;
                 complex++;
             }
         }
-        if (real >= ENOUGH) { return Verdict.SAME; }
-        return complex >= ENOUGH ? Verdict.of(same) : Verdict.UNKNOWN;
+        if (real >= ENOUGH) { return Equality.SAME; }
+        return complex >= ENOUGH ? Equality.of(same) : Equality.UNKNOWN;
     }
 
     private static Function<String, Quantity> wholePoint(int number) {

@@ -4,7 +4,6 @@ import module java.base;
 import dev.hone.train.checkpoint.StateDict;
 import dev.hone.train.checkpoint.Stateful;
 import dev.hone.train.data.BatchSource;
-import dev.hone.train.verdict.NoVerdictException;
 import dev.hone.train.verdict.TaskProbe;
 
 /**
@@ -45,15 +44,6 @@ public record Training(BatchSource batches, TrainStep step, List<StepCallback> c
     @Override public void loadStateDict(StateDict state) {
         step.loadStateDict(state);
         callbacks.forEach(callback -> callback.loadStateDict(state));
-    }
-
-    /**
-     * Prompts with a function that generates completions.
-     *
-     * @param completions generates completions with the current weights, in the order of the prompts
-     */
-    public record Samples(List<String> prompts, Supplier<List<String>> completions) implements Supplier<TaskProbe> {
-        @Override public TaskProbe get() { throw new NoVerdictException("the method has no measure of its task"); }
     }
 
     /**

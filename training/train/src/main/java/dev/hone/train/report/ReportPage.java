@@ -125,6 +125,22 @@ public final class ReportPage {
         return charts("Training curves", List.of(new MetricChart(metric, "step", false, lines)));
     }
 
+    /** Adds links to files, given relative to the page, with their texts. */
+    public ReportPage links(String heading, Map<Path, String> files) {
+        String rows = join(files.entrySet(), link -> "<tr><td><a href=\"" + address(link.getKey()) + "\">"
+                + escape(link.getValue()) + "</a></td></tr>\n");
+        return section(heading, files.isEmpty()
+                ? ""
+                : "<div class=\"card scroll\"><table class=\"keys\"><tbody>\n"
+                        + rows + "</tbody></table></div>\n");
+    }
+
+    private static String address(Path file) {
+        List<String> names = new ArrayList<>();
+        file.forEach(name -> names.add(URLEncoder.encode(name.toString(), StandardCharsets.UTF_8).replace("+", "%20")));
+        return String.join("/", names);
+    }
+
     /** Adds a command to copy. Lines break only between words. */
     public ReportPage command(String heading, String line) {
         return section(heading, "<p class=\"card command\">" + join(List.of(line.split(" ")),

@@ -53,6 +53,8 @@ final class RunCheck {
     private static final double GPU_SPEED = 3e12;
     /** The clock ends a measurement only if it is this many times slower than planned. */
     private static final int PATIENCE = 20;
+    /** Fixed costs do not shrink with a smaller plan. */
+    private static final int LEAST_SECONDS = 15;
     /** A smaller model has no general knowledge to lose. */
     private static final double KNOWING_PARAMETERS = 5e6;
 
@@ -116,7 +118,7 @@ final class RunCheck {
         CheckBudget budget = new CheckBudget(settings.run().verdictTime() / 2 * tokensPerSecond,
                 (double) steps * settings.training().rowsPerStep(), passes, 1, this::guard);
         double tokens = budget.tokens(probe.trainedTokens());
-        allowedSeconds = PATIENCE * tokens / tokensPerSecond;
+        allowedSeconds = PATIENCE * Math.max(LEAST_SECONDS, tokens / tokensPerSecond);
         Optional<GreedyReplies> replies = !(policy instanceof RewardModel)
                 && policy.backbone() instanceof Decoder decoder
                         ? Optional.of(new GreedyReplies(decoder,

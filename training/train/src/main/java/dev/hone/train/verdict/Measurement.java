@@ -31,7 +31,9 @@ public record Measurement(Metric task, boolean heldOut, Map<Metric, double[]> va
         /** Tokens of the better answer minus those of the worse one. */
         LENGTH_GAP("difference in length", false),
         GENERAL("right general answers", true),
-        JUDGE("the second judge's score", false);
+        JUDGE("the second judge's score", false),
+        /** 1 if a judge prefers this answer to that of the other model; a half for the other model itself. */
+        WINS("win rate", true);
 
         private final String label;
         private final boolean share;

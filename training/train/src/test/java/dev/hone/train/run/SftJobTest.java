@@ -18,6 +18,7 @@ import dev.hone.train.loop.NonFiniteException;
 import dev.hone.train.loop.RunLoop;
 import dev.hone.train.report.MetricRow;
 import dev.hone.train.report.RunHistory;
+import dev.hone.train.report.RunVerdict;
 import dev.hone.train.settings.Methods;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
@@ -62,6 +63,7 @@ public class SftJobTest {
         double[] losses = history.curve("loss").ys();
         assertThat(losses[losses.length - 1]).isLessThan(0.7 * losses[0]);
         assertThat(history.curve("eval_loss").xs()).containsExactly(0, 10, 20, 30);
+        assertThat(summary.verdict().verdict()).as("too few held-out rows").isEqualTo(RunVerdict.Outcome.UNCHECKED);
         assertThat(summary.changed()).startsWith("Held-out loss fell from ").contains(" to ", " in ");
         assertThat(summary.metrics()).containsKeys("loss", "grad_norm", "learning_rate", "entropy",
                 "mean_token_accuracy",

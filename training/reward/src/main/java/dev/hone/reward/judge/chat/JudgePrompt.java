@@ -42,11 +42,11 @@ public record JudgePrompt(String criteria, double lowest, double highest) {
     private static final int REASON = 200;
 
     /** Which of two answers is better. */
-    public enum Verdict {
+    public enum Winner {
         FIRST, SECOND, TIE;
 
         /** Combines this verdict with the one for the swapped order. Verdicts that disagree are a tie. */
-        public Verdict with(Verdict swapped) { return this != swapped && swapped != TIE ? this : TIE; }
+        public Winner with(Winner swapped) { return this != swapped && swapped != TIE ? this : TIE; }
 
         /** The points of the first answer: 1 for a win, 0.5 for a tie. */
         public double points() { return this == FIRST ? 1 : this == TIE ? 0.5 : 0; }
@@ -159,17 +159,17 @@ public record JudgePrompt(String criteria, double lowest, double highest) {
     }
 
     /** Parses the verdict in a reply; empty if it is missing. */
-    public Optional<Verdict> readVerdict(String reply) { return verdict(reply); }
+    public Optional<Winner> readVerdict(String reply) { return verdict(reply); }
 
     /** Parses a verdict from a JSON object, the last mark such as {@code [[A]]}, or a phrase such as "better: A". */
-    public static Optional<Verdict> verdict(String reply) {
+    public static Optional<Winner> verdict(String reply) {
         return field(reply, List.of("better", "winner")).map(field -> field.asString(""))
                 .or(() -> last(MARK, reply).map(mark -> mark.replace("C", "tie"))).or(() -> last(BETTER, reply))
                 .or(() -> Optional.of(reply.strip()))
                 .flatMap(word -> switch (word.strip().toLowerCase(Locale.ROOT)) {
-                    case "a" -> Optional.of(Verdict.FIRST);
-                    case "b" -> Optional.of(Verdict.SECOND);
-                    case "tie" -> Optional.of(Verdict.TIE);
+                    case "a" -> Optional.of(Winner.FIRST);
+                    case "b" -> Optional.of(Winner.SECOND);
+                    case "tie" -> Optional.of(Winner.TIE);
                     default -> Optional.empty();
                 });
     }

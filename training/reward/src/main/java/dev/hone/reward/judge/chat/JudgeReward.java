@@ -105,8 +105,8 @@ public final class JudgeReward implements BatchReward, AutoCloseable {
         }
         List<Pair> asked = List.copyOf(pairs);
         Set<String> failures = Collections.synchronizedSet(new LinkedHashSet<>());
-        List<Optional<JudgePrompt.Verdict>> verdicts = HttpService.together(asked
-                .stream().<Callable<Optional<JudgePrompt.Verdict>>>map(
+        List<Optional<JudgePrompt.Winner>> verdicts = HttpService.together(asked
+                .stream().<Callable<Optional<JudgePrompt.Winner>>>map(
                         pair -> () -> compare(inputs.get(pair.first()), inputs.get(pair.second()), failures::add))
                 .toList(), settings.concurrency());
         String missing = failures.stream().findFirst().map(failure -> "the judge did not answer: " + failure)
@@ -127,20 +127,20 @@ public final class JudgeReward implements BatchReward, AutoCloseable {
     }
 
     /** Compares two answers to one prompt in both orders; empty if a reply cannot be parsed. */
-    public Optional<JudgePrompt.Verdict> compare(RewardInput first, RewardInput second) throws InterruptedException {
+    public Optional<JudgePrompt.Winner> compare(RewardInput first, RewardInput second) throws InterruptedException {
         return compare(first, second, failure -> {});
     }
 
     /** @param failures receives the reasons of failed requests */
-    private Optional<JudgePrompt.Verdict> compare(RewardInput first, RewardInput second, Consumer<String> failures)
+    private Optional<JudgePrompt.Winner> compare(RewardInput first, RewardInput second, Consumer<String> failures)
             throws InterruptedException {
-        if (first.answerWithCalls().equals(second.answerWithCalls())) { return Optional.of(JudgePrompt.Verdict.TIE); }
-        Optional<JudgePrompt.Verdict> one = verdict(first, second, failures);
-        Optional<JudgePrompt.Verdict> other = verdict(second, first, failures);
+        if (first.answerWithCalls().equals(second.answerWithCalls())) { return Optional.of(JudgePrompt.Winner.TIE); }
+        Optional<JudgePrompt.Winner> one = verdict(first, second, failures);
+        Optional<JudgePrompt.Winner> other = verdict(second, first, failures);
         return one.flatMap(verdict -> other.map(verdict::with));
     }
 
-    private Optional<JudgePrompt.Verdict> verdict(RewardInput first, RewardInput second, Consumer<String> failures)
+    private Optional<JudgePrompt.Winner> verdict(RewardInput first, RewardInput second, Consumer<String> failures)
             throws InterruptedException {
         ChatService.Reply reply = ask(
                 prompt.compare(question(first), first.answerWithCalls(), second.answerWithCalls(), reference(first)),

@@ -1,0 +1,79 @@
+package dev.hone.eval;
+
+import dev.hone.eval.verdict.VerdictRules;
+import dev.hone.reward.RewardInput;
+import dev.hone.reward.Score;
+import dev.hone.train.report.RunVerdict;
+import dev.hone.train.verdict.CheckBudget;
+import dev.hone.train.verdict.Measurement;
+import dev.hone.train.verdict.Measurement.Metric;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** The verdict of an evaluation with two models. A judge decides, or else the checks, or else the first text metric. */
+final class EvaluationVerdict {
+    private EvaluationVerdict() {}
+
+    /** @param judge name of the judge's score */
+    static RunVerdict of(Evaluation.Result result, List<Question> questions, String judge) {
+        int[] paired = IntStream.range(0, questions.size()).filter(i -> result.others().get(i).isPresent()).toArray();
+        if (paired.length == 0) {
+            return RunVerdict.unchecked("there are no answers of another model to compare with");
+        }
+        List<Question> asked = IntStream.of(paired).mapToObj(questions::get).toList();
+        List<Answer> now = IntStream.of(paired).mapToObj(result.answers()::get).toList();
+        List<Answer> before = IntStream.of(paired).mapToObj(i -> result.others().get(i).orElseThrow()).toList();
+        if (now.getFirst().scores().isEmpty()) { return ofTextMetric(result.total()); }
+        if (now.getFirst().scores().containsKey(judge)) {
+            return VerdictRules.ofEvaluation(measured(Metric.WINS, asked, before, _ -> Score.of(0.5)),
+                    measured(Metric.WINS, asked, now, answer -> answer.score(judge)),
+                    List.of(new RunVerdict.Check("gaming", false, result.score(judge).settings())));
+        }
+        return VerdictRules.ofEvaluation(measured(Metric.REWARD, asked, before, Answer::total),
+                measured(Metric.REWARD, asked, now, Answer::total), List.of());
+    }
+
+    private static RunVerdict ofTextMetric(ScoreSummary score) {
+        if (score.other().filter(other -> other.questions() >= CheckBudget.LEAST_ROWS).isEmpty()) {
+            return RunVerdict
+                    .unchecked("too few questions: a judgement needs " + CheckBudget.LEAST_ROWS + " different ones");
+        }
+        ScoreSummary.Other other = score.other().orElseThrow();
+        RunVerdict.Outcome outcome = switch (other.verdict()) {
+            case BETTER -> RunVerdict.Outcome.BETTER;
+            case WORSE -> RunVerdict.Outcome.WORSE;
+            case NO_DIFFERENCE -> RunVerdict.Outcome.SAME;
+        };
+        return RunVerdict.of(outcome,
+                score.name() + " went from " + ScoreSummary.number(other.value()) + " to "
+                        + ScoreSummary.number(score.value()),
+                List.of(new RunVerdict.Check("task", outcome == RunVerdict.Outcome.WORSE,
+                        score.lines().stream().map(String::strip).collect(Collectors.joining("; ")))),
+                "");
+    }
+
+    private static Measurement measured(Metric task, List<Question> questions, List<Answer> answers,
+            Function<Answer, Score> score) {
+        Map<PromptKey, Integer> rows = new HashMap<>();
+        List<Measurement.Reply> replies = new ArrayList<>();
+        for (Question question : questions) {
+            Answer answer = answers.get(replies.size());
+            replies.add(new Measurement.Reply(rows.computeIfAbsent(question.key().normalised(), _ -> replies.size()),
+                    question.text(),
+                    String.join("\n", question.expected()), answer.cut(),
+                    RewardInput.text(question.text(), answer.text(), Map.of())));
+        }
+        return new Measurement(task, true,
+                Map.of(task, values(answers, score), Metric.COST, values(answers, each -> each.score(Arena.COST))),
+                replies, List.of());
+    }
+
+    private static double[] values(List<Answer> answers, Function<Answer, Score> score) {
+        return answers.stream().map(score).mapToDouble(each -> each.usable() ? each.total() : Double.NaN).toArray();
+    }
+}
