@@ -30,6 +30,7 @@ final class GenerationRun implements AutoCloseable {
     private final Map<BatchKey, RunningBatch> batches = new LinkedHashMap<>();
     private final Optional<Adapter> usual;
     private final Optional<Collective> led;
+    private final boolean grows;
     private final boolean int8;
     private Optional<PrepackedWeights> layout = Optional.empty();
     private int opened;
@@ -38,9 +39,11 @@ final class GenerationRun implements AutoCloseable {
     /**
      * @param led this rank and the ranks that follow its commands; the model is the part of this rank
      * @param int8 whether to compute with a copy of the weights in 8 bits
+     * @param grows as in {@link RunningBatch}
      */
     GenerationRun(Decoder model, EngineLimits limits, RequestQueue queue, ParkedSequences parked,
-            EngineLoad.Meter meter, int version, Optional<Collective> led, boolean int8) {
+            EngineLoad.Meter meter, int version, Optional<Collective> led, boolean int8, boolean grows) {
+        this.grows = grows;
         this.int8 = int8;
         this.led = led;
         this.model = model;
@@ -78,8 +81,9 @@ final class GenerationRun implements AutoCloseable {
         if (wanted.isEmpty()) { return; }
         try {
             use(key);
-            batches.put(key, new RunningBatch(wanted, limits, queue, parked, version, capacity -> slots(key, capacity),
-                    (slots, capacity) -> open(wanted.getFirst(), slots, capacity)));
+            batches.put(key,
+                    new RunningBatch(wanted, limits, queue, parked, version, grows, capacity -> slots(key, capacity),
+                            (slots, capacity) -> open(wanted.getFirst(), slots, capacity)));
         } catch (RuntimeException | Error failure) { // e.g. a guide with another vocabulary, or no memory
             wanted.forEach(row -> {
                 queue.left(row.result());

@@ -4,11 +4,13 @@ import module java.base;
 import dev.hone.config.Internal;
 import dev.hone.model.ModelException;
 import dev.hone.model.backbone.Decoder;
+import dev.hone.model.layer.Linear;
 import dev.hone.rollout.sampling.DecodingStrategy;
 import dev.hone.rollout.sampling.Sampling;
 import dev.hone.rollout.sampling.TokenText;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.Machine;
+import dev.hone.tensor.Tensor;
 import dev.hone.tensor.collective.Collective;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +30,8 @@ public final class RolloutEngine {
     private final Decoder model;
     private final EngineLimits limits;
     private final Optional<TokenText> text;
+    /** Whether each run measures the free memory of its GPU and takes most of it. */
+    private final boolean fillsGpu;
     private final boolean onDevice;
     private final Optional<Collective> joint;
     private final RequestQueue queue = new RequestQueue();
@@ -44,6 +48,7 @@ public final class RolloutEngine {
         this.remote = builder.remote;
         this.decoding = builder.decoding;
         this.limits = builder.limits.orElseGet(() -> EngineLimits.of(builder.model.device()));
+        this.fillsGpu = builder.limits.isEmpty() && builder.model.device().kind() == Device.Kind.CUDA;
         this.joint = builder.ranks.filter(ranks -> ranks.size() > 1);
         this.onDevice = builder.onDevice && remote.isEmpty();
         this.int8 = builder.int8 && model.device().isCpu();
@@ -69,7 +74,7 @@ public final class RolloutEngine {
             this.onDevice = !model.device().isCpu();
         }
 
-        /** The default follows the free memory of the model's device. */
+        /** The default follows the device's free memory. On a GPU, the cache may then take most of it. */
         public Builder limits(EngineLimits value) {
             limits = Optional.of(value);
             return this;
@@ -333,7 +338,7 @@ public final class RolloutEngine {
             } else if (joint.isPresent()) {
                 driveJointly(joint.get(), until);
             } else {
-                run(model, limits, until);
+                run(model, fillsGpu ? filling() : limits, until);
             }
         } finally {
             queue.leave();
@@ -341,8 +346,19 @@ public final class RolloutEngine {
         return true;
     }
 
+    /** Measures again, because a trainer allocates its optimizer state after it has built the engine. */
+    private EngineLimits filling() {
+        long layout = model.quantised().stream().mapToLong(weight -> weight.shape()[0] * weight.shape()[1]).sum()
+                * Linear.CODE_LAYOUT_BYTES;
+        long gathered = model.sharded().stream().filter(weight -> !weight.isLoaded()).mapToLong(Tensor::residentBytes)
+                .sum();
+        return limits.filling(Machine.memoryAvailable(model.device()),
+                (layout <= limits.layoutBytes() ? layout : 0) + gathered);
+    }
+
     private void run(Decoder part, EngineLimits most, BooleanSupplier until) {
-        try (GenerationRun run = new GenerationRun(part, most, queue, parked, meter, version.get(), joint, int8)) {
+        try (GenerationRun run = new GenerationRun(part, most, queue, parked, meter, version.get(), joint, int8,
+                onDevice && !most.readsAlone())) {
             run.run(until);
         }
     }
@@ -477,6 +493,15 @@ public final class RolloutEngine {
         public EngineLimits serving(int most) {
             return new EngineLimits(slots, cacheBytes, layoutBytes, most, SERVED_READ_TOKENS, reserved, true,
                     readsAlone);
+        }
+
+        /**
+         * For an engine that has a GPU to itself. The cache gets three quarters of the memory that copies of the
+         * weights leave free. The rest is for prompts, logits and CUDA graphs.
+         */
+        @Internal
+        public EngineLimits filling(long free, long copies) {
+            return withCacheBytes(Math.max(1, Math.max(free / 4, (free - copies) / 4 * 3)));
         }
 
         private EngineLimits withCacheBytes(long bytes) {

@@ -10,7 +10,7 @@ import dev.hone.tensor.Scope;
 final class RunningBatch implements AutoCloseable {
     /** New rows wait until one in this many slots is free, because reading prompts one by one is slow. */
     private static final int ADMISSION_SHARE = 4;
-    /** Initial room for new tokens per row in a serving engine. */
+    /** Initial room for new tokens in a row that grows. */
     private static final int AHEAD = 64;
 
     private final SlotModels models;
@@ -18,6 +18,7 @@ final class RunningBatch implements AutoCloseable {
     private final RequestQueue queue;
     private final ParkedSequences parked;
     private final TokenChooser chooser;
+    private final boolean grows;
     private final IntUnaryOperator affordable;
     private final Deque<ActiveRow> pending = new ArrayDeque<>();
     private final List<ActiveRow> rows = new ArrayList<>();
@@ -30,19 +31,22 @@ final class RunningBatch implements AutoCloseable {
 
     /**
      * @param first waiting requests, at least one
+     * @param mayGrow whether the rows of a list start small if their full lengths do not fit into memory together
      * @param affordable computes from the tokens per slot how many slots fit into memory
      * @param open creates the caches from the number of slots and the tokens per slot
      */
     RunningBatch(List<ActiveRow> first, EngineLimits limits, RequestQueue queue, ParkedSequences parked,
-            int version, IntUnaryOperator affordable, BiFunction<Integer, Integer, SlotModels> open) {
+            int version, boolean mayGrow, IntUnaryOperator affordable, BiFunction<Integer, Integer, SlotModels> open) {
         this.limits = limits;
         this.queue = queue;
         this.parked = parked;
         this.affordable = affordable;
         this.chooser = new TokenChooser(version);
         pending.addAll(first);
-        int capacity = first.stream().mapToInt(this::planned).max().orElseThrow();
         int wanted = Math.min(Math.max(first.size(), limits.reserved()), limits.slots());
+        int longest = first.stream().mapToInt(ActiveRow::longest).max().orElseThrow();
+        this.grows = limits.joinsAtOnce() || mayGrow && affordable.applyAsInt(longest) < wanted;
+        int capacity = first.stream().mapToInt(this::planned).max().orElseThrow();
         this.most = affordable.applyAsInt(capacity);
         this.models = open.apply(Math.min(most, wanted), capacity);
     }
@@ -131,10 +135,11 @@ final class RunningBatch implements AutoCloseable {
 
     /**
      * The initial capacity for a row. Lists of prompts get their maximum length, so that they run without interruption.
-     * Clients often allow far more tokens than they need, so their rows start small and grow.
+     * Clients often allow far more tokens than they need, so their rows start small and grow. So do the rows of a
+     * list on a GPU that would otherwise wait for memory.
      */
     private int planned(ActiveRow row) {
-        return limits.joinsAtOnce() ? Math.min(row.longest(), row.length() + AHEAD) : row.longest();
+        return grows ? Math.min(row.longest(), row.length() + AHEAD) : row.longest();
     }
 
     private boolean fits(ActiveRow row) { return planned(row) <= models.capacity(); }

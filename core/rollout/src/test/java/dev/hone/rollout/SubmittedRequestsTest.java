@@ -255,6 +255,21 @@ class SubmittedRequestsTest {
     }
 
     @Test
+    void onAGpuTheRowsOfAListTakeRoomAsTheyGrow() {
+        EngineLimits limits = new EngineLimits(8, 1, 0).filling(6 * model.cacheBytes(128), 0);
+        RolloutEngine engine = RolloutEngine.builder(model).limits(limits).onDevice().build();
+        List<PromptTokens> prompts = PromptTokens.of(List.of(new int[]{1, 7, 3}, new int[]{2, 7}));
+        GenerationConfig config = new GenerationConfig(140, 2, Sampling.of(1, 3), StoppingCriteria.NEVER);
+        Set<Integer> running = new HashSet<>();
+        List<Rollout> found = engine.generate(prompts, config, new GenerationListener() {
+            @Override public void onToken(int prompt, int sample, int token) { running.add(engine.load().running()); }
+        });
+        assertThat(running).contains(4, 3);
+        assertThat(found.stream().map(Rollout::completionIds)).containsExactlyElementsOf(
+                new RolloutEngine(model).generate(prompts, config).stream().map(Rollout::completionIds).toList());
+    }
+
+    @Test
     void requestsThatCannotBeAnsweredAreRefusedAtOnce() {
         RolloutEngine engine = engine(4, 9);
         assertThatThrownBy(() -> engine.submit(new Request(new int[0], config(3, 1), DrawKey.of(7)),

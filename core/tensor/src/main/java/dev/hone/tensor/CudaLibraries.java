@@ -119,6 +119,13 @@ record CudaLibraries(Map<String, Path> found, List<Path> older) {
         Optional.ofNullable(CudaLibraries.class.getResource(file)).ifPresent(found -> open(unpack(found).toString()));
     }
 
+    /** Opens NVRTC; empty if it is missing. */
+    static Optional<SymbolLookup> compiler() {
+        String name = "libnvrtc.so.13";
+        boolean opened = open(name) || inJar(name).filter(file -> open(unpack(file).toString())).isPresent();
+        return opened ? Optional.of(SymbolLookup.libraryLookup(name, Arena.global())) : Optional.empty();
+    }
+
     private static Path unpack(URL library) {
         try {
             return Loader.cacheResource(library).toPath();

@@ -1,6 +1,7 @@
 package dev.hone.tensor;
 
 import module java.base;
+import dev.hone.config.Internal;
 import org.bytedeco.javacpp.Loader;
 import org.bytedeco.pytorch.global.torch;
 
@@ -118,6 +119,12 @@ public record Gpu(boolean natives, boolean loaded, List<String> missing, Optiona
 
     /** The number of GPUs that the driver detects. Does not load libtorch. */
     public static int count() { return CudaDriver.devices(); }
+
+    /** Returns the unused blocks of a GPU to the driver. libtorch cannot do that when a capture needs them. */
+    @Internal
+    public static void releaseMemory(Device device) {
+        if (device.kind() == Device.Kind.CUDA) { CudaDriver.emptyCache(); }
+    }
 
     /** A unique identifier of a GPU, the same in all processes. */
     public static String identifier(Device gpu) { return CudaDriver.identifier(gpu.index()); }

@@ -20,6 +20,11 @@ record SparseModel(String family, int vocabulary, int hidden, int inner, int lay
         for (String name : List.of("tokenizer.json", "tokenizer_config.json", "special_tokens_map.json")) {
             Files.copy(NullDevice.MODEL.resolve(name), folder.resolve(name));
         }
+        return writeWeights(folder, scores);
+    }
+
+    /** As {@link #write}, into a folder that exists and without a tokenizer. */
+    Path writeWeights(Path folder, boolean scores) throws IOException {
         JSON.writeValue(folder.resolve("config.json"), config(scores));
         ObjectNode header = JSON.createObjectNode();
         long end = 0;
@@ -61,6 +66,9 @@ record SparseModel(String family, int vocabulary, int hidden, int inner, int lay
             for (String name : List.of("q", "k", "v")) {
                 int rows = name.equals("q") ? hidden : hidden / heads * keyHeads;
                 shapes.put(prefix + "self_attn." + name + "_proj.weight", List.of(rows, hidden));
+                if (family.equals("qwen3") && !name.equals("v")) {
+                    shapes.put(prefix + "self_attn." + name + "_norm.weight", List.of(hidden / heads));
+                }
                 if (family.equals("qwen2")) { shapes.put(prefix + "self_attn." + name + "_proj.bias", List.of(rows)); }
             }
             shapes.put(prefix + "self_attn.o_proj.weight", List.of(hidden, hidden));

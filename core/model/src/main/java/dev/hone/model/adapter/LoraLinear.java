@@ -8,6 +8,7 @@ import dev.hone.tensor.RandomKey;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
 import dev.hone.tensor.autograd.Parameter;
+import dev.hone.tensor.kernel.Kernels;
 
 /**
  * LoRA on a projection (arXiv 2106.09685): y = W·x + s·B·A·drop(x). W is frozen, and its gradient is never computed.
@@ -30,15 +31,16 @@ record LoraLinear(Linear linear, LoraFactors trained, Optional<LoraFactors> init
     }
 
     @Override public Linear.Pass pass(Tensor x, Optional<RandomKey> random) {
-        Optional<Tensor> keep = random.filter(key -> dropout > 0).map(key -> key.dropout(dropout, x));
-        Tensor read = keep.map(x::mul).orElse(x);
+        Optional<Kernels.Dropout> keep = random.filter(key -> dropout > 0)
+                .map(key -> Kernels.of(x.device()).dropout(x, dropout, key));
+        Tensor read = keep.map(mask -> mask.dropped().get()).orElse(x);
         Tensor inner = trained.down(read);
         Pass pass = magnitudes.isPresent() ? stretched(x, keep, read, inner) : plain(x, keep, read, inner);
         keep.ifPresent(mask -> read.close());
         return pass;
     }
 
-    private Pass plain(Tensor x, Optional<Tensor> keep, Tensor read, Tensor inner) {
+    private Pass plain(Tensor x, Optional<Kernels.Dropout> keep, Tensor read, Tensor inner) {
         Optional<Tensor> first = initial.map(factors -> factors.down(read));
         Tensor y = linear.affine(x);
         trained.addTo(y, inner);
@@ -47,7 +49,7 @@ record LoraLinear(Linear linear, LoraFactors trained, Optional<LoraFactors> init
     }
 
     /** DoRA: y = m ∘ (W·d + s·B·A·d) + (W·x − W·d) + bias, with d = drop(x). */
-    private Pass stretched(Tensor x, Optional<Tensor> keep, Tensor read, Tensor inner) {
+    private Pass stretched(Tensor x, Optional<Kernels.Dropout> keep, Tensor read, Tensor inner) {
         Tensor z = linear.product(read);
         Optional<Tensor> rest = keep.map(mask -> linear.product(x).sub(z));
         trained.addTo(z, inner);
@@ -59,10 +61,10 @@ record LoraLinear(Linear linear, LoraFactors trained, Optional<LoraFactors> init
     }
 
     /** A forward pass with the tensors for its backward pass; {@code first} is the initial factors' A₀·x. */
-    private record Pass(LoraLinear lora, Tensor x, Optional<Tensor> keep, Tensor inner, Optional<Tensor> first,
+    private record Pass(LoraLinear lora, Tensor x, Optional<Kernels.Dropout> keep, Tensor inner, Optional<Tensor> first,
             Optional<Stretch> stretch, Tensor output) implements Linear.Pass {
         @Override public List<Tensor> kept() {
-            return Stream.of(Stream.of(inner), keep.stream(), first.stream(),
+            return Stream.of(Stream.of(inner), keep.stream().map(Kernels.Dropout::kept), first.stream(),
                     stretch.stream().flatMap(by -> Stream.of(by.z(), by.factors(), by.inverses())))
                     .flatMap(stream -> stream).toList();
         }
@@ -72,7 +74,7 @@ record LoraLinear(Linear linear, LoraFactors trained, Optional<LoraFactors> init
             LoraFactors trained = lora.trained;
             Tensor byZ = stretch.map(by -> lora.magnitudes.orElseThrow().back(trained, by, gradient)).orElse(gradient);
             Tensor byInner = trained.back(byZ, inner);
-            trained.gather(byInner, keep.map(x::mul).orElse(x));
+            trained.gather(byInner, keep.map(mask -> mask.dropped().get()).orElse(x));
             if (!wanted) { return Optional.empty(); }
             Tensor byX = linear.inputGradient(stretch.isPresent() && keep.isEmpty() ? byZ : gradient);
             if (keep.isEmpty()) {
@@ -85,7 +87,7 @@ record LoraLinear(Linear linear, LoraFactors trained, Optional<LoraFactors> init
                     : trained.inputGradient(byInner);
             if (stretch.isPresent()) { trained.addInputGradient(byRead, byInner); }
             addInitial(byRead, byZ);
-            byX.addInPlace(byRead.mul(keep.get()));
+            keep.get().addGradient().accept(byX, byRead);
             return Optional.of(byX);
         }
 

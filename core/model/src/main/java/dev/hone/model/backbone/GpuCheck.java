@@ -5,6 +5,7 @@ import dev.hone.config.io.AtomicFiles;
 import dev.hone.config.io.Sha256;
 import dev.hone.model.ModelException;
 import dev.hone.tensor.Capability;
+import dev.hone.tensor.CudaModule;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.Engine;
@@ -16,26 +17,32 @@ import dev.hone.tensor.kernel.Kernels;
  * The self-check of a GPU, which compares tiny models with the CPU before the first model is opened. A
  * {@link FastPath} that disagrees is switched off. If plain ops disagree, the GPU is refused. The result is stored for
  * this GPU, driver and build of Hone.
+ *
+ * <p>A kernel that crashes makes the GPU unusable for its process. The check then stores only what it knows and ends the
+ * process's work with an error. The next process continues the check.
  */
 public final class GpuCheck {
     private static final System.Logger LOG = System.getLogger("dev.hone");
     private static final String PASSED = "plain ops agree";
+    private static final String CRASHED = "a trial crashed";
+    private static final String WITHOUT = "hone.gpu.without";
     private static final Set<Device> CHECKED = new HashSet<>();
 
     private final Device device;
     private final List<DType> dtypes;
     private final Function<Set<FastPath>, Kernels> kernels;
-    private final GpuTrial expected = GpuTrial.run(Device.CPU, DType.FLOAT32);
+    private final Optional<GpuTrial> expected;
 
     /** @param kernels returns the device's kernels with some fast paths */
     GpuCheck(Device device, List<DType> dtypes, Function<Set<FastPath>, Kernels> kernels) {
         this.device = device;
         this.dtypes = dtypes;
         this.kernels = kernels;
+        this.expected = Gpu.compares(device) ? Optional.of(GpuTrial.run(Device.CPU, DType.FLOAT32)) : Optional.empty();
     }
 
     /**
-     * Checks a GPU unless its result is known, and logs one line for each path that is off. Other devices pass.
+     * Checks a GPU unless its result is known, and logs the paths that are off. Other devices pass.
      *
      * @throws ModelException if plain ops disagree with the CPU
      */
@@ -43,11 +50,20 @@ public final class GpuCheck {
         if (device.kind() != Device.Kind.CUDA || Kernels.TRIED.isBound()) { return; } // bound during the check
         synchronized (CHECKED) {
             if (CHECKED.contains(device)) { return; }
-            Map<FastPath, String> off = read(file(device)).orElseGet(() -> repeat(device));
-            apply(device, off);
-            off.forEach((path, reason) -> LOG.log(System.Logger.Level.WARNING,
-                    "computing without " + path.label() + " on " + device + ", which is slower: " + reason));
+            Map<FastPath, String> off = read(file(device)).map(stored -> apply(device, stored))
+                    .orElseGet(() -> repeat(device));
+            lines(device, off).forEach(line -> LOG.log(System.Logger.Level.WARNING, line));
         }
+    }
+
+    /** One line for each reason. */
+    static List<String> lines(Device gpu, Map<FastPath, String> off) {
+        Map<String, String> byReason = new LinkedHashMap<>();
+        off.forEach((path, reason) -> byReason.merge(reason, path.label(), (first, next) -> first + ", " + next));
+        return byReason.entrySet().stream()
+                .map(each -> "computing without " + each.getValue() + " on " + gpu + ", which is slower: "
+                        + each.getKey())
+                .toList();
     }
 
     /**
@@ -58,25 +74,43 @@ public final class GpuCheck {
      */
     public static Map<FastPath, String> repeat(Device gpu) {
         synchronized (CHECKED) {
-            Path file = file(gpu);
-            boolean bf16 = Capability.of(gpu).bf16();
-            if (Gpu.compares(gpu)) { file.toFile().delete(); }
-            Map<FastPath, String> off = new GpuCheck(gpu,
-                    bf16 ? List.of(DType.FLOAT32, DType.BFLOAT16) : List.of(DType.FLOAT32),
-                    paths -> Kernels.with(gpu, paths)).run();
-            if (!bf16) {
-                Stream.of(FastPath.FLASH_ATTENTION, FastPath.FLASH_DECODING)
-                        .forEach(path -> off.put(path, "it needs compute capability 8.0"));
-            }
-            if (Gpu.compares(gpu)) { write(file, off); }
-            apply(gpu, off);
-            return off;
+            DType narrow = Capability.of(gpu).bf16() ? DType.BFLOAT16 : DType.FLOAT16;
+            GpuCheck check = new GpuCheck(gpu, List.of(DType.FLOAT32, narrow), paths -> Kernels.with(gpu, paths));
+            return apply(gpu,
+                    check.run(unavailable(gpu), Gpu.compares(gpu) ? Optional.of(file(gpu)) : Optional.empty()));
         }
     }
 
-    private static void apply(Device gpu, Map<FastPath, String> off) {
+    /** The paths that cannot be tried. */
+    private static Map<FastPath, String> unavailable(Device gpu) {
+        Map<FastPath, String> off = new EnumMap<>(FastPath.class);
+        if (!Capability.of(gpu).bf16()) {
+            Stream.of(FastPath.FLASH_ATTENTION, FastPath.FLASH_DECODING)
+                    .forEach(path -> off.put(path, "it needs compute capability 8.0"));
+        }
+        CudaModule.problem(gpu).ifPresent(reason -> FastPath.compiled().forEach(path -> off.put(path, reason)));
+        return off;
+    }
+
+    /** The paths in a list with commas. */
+    static List<FastPath> named(String names) {
+        List<String> known = Stream.of(FastPath.values()).map(path -> path.name().toLowerCase(Locale.ROOT)).toList();
+        List<String> given = Stream.of(names.toLowerCase(Locale.ROOT).split(",")).map(String::strip)
+                .filter(name -> !name.isEmpty()).toList();
+        if (!known.containsAll(given)) {
+            throw new ModelException(
+                    "-D" + WITHOUT + " is '" + names + "', expected some of " + String.join(",", known));
+        }
+        return given.stream().map(name -> FastPath.values()[known.indexOf(name)]).toList();
+    }
+
+    private static Map<FastPath, String> apply(Device gpu, Map<FastPath, String> failed) {
+        Map<FastPath, String> off = unavailable(gpu);
+        off.putAll(failed);
+        named(System.getProperty(WITHOUT, "")).forEach(path -> off.putIfAbsent(path, "-D" + WITHOUT + " is set"));
         FastPath.restrict(gpu, without(off.keySet()));
         CHECKED.add(gpu);
+        return off;
     }
 
     private static Set<FastPath> without(Set<FastPath> off) {
@@ -85,8 +119,14 @@ public final class GpuCheck {
         return on;
     }
 
-    /** Tries plain ops, then all fast paths together. If these disagree, it adds them one by one. */
-    Map<FastPath, String> run() {
+    /**
+     * Tries plain ops, then all fast paths together. If these disagree, it adds them one by one.
+     *
+     * @param file keeps the result, or what is known after a crash
+     */
+    Map<FastPath, String> run(Map<FastPath, String> unavailable, Optional<Path> file) {
+        Optional<Map<FastPath, String>> unfinished = file.flatMap(stored -> read(stored, CRASHED));
+        if (unfinished.isEmpty()) { file.ifPresent(stored -> stored.toFile().delete()); }
         Optional<String> plain = problem(Set.of());
         if (plain.isPresent()) {
             throw new ModelException("the self-check of " + device + " failed without any fast path: " + plain.get()
@@ -94,14 +134,33 @@ public final class GpuCheck {
                     + " libraries, or set device to cpu. A simulated GPU needs -Dhone.gpu.compare=false");
         }
         Map<FastPath, String> off = new EnumMap<>(FastPath.class);
-        if (problem(without(Set.of())).isEmpty()) { return off; }
-        Set<FastPath> on = EnumSet.noneOf(FastPath.class);
-        for (FastPath path : FastPath.values()) {
-            on.add(path);
-            problem(Set.copyOf(on)).ifPresent(reason -> off.put(path, reason));
-            on.removeAll(off.keySet());
+        off.putAll(unavailable);
+        unfinished.ifPresent(off::putAll);
+        if (unfinished.isPresent() || problem(without(off.keySet())).isPresent()) {
+            requireAlive("a fast path", off, file);
+            Set<FastPath> on = EnumSet.noneOf(FastPath.class);
+            for (FastPath path : without(off.keySet())) {
+                on.add(path);
+                Optional<String> problem = problem(Set.copyOf(on));
+                if (problem.isEmpty()) { continue; }
+                on.remove(path);
+                off.put(path, problem.get());
+                requireAlive(path.label(), off, file);
+            }
         }
+        file.ifPresent(stored -> write(stored, off));
         return off;
+    }
+
+    /** Repeats the plain trial, so that the other paths are not blamed for a broken CUDA context. */
+    private void requireAlive(String suspect, Map<FastPath, String> off, Optional<Path> file) {
+        Optional<String> plain = problem(Set.of());
+        if (plain.isEmpty()) { return; }
+        file.ifPresent(stored -> write(stored, off, CRASHED));
+        throw new ModelException(suspect + " crashed in the self-check, and this process can no longer use " + device
+                + ": " + plain.get()
+                + ". Run the same command again: the check continues and switches off only the path that crashes. It needs to write to "
+                + Engine.cache());
     }
 
     private Optional<String> problem(Set<FastPath> paths) {
@@ -109,11 +168,12 @@ public final class GpuCheck {
             try {
                 GpuTrial found = ScopedValue.where(Kernels.TRIED, kernels.apply(paths))
                         .call(() -> GpuTrial.run(device, dtype));
-                Optional<String> difference = found.difference(expected);
-                if (difference.isPresent() && Gpu.compares(device)) { return difference; }
+                Optional<String> difference = expected.flatMap(found::difference);
+                if (difference.isPresent()) { return difference; }
             } catch (RuntimeException | LinkageError e) {
                 String message = String.valueOf(e.getMessage());
-                if (message.contains("out of memory")) { throw e; } // says nothing about the path
+                // a lack of memory says nothing about the path
+                if (message.contains("out of memory") || message.contains("_ALLOC_FAILED")) { throw e; }
                 return Optional.of("a trial ended with an error: " + message.lines().findFirst().orElse(""));
             }
         }
@@ -121,7 +181,8 @@ public final class GpuCheck {
     }
 
     private static Path file(Device gpu) {
-        String key = String.join("\n", Gpu.installation(gpu), build(GpuCheck.class), build(Kernels.class));
+        String key = String.join("\n", Gpu.installation(gpu), build(GpuCheck.class), build(Kernels.class),
+                CudaModule.problem(gpu).orElse(""));
         return Engine.cache().resolve("hone-gpu-checks").resolve(Sha256.hex(key.getBytes(StandardCharsets.UTF_8)));
     }
 
@@ -137,10 +198,12 @@ public final class GpuCheck {
     }
 
     /** Reads a stored result; empty if there is none or it is damaged. */
-    static Optional<Map<FastPath, String>> read(Path file) {
+    static Optional<Map<FastPath, String>> read(Path file) { return read(file, PASSED); }
+
+    private static Optional<Map<FastPath, String>> read(Path file, String end) {
         try {
             List<String> lines = Files.readAllLines(file);
-            if (lines.isEmpty() || !lines.getLast().equals(PASSED)) { return Optional.empty(); }
+            if (lines.isEmpty() || !lines.getLast().equals(end)) { return Optional.empty(); }
             Map<FastPath, String> off = new EnumMap<>(FastPath.class);
             for (String line : lines.subList(0, lines.size() - 1)) {
                 off.put(FastPath.valueOf(line.split(" ", 2)[0]), line.substring(line.indexOf(' ') + 1));
@@ -151,12 +214,14 @@ public final class GpuCheck {
         }
     }
 
-    static void write(Path file, Map<FastPath, String> off) {
+    static void write(Path file, Map<FastPath, String> off) { write(file, off, PASSED); }
+
+    private static void write(Path file, Map<FastPath, String> off, String end) {
         StringBuilder text = new StringBuilder();
         off.forEach((path, reason) -> text.append(path).append(' ').append(reason).append('\n'));
         try {
             AtomicFiles.createFolder(AtomicFiles.folderOf(file));
-            AtomicFiles.replace(file, (text + PASSED + "\n").getBytes(StandardCharsets.UTF_8));
+            AtomicFiles.replace(file, (text + end + "\n").getBytes(StandardCharsets.UTF_8));
         } catch (UncheckedIOException readOnly) {
             // the next process checks again
         }

@@ -18,19 +18,29 @@ import dev.hone.tensor.kernel.KvCache;
 import dev.hone.text.encode.Packed;
 
 /**
- * The results of two tiny models on a device: forward pass, gradients, optimizer steps and cached decoding. The models
- * have heads of size 64 and grouped keys, so that flash attention applies. One has RMS norms, the other one layer norms
- * and a window.
+ * The results of tiny models on a device: forward pass, gradients and cached decoding, and those of {@link GpuOpTrial}.
+ * The models have heads of 64, 128 and 256, for which flash attention has separate kernels. They also have both kinds
+ * of norms, head norms, a window, experts and a recurrent layer.
  *
  * @param results the numbers of each computation, by its name
  */
 record GpuTrial(DType dtype, Map<String, float[]> results) {
     private static final int VOCABULARY = 96;
-    private static final String COMMON = "\"vocab_size\": " + VOCABULARY + ", \"num_hidden_layers\": 2,"
-            + " \"intermediate_size\": 64, \"num_attention_heads\": 4, \"num_key_value_heads\": 2,"
-            + " \"hidden_size\": 256, \"initializer_range\": 0.06, \"max_position_embeddings\": 512}";
-    private static final List<String> CONFIGS = List.of("{\"model_type\": \"llama\", " + COMMON,
-            "{\"model_type\": \"starcoder2\", \"sliding_window\": 5, " + COMMON);
+    private static final String CONFIG = """
+            {"vocab_size": %d, "intermediate_size": 64, "initializer_range": 0.06, "max_position_embeddings": 1024,
+            "model_type": "%s", %s}""";
+    /** Every token uses all experts, because rounding would change a choice between them. */
+    private static final List<Case> CASES = List.of(new Case("starcoder2", 48, """
+            "num_hidden_layers": 2, "hidden_size": 256, "num_attention_heads": 4, "num_key_value_heads": 2,
+            "sliding_window": 5"""), new Case("qwen3_moe", 629, """
+            "num_hidden_layers": 1, "hidden_size": 64, "num_attention_heads": 2, "num_key_value_heads": 1,
+            "head_dim": 128, "num_experts": 3, "num_experts_per_tok": 3, "moe_intermediate_size": 32"""),
+            new Case("llama", 200, """
+                    "num_hidden_layers": 1, "hidden_size": 64, "num_attention_heads": 2, "num_key_value_heads": 2,
+                    "head_dim": 256"""), new Case("granitemoehybrid", 120, """
+                    "num_hidden_layers": 2, "hidden_size": 64, "num_attention_heads": 1, "num_key_value_heads": 1,
+                    "layer_types": ["mamba", "attention"], "num_local_experts": 0, "shared_intermediate_size": 64,
+                    "attention_multiplier": 0.125, "mamba_n_heads": 4, "mamba_d_head": 32, "mamba_d_state": 16"""));
     /** The longest prompt outgrows the room of the cache and the rotary table while it is decoded. */
     private static final int[] PROMPTS = {252, 7, 30};
     private static final int DECODE_STEPS = 8;
@@ -38,27 +48,34 @@ record GpuTrial(DType dtype, Map<String, float[]> results) {
     private static final double WIDE_TOLERANCE = 1e-3;
     static final double NARROW_TOLERANCE = 0.06;
 
+    /** @param tokens in the training batch; all but 29 form one sequence */
+    private record Case(String family, int tokens, String settings) {}
+
     /** Computes all results with the kernels that {@link Kernels#of} returns. */
     static GpuTrial run(Device device, DType dtype) {
         GpuTrial trial = new GpuTrial(dtype, new LinkedHashMap<>());
-        for (int i = 0; i < CONFIGS.size(); i++) {
-            try (Decoder model = Decoder.random(HubConfig.parse(CONFIGS.get(i)), 1, dtype, device);
+        for (Case each : CASES) {
+            HubConfig config = HubConfig
+                    .parse(String.format(Locale.ROOT, CONFIG, VOCABULARY, each.family, each.settings));
+            try (Decoder model = Decoder.random(config, 1, dtype, device);
                     Scope scope = Scope.open()) {
-                trial.train(model, " of model " + (i + 1));
-                trial.decode(model, " of model " + (i + 1));
+                trial.train(model, each.tokens, " of a tiny " + each.family);
+                trial.decode(model, " of a tiny " + each.family);
             }
         }
         trial.optimize(device);
+        new GpuOpTrial(device, dtype, trial.results).run();
         return trial;
     }
 
     private static int[] tokens(int seed, int count) { return new Random(seed).ints(count, 0, VOCABULARY).toArray(); }
 
     /** Two answers that share a prompt, and a separate sequence. */
-    private void train(Decoder model, String name) {
-        float[] weights = new float[48];
+    private void train(Decoder model, int tokens, String name) {
+        float[] weights = new float[tokens];
         Arrays.fill(weights, 1);
-        Packed packed = new Packed(tokens(0, weights.length), new int[]{0, 20, 29, 48}, weights, new int[]{-1, 0, -1},
+        Packed packed = new Packed(tokens(0, weights.length), new int[]{0, 20, 29, tokens}, weights,
+                new int[]{-1, 0, -1},
                 new int[]{0, 11, 0});
         TokenBatch rows = TokenBatch.of(packed, VOCABULARY, model.device());
         Tape tape = Tape.gradients();
@@ -76,7 +93,9 @@ record GpuTrial(DType dtype, Map<String, float[]> results) {
                 .put("gradient for the " + (vectors ? "norms" : "matrices") + name, joined(all)));
     }
 
-    private static Tensor gradient(Parameter parameter) { return parameter.gradient().orElseThrow(); }
+    private static Tensor gradient(Parameter parameter) {
+        return parameter.gradient().orElseGet(() -> Tensors.zerosLike(parameter.value()));
+    }
 
     private static float[] joined(List<Tensor> tensors) {
         return Tensors.cat(tensors.stream().map(each -> each.reshape(-1).to(DType.FLOAT32)).toList(), 0).toFloats();
@@ -91,7 +110,7 @@ record GpuTrial(DType dtype, Map<String, float[]> results) {
                 results.put("decode step " + step + name,
                         model.decodeLogits(tokens(step, PROMPTS.length), cache).toFloats());
             }
-            Optional<String> failure = ((KvCache) cache).graphs().failure();
+            Optional<String> failure = cache instanceof KvCache keys ? keys.graphs().failure() : Optional.empty();
             if (failure.isPresent()) { throw new IllegalStateException(failure.get()); }
         }
     }
@@ -119,7 +138,8 @@ record GpuTrial(DType dtype, Map<String, float[]> results) {
             double error = error(each.getValue(), Objects.requireNonNull(expected.results.get(each.getKey())));
             if (!(error <= (dtype == DType.FLOAT32 ? WIDE_TOLERANCE : NARROW_TOLERANCE))) {
                 return Optional.of(String.format(Locale.ROOT, "the %s in %s differs from the CPU's by %.3g %%",
-                        each.getKey(), dtype == DType.FLOAT32 ? "fp32" : "bf16", 100 * error));
+                        each.getKey(), dtype == DType.FLOAT32 ? "fp32" : dtype == DType.FLOAT16 ? "fp16" : "bf16",
+                        100 * error));
             }
         }
         return Optional.empty();

@@ -19,6 +19,7 @@ import dev.hone.tensor.autograd.Ops;
 import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.autograd.Tape;
 import dev.hone.tensor.collective.Collective;
+import dev.hone.tensor.kernel.Kernels;
 
 /**
  * A mixture-of-experts feed-forward (arXiv 1701.06538). Each token uses the experts with the highest router
@@ -66,7 +67,8 @@ record MixtureOfExperts(int layer, ModelSpec.Experts spec, Linear router, Option
 
     /** The host reads the choice of experts, unless they are computed by grouped products that do not wait. */
     @Override public boolean replays(DType dtype, Device device) {
-        return dtype == DType.BFLOAT16 && Gpu.hasGroupedProducts(device) && GroupedExperts.supports(experts);
+        return dtype == DType.BFLOAT16 && Gpu.hasGroupedProducts(device) && Kernels.of(device).groupsProducts()
+                && GroupedExperts.supports(experts);
     }
 
     @Override public Tensor apply(Tape tape, Tensor x, Mixer.Context context, Optional<RouterLoss> loss) {
@@ -74,7 +76,7 @@ record MixtureOfExperts(int layer, ModelSpec.Experts spec, Linear router, Option
     }
 
     /** Whether it is faster to compute all experts together than one after another. */
-    boolean groups(Tensor x) { return !x.device().isCpu() && GroupedExperts.supports(experts); }
+    boolean groups(Tensor x) { return Kernels.of(x.device()).groupsProducts() && GroupedExperts.supports(experts); }
 
     /** @param grouped see {@link #groups} */
     Tensor apply(Tape tape, Tensor x, Optional<RouterLoss> loss, boolean grouped) {

@@ -7,6 +7,9 @@ import dev.hone.tensor.Tensor;
 import dev.hone.tensor.autograd.Ops;
 import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.autograd.Tape;
+import dev.hone.tensor.fused.FusedOps;
+import dev.hone.tensor.kernel.AttentionShape;
+import dev.hone.tensor.kernel.Kernels;
 
 /**
  * A normalisation with weights [D].
@@ -28,6 +31,25 @@ public record NormLayer(ModuleWeight weight, Optional<ModuleWeight> bias, boolea
         return rms
                 ? Ops.rmsNorm(tape, x, weight.now(), constant, epsilon)
                 : Ops.layerNorm(tape, x, weight.now(), bias.map(ModuleWeight::now), epsilon);
+    }
+
+    /** Normalises each query head and key head of qkv in one op; empty if the device has none for these heads. */
+    public static Optional<Tensor> fusedHeads(Tape tape, Tensor qkv, AttentionShape shape, NormLayer queries,
+            NormLayer keys) {
+        if (!queries.rms) { return Optional.empty(); }
+        List<Parameter> weights = List.of(queries.weight.now(), keys.weight.now());
+        boolean trainable = weights.stream().anyMatch(Parameter::trainable);
+        Optional<Kernels.Result> fused = Kernels.of(qkv.device()).fusedHeadNorms(qkv, shape,
+                new FusedOps.HeadNorms(weights.getFirst().value(), weights.getLast().value(), queries.constant,
+                        queries.epsilon, trainable));
+        if (fused.isEmpty() || !trainable && !tape.requiresGrad(qkv)) { return fused.map(Kernels.Result::value); }
+        return Optional.of(tape.record(fused.get().value(), gradient -> {
+            List<Tensor> by = fused.get().gradient().apply(gradient);
+            for (int i = 0; i < weights.size(); i++) {
+                if (weights.get(i).trainable()) { weights.get(i).accumulate(by.get(1 + i)); }
+            }
+            tape.addGradient(qkv, by.getFirst());
+        }));
     }
 
     Stream<ModuleWeight> helds() { return Stream.concat(Stream.of(weight), bias.stream()); }

@@ -74,8 +74,22 @@ record AttentionMixer(ModelSpec model, int index, LayerSpec.SelfAttention spec, 
     }
 
     /** Whether attention reads the result of the projection as it is. */
-    private boolean isPlain() {
-        return headNorms.isEmpty() && sinks.isEmpty() && indexer.isEmpty() && !spec.gated()
+    private boolean isPlain() { return headNorms.isEmpty() && changesOnlyNorms(); }
+
+    /** Normalises all heads in one op, if the device has one and no other layer reads the keys. */
+    private Optional<Tensor> fusedNorms(Tape tape, Tensor qkv) {
+        if (model.attention().headNorm() != ModelSpec.HeadNorm.EACH || !changesOnlyNorms()) { return Optional.empty(); }
+        for (LayerSpec later : model.layers().subList(Math.min(index + 1, model.layers().size()),
+                model.layers().size())) {
+            if (later.mixer().orElse(null) instanceof LayerSpec.SelfAttention other && other.source() == index) {
+                return Optional.empty();
+            }
+        }
+        return NormLayer.fusedHeads(tape, qkv, shape, headNorms.getFirst(), headNorms.getLast());
+    }
+
+    private boolean changesOnlyNorms() {
+        return sinks.isEmpty() && indexer.isEmpty() && !spec.gated()
                 && spec.queryScale().isEmpty()
                 && spec.values() == LayerSpec.Values.PROJECTED && spec.source() == index;
     }
@@ -83,6 +97,8 @@ record AttentionMixer(ModelSpec model, int index, LayerSpec.SelfAttention spec, 
     @Override public Tensor mix(Tape tape, Tensor x, Context context) {
         Tensor projected = projection.apply(tape, x);
         if (isPlain()) { return attend(tape, projected, context); }
+        Optional<Tensor> normalised = fusedNorms(tape, projected);
+        if (normalised.isPresent()) { return attend(tape, normalised.get(), context); }
         long width = (long) shape.heads() * shape.size();
         List<Tensor> parts = RowOps.split(tape, projected, blocks(spec, shape, index));
         tape.free(projected);

@@ -26,8 +26,7 @@ import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
 import dev.hone.tensor.autograd.Tape;
 import dev.hone.tensor.kernel.DecodeCache;
-import dev.hone.tensor.quantised.PackedMatrix;
-import dev.hone.tensor.quantised.PackedWeight;
+import dev.hone.tensor.kernel.Kernels;
 import dev.hone.tensor.safetensors.SafetensorsEntry;
 import dev.hone.tensor.safetensors.SafetensorsFile;
 import dev.hone.tensor.safetensors.SafetensorsWriter;
@@ -86,25 +85,26 @@ class PackedModelTest {
             model.prefill(List.of(IDS), cache);
             Tensor exact = model.decodeLogits(new int[]{3}, cache);
             cache.truncate(0, IDS.length);
-            long before = dequantisedRows(model);
             try (PrepackedWeights _ = PrepackedWeights.of(model, 1, 0)) {
                 assertThat(model.modules().linears()).filteredOn(linear -> linear.dense().isEmpty()).isNotEmpty()
                         .allMatch(linear -> linear.isLaidOut() && linear.layoutBytes() == 0);
+                Tensor found = ScopedValue.where(Kernels.TRIED, withoutDequantising())
+                        .call(() -> model.decodeLogits(new int[]{3}, cache));
                 // each of up to 16 products in a row adds noise of at most 0.75 / 4095
-                assertThat(error(model.decodeLogits(new int[]{3}, cache), exact)).isLessThan(16 * 0.75 / 4095);
+                assertThat(error(found, exact)).isLessThan(16 * 0.75 / 4095);
             }
-            assertThat(dequantisedRows(model) - before).as("only the token's embedding").isLessThanOrEqualTo(1);
             assertThat(bytes(model)).isEqualTo(bytes);
         }
     }
 
-    private static long dequantisedRows(Decoder model) {
-        Stream<PackedWeight> dense = model.modules().own().stream()
-                .flatMap(parameter -> parameter.value().withCompact(PackedWeight.class::cast).stream());
-        return Stream
-                .concat(dense,
-                        model.quantised().stream().map(weight -> PackedWeight.of(weight.matrices()).orElseThrow()))
-                .flatMap(weight -> weight.parts().stream()).mapToLong(PackedMatrix::dequantisedRows).sum();
+    /** Kernels without the ops that may make a dense copy of a matrix. */
+    private static Kernels withoutDequantising() {
+        Kernels usual = Kernels.of(Device.CPU);
+        return (Kernels) java.lang.reflect.Proxy.newProxyInstance(Kernels.class.getClassLoader(),
+                new Class<?>[]{Kernels.class}, (_, method, arguments) -> {
+                    assertThat(method.getName()).isNotIn("dequantise", "quantisedProduct");
+                    return method.invoke(usual, arguments);
+                });
     }
 
     @ParameterizedTest

@@ -8,6 +8,7 @@ import dev.hone.tensor.Device;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
+import dev.hone.tensor.kernel.Kernels;
 import dev.hone.text.tokenizer.TokenSet;
 
 /**
@@ -35,18 +36,22 @@ public record DeviceSampler(Sampling sampling, boolean keepsSupport) {
     /** Like {@link #choose}, but returns empty values for rows with scores that are not finite. */
     public List<Optional<Choice>> tryChoose(Tensor scores, List<Question> questions) {
         try (Scope scope = Scope.open()) {
-            Tensor wide = scores.to(DType.FLOAT32);
-            Tensor left = withoutBanned(wide, questions);
-            Tensor kept = sampling.greedy() ? left : filtered(scaled(left).softmax(1)).to(DType.FLOAT64);
-            Tensor tokens = (sampling.greedy() ? left.argmax(1) : draw(kept, questions)).unsqueeze(1);
-            Tensor own = scaled(wide);
-            double[] read = Tensors.cat(Stream.of(tokens, kept.gather(1, tokens).div(kept.sum(1, true)).log(),
-                    own.gather(1, tokens).sub(own.logSumExp(1, true))).map(each -> each.to(DType.FLOAT64)).toList(), 1)
-                    .toDoubles(); // the only transfer, unless supports are stored
+            Tensor allowed = withoutBanned(scores, questions);
+            Optional<Tensor> kept = Optional.empty();
+            if (!sampling.greedy() && (!sampling.unfiltered() || keepsSupport && allowed != scores)) {
+                kept = Optional.of(filtered(scaled(allowed).softmax(1)));
+                allowed = scores.maskedFill(kept.get().eq(0), Double.NEGATIVE_INFINITY);
+            }
+            double[] read = sample(allowed, scores, questions).toDoubles(); // the only transfer, unless supports are stored
             List<TokenSet> supports = supports(kept, read, questions);
             return IntStream.range(0, questions.size()).mapToObj(row -> choice(Arrays.copyOfRange(read, 3 * row,
                     3 * row + 3), questions.get(row), supports.get(row), scores.size(1))).toList();
         }
+    }
+
+    private Tensor sample(Tensor allowed, Tensor policy, List<Question> questions) {
+        return Kernels.of(policy.device()).sample(allowed, policy, sampling.temperature(),
+                questions.stream().mapToDouble(Question::uniform).toArray());
     }
 
     /** @param read token, log-prob after filters (unless greedy), log-prob under the policy */
@@ -58,15 +63,17 @@ public record DeviceSampler(Sampling sampling, boolean keepsSupport) {
     }
 
     /** The tokens that could be sampled in each row: those with a probability after all filters. */
-    private List<TokenSet> supports(Tensor kept, double[] read, List<Question> questions) {
+    private List<TokenSet> supports(Optional<Tensor> probabilities, double[] read, List<Question> questions) {
+        if (sampling.greedy() && keepsSupport) {
+            return IntStream.range(0, questions.size()).mapToObj(row -> TokenSet.of((int) read[3 * row])).toList();
+        }
+        if (probabilities.isEmpty()) { return Collections.nCopies(questions.size(), TokenSet.ALL); }
+        Tensor kept = probabilities.get();
         int vocabulary = Math.toIntExact(kept.size(1));
         boolean[] whole = new boolean[questions.size()];
         for (int row = 0; row < whole.length; row++) {
             whole[row] = !keepsSupport || sampling.unfiltered()
                     && questions.get(row).banned().size(vocabulary) == 0 || Double.isNaN(read[3 * row + 2]);
-        }
-        if (sampling.greedy() && keepsSupport) {
-            return IntStream.range(0, whole.length).mapToObj(row -> TokenSet.of((int) read[3 * row])).toList();
         }
         if (IntStream.range(0, whole.length).allMatch(row -> whole[row])) {
             return Collections.nCopies(whole.length, TokenSet.ALL);
@@ -89,12 +96,12 @@ public record DeviceSampler(Sampling sampling, boolean keepsSupport) {
         if (places.length == 0) { return scores; }
         Device device = scores.device();
         return scores.reshape(-1).scatter(0, Tensors.of(places).to(device),
-                Tensors.full(Double.NEGATIVE_INFINITY, DType.FLOAT32, places.length).to(device)).view(scores.shape());
+                Tensors.full(Double.NEGATIVE_INFINITY, scores.dtype(), places.length).to(device)).view(scores.shape());
     }
 
     /** The scores divided by the temperature, with a maximum of 0. */
     private Tensor scaled(Tensor scores) {
-        return scores.sub(scores.max(1, true)).div(sampling.greedy() ? 1 : sampling.temperature());
+        return scores.to(DType.FLOAT32).sub(scores.max(1, true)).div(sampling.temperature());
     }
 
     /** [N, V] probabilities, with 0 for tokens that a filter removes. */
@@ -112,17 +119,6 @@ public record DeviceSampler(Sampling sampling, boolean keepsSupport) {
             kept = kept.maskedFill(beyond.scatter(1, falling.indices(), beyond), 0);
         }
         return sampling.minP() > 0 ? kept.maskedFill(kept.lt(kept.max(1, true).mul(sampling.minP())), 0) : kept;
-    }
-
-    /**
-     * [N] tokens, sampled by inverting the cumulative distribution in the order of ids: the first possible token whose
-     * sum exceeds the random number.
-     */
-    private static Tensor draw(Tensor weights, List<Question> questions) {
-        Tensor uniform = Tensors.of(questions.stream().mapToDouble(Question::uniform).toArray(), questions.size(), 1)
-                .to(weights.device());
-        Tensor sums = weights.cumsum(1);
-        return sums.gt(last(sums).mul(uniform)).mul(weights.gt(0)).to(DType.UINT8).argmax(1);
     }
 
     private static Tensor last(Tensor sums) { return sums.narrow(1, sums.size(1) - 1, 1); }

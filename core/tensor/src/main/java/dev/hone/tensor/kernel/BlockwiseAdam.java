@@ -16,7 +16,7 @@ import dev.hone.tensor.quantised.CodeBook;
  * AdamW with 8-bit moments (arXiv 2110.02861). Each block of 256 numbers has its largest magnitude in float32 and one
  * byte per number, the nearest level of a {@link CodeBook}. A step decodes a block, updates it in float32 and encodes
  * it again, so that the moments take about two bytes per weight. On the CPU, each block stays in the processor's L1
- * cache during its update. Other devices use plain ops.
+ * cache during its update. A GPU has a kernel that does the same.
  *
  * <p>Blocks are independent, so the result is the same to the last bit for any number of threads and any division of
  * the work.

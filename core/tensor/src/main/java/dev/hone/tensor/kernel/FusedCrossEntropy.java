@@ -8,7 +8,7 @@ import dev.hone.tensor.TokenStatistic;
 /**
  * Log-probs, entropy and other statistics of logits for one target token per row, and the gradient of the logits. On
  * the CPU, the logits are read twice and overwritten once (the idea of Liger's fused cross-entropy, arXiv 2410.10989).
- * Other devices and float64 use plain ops.
+ * A GPU does the same with two kernels; float64 uses plain ops.
  */
 public final class FusedCrossEntropy {
     /** The logit of a token outside the support. Its probability is 0 in every type, and no statistic becomes NaN. */

@@ -4,10 +4,12 @@ import module java.base;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.FastPath;
+import dev.hone.tensor.RandomKey;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
 import dev.hone.tensor.TokenStatistic;
+import dev.hone.tensor.fused.FusedOps;
 import dev.hone.tensor.quantised.Nf4Matrix;
 import dev.hone.tensor.quantised.QuantisedMatrix;
 
@@ -96,6 +98,35 @@ public interface Kernels {
 
     /** silu(gate) · up for [gate | up] = x [T, 2F] → [T, F] (arXiv 2002.05202). */
     Result swiglu(Tensor gateUp);
+
+    /** Returns whether the experts of a mixture are multiplied in one op. */
+    default boolean groupsProducts() { return false; }
+
+    /** Normalises the query and key heads of qkv [T, (H + 2·Hkv)·K] in one op; empty if plain ops are used. */
+    default Optional<Result> fusedHeadNorms(Tensor qkv, AttentionShape shape, FusedOps.HeadNorms norms) {
+        return Optional.empty();
+    }
+
+    /**
+     * Draws a token from each row of logits [N, V], by inverting the cumulative distribution in the order of ids.
+     *
+     * @param allowed the policy's logits, with -∞ for tokens that must not be drawn
+     * @param temperature 0 chooses the best token
+     * @return float64 [N, 3]: the token, its log-prob among the allowed tokens, and among all; NaN if a logit is NaN or +∞
+     */
+    Tensor sample(Tensor allowed, Tensor policy, double temperature, double[] uniform);
+
+    /**
+     * One dropout of rows.
+     *
+     * @param kept the only tensor that stays until backward; it has the size of the rows
+     * @param dropped returns the rows after dropout, in the open scope
+     * @param addGradient adds to its first argument the gradient of the rows, from that of the dropped rows
+     */
+    record Dropout(Tensor kept, Supplier<Tensor> dropped, BiConsumer<Tensor, Tensor> addGradient) {}
+
+    /** Draws a dropout of x, which must stay open until backward. */
+    Dropout dropout(Tensor x, double probability, RandomKey random);
 
     /** Creates the attention of packed sequences. */
     Attention attention(Attention.Plan plan);

@@ -4,6 +4,7 @@ import module java.base;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.DecodeGraphs;
 import dev.hone.tensor.Device;
+import dev.hone.tensor.Gpu;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
@@ -145,6 +146,7 @@ public final class KvCache extends DecodeCache {
             replace(keys, layer, this::emptyKeys, slots, kept, tile);
             replace(values, layer, this::emptyValues, slots, kept, 1);
         }
+        Gpu.releaseMemory(device);
     }
 
     /**

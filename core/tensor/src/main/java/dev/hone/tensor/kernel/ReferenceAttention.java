@@ -11,6 +11,7 @@ import dev.hone.tensor.RandomKey;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
+import dev.hone.tensor.fused.FusedOps;
 
 /**
  * {@link Attention} in plain ops, which libtorch differentiates. Heads are split and rotated for all rows at once. A
@@ -21,6 +22,7 @@ final class ReferenceAttention implements Attention {
     private final Mix mix;
     private final Optional<Filling> filling;
     private final long weights;
+    private final Optional<FusedOps.Rotary> rotary;
     private final Optional<Rotation.Tables> rotation;
 
     /** Computes softmax(q kᵀ) v for all sequences. */
@@ -54,26 +56,43 @@ final class ReferenceAttention implements Attention {
     }
 
     /** @param weights number of attention weights that the mix keeps for backward */
-    ReferenceAttention(Plan plan, long weights, Mix mix) {
+    ReferenceAttention(Plan plan, long weights, Mix mix, Optional<FusedOps.Rotary> rotary) {
+        this.rotary = rotary;
         this.plan = plan;
         this.mix = mix;
         this.filling = plan.slots().map(slots -> Filling.of(plan, slots));
         this.weights = weights;
-        this.rotation = plan.rotation().map(turn -> turn.tables(plan.shape().size()));
+        this.rotation = plan.rotation().filter(_ -> rotary.isEmpty()).map(turn -> turn.tables(plan.shape().size()));
     }
 
     @Override public Kernels.Result attend(Tensor qkv, Call call) {
-        List<Tensor> inputs = new ArrayList<>(List.of(qkv));
-        call.learned().ifPresent(learned -> inputs.addAll(List.of(learned.keys(), learned.values())));
-        return Kernels.Result.of(call.keeps() && weights <= KEPT, inputs, given -> attend(given, call));
+        if (rotary.isEmpty()) {
+            return attend(List.of(qkv), given -> Heads.of(given.getFirst(), plan.shape(), rotation), call);
+        }
+        List<Tensor> parts;
+        try (Tensor rows = qkv.contiguous()) {
+            parts = rotary.get().split(rows);
+        }
+        Kernels.Result mixed = attend(parts, given -> new Heads(given.get(0), given.get(1), given.get(2)), call);
+        parts.forEach(Tensor::close);
+        return new Kernels.Result(mixed.value(), gradient -> {
+            List<Tensor> by = mixed.gradient().apply(gradient);
+            return Stream.concat(Stream.of(rotary.get().gradient(by.subList(0, 3))), by.stream().skip(3)).toList();
+        });
     }
 
-    private Tensor attend(List<Tensor> inputs, Call call) {
-        Heads own = Heads.of(inputs.getFirst(), plan.shape(), rotation);
-        Tensor keys = call.learned().isEmpty() ? own.keys : joined(inputs.get(1), own.keys);
-        Tensor values = call.learned().isEmpty() ? own.values : joined(inputs.get(2), own.values);
+    private Kernels.Result attend(List<Tensor> rows, Function<List<Tensor>, Heads> heads, Call call) {
+        List<Tensor> inputs = new ArrayList<>(rows);
+        call.learned().ifPresent(learned -> inputs.addAll(List.of(learned.keys(), learned.values())));
+        return Kernels.Result.of(call.keeps() && weights <= KEPT, inputs,
+                given -> mixed(heads.apply(given), given.subList(rows.size(), given.size()), call));
+    }
+
+    private Tensor mixed(Heads heads, List<Tensor> learned, Call call) {
+        Tensor keys = learned.isEmpty() ? heads.keys : joined(learned.getFirst(), heads.keys);
+        Tensor values = learned.isEmpty() ? heads.values : joined(learned.getLast(), heads.values);
         filling.ifPresent(slots -> slots.fill(call.layer(), keys, values));
-        return mix.of(own.queries, keys, values, call);
+        return mix.of(heads.queries, keys, values, call);
     }
 
     private static Tensor joined(Tensor learned, Tensor own) {
@@ -112,12 +131,13 @@ final class ReferenceAttention implements Attention {
      *
      * @param newest [B] int64, positions of the new tokens of the whole batch
      */
-    static DecodeAttention decode(KvCache cache, int first, int rows, Optional<Rotation> rotation, Tensor newest) {
+    static DecodeAttention decode(KvCache cache, int first, int rows, Optional<Rotation> rotation,
+            Optional<FusedOps.Rotary> rotary, Tensor newest) {
         AttentionShape shape = cache.shape();
         Tensor own = newest.narrow(0, first, rows);
         Tensor back = Scope.tidy(() -> own.view(rows, 1, 1).sub(Tensors.range(cache.room(), cache.device())));
         Map<Integer, Tensor> masks = masks(back, shape, cache.dtype()); // [B, 1, room]
-        return decode(cache, first, rotation, own, (queries, layer) -> {
+        return decode(cache, first, rotation, rotary, own, (queries, layer) -> {
             KeysValues kept = cache.heads(layer, first, rows);
             Tensor mask = Objects.requireNonNull(masks.get(shape.windows().get(layer)));
             if (shape.scores().fuses()) { return fused(queries, kept, mask, shape); }
@@ -137,9 +157,16 @@ final class ReferenceAttention implements Attention {
      * @param positions [rows] int64, of the new tokens
      * @param mix computes the result [rows, H·K] from the rotated queries [rows, H, K] of a layer
      */
-    static DecodeAttention decode(KvCache cache, int first, Optional<Rotation> rotation, Tensor positions,
+    static DecodeAttention decode(KvCache cache, int first, Optional<Rotation> rotation,
+            Optional<FusedOps.Rotary> rotary, Tensor positions,
             DecodeAttention mix) {
         Tensor places = Scope.tidy(() -> cache.places(first, positions));
+        if (rotary.isPresent() && !cache.separate()) {
+            return (qkv, layer) -> Scope.tidy(() -> {
+                KeysValues all = cache.flat(layer, 0, cache.slots());
+                return mix.attend(rotary.get().splitInto(qkv.contiguous(), all.keys(), all.values(), places), layer);
+            });
+        }
         Optional<Rotation.Tables> tables = rotation.map(turn -> turn.tables(cache.shape().size()));
         return (qkv, layer) -> Scope.tidy(() -> {
             Heads heads = Heads.of(qkv, cache.shape(), tables);
@@ -227,9 +254,12 @@ final class ReferenceAttention implements Attention {
                 int[] rows, Map<Integer, Tensor> masks) {}
 
         private record Size(int queries, int keys) {
-            static Size of(Plan plan, int sequence) {
-                return new Size(SequenceAttention.roundUp(plan.length(sequence)),
-                        SequenceAttention.roundUp(plan.ahead(sequence) + plan.length(sequence)));
+            static Size of(Plan plan, int sequence, Device device) {
+                // Float32 on a CPU needs no kernel for each shape. Other sizes would change the dropout masks of stored runs.
+                boolean fine = device.isCpu() && plan.dtype() == DType.FLOAT32 && !plan.causal() && plan.dropout() == 0;
+                IntUnaryOperator rounded = fine ? rows -> Math.ceilDiv(rows, 8) * 8 : SequenceAttention::roundUp;
+                return new Size(rounded.applyAsInt(plan.length(sequence)),
+                        rounded.applyAsInt(plan.ahead(sequence) + plan.length(sequence)));
             }
         }
 
@@ -237,7 +267,7 @@ final class ReferenceAttention implements Attention {
             this.plan = plan;
             Map<Size, List<Integer>> bySize = new LinkedHashMap<>();
             IntStream.range(0, plan.sequences()).filter(n -> plan.length(n) > 0)
-                    .forEach(n -> bySize.computeIfAbsent(Size.of(plan, n), none -> new ArrayList<>()).add(n));
+                    .forEach(n -> bySize.computeIfAbsent(Size.of(plan, n, device), none -> new ArrayList<>()).add(n));
             bySize.forEach((size, sequences) -> {
                 int most = (int) Math.max(1, MOST / ((long) plan.shape().heads() * size.queries * size.keys));
                 for (int first = 0; first < sequences.size(); first += most) {

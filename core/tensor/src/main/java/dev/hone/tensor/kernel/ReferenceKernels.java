@@ -4,10 +4,12 @@ import module java.base;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.Native;
+import dev.hone.tensor.RandomKey;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
 import dev.hone.tensor.TokenStatistic;
+import dev.hone.tensor.fused.FusedOps;
 import dev.hone.tensor.kernel.ReferenceAttention.Padded;
 import dev.hone.tensor.quantised.QuantisedMatrix;
 import org.bytedeco.pytorch.global.torch;
@@ -16,6 +18,7 @@ import org.bytedeco.pytorch.global.torch;
  * {@link Kernels} in plain libtorch ops, for every device and type. The other implementations are compared with it.
  */
 class ReferenceKernels implements Kernels {
+    private static final double LOWEST_HALF = -65_504;
     /** Number of squares that are added in float32 before float64 adds the sums. */
     private static final long ROW = 16_384;
     /** Piece size on the CPU. Intermediate results of several elementwise ops stay in the processor cache. */
@@ -32,7 +35,7 @@ class ReferenceKernels implements Kernels {
     /**
      * As {@link #FORWARD}, for the gradient. It is larger, because each piece of the weight updates the whole gradient.
      */
-    private static final long BACKWARD = 16;
+    static final long BACKWARD = 16;
 
     final Device device;
 
@@ -68,8 +71,14 @@ class ReferenceKernels implements Kernels {
         });
     }
 
+    @Override public Dropout dropout(Tensor x, double probability, RandomKey random) {
+        Tensor mask = random.dropout(probability, x);
+        return new Dropout(mask, () -> x.mul(mask), (sum, gradient) -> sum.addInPlace(gradient.mul(mask)));
+    }
+
     @Override public Attention attention(Attention.Plan plan) {
-        return new ReferenceAttention(plan, Padded.weights(plan), new Padded(plan, device));
+        return new ReferenceAttention(plan, Padded.weights(plan), new Padded(plan, device),
+                rotary(plan.shape(), plan.rotation()));
     }
 
     @Override public KvCache cache(AttentionShape shape, int slots, int capacity, int before, DType dtype) {
@@ -79,8 +88,11 @@ class ReferenceKernels implements Kernels {
     @Override
     public DecodeAttention decodeAttention(KvCache cache, int first, int rows, Optional<Rotation> rotation,
             Tensor newest) {
-        return ReferenceAttention.decode(cache, first, rows, rotation, newest);
+        return ReferenceAttention.decode(cache, first, rows, rotation, rotary(cache.shape(), rotation), newest);
     }
+
+    /** Returns the op that splits and rotates heads; empty if plain ops are used. */
+    Optional<FusedOps.Rotary> rotary(AttentionShape shape, Optional<Rotation> rotation) { return Optional.empty(); }
 
     @Override public FusedCrossEntropy.Statistics statistics(Tensor scores, Tensor targets) {
         return composedStatistics(scores, targets, TokenStatistic.ALL);
@@ -124,6 +136,33 @@ class ReferenceKernels implements Kernels {
         return gradient.to(scores.dtype());
     }
 
+    @Override public Tensor sample(Tensor allowed, Tensor policy, double temperature, double[] uniform) {
+        Tensor some = scaled(allowed, temperature);
+        Tensor weights = some.exp();
+        Tensor tokens = (temperature == 0 ? allowed.argmax(1) : draw(weights, uniform)).unsqueeze(1);
+        Tensor logProbs = some.gather(1, tokens).sub(weights.sum(1, true).log());
+        Tensor whole = logProbs;
+        if (policy != allowed) {
+            Tensor all = scaled(policy, temperature);
+            whole = all.gather(1, tokens).sub(all.exp().sum(1, true).log());
+        }
+        return Tensors.cat(Stream.of(tokens, logProbs, whole).map(each -> each.to(DType.FLOAT64)).toList(), 1);
+    }
+
+    /** The logits in float32, divided by the temperature, with a maximum of 0. */
+    private static Tensor scaled(Tensor logits, double temperature) {
+        Tensor shifted = logits.sub(logits.max(1, true).to(DType.FLOAT32));
+        return temperature == 0 || temperature == 1 ? shifted : shifted.div(temperature);
+    }
+
+    /** The first possible token of each row whose cumulative weight exceeds the random share. */
+    private static Tensor draw(Tensor weights, double[] uniform) {
+        Tensor sums = weights.to(DType.FLOAT64).cumsum(1);
+        Tensor share = sums.narrow(1, sums.size(1) - 1, 1)
+                .mul(Tensors.of(uniform, uniform.length, 1).to(weights.device()));
+        return sums.gt(share).mul(weights.gt(0)).to(DType.UINT8).argmax(1);
+    }
+
     @Override public Tensor restricted(Tensor scores, FusedCrossEntropy.Support support, double outside) {
         int width = Math.toIntExact(scores.size(1));
         LongStream.Builder some = LongStream.builder();
@@ -134,7 +173,7 @@ class ReferenceKernels implements Kernels {
                     () -> whole.add(start / width));
         }
         Tensor all = Tensors.empty(scores.dtype(), device, scores.shape());
-        all.fill(outside);
+        all.fill(scores.dtype() == DType.FLOAT16 ? Math.max(outside, LOWEST_HALF) : outside);
         copy(scores, all, whole.build().toArray());
         copy(scores.reshape(-1), all.view(-1), some.build().toArray());
         return all;

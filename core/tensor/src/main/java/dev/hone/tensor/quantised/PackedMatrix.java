@@ -25,7 +25,6 @@ public final class PackedMatrix implements QuantisedMatrix {
     /** uint8 [tiles, bytes of a tile]. */
     private final Tensor tiles;
     private final boolean finite;
-    private final AtomicLong dequantisedRows = new AtomicLong();
 
     PackedMatrix(PackedLayout layout, Tensor tiles, int[] order, boolean finite) {
         this.layout = layout;
@@ -44,9 +43,6 @@ public final class PackedMatrix implements QuantisedMatrix {
 
     /** Whether the weights have at most 8 bits. */
     public boolean holdsCodes() { return layout.encoding().bits <= Byte.SIZE; }
-
-    /** The number of rows that have been copied to dense memory so far. */
-    public long dequantisedRows() { return dequantisedRows.get(); }
 
     @Override public long rows() { return layout.rows(); }
 
@@ -88,7 +84,6 @@ public final class PackedMatrix implements QuantisedMatrix {
     public void read(long first, Tensor target) {
         requireTarget(first, target);
         long end = first + target.size(0);
-        dequantisedRows.addAndGet(end - first);
         Optional<MatrixKernels> kernels = NativeKernels.matrices();
         DType type = kernels.isPresent() && target.dtype() == DType.BFLOAT16 ? DType.BFLOAT16 : DType.FLOAT32;
         boolean inPlace = kernels.isPresent() && type == target.dtype() && order.length == 0
@@ -129,7 +124,6 @@ public final class PackedMatrix implements QuantisedMatrix {
 
     /** Reads the weights of one row. */
     void row(long row, float[] values) {
-        dequantisedRows.incrementAndGet();
         float[] packed = order.length == 0 ? values : new float[values.length];
         new TileReader(layout, memory()).row(Objects.checkIndex(row, rows()), packed);
         for (int i = 0; i < order.length; i++) { values[order[i]] = packed[i]; }

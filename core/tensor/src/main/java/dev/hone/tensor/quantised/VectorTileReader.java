@@ -100,30 +100,30 @@ final class VectorTileReader extends TileReader {
     }
 
     private void four(float[] x, int first, int count, int lane, float[] sums, int to) {
-        FloatVector a = FloatVector.zero(FLOATS);
-        FloatVector b = a;
-        FloatVector c = a;
-        FloatVector d = a;
-        FloatVector e = a;
-        FloatVector f = a;
-        FloatVector g = a;
-        FloatVector h = a;
+        FloatVector even0 = FloatVector.zero(FLOATS);
+        FloatVector odd0 = even0;
+        FloatVector even1 = even0;
+        FloatVector odd1 = even0;
+        FloatVector even2 = even0;
+        FloatVector odd2 = even0;
+        FloatVector even3 = even0;
+        FloatVector odd3 = even0;
         int stride = layout.paddedColumns();
         for (int i = 0; i < count; i += 2) {
             FloatVector even = FloatVector.fromArray(FLOATS, panel, i * TILE + lane);
             FloatVector odd = FloatVector.fromArray(FLOATS, panel, (i + 1) * TILE + lane);
-            a = FloatVector.broadcast(FLOATS, x[first + i]).fma(even, a);
-            b = FloatVector.broadcast(FLOATS, x[first + i + 1]).fma(odd, b);
-            c = FloatVector.broadcast(FLOATS, x[first + stride + i]).fma(even, c);
-            d = FloatVector.broadcast(FLOATS, x[first + stride + i + 1]).fma(odd, d);
-            e = FloatVector.broadcast(FLOATS, x[first + 2 * stride + i]).fma(even, e);
-            f = FloatVector.broadcast(FLOATS, x[first + 2 * stride + i + 1]).fma(odd, f);
-            g = FloatVector.broadcast(FLOATS, x[first + 3 * stride + i]).fma(even, g);
-            h = FloatVector.broadcast(FLOATS, x[first + 3 * stride + i + 1]).fma(odd, h);
+            even0 = FloatVector.broadcast(FLOATS, x[first + i]).fma(even, even0);
+            odd0 = FloatVector.broadcast(FLOATS, x[first + i + 1]).fma(odd, odd0);
+            even1 = FloatVector.broadcast(FLOATS, x[first + stride + i]).fma(even, even1);
+            odd1 = FloatVector.broadcast(FLOATS, x[first + stride + i + 1]).fma(odd, odd1);
+            even2 = FloatVector.broadcast(FLOATS, x[first + 2 * stride + i]).fma(even, even2);
+            odd2 = FloatVector.broadcast(FLOATS, x[first + 2 * stride + i + 1]).fma(odd, odd2);
+            even3 = FloatVector.broadcast(FLOATS, x[first + 3 * stride + i]).fma(even, even3);
+            odd3 = FloatVector.broadcast(FLOATS, x[first + 3 * stride + i + 1]).fma(odd, odd3);
         }
-        a.add(b).add(FloatVector.fromArray(FLOATS, sums, to)).intoArray(sums, to);
-        c.add(d).add(FloatVector.fromArray(FLOATS, sums, to + TILE)).intoArray(sums, to + TILE);
-        e.add(f).add(FloatVector.fromArray(FLOATS, sums, to + 2 * TILE)).intoArray(sums, to + 2 * TILE);
-        g.add(h).add(FloatVector.fromArray(FLOATS, sums, to + 3 * TILE)).intoArray(sums, to + 3 * TILE);
+        even0.add(odd0).add(FloatVector.fromArray(FLOATS, sums, to)).intoArray(sums, to);
+        even1.add(odd1).add(FloatVector.fromArray(FLOATS, sums, to + TILE)).intoArray(sums, to + TILE);
+        even2.add(odd2).add(FloatVector.fromArray(FLOATS, sums, to + 2 * TILE)).intoArray(sums, to + 2 * TILE);
+        even3.add(odd3).add(FloatVector.fromArray(FLOATS, sums, to + 3 * TILE)).intoArray(sums, to + 3 * TILE);
     }
 }

@@ -40,7 +40,7 @@ class KvCacheMemoryTest {
 
     private static float[] next(KvCache cache, Tensor qkv, int layer) {
         return ReferenceAttention
-                .decode(cache, 0, cache.batch(), Optional.empty(), Tensors.indices(cache.newest()))
+                .decode(cache, 0, cache.batch(), Optional.empty(), Optional.empty(), Tensors.indices(cache.newest()))
                 .attend(qkv, layer).toFloats();
     }
 

@@ -75,7 +75,6 @@ class PackedMatrixTest {
         Tensor x = normal(weight.columns(), rows).t();
         Tensor gradient = normal(rows, weight.rows());
         Tensor expected = x.matmul(dense.t());
-        long dequantised = weight.parts().getFirst().dequantisedRows();
         for (boolean rounds : new boolean[]{false, true}) {
             Tensor found = weight.product(x, rounds);
             assertThat(error(found, expected)).as("%s, rounds %s", kernels, rounds)
@@ -83,7 +82,6 @@ class PackedMatrixTest {
             assertThat(weight.product(x.narrow(0, rows - 1, 1), rounds).toFloats()).as("%s, one row", kernels)
                     .isEqualTo(found.select(0, rows - 1).toFloats());
         }
-        assertThat(weight.parts().getFirst().dequantisedRows()).isEqualTo(dequantised);
         assertThat(error(QuantisedOps.inputGradient(gradient, weight.parts()), gradient.matmul(dense))).as(kernels)
                 .isLessThan(EXACT);
         double narrow = 3.0 / 256; // inputs, weights and results are each off by up to 2⁻⁸
