@@ -1,7 +1,7 @@
 package dev.hone.model.head;
 
 import module java.base;
-import dev.hone.model.ModelSpec;
+import dev.hone.model.LayerSpec;
 import dev.hone.model.TokenBatch;
 import dev.hone.model.backbone.Backbone;
 import dev.hone.text.encode.Encoded;
@@ -39,9 +39,9 @@ public record PrefixSharing(int repeatsPerToken) {
      */
     public static PrefixSharing training(Backbone model) {
         if (!model.sharesPrefixes(false)) { return NONE; }
-        return new PrefixSharing(model.spec().architecture() instanceof ModelSpec.Architecture.Transformer
-                ? WITH_ATTENTION
-                : WITH_RECURRENCE);
+        boolean attends = model.spec().layers().stream().flatMap(layer -> layer.mixer().stream())
+                .allMatch(LayerSpec.SelfAttention.class::isInstance);
+        return new PrefixSharing(attends ? WITH_ATTENTION : WITH_RECURRENCE);
     }
 
     /** For passes without gradients. */
