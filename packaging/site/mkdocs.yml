@@ -18,10 +18,14 @@ validation:
   links: {not_found: warn, anchors: warn, unrecognized_links: warn}
 nav:
   - Home: index.md
+  - All pages: contents.md
   - Start:
       - Install: install.md
       - Java: java.md
-      - Common questions: questions.md
+      - Teach facts or a format: guide-facts.md
+      - Learn from preferences: guide-preferences.md
+      - Learn from a reward: guide-rewards.md
+      - Ship the result: guide-shipping.md
       - Recipes: recipes.md
       - Choose a method: choosing.md
       - Data: data.md
@@ -30,6 +34,7 @@ nav:
       - Reasoning and tool calls: replies.md
   - Train:
       - A run: training.md
+      - The verdict: verdict.md
       - Preferences and reward models: preferences.md
       - Reinforcement learning: reinforcement-learning.md
       - Rewards: rewards.md
@@ -50,6 +55,7 @@ nav:
       - Models: models.md
       - Hub: hub.md
       - GGUF, llama.cpp, Ollama: gguf.md
+      - Generate and chat: generate.md
       - HTTP server: serve.md
       - Runs in the browser: board.md
       - Annotating answers: annotate.md
@@ -60,6 +66,7 @@ nav:
       - LLaMA-Factory: from-llama-factory.md
       - axolotl: from-axolotl.md
       - OpenRLHF: from-openrlhf.md
+      - Other systems: from-others.md
   - 中文:
       - 快速上手: zh-CN/first-steps.md
   - Reference:
@@ -72,11 +79,10 @@ nav:
       - Troubleshooting: troubleshooting.md
       - Results: results.md
       - Performance: performance.md
-      - CPU kernels: kernels.md
+      - Kernels: kernels.md
       - Architecture: architecture.md
       - Contributing: contributing.md
       - Java API: api/index.html
 not_in_nav: |
   /objectives/*.md
   /source/**
-  trl.md

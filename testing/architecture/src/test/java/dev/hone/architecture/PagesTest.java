@@ -90,6 +90,14 @@ class PagesTest {
     private static PrintStream silent() { return new PrintStream(OutputStream.nullOutputStream()); }
 
     @Test
+    void theIndexAndTheSiteListEveryPage() {
+        String index = Project.read(Project.root().resolve("docs/contents.md")) + "(contents.md)";
+        String site = Project.read(Project.root().resolve("packaging/site/mkdocs.yml"));
+        assertThat(pages().filter(page -> page.getParent().endsWith("docs")).map(Path::getFileName))
+                .allMatch(name -> index.contains("(" + name + ")") && site.contains(" " + name));
+    }
+
+    @Test
     void theReadmeIsReadInOneSitting() {
         assertThat(Project.read(Project.root().resolve("README.md")).lines()).hasSizeLessThanOrEqualTo(120);
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import module java.base;
 import module java.compiler;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -17,10 +18,36 @@ class SnippetsTest {
     @TempDir
     Path folder;
 
-    static Stream<String> snippets() {
-        return PagesTest.pages().filter(page -> !page.endsWith("spark.md")) // its own module runs that
-                .flatMap(page -> SNIPPET.matcher(Project.read(page)).results())
-                .map(match -> match.group(1));
+    static Stream<String> snippets() { return snippetsOf("(?!spark).*"); } // the module spark runs its page
+
+    static Stream<String> guideSnippets() { return snippetsOf("(README|guide-).*").distinct(); }
+
+    private static Stream<String> snippetsOf(String pages) {
+        return PagesTest.pages().filter(page -> page.getFileName().toString().matches(pages))
+                .flatMap(page -> SNIPPET.matcher(Project.read(page)).results()).map(match -> match.group(1));
+    }
+
+    /** A tiny model takes the place of the published one, and a run has two steps. */
+    @Tag("slow")
+    @ParameterizedTest
+    @MethodSource("guideSnippets")
+    void runs(String snippet) throws Exception {
+        Path model = Files.createDirectories(folder.resolve("runs/chat/model"));
+        try (Stream<Path> files = Files
+                .list(Project.root().resolve("cli/src/main/resources/dev/hone/cli/quickstart/base"))) {
+            for (Path file : files.toList()) { Files.copy(file, model.resolve(file.getFileName())); }
+        }
+        Files.writeString(folder.resolve("faq.csv"), "Question,Answer\nWhen?,At nine.\nWhere?,Here.\n");
+        Files.write(folder.resolve("questions.jsonl"),
+                IntStream.range(0, 8).mapToObj("{\"prompt\": \"Sort 3 %d 5\"}"::formatted).toList());
+        compiles(snippet.replace("HuggingFaceTB/SmolLM2-135M-Instruct", model.toString())
+                .replace("Path.of(", "Path.of(\"" + folder + "\", ").replace(".run()", ".maxSteps(2).run()"));
+        try (URLClassLoader loader = new URLClassLoader(new URL[]{folder.toUri().toURL()},
+                getClass().getClassLoader())) {
+            loader.loadClass("Snippet").getMethod("run", List.class).invoke(null, List.of());
+        }
+        Pattern.compile("out\\(Path.of\\(\"(.*?)\"").matcher(snippet).results()
+                .forEach(out -> assertThat(folder.resolve(out.group(1)).resolve("verdict.json")).isNotEmptyFile());
     }
 
     @ParameterizedTest
@@ -29,7 +56,7 @@ class SnippetsTest {
         Path source = Files.writeString(folder.resolve("Snippet.java"), """
                 import module java.base;
                 %s
-                class Snippet { void run(List<RewardInput> inputs) throws Exception {
+                public class Snippet { public static void run(List<RewardInput> inputs) throws Exception {
                 %s
                 } }
                 """.formatted(imports(snippet + " RewardInput"), snippet));
