@@ -253,7 +253,7 @@ public sealed class Decoder extends Backbone implements Model permits CriticBran
     @Override public int tensorRanks() { return virtual.isPresent() ? 1 : spec.parts(); }
 
     @Override public String splitLimit() {
-        return stack.splitLimit() + (virtualTokens() == 0 ? "" : " The virtual tokens of the adapter cannot be split.");
+        return virtualTokens() == 0 ? stack.splitLimit() : "The virtual tokens of the adapter cannot be split.";
     }
 
     /** The ranks that compute this model together, each with a {@link #part}. A whole model has only this rank. */
