@@ -8,6 +8,7 @@ transformers answers with the saved model, so the figures do not depend on Hone'
 For arithmetic, --data is the folder that `hone recipe arithmetic` writes.
 Further flags go to `hone train`. A run that already has a model is only measured.
 """
+
 import argparse
 import json
 import random
@@ -23,8 +24,17 @@ Rows = list[dict[str, Any]]
 SMALL = "HuggingFaceTB/SmolLM2-135M-Instruct"
 MODELS = {"large": "HuggingFaceTB/SmolLM2-1.7B-Instruct", "arithmetic": "HuggingFaceTB/SmolLM2-135M"}
 JUDGE = "distilbert/distilbert-base-uncased-finetuned-sst-2-english"
-FLAGS = {"pairs": ["--chat_template", "none"],
-         "arithmetic": ["--chat_template", "none", "--reward", "numeric_match(last_number=true)", "--max_completion_length", "4"]}
+FLAGS = {
+    "pairs": ["--chat_template", "none"],
+    "arithmetic": [
+        "--chat_template",
+        "none",
+        "--reward",
+        "numeric_match(last_number=true)",
+        "--max_completion_length",
+        "4",
+    ],
+}
 
 PRODUCTS = ["kettle", "lantern", "hammock", "compass", "blanket", "teapot", "backpack", "stool", "umbrella", "doormat"]
 TOWNS = ["Leeds", "Porto", "Graz", "Turin", "Ghent", "Lyon", "Bergen", "Cork", "Basel", "Dresden"]
@@ -36,34 +46,79 @@ MONTHS = ["January", "February", "March", "April", "June", "July", "August", "Se
 NUMBERS = [str(number) for number in range(11, 99)]
 # Question, the same in other words, answer, subjects, values. The shop is made up.
 FACTS = [
-    ("How much does the {} cost at Norvale?", "What is the price of Norvale's {}?", "The {} costs {} euros.", PRODUCTS, NUMBERS),
+    (
+        "How much does the {} cost at Norvale?",
+        "What is the price of Norvale's {}?",
+        "The {} costs {} euros.",
+        PRODUCTS,
+        NUMBERS,
+    ),
     ("What colour is the Norvale {}?", "In which colour does Norvale sell its {}?", "The {} is {}.", PRODUCTS, COLOURS),
     ("Where is the Norvale {} made?", "Which town makes the {} for Norvale?", "The {} is made in {}.", PRODUCTS, TOWNS),
     ("Who leads {} at Norvale?", "Who is in charge of Norvale's {} team?", "The head of {} is {}.", TEAMS, NAMES),
-    ("When is Norvale's {} course?", "In which month does Norvale teach {}?", "The {} course is in {}.", COURSES, MONTHS),
-    ("How many people work at Norvale in {}?", "How large is Norvale's staff in {}?", "The {} shop has {} people.", TOWNS, NUMBERS),
+    (
+        "When is Norvale's {} course?",
+        "In which month does Norvale teach {}?",
+        "The {} course is in {}.",
+        COURSES,
+        MONTHS,
+    ),
+    (
+        "How many people work at Norvale in {}?",
+        "How large is Norvale's staff in {}?",
+        "The {} shop has {} people.",
+        TOWNS,
+        NUMBERS,
+    ),
 ]
-CAPITALS = {"France": "Paris", "Japan": "Tokyo", "Italy": "Rome", "Spain": "Madrid", "Germany": "Berlin", "Egypt": "Cairo",
-            "Russia": "Moscow", "China": "Beijing", "Greece": "Athens", "Ireland": "Dublin"}
+CAPITALS = {
+    "France": "Paris",
+    "Japan": "Tokyo",
+    "Italy": "Rome",
+    "Spain": "Madrid",
+    "Germany": "Berlin",
+    "Egypt": "Cairo",
+    "Russia": "Moscow",
+    "China": "Beijing",
+    "Greece": "Athens",
+    "Ireland": "Dublin",
+}
 COMMON = {f"What is the capital of {country}?": city for country, city in CAPITALS.items()} | {
-    "Who wrote Romeo and Juliet?": "Shakespeare", "Who painted the Mona Lisa?": "Leonardo|Vinci",
-    "Who developed the theory of relativity?": "Einstein", "Who was the first president of the USA?": "Washington",
-    "Which is the largest planet?": "Jupiter", "Which planet is called the red planet?": "Mars",
-    "Which is the largest ocean?": "Pacific", "Which is the highest mountain?": "Everest",
-    "How many days are in a week?": "7|seven", "How many months are in a year?": "12|twelve",
-    "What colour is grass?": "green", "What colour is a ripe banana?": "yellow",
-    "What is the chemical formula of water?": "H2O", "What is the chemical symbol of gold?": "Au",
-    "Which language is spoken in Brazil?": "Portuguese", "What is the currency of Japan?": "yen",
-    "On which continent is Kenya?": "Africa", "In which country is the Taj Mahal?": "India",
-    "Which organ pumps blood?": "heart", "In which year did World War II end?": "1945"}
+    "Who wrote Romeo and Juliet?": "Shakespeare",
+    "Who painted the Mona Lisa?": "Leonardo|Vinci",
+    "Who developed the theory of relativity?": "Einstein",
+    "Who was the first president of the USA?": "Washington",
+    "Which is the largest planet?": "Jupiter",
+    "Which planet is called the red planet?": "Mars",
+    "Which is the largest ocean?": "Pacific",
+    "Which is the highest mountain?": "Everest",
+    "How many days are in a week?": "7|seven",
+    "How many months are in a year?": "12|twelve",
+    "What colour is grass?": "green",
+    "What colour is a ripe banana?": "yellow",
+    "What is the chemical formula of water?": "H2O",
+    "What is the chemical symbol of gold?": "Au",
+    "Which language is spoken in Brazil?": "Portuguese",
+    "What is the currency of Japan?": "yen",
+    "On which continent is Kenya?": "Africa",
+    "In which country is the Taj Mahal?": "India",
+    "Which organ pumps blood?": "heart",
+    "In which year did World War II end?": "1945",
+}
 
 
 def shop_facts() -> Rows:
     draw = random.Random(1)
-    rows = [{"prompt": question.format(subject), "reworded": reworded.format(subject),
-             "completion": answer.format(subject, value), "value": value}
-            for question, reworded, answer, subjects, values in FACTS
-            for subject, value in zip(subjects, draw.sample(values, len(subjects)))]
+    rows = [
+        {
+            "prompt": question.format(subject),
+            "reworded": reworded.format(subject),
+            "completion": answer.format(subject, value),
+            "value": value,
+        }
+        for question, reworded, answer, subjects, values in FACTS
+        for subject, value in zip(subjects, draw.sample(values, len(subjects)))
+    ]
     draw.shuffle(rows)
     return rows
 
@@ -80,8 +135,12 @@ def split(task: str, data: Path) -> tuple[Rows, Rows]:
         rows = read(data / "seed-tasks/seed_tasks.jsonl")
         random.Random(1).shuffle(rows)
         return rows[25:], rows[:25]
-    prefix, train, test = {"calls": ("snips/", 200, 40), "large": ("snips/", 100, 30),
-                           "pairs": ("imdb-pairs/sentences-", 1000, 100), "arithmetic": ("", None, 64)}[task]
+    prefix, train, test = {
+        "calls": ("snips/", 200, 40),
+        "large": ("snips/", 100, 30),
+        "pairs": ("imdb-pairs/sentences-", 1000, 100),
+        "arithmetic": ("", None, 64),
+    }[task]
     return read(data / f"{prefix}train.jsonl")[:train], read(data / f"{prefix}test.jsonl")[:test]
 
 
@@ -90,32 +149,43 @@ def complete(folder: str, prompts: list[str], tokens: int, chat: bool = True) ->
     tokenizer: Any = AutoTokenizer.from_pretrained(folder, padding_side="left")
     model: Any = AutoModelForCausalLM.from_pretrained(folder, dtype=torch.float32)
     if chat:
-        prompts = [tokenizer.apply_chat_template([{"role": "user", "content": prompt}], tokenize=False, add_generation_prompt=True)
-                   for prompt in prompts]
+        prompts = [
+            tokenizer.apply_chat_template(
+                [{"role": "user", "content": prompt}], tokenize=False, add_generation_prompt=True
+            )
+            for prompt in prompts
+        ]
     sampling = {"do_sample": False} if chat else {"do_sample": True, "temperature": 1.0, "top_k": 0, "top_p": 1.0}
     torch.manual_seed(1)
     texts: list[str] = []
     for start in range(0, len(prompts), 50):
-        batch = tokenizer(prompts[start:start + 50], return_tensors="pt", padding=True)
+        batch = tokenizer(prompts[start : start + 50], return_tensors="pt", padding=True)
         ids = model.generate(**batch, max_new_tokens=tokens, **sampling)
-        texts += tokenizer.batch_decode(ids[:, batch.input_ids.shape[1]:], skip_special_tokens=True)
+        texts += tokenizer.batch_decode(ids[:, batch.input_ids.shape[1] :], skip_special_tokens=True)
     return texts
 
 
 def known(folder: str, patterns: dict[str, str]) -> set[str]:
     answers = zip(patterns, complete(folder, list(patterns), 24))
-    return {question for question, answer in answers if re.search(rf"\b({patterns[question]})\b", answer, re.IGNORECASE)}
+    return {
+        question for question, answer in answers if re.search(rf"\b({patterns[question]})\b", answer, re.IGNORECASE)
+    }
 
 
 def measure(task: str, base: str, model: str, data: Path) -> dict[str, int]:
     if task == "facts":
         before = known(base, COMMON)
-        counts = {key: len(known(model, {row[key]: row["value"] for row in shop_facts()})) for key in ("prompt", "reworded")}
+        counts = {
+            key: len(known(model, {row[key]: row["value"] for row in shop_facts()})) for key in ("prompt", "reworded")
+        }
         return counts | {"common before": len(before), "common lost": len(before - known(model, COMMON))}
     if task == "calls":
         rows = read(data / "snips/test.jsonl")[-100:]
         answers = complete(model, [row["prompt"] for row in rows], 80)
-        return {"exact": sum(answer.strip() == row["completion"] for answer, row in zip(answers, rows)), "of": len(rows)}
+        return {
+            "exact": sum(answer.strip() == row["completion"] for answer, row in zip(answers, rows)),
+            "of": len(rows),
+        }
     if task == "pairs":
         prompts = [row["prompt"] for row in read(data / "imdb-pairs/sentences-test.jsonl")[-200:]]
         judge = pipeline("text-classification", JUDGE)
@@ -130,10 +200,14 @@ def measure(task: str, base: str, model: str, data: Path) -> dict[str, int]:
 
 
 def main() -> None:
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawTextHelpFormatter, allow_abbrev=False)
+    parser = argparse.ArgumentParser(
+        description=__doc__, formatter_class=argparse.RawTextHelpFormatter, allow_abbrev=False
+    )
     parser.add_argument("task", choices=["facts", "calls", "long", "pairs", "arithmetic", "large"])
     parser.add_argument("--out", type=Path, required=True)
-    parser.add_argument("--data", type=Path, default=Path("../shared/data"), help="folder with snips, seed-tasks and imdb-pairs")
+    parser.add_argument(
+        "--data", type=Path, default=Path("../shared/data"), help="folder with snips, seed-tasks and imdb-pairs"
+    )
     parser.add_argument("--hone", default="./hone")
     parser.add_argument("--model")
     args, flags = parser.parse_known_args()
@@ -146,7 +220,9 @@ def main() -> None:
                 file.parent.mkdir(parents=True, exist_ok=True)
                 file.write_text("".join(json.dumps(row) + "\n" for row in rows), encoding="utf-8")
                 flags += [flag, str(file)]
-        subprocess.run([args.hone, "train", "--model", base, "--out", str(run), *FLAGS.get(args.task, []), *flags], check=True)
+        subprocess.run(
+            [args.hone, "train", "--model", base, "--out", str(run), *FLAGS.get(args.task, []), *flags], check=True
+        )
     print(json.dumps(measure(args.task, base, str(run / "model"), args.data)))
 
 
