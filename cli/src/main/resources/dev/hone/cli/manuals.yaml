@@ -182,12 +182,14 @@ train:
   purpose: |
     Chooses the method: grpo for a reward, gkd for a teacher (gold if it has a different tokenizer), dpo for
     pairs, kto for completions labelled good or bad, ilql for scored completions, sft for demonstrations. The
-    first line of the output names the method and the equivalent command. You can use all settings of that
+    method for texts with classes is reward-bins. Rate, batch size, epochs and adapter follow from the model
+    and the data, unless you set them. The first line of the output has the equivalent command.
+    You can use all settings of that
     method; the list below has the common ones. If the data fits several methods, the error message lists them.
     docs/choosing.md compares the methods.
   examples:
     - hone train --model models/base --data train.jsonl --out runs/first
-    - hone train --model models/chat --data pairs.jsonl --out runs/liked --learning_rate 1e-6 --eval_split 0.1
+    - hone train --model models/chat --data pairs.jsonl --out runs/liked --eval_split 0.1
     - hone train --model models/chat --data questions.jsonl --out runs/right --reward numeric_match
 
 launch:
@@ -623,6 +625,7 @@ methods:
     data: classes
     use: |-
       Use it if you need a model that predicts scores with a few levels, such as 0 to 4 stars.
+      With a text and the name of its class in each row, it trains a classifier.
   cost:
     data: safety
     use: |-
