@@ -103,9 +103,9 @@ final class RunningBatch implements AutoCloseable {
         if (models.ranks().size() > 1) { throw (RuntimeException) failure; } // the other ranks wait for this one
     }
 
-    /** Frees the room of a long row that has ended. A busy server would otherwise keep its few, long slots. */
+    /** Frees the room of a long row that has ended. A busy engine would otherwise keep its few, long slots. */
     private void shorten() {
-        if (!limits.joinsAtOnce()) { return; }
+        if (!grows) { return; }
         int needed = Stream.concat(rows.stream(), pending.stream().limit(1)).mapToInt(row -> row.length() + AHEAD).max()
                 .orElseThrow();
         if (needed > models.capacity() / 2) { return; }

@@ -23,7 +23,7 @@ import dev.hone.tensor.kernel.Kernels;
  */
 record LoraLinear(Linear linear, LoraFactors trained, Optional<LoraFactors> initial, Optional<DoraMagnitude> magnitudes,
         double dropout) implements AdapterPart.Change, Linear.Adapter {
-    /** Number of values per token stored for the backward pass: A·x, the dropout mask, and DoRA's unscaled output. */
+    /** Number of values per token stored for the backward pass: A·x, dropout's tensor, and DoRA's unscaled output. */
     long activations(boolean drops) {
         long ranks = trained.parts().stream().mapToLong(LoraFactors.Part::rank).sum();
         return ranks * (initial.isPresent() ? 2 : 1) + (drops && dropout > 0 ? linear.inputs() : 0)

@@ -81,13 +81,14 @@ public final class GpuCheck {
         }
     }
 
-    /** The paths that cannot be tried. */
+    /** The paths that are not tried. They are a part of the key of a stored result. */
     private static Map<FastPath, String> unavailable(Device gpu) {
         Map<FastPath, String> off = new EnumMap<>(FastPath.class);
         if (!Capability.of(gpu).bf16()) {
             Stream.of(FastPath.FLASH_ATTENTION, FastPath.FLASH_DECODING)
                     .forEach(path -> off.put(path, "it needs compute capability 8.0"));
         }
+        named(System.getProperty(WITHOUT, "")).forEach(path -> off.putIfAbsent(path, "-D" + WITHOUT + " is set"));
         CudaModule.problem(gpu).ifPresent(reason -> FastPath.compiled().forEach(path -> off.put(path, reason)));
         return off;
     }
@@ -104,10 +105,7 @@ public final class GpuCheck {
         return given.stream().map(name -> FastPath.values()[known.indexOf(name)]).toList();
     }
 
-    private static Map<FastPath, String> apply(Device gpu, Map<FastPath, String> failed) {
-        Map<FastPath, String> off = unavailable(gpu);
-        off.putAll(failed);
-        named(System.getProperty(WITHOUT, "")).forEach(path -> off.putIfAbsent(path, "-D" + WITHOUT + " is set"));
+    private static Map<FastPath, String> apply(Device gpu, Map<FastPath, String> off) {
         FastPath.restrict(gpu, without(off.keySet()));
         CHECKED.add(gpu);
         return off;
@@ -182,7 +180,7 @@ public final class GpuCheck {
 
     private static Path file(Device gpu) {
         String key = String.join("\n", Gpu.installation(gpu), build(GpuCheck.class), build(Kernels.class),
-                CudaModule.problem(gpu).orElse(""));
+                unavailable(gpu).toString());
         return Engine.cache().resolve("hone-gpu-checks").resolve(Sha256.hex(key.getBytes(StandardCharsets.UTF_8)));
     }
 
