@@ -95,7 +95,7 @@ public final class Descriptions {
     public static String markdownTable(Class<? extends Record> type) {
         StringBuilder text = new StringBuilder("| key | value | default | meaning |\n|---|---|---|---|\n");
         for (KeySpec key : new Keys(List.of(type)).all()) {
-            String fallback = key.required() ? "required" : key.optional() ? "none" : "`" + key.defaultText() + "`";
+            String fallback = key.required() ? "required" : key.optional() ? "unset" : "`" + key.defaultText() + "`";
             text.append(Stream.of("`" + key.name() + "`", key.values(), fallback, key.meaning())
                     .map(cell -> cell.replace("|", "\\|").replaceAll("\\s*\\R\\s*", " "))
                     .collect(Collectors.joining(" | ", "| ", " |\n")));

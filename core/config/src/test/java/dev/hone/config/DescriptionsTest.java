@@ -115,7 +115,7 @@ class DescriptionsTest {
                 .contains("| `model` | path | required | Folder of the model. |\n")
                 .contains("| `learning_rate` | number > 0 | `2e-5` | Peak learning rate. |\n")
                 .contains("| 0 ≤ number < 1 | `0.9` |")
-                .contains("| `run_name` | text | none | Name of the run. |\n").contains("or \\| globs.")
+                .contains("| `run_name` | text | unset | Name of the run. |\n").contains("or \\| globs.")
                 .contains(
                         "| `lr_scheduler_type` | constant, linear, cosine, cosine_with_min_lr | `linear` | Shape of the learning rate over the run. |");
     }
