@@ -10,7 +10,6 @@ import dev.hone.cli.pipeline.PipelineState.Entry;
 import dev.hone.config.ConfigException;
 import dev.hone.config.Problem;
 import dev.hone.tensor.collective.Collective;
-import dev.hone.text.DataException;
 import dev.hone.train.checkpoint.CheckpointException;
 import dev.hone.train.checkpoint.CheckpointLock;
 import dev.hone.train.report.Interrupts;
@@ -51,7 +50,7 @@ public final class Pipeline {
 
     Pipeline(Settings settings, PipelinePlan stages, Terminal terminal, Command.Call call) {
         this.settings = settings;
-        this.plan = stages.fetch(terminal::note);
+        this.plan = stages.fetch(settings, terminal::note);
         this.state = PipelineState.read(plan.out());
         this.terminal = terminal;
         this.call = call;
@@ -121,16 +120,8 @@ public final class Pipeline {
 
     /** Reads the data of the stages that will run. The first one does this itself before it trains. */
     private void requireData() {
-        List<String> faults = new ArrayList<>();
-        for (PipelineStage stage : plan.stages().stream().filter(this::runs).skip(1).toList()) {
-            if (plan.readsGeneratedData(stage)) { continue; }
-            try {
-                stage.command().requireData(plan.provisional(stage));
-            } catch (DataException | ConfigException refused) {
-                faults.add("stage " + stage.name() + ": " + refused.getMessage());
-            }
-        }
-        if (!faults.isEmpty()) { throw new DataException(String.join("\n", faults) + "\nNo stage has run."); }
+        plan.requireData(plan.stages().stream().filter(this::runs).skip(1).toList(),
+                stage -> stage.command().requireData(plan.provisional(stage)));
     }
 
     public int run(Listener listener) {

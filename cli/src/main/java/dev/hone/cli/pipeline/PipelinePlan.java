@@ -4,6 +4,7 @@ import module java.base;
 import dev.hone.cli.Commands;
 import dev.hone.cli.StageCommand.Makes;
 import dev.hone.cli.StageCommand;
+import dev.hone.cli.pipeline.PipelineCommand.Settings.Part;
 import dev.hone.config.Config;
 import dev.hone.config.ConfigException;
 import dev.hone.config.ConfigReader;
@@ -13,7 +14,9 @@ import dev.hone.config.YamlFile.Section;
 import dev.hone.config.YamlFile;
 import dev.hone.hub.Hub;
 import dev.hone.model.hub.Models;
+import dev.hone.text.DataException;
 import dev.hone.train.checkpoint.ReadFiles;
+import dev.hone.train.run.DataCheck;
 import dev.hone.train.settings.ModelSettings;
 import dev.hone.train.settings.RunSettings;
 
@@ -61,16 +64,43 @@ final class PipelinePlan {
         if (!problems.isEmpty()) { throw new ConfigException(problems); }
     }
 
-    /** Downloads the models and data sets of all stages, and replaces their names by paths. */
-    PipelinePlan fetch(Consumer<String> notes) {
+    /** Downloads the data sets and then the models of all stages, and replaces their names by paths. */
+    PipelinePlan fetch(PipelineCommand.Settings selection, Consumer<String> notes) {
         Hub hub = Models.names(notes);
+        requireColumns(selection);
+        if (downloads(PipelineStage.DATA)) {
+            stages.replaceAll(stage -> stage.with(hub.resolveData(stage.config())));
+            requireColumns(selection);
+        }
         stages.replaceAll(stage -> stage.with(hub.resolve(stage.config())));
         return this;
     }
 
-    /** Whether a stage reads data that an earlier one writes, so that they cannot be checked in advance. */
-    boolean readsGeneratedData(PipelineStage stage) {
-        return makers(each -> each.makes() == Makes.DATA).stream().anyMatch(stage.uses()::contains);
+    /** Checks the local files of the selected stages and their columns, if a download would precede the full check. */
+    void requireColumns(PipelineCommand.Settings selection) {
+        if (!downloads(MODELS) && !downloads(PipelineStage.DATA)) { return; }
+        requireData(stages.stream().filter(stage -> selection.part(stage.name(), names()) != Part.STAYS).toList(),
+                stage -> DataCheck.require(stage.config()));
+    }
+
+    /** Whether one of these settings names a repository on the hub. */
+    private boolean downloads(List<String> keys) {
+        return stages.stream().flatMap(stage -> stage.values(keys)).map(PipelineStage::withoutOptions)
+                .anyMatch(Hub::isRemote);
+    }
+
+    /** Reports the faults of all these stages together. Data that an earlier stage will write cannot be checked. */
+    void requireData(List<PipelineStage> checked, Consumer<PipelineStage> check) {
+        List<String> writers = makers(each -> each.makes() == Makes.DATA);
+        List<String> faults = new ArrayList<>();
+        for (PipelineStage stage : checked) {
+            try {
+                if (Collections.disjoint(writers, stage.uses())) { check.accept(stage); }
+            } catch (DataException | ConfigException refused) {
+                faults.add(STAGE + stage.name() + ": " + refused.getMessage());
+            }
+        }
+        if (!faults.isEmpty()) { throw new DataException(String.join("\n", faults) + "\nNo stage has run."); }
     }
 
     /** The number of devices that train a stage together. */

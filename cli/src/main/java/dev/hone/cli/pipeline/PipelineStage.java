@@ -80,16 +80,21 @@ public record PipelineStage(String name, StageCommand command, Section section, 
     String digest(Map<String, String> settings, Map<String, String> before) {
         List<String> parts = new ArrayList<>(List.of(command.name() + new TreeMap<>(settings)));
         uses.forEach(stage -> parts.add(before.getOrDefault(stage, "")));
-        Map<String, Object> values = config.toMap();
-        Stream.of(DATA, POLICIES, REWARD_MODELS, List.of("chat_template")).flatMap(List::stream).sorted()
-                .flatMap(key -> Stream.ofNullable(values.get(key)))
-                .flatMap(value -> value instanceof List<?> list ? list.stream() : Stream.of(value))
-                .map(String::valueOf).filter(text -> !text.isEmpty()) // otherwise the working directory
+        values(Stream.of(DATA, POLICIES, REWARD_MODELS, List.of("chat_template")).flatMap(List::stream).sorted()
+                .toList())
                 .map(text -> Hub.named(text).equals(text) ? withoutOptions(text) : text) // a commit is in the path
                 .map(Path::of)
                 .filter(path -> uses.stream().noneMatch(stage -> path.startsWith(folder.resolveSibling(stage))))
                 .forEach(path -> parts.add(fingerprint(path)));
         return FileDigest.sha256((String.join("\0", parts) + "\0").getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** The values of these settings that are not empty. */
+    Stream<String> values(List<String> keys) {
+        Map<String, Object> values = config.toMap();
+        return keys.stream().flatMap(key -> Stream.ofNullable(values.get(key)))
+                .flatMap(value -> value instanceof List<?> list ? list.stream() : Stream.of(value))
+                .map(String::valueOf).filter(text -> !text.isEmpty());
     }
 
     /** The digest of a file, of the files in a folder, or of those that match a glob. */

@@ -68,6 +68,7 @@ public final class RecipeCommand extends Command {
                 .get(PipelineCommand.Settings.class);
         PipelinePlan plan = command.plan(stages, words, call.commands());
         if (settings.plan().isPresent()) { return plan(plan, settings.plan().get(), terminal); }
+        plan.requireColumns(stages);
         requireRoom(plan, settings.size(), terminal);
         return new Pipeline(stages, plan, terminal, call).run();
     }

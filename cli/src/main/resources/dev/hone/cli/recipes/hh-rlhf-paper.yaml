@@ -44,6 +44,9 @@ stages:
     data: *train
     reward_model: stage reward
     critic: shared
+    value_head_init: normal
+    clip_critic_separately: false
+    temperature: 1
     per_device_train_batch_size: 32
     num_mini_batches: 4
     num_ppo_epochs: 4

@@ -37,6 +37,8 @@ stages:
     data: Anthropic/hh-rlhf:helpful-base/train
     reward_model: stage reward
     value_model: stage reward     # the critic starts as the reward model
+    clip_critic_separately: false
+    num_iterations: 1
     kl_coef: 0.02
     ptx_data: Salesforce/wikitext:wikitext-103-raw-v1/train
     ptx_batch_size: 7             # a tenth of the rows of a step; the paper has 8 rows per answer, with weight 27.8

@@ -39,6 +39,9 @@ stages:
     cost_model: stage cost
     cost_value_model: stage cost
     threshold: 0                  # the weight of the cost grows while the mean cost is higher
+    standardise_costs: false      # the formulas of the paper
+    clip_critic_separately: false
+    num_iterations: 1
     lambda_init: 1
     lambda_lr: 0.1
     lambda_max: 5

@@ -1,6 +1,7 @@
 package dev.hone.cli.main;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import module java.base;
 import dev.hone.cli.Command;
@@ -68,7 +69,7 @@ class DocCommandsTest {
     private static final Pattern LINE = Pattern.compile("^(?:\\$ )?(?:\\./)?hone (.*?)(?: +#.*)?$", Pattern.MULTILINE);
     private static final Pattern SPAN = Pattern.compile("`(?:[A-Z_]+=\\S+ )?(\\./)?hone ([^`]+)`");
     private static final Pattern WORD = Pattern.compile("\"([^\"]*)\"|'([^']*)'|(\\S+)");
-    private static final Pattern FILE = Pattern.compile("[\\w./-]*(/[\\w./-]*|\\.(jsonl|yaml|json|gz|java))");
+    private static final Pattern FILE = Pattern.compile("[\\w./-]*(/[\\w./-]*|\\.(jsonl|yaml|json|csv|gz|java))");
 
     /** Names on the hub, which is one of this test's own, and what the pages call a reader's. */
     private static final Pattern NAME = Pattern.compile("(HuggingFaceTB|your-name|org)/[^/]*");
@@ -209,6 +210,7 @@ class DocCommandsTest {
                 words.addAll(List.of("--" + key, value));
             }
         });
+        if (line.matches("serve --model runs/\\S+")) { return served(words); }
         if (NOT_RUN.containsKey(command.manual().name()) || words.contains("--teacher_url") // where nobody answers
                 || line.contains("language=python")) { // which this machine may lack
             List<String> own = words.subList(1, words.size());
@@ -220,6 +222,16 @@ class DocCommandsTest {
             words.addAll(0, all.subList(0, before));
         }
         return words.getFirst().equals("launch") ? launched(words) : result(words);
+    }
+
+    private String served(List<String> words) {
+        words.addAll(List.of("--port", "0"));
+        try (HoneProcess hone = HoneProcess.start(List.of(), folder.resolve("serve.log"), words)) {
+            await().atMost(Duration.ofMinutes(2)).until(() -> !hone.isAlive() || hone.log().contains("serving "));
+            return hone.isAlive() ? "" : hone.log();
+        } catch (IOException | InterruptedException failure) {
+            return failure.toString();
+        }
     }
 
     /** Ranks inherit the options of their launcher, and those of a {@link HoneProcess} suit short runs. */
@@ -277,6 +289,10 @@ class DocCommandsTest {
                 "annotations/first/pairs.jsonl")) {
             rows(name, i -> "\"prompt\": \"Say %d: \", \"chosen\": \"It is %d.\", \"rejected\": \"No.\"".formatted(i,
                     i));
+        }
+        for (String name : List.of("faq.csv", "faq-test.csv")) {
+            Files.write(folder.resolve(name), Stream.concat(Stream.of("Question,Answer"),
+                    IntStream.range(0, 20).mapToObj(i -> "Say %d of %s.,It is %d.".formatted(i, name, i))).toList());
         }
         rows("tasks.jsonl", i -> "\"prompt\": \"Say %d: \", \"wanted\": %d, \"tests\": \"\"".formatted(i, i));
         rows("rewarded.jsonl",

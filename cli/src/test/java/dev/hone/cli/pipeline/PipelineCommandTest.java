@@ -134,7 +134,8 @@ class PipelineCommandTest {
         assertThat(out.resolve("sft/checkpoint-1")).exists();
         assertThat(out.resolve("second-one/manifest.json")).content().contains("\"beta\" : 0.3",
                 out.resolve("sft/model").toString());
-        assertThat(out.resolve("pipeline.html")).content().contains("second-one");
+        assertThat(out.resolve("pipeline.html")).content().contains("<h1>Unchecked: ",
+                "href=\"second-one/report.html\"");
         assertThat(run(file, "--dataset_name", folder.resolve("rows.jsonl").toString(), "--third.beta", "1", "--sead",
                 "1", "--sft.max_steps", "many").refusal()).contains("4 mistakes", "the stages read different data",
                         "third.beta", "sead", "flag --sft.max_steps");
