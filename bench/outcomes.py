@@ -117,7 +117,7 @@ def shop_facts() -> Rows:
             "value": value,
         }
         for question, reworded, answer, subjects, values in FACTS
-        for subject, value in zip(subjects, draw.sample(values, len(subjects)))
+        for subject, value in zip(subjects, draw.sample(values, len(subjects)), strict=True)
     ]
     draw.shuffle(rows)
     return rows
@@ -166,7 +166,7 @@ def complete(folder: str, prompts: list[str], tokens: int, chat: bool = True) ->
 
 
 def known(folder: str, patterns: dict[str, str]) -> set[str]:
-    answers = zip(patterns, complete(folder, list(patterns), 24))
+    answers = zip(patterns, complete(folder, list(patterns), 24), strict=True)
     return {
         question for question, answer in answers if re.search(rf"\b({patterns[question]})\b", answer, re.IGNORECASE)
     }
@@ -183,7 +183,7 @@ def measure(task: str, base: str, model: str, data: Path) -> dict[str, int]:
         rows = read(data / "snips/test.jsonl")[-100:]
         answers = complete(model, [row["prompt"] for row in rows], 80)
         return {
-            "exact": sum(answer.strip() == row["completion"] for answer, row in zip(answers, rows)),
+            "exact": sum(answer.strip() == row["completion"] for answer, row in zip(answers, rows, strict=True)),
             "of": len(rows),
         }
     if task == "pairs":
@@ -192,7 +192,7 @@ def measure(task: str, base: str, model: str, data: Path) -> dict[str, int]:
         counts = {"of": len(prompts)}
         for name, folder in (("before", base), ("after", model)):
             texts = complete(folder, prompts, 20, chat=False)
-            labels = judge([prompt + text for prompt, text in zip(prompts, texts)], batch_size=16)
+            labels = judge([prompt + text for prompt, text in zip(prompts, texts, strict=True)], batch_size=16)
             counts[f"positive {name}"] = sum(label["label"] == "POSITIVE" for label in labels)
             counts[f"words {name}"] = sum(len(text.split()) for text in texts)
         return counts
@@ -214,7 +214,9 @@ def main() -> None:
     base = args.model or MODELS.get(args.task, SMALL)
     run = args.out / args.task
     if not (run / "model").exists():
-        for flag, name, rows in zip(("--data", "--eval_data"), ("train", "test"), split(args.task, args.data)):
+        for flag, name, rows in zip(
+            ("--data", "--eval_data"), ("train", "test"), split(args.task, args.data), strict=True
+        ):
             if rows:
                 file = args.out / f"{args.task}-data/{name}.jsonl"
                 file.parent.mkdir(parents=True, exist_ok=True)

@@ -42,6 +42,7 @@ import dev.hone.objective.registry.Objectives;
 import dev.hone.train.checkpoint.ReadFiles;
 import dev.hone.train.report.ProgressLine;
 import dev.hone.train.report.RunManifest;
+import dev.hone.train.run.DataCheck;
 
 /**
  * The {@code hone} program: finds the command, reads its settings, runs it and reports errors. Exit codes: 0 success, 1
@@ -130,7 +131,7 @@ public final class Main {
                     config.notes().forEach(terminal::note);
                     ReadFiles.requireApart(config.toMap());
                     if (command instanceof StageCommand stage) { stage.require(config); }
-                    Config here = Models.names(terminal::note).resolve(config);
+                    Config here = DataCheck.resolve(config, Models.names(terminal::note));
                     int code = command.run(new Command.Call(here, invocation.words(), commands), terminal);
                     config.later().forEach(terminal::note);
                     return code;

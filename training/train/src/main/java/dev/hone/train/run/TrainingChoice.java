@@ -53,8 +53,8 @@ public record TrainingChoice(Supervision supervision, Map<String, String> settin
      * @param notes receives messages about downloads
      */
     public static TrainingChoice of(List<String> words, List<String> bare, Consumer<String> notes) {
-        Config common = Models.names(notes)
-                .resolve(Methods.reader(MethodChoice.SETTINGS).pick(reader().given(words, bare)));
+        Config common = DataCheck.resolve(Methods.reader(MethodChoice.SETTINGS).pick(reader().given(words, bare)),
+                Models.names(notes));
         return choose(common, false, reader -> reader.parse(words, bare));
     }
 
@@ -72,7 +72,7 @@ public record TrainingChoice(Supervision supervision, Map<String, String> settin
         ConfigReader plain = ConfigReader.of(MethodChoice.SETTINGS); // without the keys of other tools
         Map<String, Object> known = new LinkedHashMap<>(given);
         known.keySet().removeIf(key -> !plain.knows(key));
-        return Models.names(notes).resolve(Methods.reader(MethodChoice.SETTINGS).bind(known, ""));
+        return DataCheck.resolve(Methods.reader(MethodChoice.SETTINGS).bind(known, ""), Models.names(notes));
     }
 
     private static TrainingChoice choose(Config common, boolean rewarded, Function<ConfigReader, Config> read) {
@@ -181,7 +181,18 @@ public record TrainingChoice(Supervision supervision, Map<String, String> settin
     /** The user's settings together with the chosen ones. */
     public Map<String, Object> addedTo(Map<String, ?> given) {
         Map<String, Object> all = new LinkedHashMap<>(given);
-        all.putAll(settings);
+        settings.forEach((key, text) -> all.put(key, typed(key, text)));
         return all;
+    }
+
+    /** Settings by key refuse numbers and truth values as text. */
+    private static Object typed(String key, String text) {
+        if (key.equals("columns")) {
+            return Stream.of(text.split(",(?=label=)")).map(role -> role.split("=", 2))
+                    .collect(Collectors.toMap(role -> role[0], role -> role[1]));
+        }
+        if (text.matches("true|false")) { return Boolean.valueOf(text); }
+        if (text.matches("-?\\d+")) { return Long.valueOf(text); }
+        return text.matches("-?[\\d.]+([eE]-?\\d+)?") ? Double.valueOf(text) : text;
     }
 }
