@@ -31,6 +31,8 @@ public final class VerdictRules {
     private static final double FORGOTTEN = 0.1;
     /** If short answers stay wrong, a loss that has risen by this share shows damage. */
     private static final double DAMAGE = 0.1;
+    /** If such a lead over guessing is not significant, the rows are too few to call the model useless. */
+    private static final double PROMISING = 0.2;
 
     private final Measurement before;
     private final Measurement after;
@@ -119,8 +121,10 @@ public final class VerdictRules {
 
     private void chance(Difference guess) {
         gained = false;
-        checks.add(guess.check("chance", true,
-                "the model is no better than chance, which gives " + guess.number(guess.before())));
+        boolean undecided = guess.metric().isShare() && guess.gain() > PROMISING;
+        checks.add(guess.check("chance", !undecided,
+                (undecided ? "too few rows to tell the model from" : "the model is no better than")
+                        + " chance, which gives " + guess.number(guess.before())));
     }
 
     /** A gain by a reward model means nothing if its own run has found it no better than chance. */

@@ -35,6 +35,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -49,7 +50,7 @@ import java.util.function.Supplier;
  */
 final class RunCheck {
     /** Operations per second that turn {@code verdict_time} into tokens: two cores with AVX2, and a small GPU. */
-    private static final double CPU_SPEED = 1e11;
+    private static final double CPU_SPEED = 7e10;
     private static final double GPU_SPEED = 3e12;
     /** The clock ends a measurement only if it is this many times slower than planned. */
     private static final int PATIENCE = 20;
@@ -112,7 +113,11 @@ final class RunCheck {
 
     private Baseline baseline(TaskProbe probe, Recipe.Reading reading, long steps) {
         ParameterCount count = ParameterCount.of(policy.backbone().config());
-        double tokensPerSecond = (policy.backbone().device().isCpu() ? CPU_SPEED : GPU_SPEED) / (2 * count.worked());
+        double head = policy instanceof RewardModel
+                ? 0
+                : (double) policy.backbone().vocabulary() * policy.backbone().width();
+        double tokensPerSecond = (policy.backbone().device().isCpu() ? CPU_SPEED : GPU_SPEED)
+                / (2 * (count.worked() + head));
         double passes = (policy.adapter().isPresent() ? 3 : 4)
                 + (settings.find(RolloutSettings.class).isPresent() ? CheckBudget.GENERATED : 0);
         CheckBudget budget = new CheckBudget(settings.run().verdictTime() / 2 * tokensPerSecond,
@@ -139,7 +144,14 @@ final class RunCheck {
         }
         Supplier<Measurement> task = probe
                 .open(budget.times(1 - general.map(GeneralQuestions::cost).orElse(0.0) / tokens));
-        return new Baseline(measure(task), task, specialist, replies, generalTokens);
+        Measurement measured = measure(task);
+        if (general.isPresent() && Arrays.stream(measured.of(Metric.GENERAL)).sum() < CheckBudget.LEAST_ROWS) {
+            known.add(new Check("forgetting", false,
+                    "not checked: the initial model answers fewer than " + CheckBudget.LEAST_ROWS
+                            + " of " + general.get().size() + " questions"));
+            general = Optional.empty();
+        }
+        return new Baseline(measured, task, specialist, replies, generalTokens);
     }
 
     private Measurement measure(Supplier<Measurement> task) {

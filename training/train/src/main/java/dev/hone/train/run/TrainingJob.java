@@ -479,7 +479,7 @@ public final class TrainingJob<M extends Model> {
                 return;
             }
             throw new CheckpointException("The model was not saved: " + e.getMessage() + " " + (lost.isEmpty()
-                    ? "Nothing is lost: free some space, then run the same command with --resume to save the model"
+                    ? "Nothing is lost: remove the cause, then run the same command with --resume to save the model"
                             + " from the last checkpoint."
                     : lost), e);
         }
