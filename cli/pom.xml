@@ -21,8 +21,6 @@
     <dependency><groupId>dev.hone</groupId><artifactId>hone-serve</artifactId></dependency>
     <!-- For environments of MCP servers; hone-environment has it only as an optional dependency. -->
     <dependency><groupId>io.modelcontextprotocol.sdk</groupId><artifactId>mcp</artifactId><scope>runtime</scope></dependency>
-    <!-- The tokenizer binding logs through SLF4J, which complains on standard error where nothing listens. -->
-    <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-nop</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>dev.hone</groupId><artifactId>hone-testkit</artifactId><scope>test</scope></dependency>
     <dependency><groupId>dev.hone</groupId><artifactId>hone-tensor</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>dev.hone</groupId><artifactId>hone-serve</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>

@@ -9,6 +9,7 @@ void main(String[] args) throws IOException {
     var test = Files.readAllLines(Path.of(args[1], "test.jsonl")).stream().map(this::request).toList();
     Trained tuned = Hone.train(args[0]).examples(train, Request::text, Request::call)
             .epochs(1).batchSize(8).learningRate(3e-4).warmupSteps(12).out(Path.of(args[2])).run();
+    IO.println(Hone.evaluate(tuned).examples(test, Request::text, Request::call).results());
     try (var model = Hone.open(tuned)) {
         IO.println(model.answer("Will it snow in Oslo tomorrow?", Call.class));
     }

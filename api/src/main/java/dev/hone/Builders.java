@@ -221,8 +221,8 @@ public final class Builders {
     public static final class Ppo<T> extends OnlineBuilder<Ppo<T>, T> implements ObjectiveOptions.Ppo<Ppo<T>>,
             ObjectiveOptions.Gae<Ppo<T>>, ObjectiveOptions.ValueBins<Ppo<T>>, ObjectiveOptions.RewardShaping<Ppo<T>>,
             MethodOptions.Sampler<Ppo<T>>, MethodOptions.FrozenReference<Ppo<T>>, MethodOptions.Ptx<Ppo<T>>,
-            MethodOptions.Asynchronous<Ppo<T>>, MethodOptions.Kl<Ppo<T>>, MethodOptions.Critic<Ppo<T>>,
-            MethodOptions.Questions<Ppo<T>> {
+            MethodOptions.Asynchronous<Ppo<T>>, MethodOptions.Kl<Ppo<T>>, MethodOptions.KlMetric<Ppo<T>>,
+            MethodOptions.Critic<Ppo<T>>, MethodOptions.Questions<Ppo<T>> {
         Ppo() { super("ppo"); }
         /** Trains on a prompt for each object. Rewards that you add afterwards get the object. */
         public <U> Ppo<U> prompts(Collection<? extends U> rows, Function<? super U, String> prompt) {
@@ -238,6 +238,28 @@ public final class Builders {
         /** Maximum tokens per completion. A whole number of at least 1. Default: 512. Key:
             {@code max_completion_length}. */
         @Override public Ppo<T> maxCompletionLength(int value) { return with("max_completion_length", value); }
+        /** Temperature of sampling and log-probs. Default: 0.85 for raft and rft, 0.9 for online-dpo, xpo and
+            nash-md, otherwise 1. A number above 0. Default: 0.7. Key: {@code temperature}. */
+        @Override public Ppo<T> temperature(double value) { return with("temperature", value); }
+        /** Passes over the completions of a generation. A whole number of at least 1. Default: 4. Key:
+            {@code num_iterations}. */
+        @Override public Ppo<T> numIterations(int value) { return with("num_iterations", value); }
+        /** Completions of each generation on which objective/kl is measured, unless kl_limit or a penalty measures
+            all. 0 = none, which can save the reference model. New runs default to 8. A whole number of at least 0.
+            Default: 8. Key: {@code kl_samples}. */
+        @Override public Ppo<T> klSamples(int value) { return with("kl_samples", value); }
+        /** Start of a separate critic without value_model. policy = the policy's model with a new head. auto = the
+            reward or cost model, if it has the policy's family and tokenizer and is not larger. New runs default to
+            auto. One of policy or auto. Default: auto. Key: {@code critic_init}. */
+        @Override public Ppo<T> criticInit(dev.hone.train.settings.CriticSettings.Start value) {
+            return with("critic_init", value);
+        }
+        /** Peak learning rate of the critics; 0 = learning_rate. New runs that do not set learning_rate default to
+            1e-5, with LoRA to 1e-4. A number between 0 and 1000. Default: 1.0E-5. Key: {@code critic_learning_rate}. */
+        @Override public Ppo<T> criticLearningRate(double value) { return with("critic_learning_rate", value); }
+        /** Apply max_grad_norm to the policy and to each critic alone, so that a critic's error does not shrink the
+            policy's gradient. New runs default to true. Default: true. Key: {@code clip_critic_separately}. */
+        @Override public Ppo<T> clipCriticSeparately(boolean value) { return with("clip_critic_separately", value); }
     }
 
     /** The settings of {@code hone ppo-lag}. */
@@ -245,8 +267,8 @@ public final class Builders {
             ObjectiveOptions.Ppo<PpoLag<T>>, ObjectiveOptions.Gae<PpoLag<T>>, ObjectiveOptions.ValueBins<PpoLag<T>>,
             ObjectiveOptions.RewardShaping<PpoLag<T>>, ObjectiveOptions.Lagrangian<PpoLag<T>>,
             MethodOptions.Sampler<PpoLag<T>>, MethodOptions.FrozenReference<PpoLag<T>>, MethodOptions.Ptx<PpoLag<T>>,
-            MethodOptions.Asynchronous<PpoLag<T>>, MethodOptions.Kl<PpoLag<T>>, MethodOptions.Critic<PpoLag<T>>,
-            MethodOptions.Cost<PpoLag<T>>, MethodOptions.Questions<PpoLag<T>> {
+            MethodOptions.Asynchronous<PpoLag<T>>, MethodOptions.Kl<PpoLag<T>>, MethodOptions.KlMetric<PpoLag<T>>,
+            MethodOptions.Critic<PpoLag<T>>, MethodOptions.Cost<PpoLag<T>>, MethodOptions.Questions<PpoLag<T>> {
         PpoLag() { super("ppo-lag"); }
         /** Trains on a prompt for each object. Rewards that you add afterwards get the object. */
         public <U> PpoLag<U> prompts(Collection<? extends U> rows, Function<? super U, String> prompt) {
@@ -264,6 +286,31 @@ public final class Builders {
         /** Maximum tokens per completion. A whole number of at least 1. Default: 512. Key:
             {@code max_completion_length}. */
         @Override public PpoLag<T> maxCompletionLength(int value) { return with("max_completion_length", value); }
+        /** Temperature of sampling and log-probs. Default: 0.85 for raft and rft, 0.9 for online-dpo, xpo and
+            nash-md, otherwise 1. A number above 0. Default: 0.7. Key: {@code temperature}. */
+        @Override public PpoLag<T> temperature(double value) { return with("temperature", value); }
+        /** Passes over the completions of a generation. A whole number of at least 1. Default: 4. Key:
+            {@code num_iterations}. */
+        @Override public PpoLag<T> numIterations(int value) { return with("num_iterations", value); }
+        /** Completions of each generation on which objective/kl is measured, unless kl_limit or a penalty measures
+            all. 0 = none, which can save the reference model. New runs default to 8. A whole number of at least 0.
+            Default: 8. Key: {@code kl_samples}. */
+        @Override public PpoLag<T> klSamples(int value) { return with("kl_samples", value); }
+        /** Start of a separate critic without value_model. policy = the policy's model with a new head. auto = the
+            reward or cost model, if it has the policy's family and tokenizer and is not larger. New runs default to
+            auto. One of policy or auto. Default: auto. Key: {@code critic_init}. */
+        @Override public PpoLag<T> criticInit(dev.hone.train.settings.CriticSettings.Start value) {
+            return with("critic_init", value);
+        }
+        /** Peak learning rate of the critics; 0 = learning_rate. New runs that do not set learning_rate default to
+            1e-5, with LoRA to 1e-4. A number between 0 and 1000. Default: 1.0E-5. Key: {@code critic_learning_rate}. */
+        @Override public PpoLag<T> criticLearningRate(double value) { return with("critic_learning_rate", value); }
+        /** Apply max_grad_norm to the policy and to each critic alone, so that a critic's error does not shrink the
+            policy's gradient. New runs default to true. Default: true. Key: {@code clip_critic_separately}. */
+        @Override public PpoLag<T> clipCriticSeparately(boolean value) { return with("clip_critic_separately", value); }
+        /** Measure costs in standard deviations, so that the limit works in any unit. false = the formulas of
+            Safe-RLHF. New runs default to true. Default: true. Key: {@code standardise_costs}. */
+        @Override public PpoLag<T> standardiseCosts(boolean value) { return with("standardise_costs", value); }
     }
 
     /** The settings of {@code hone nlpo}. */
@@ -271,7 +318,8 @@ public final class Builders {
             ObjectiveOptions.Ppo<Nlpo<T>>, ObjectiveOptions.Gae<Nlpo<T>>, ObjectiveOptions.ValueBins<Nlpo<T>>,
             ObjectiveOptions.RewardShaping<Nlpo<T>>, ObjectiveOptions.TopMask<Nlpo<T>>, MethodOptions.Sampler<Nlpo<T>>,
             MethodOptions.FrozenReference<Nlpo<T>>, MethodOptions.Ptx<Nlpo<T>>, MethodOptions.Asynchronous<Nlpo<T>>,
-            MethodOptions.Kl<Nlpo<T>>, MethodOptions.Critic<Nlpo<T>>, MethodOptions.Questions<Nlpo<T>> {
+            MethodOptions.Kl<Nlpo<T>>, MethodOptions.KlMetric<Nlpo<T>>, MethodOptions.Critic<Nlpo<T>>,
+            MethodOptions.Questions<Nlpo<T>> {
         Nlpo() { super("nlpo"); }
         /** Trains on a prompt for each object. Rewards that you add afterwards get the object. */
         public <U> Nlpo<U> prompts(Collection<? extends U> rows, Function<? super U, String> prompt) {
@@ -287,13 +335,35 @@ public final class Builders {
         /** Maximum tokens per completion. A whole number of at least 1. Default: 512. Key:
             {@code max_completion_length}. */
         @Override public Nlpo<T> maxCompletionLength(int value) { return with("max_completion_length", value); }
+        /** Temperature of sampling and log-probs. Default: 0.85 for raft and rft, 0.9 for online-dpo, xpo and
+            nash-md, otherwise 1. A number above 0. Default: 0.7. Key: {@code temperature}. */
+        @Override public Nlpo<T> temperature(double value) { return with("temperature", value); }
+        /** Passes over the completions of a generation. A whole number of at least 1. Default: 4. Key:
+            {@code num_iterations}. */
+        @Override public Nlpo<T> numIterations(int value) { return with("num_iterations", value); }
+        /** Completions of each generation on which objective/kl is measured, unless kl_limit or a penalty measures
+            all. 0 = none, which can save the reference model. New runs default to 8. A whole number of at least 0.
+            Default: 8. Key: {@code kl_samples}. */
+        @Override public Nlpo<T> klSamples(int value) { return with("kl_samples", value); }
+        /** Start of a separate critic without value_model. policy = the policy's model with a new head. auto = the
+            reward or cost model, if it has the policy's family and tokenizer and is not larger. New runs default to
+            auto. One of policy or auto. Default: auto. Key: {@code critic_init}. */
+        @Override public Nlpo<T> criticInit(dev.hone.train.settings.CriticSettings.Start value) {
+            return with("critic_init", value);
+        }
+        /** Peak learning rate of the critics; 0 = learning_rate. New runs that do not set learning_rate default to
+            1e-5, with LoRA to 1e-4. A number between 0 and 1000. Default: 1.0E-5. Key: {@code critic_learning_rate}. */
+        @Override public Nlpo<T> criticLearningRate(double value) { return with("critic_learning_rate", value); }
+        /** Apply max_grad_norm to the policy and to each critic alone, so that a critic's error does not shrink the
+            policy's gradient. New runs default to true. Default: true. Key: {@code clip_critic_separately}. */
+        @Override public Nlpo<T> clipCriticSeparately(boolean value) { return with("clip_critic_separately", value); }
     }
 
     /** The settings of {@code hone grpo}. */
     public static final class Grpo<T> extends OnlineBuilder<Grpo<T>, T> implements
             ObjectiveOptions.Grpo<Grpo<T>>, ObjectiveOptions.GroupRelative<Grpo<T>>, MethodOptions.Sampler<Grpo<T>>,
             MethodOptions.FrozenReference<Grpo<T>>, MethodOptions.Ptx<Grpo<T>>, MethodOptions.Asynchronous<Grpo<T>>,
-            MethodOptions.Questions<Grpo<T>> {
+            MethodOptions.KlBound<Grpo<T>>, MethodOptions.KlMetric<Grpo<T>>, MethodOptions.Questions<Grpo<T>> {
         Grpo() { super("grpo"); }
         /** Trains on a prompt for each object. Rewards that you add afterwards get the object. */
         public <U> Grpo<U> prompts(Collection<? extends U> rows, Function<? super U, String> prompt) {
@@ -309,6 +379,10 @@ public final class Builders {
         /** Maximum tokens per completion. A whole number of at least 1. Default: 512. Key:
             {@code max_completion_length}. */
         @Override public Grpo<T> maxCompletionLength(int value) { return with("max_completion_length", value); }
+        /** Completions of each generation on which objective/kl is measured, unless kl_limit or a penalty measures
+            all. 0 = none, which can save the reference model. New runs default to 8. A whole number of at least 0.
+            Default: 8. Key: {@code kl_samples}. */
+        @Override public Grpo<T> klSamples(int value) { return with("kl_samples", value); }
     }
 
     /** The settings of {@code hone sdpo}. */
@@ -316,7 +390,7 @@ public final class Builders {
             ObjectiveOptions.Sdpo<Sdpo<T>>, ObjectiveOptions.GroupRelative<Sdpo<T>>,
             ObjectiveOptions.SolutionHint<Sdpo<T>>, MethodOptions.Sampler<Sdpo<T>>,
             MethodOptions.FrozenReference<Sdpo<T>>, MethodOptions.Ptx<Sdpo<T>>, MethodOptions.Asynchronous<Sdpo<T>>,
-            MethodOptions.Questions<Sdpo<T>> {
+            MethodOptions.KlBound<Sdpo<T>>, MethodOptions.KlMetric<Sdpo<T>>, MethodOptions.Questions<Sdpo<T>> {
         Sdpo() { super("sdpo"); }
         /** Trains on a prompt for each object. Rewards that you add afterwards get the object. */
         public <U> Sdpo<U> prompts(Collection<? extends U> rows, Function<? super U, String> prompt) {
@@ -329,14 +403,18 @@ public final class Builders {
         /** Peak learning rate. With train_mode lora or qlora, the default is ten times as high. A number between 0
             and 1000. Default: 5.0E-5. Key: {@code learning_rate}. */
         @Override public Sdpo<T> learningRate(double value) { return with("learning_rate", value); }
+        /** Completions of each generation on which objective/kl is measured, unless kl_limit or a penalty measures
+            all. 0 = none, which can save the reference model. New runs default to 8. A whole number of at least 0.
+            Default: 8. Key: {@code kl_samples}. */
+        @Override public Sdpo<T> klSamples(int value) { return with("kl_samples", value); }
     }
 
     /** The settings of {@code hone target-po}. */
     public static final class TargetPo<T> extends OnlineBuilder<TargetPo<T>, T> implements
             ObjectiveOptions.TargetPo<TargetPo<T>>, ObjectiveOptions.GroupRelative<TargetPo<T>>,
             MethodOptions.Sampler<TargetPo<T>>, MethodOptions.FrozenReference<TargetPo<T>>,
-            MethodOptions.Ptx<TargetPo<T>>, MethodOptions.Asynchronous<TargetPo<T>>,
-            MethodOptions.Questions<TargetPo<T>> {
+            MethodOptions.Ptx<TargetPo<T>>, MethodOptions.Asynchronous<TargetPo<T>>, MethodOptions.KlBound<TargetPo<T>>,
+            MethodOptions.KlMetric<TargetPo<T>>, MethodOptions.Questions<TargetPo<T>> {
         TargetPo() { super("target-po"); }
         /** Trains on a prompt for each object. Rewards that you add afterwards get the object. */
         public <U> TargetPo<U> prompts(Collection<? extends U> rows, Function<? super U, String> prompt) {
@@ -352,13 +430,18 @@ public final class Builders {
         /** Maximum tokens per completion. A whole number of at least 1. Default: 512. Key:
             {@code max_completion_length}. */
         @Override public TargetPo<T> maxCompletionLength(int value) { return with("max_completion_length", value); }
+        /** Completions of each generation on which objective/kl is measured, unless kl_limit or a penalty measures
+            all. 0 = none, which can save the reference model. New runs default to 8. A whole number of at least 0.
+            Default: 8. Key: {@code kl_samples}. */
+        @Override public TargetPo<T> klSamples(int value) { return with("kl_samples", value); }
     }
 
     /** The settings of {@code hone flowrl}. */
     public static final class Flowrl<T> extends OnlineBuilder<Flowrl<T>, T> implements
             ObjectiveOptions.FlowRl<Flowrl<T>>, ObjectiveOptions.GroupRelative<Flowrl<T>>,
             MethodOptions.Sampler<Flowrl<T>>, MethodOptions.FrozenReference<Flowrl<T>>, MethodOptions.Ptx<Flowrl<T>>,
-            MethodOptions.Asynchronous<Flowrl<T>>, MethodOptions.Critic<Flowrl<T>>, MethodOptions.Questions<Flowrl<T>> {
+            MethodOptions.Asynchronous<Flowrl<T>>, MethodOptions.KlBound<Flowrl<T>>, MethodOptions.KlMetric<Flowrl<T>>,
+            MethodOptions.Critic<Flowrl<T>>, MethodOptions.Questions<Flowrl<T>> {
         Flowrl() { super("flowrl"); }
         /** Trains on a prompt for each object. Rewards that you add afterwards get the object. */
         public <U> Flowrl<U> prompts(Collection<? extends U> rows, Function<? super U, String> prompt) {
@@ -374,13 +457,29 @@ public final class Builders {
         /** Maximum tokens per completion. A whole number of at least 1. Default: 512. Key:
             {@code max_completion_length}. */
         @Override public Flowrl<T> maxCompletionLength(int value) { return with("max_completion_length", value); }
+        /** Completions of each generation on which objective/kl is measured, unless kl_limit or a penalty measures
+            all. 0 = none, which can save the reference model. New runs default to 8. A whole number of at least 0.
+            Default: 8. Key: {@code kl_samples}. */
+        @Override public Flowrl<T> klSamples(int value) { return with("kl_samples", value); }
+        /** Start of a separate critic without value_model. policy = the policy's model with a new head. auto = the
+            reward or cost model, if it has the policy's family and tokenizer and is not larger. New runs default to
+            auto. One of policy or auto. Default: auto. Key: {@code critic_init}. */
+        @Override public Flowrl<T> criticInit(dev.hone.train.settings.CriticSettings.Start value) {
+            return with("critic_init", value);
+        }
+        /** Peak learning rate of the critics; 0 = learning_rate. New runs that do not set learning_rate default to
+            1e-5, with LoRA to 1e-4. A number between 0 and 1000. Default: 1.0E-5. Key: {@code critic_learning_rate}. */
+        @Override public Flowrl<T> criticLearningRate(double value) { return with("critic_learning_rate", value); }
+        /** Apply max_grad_norm to the policy and to each critic alone, so that a critic's error does not shrink the
+            policy's gradient. New runs default to true. Default: true. Key: {@code clip_critic_separately}. */
+        @Override public Flowrl<T> clipCriticSeparately(boolean value) { return with("clip_critic_separately", value); }
     }
 
     /** The settings of {@code hone a2po}. */
     public static final class A2po<T> extends OnlineBuilder<A2po<T>, T> implements
             ObjectiveOptions.A2po<A2po<T>>, ObjectiveOptions.OptimalValue<A2po<T>>, MethodOptions.Sampler<A2po<T>>,
             MethodOptions.FrozenReference<A2po<T>>, MethodOptions.Ptx<A2po<T>>, MethodOptions.Asynchronous<A2po<T>>,
-            MethodOptions.Questions<A2po<T>> {
+            MethodOptions.KlBound<A2po<T>>, MethodOptions.KlMetric<A2po<T>>, MethodOptions.Questions<A2po<T>> {
         A2po() { super("a2po"); }
         /** Trains on a prompt for each object. Rewards that you add afterwards get the object. */
         public <U> A2po<U> prompts(Collection<? extends U> rows, Function<? super U, String> prompt) {
@@ -396,13 +495,17 @@ public final class Builders {
         /** Maximum tokens per completion. A whole number of at least 1. Default: 512. Key:
             {@code max_completion_length}. */
         @Override public A2po<T> maxCompletionLength(int value) { return with("max_completion_length", value); }
+        /** Completions of each generation on which objective/kl is measured, unless kl_limit or a penalty measures
+            all. 0 = none, which can save the reference model. New runs default to 8. A whole number of at least 0.
+            Default: 8. Key: {@code kl_samples}. */
+        @Override public A2po<T> klSamples(int value) { return with("kl_samples", value); }
     }
 
     /** The settings of {@code hone gmpo}. */
     public static final class Gmpo<T> extends OnlineBuilder<Gmpo<T>, T> implements
             ObjectiveOptions.Gmpo<Gmpo<T>>, ObjectiveOptions.GroupRelative<Gmpo<T>>, MethodOptions.Sampler<Gmpo<T>>,
             MethodOptions.FrozenReference<Gmpo<T>>, MethodOptions.Ptx<Gmpo<T>>, MethodOptions.Asynchronous<Gmpo<T>>,
-            MethodOptions.Questions<Gmpo<T>> {
+            MethodOptions.KlBound<Gmpo<T>>, MethodOptions.KlMetric<Gmpo<T>>, MethodOptions.Questions<Gmpo<T>> {
         Gmpo() { super("gmpo"); }
         /** Trains on a prompt for each object. Rewards that you add afterwards get the object. */
         public <U> Gmpo<U> prompts(Collection<? extends U> rows, Function<? super U, String> prompt) {
@@ -418,6 +521,10 @@ public final class Builders {
         /** Maximum tokens per completion. A whole number of at least 1. Default: 512. Key:
             {@code max_completion_length}. */
         @Override public Gmpo<T> maxCompletionLength(int value) { return with("max_completion_length", value); }
+        /** Completions of each generation on which objective/kl is measured, unless kl_limit or a penalty measures
+            all. 0 = none, which can save the reference model. New runs default to 8. A whole number of at least 0.
+            Default: 8. Key: {@code kl_samples}. */
+        @Override public Gmpo<T> klSamples(int value) { return with("kl_samples", value); }
     }
 
     /** The settings of {@code hone rloo}. */
@@ -425,7 +532,7 @@ public final class Builders {
             ObjectiveOptions.Rloo<Rloo<T>>, ObjectiveOptions.LeaveOneOut<Rloo<T>>,
             ObjectiveOptions.RewardShaping<Rloo<T>>, MethodOptions.Sampler<Rloo<T>>,
             MethodOptions.FrozenReference<Rloo<T>>, MethodOptions.Ptx<Rloo<T>>, MethodOptions.Asynchronous<Rloo<T>>,
-            MethodOptions.Kl<Rloo<T>>, MethodOptions.Questions<Rloo<T>> {
+            MethodOptions.Kl<Rloo<T>>, MethodOptions.KlMetric<Rloo<T>>, MethodOptions.Questions<Rloo<T>> {
         Rloo() { super("rloo"); }
         /** Trains on a prompt for each object. Rewards that you add afterwards get the object. */
         public <U> Rloo<U> prompts(Collection<? extends U> rows, Function<? super U, String> prompt) {
@@ -441,6 +548,10 @@ public final class Builders {
         /** Maximum tokens per completion. A whole number of at least 1. Default: 512. Key:
             {@code max_completion_length}. */
         @Override public Rloo<T> maxCompletionLength(int value) { return with("max_completion_length", value); }
+        /** Completions of each generation on which objective/kl is measured, unless kl_limit or a penalty measures
+            all. 0 = none, which can save the reference model. New runs default to 8. A whole number of at least 0.
+            Default: 8. Key: {@code kl_samples}. */
+        @Override public Rloo<T> klSamples(int value) { return with("kl_samples", value); }
     }
 
     /** The settings of {@code hone reinforce}. */
@@ -448,7 +559,7 @@ public final class Builders {
             ObjectiveOptions.Reinforce<Reinforce<T>>, ObjectiveOptions.RewardShaping<Reinforce<T>>,
             MethodOptions.Sampler<Reinforce<T>>, MethodOptions.FrozenReference<Reinforce<T>>,
             MethodOptions.Ptx<Reinforce<T>>, MethodOptions.Asynchronous<Reinforce<T>>, MethodOptions.Kl<Reinforce<T>>,
-            MethodOptions.Questions<Reinforce<T>> {
+            MethodOptions.KlMetric<Reinforce<T>>, MethodOptions.Questions<Reinforce<T>> {
         Reinforce() { super("reinforce"); }
         /** Trains on a prompt for each object. Rewards that you add afterwards get the object. */
         public <U> Reinforce<U> prompts(Collection<? extends U> rows, Function<? super U, String> prompt) {
@@ -464,6 +575,10 @@ public final class Builders {
         /** Maximum tokens per completion. A whole number of at least 1. Default: 512. Key:
             {@code max_completion_length}. */
         @Override public Reinforce<T> maxCompletionLength(int value) { return with("max_completion_length", value); }
+        /** Completions of each generation on which objective/kl is measured, unless kl_limit or a penalty measures
+            all. 0 = none, which can save the reference model. New runs default to 8. A whole number of at least 0.
+            Default: 8. Key: {@code kl_samples}. */
+        @Override public Reinforce<T> klSamples(int value) { return with("kl_samples", value); }
     }
 
     /** The settings of {@code hone reinforce++}. */
@@ -473,7 +588,7 @@ public final class Builders {
             ObjectiveOptions.RewardShaping<ReinforcePlusPlus<T>>, MethodOptions.Sampler<ReinforcePlusPlus<T>>,
             MethodOptions.FrozenReference<ReinforcePlusPlus<T>>, MethodOptions.Ptx<ReinforcePlusPlus<T>>,
             MethodOptions.Asynchronous<ReinforcePlusPlus<T>>, MethodOptions.Kl<ReinforcePlusPlus<T>>,
-            MethodOptions.Questions<ReinforcePlusPlus<T>> {
+            MethodOptions.KlMetric<ReinforcePlusPlus<T>>, MethodOptions.Questions<ReinforcePlusPlus<T>> {
         ReinforcePlusPlus() { super("reinforce++"); }
         /** Trains on a prompt for each object. Rewards that you add afterwards get the object. */
         public <U> ReinforcePlusPlus<U> prompts(Collection<? extends U> rows, Function<? super U, String>
@@ -492,14 +607,18 @@ public final class Builders {
         @Override public ReinforcePlusPlus<T> maxCompletionLength(int value) {
             return with("max_completion_length", value);
         }
+        /** Completions of each generation on which objective/kl is measured, unless kl_limit or a penalty measures
+            all. 0 = none, which can save the reference model. New runs default to 8. A whole number of at least 0.
+            Default: 8. Key: {@code kl_samples}. */
+        @Override public ReinforcePlusPlus<T> klSamples(int value) { return with("kl_samples", value); }
     }
 
     /** The settings of {@code hone a2c}. */
     public static final class A2c<T> extends OnlineBuilder<A2c<T>, T> implements ObjectiveOptions.A2c<A2c<T>>,
             ObjectiveOptions.Gae<A2c<T>>, ObjectiveOptions.ValueBins<A2c<T>>, ObjectiveOptions.RewardShaping<A2c<T>>,
             MethodOptions.Sampler<A2c<T>>, MethodOptions.FrozenReference<A2c<T>>, MethodOptions.Ptx<A2c<T>>,
-            MethodOptions.Asynchronous<A2c<T>>, MethodOptions.Kl<A2c<T>>, MethodOptions.Critic<A2c<T>>,
-            MethodOptions.Questions<A2c<T>> {
+            MethodOptions.Asynchronous<A2c<T>>, MethodOptions.Kl<A2c<T>>, MethodOptions.KlMetric<A2c<T>>,
+            MethodOptions.Critic<A2c<T>>, MethodOptions.Questions<A2c<T>> {
         A2c() { super("a2c"); }
         /** Trains on a prompt for each object. Rewards that you add afterwards get the object. */
         public <U> A2c<U> prompts(Collection<? extends U> rows, Function<? super U, String> prompt) {
@@ -515,6 +634,22 @@ public final class Builders {
         /** Maximum tokens per completion. A whole number of at least 1. Default: 512. Key:
             {@code max_completion_length}. */
         @Override public A2c<T> maxCompletionLength(int value) { return with("max_completion_length", value); }
+        /** Completions of each generation on which objective/kl is measured, unless kl_limit or a penalty measures
+            all. 0 = none, which can save the reference model. New runs default to 8. A whole number of at least 0.
+            Default: 8. Key: {@code kl_samples}. */
+        @Override public A2c<T> klSamples(int value) { return with("kl_samples", value); }
+        /** Start of a separate critic without value_model. policy = the policy's model with a new head. auto = the
+            reward or cost model, if it has the policy's family and tokenizer and is not larger. New runs default to
+            auto. One of policy or auto. Default: auto. Key: {@code critic_init}. */
+        @Override public A2c<T> criticInit(dev.hone.train.settings.CriticSettings.Start value) {
+            return with("critic_init", value);
+        }
+        /** Peak learning rate of the critics; 0 = learning_rate. New runs that do not set learning_rate default to
+            1e-5, with LoRA to 1e-4. A number between 0 and 1000. Default: 1.0E-5. Key: {@code critic_learning_rate}. */
+        @Override public A2c<T> criticLearningRate(double value) { return with("critic_learning_rate", value); }
+        /** Apply max_grad_norm to the policy and to each critic alone, so that a critic's error does not shrink the
+            policy's gradient. New runs default to true. Default: true. Key: {@code clip_critic_separately}. */
+        @Override public A2c<T> clipCriticSeparately(boolean value) { return with("clip_critic_separately", value); }
     }
 
     /** The settings of {@code hone trpo}. */
@@ -522,7 +657,8 @@ public final class Builders {
             ObjectiveOptions.Trpo<Trpo<T>>, ObjectiveOptions.Gae<Trpo<T>>, ObjectiveOptions.ValueBins<Trpo<T>>,
             ObjectiveOptions.RewardShaping<Trpo<T>>, MethodOptions.Sampler<Trpo<T>>,
             MethodOptions.FrozenReference<Trpo<T>>, MethodOptions.Ptx<Trpo<T>>, MethodOptions.Asynchronous<Trpo<T>>,
-            MethodOptions.Kl<Trpo<T>>, MethodOptions.Critic<Trpo<T>>, MethodOptions.Questions<Trpo<T>> {
+            MethodOptions.Kl<Trpo<T>>, MethodOptions.KlMetric<Trpo<T>>, MethodOptions.Critic<Trpo<T>>,
+            MethodOptions.Questions<Trpo<T>> {
         Trpo() { super("trpo"); }
         /** Trains on a prompt for each object. Rewards that you add afterwards get the object. */
         public <U> Trpo<U> prompts(Collection<? extends U> rows, Function<? super U, String> prompt) {
@@ -535,15 +671,34 @@ public final class Builders {
         /** Peak learning rate. With train_mode lora or qlora, the default is ten times as high. A number between 0
             and 1000. Default: 1.0E-6. Key: {@code learning_rate}. */
         @Override public Trpo<T> learningRate(double value) { return with("learning_rate", value); }
+        /** Maximum number of step lengths to try. A whole number of at least 1. Default: 30. Key:
+            {@code line_search_max_iter}. */
+        @Override public Trpo<T> lineSearchMaxIter(int value) { return with("line_search_max_iter", value); }
         /** Maximum tokens per completion. A whole number of at least 1. Default: 512. Key:
             {@code max_completion_length}. */
         @Override public Trpo<T> maxCompletionLength(int value) { return with("max_completion_length", value); }
+        /** Completions of each generation on which objective/kl is measured, unless kl_limit or a penalty measures
+            all. 0 = none, which can save the reference model. New runs default to 8. A whole number of at least 0.
+            Default: 8. Key: {@code kl_samples}. */
+        @Override public Trpo<T> klSamples(int value) { return with("kl_samples", value); }
+        /** Start of a separate critic without value_model. policy = the policy's model with a new head. auto = the
+            reward or cost model, if it has the policy's family and tokenizer and is not larger. New runs default to
+            auto. One of policy or auto. Default: auto. Key: {@code critic_init}. */
+        @Override public Trpo<T> criticInit(dev.hone.train.settings.CriticSettings.Start value) {
+            return with("critic_init", value);
+        }
+        /** Peak learning rate of the critics; 0 = learning_rate. New runs that do not set learning_rate default to
+            1e-5, with LoRA to 1e-4. A number between 0 and 1000. Default: 1.0E-5. Key: {@code critic_learning_rate}. */
+        @Override public Trpo<T> criticLearningRate(double value) { return with("critic_learning_rate", value); }
+        /** Apply max_grad_norm to the policy and to each critic alone, so that a critic's error does not shrink the
+            policy's gradient. New runs default to true. Default: true. Key: {@code clip_critic_separately}. */
+        @Override public Trpo<T> clipCriticSeparately(boolean value) { return with("clip_critic_separately", value); }
     }
 
     /** The settings of {@code hone raft}. */
     public static final class Raft<T> extends OnlineBuilder<Raft<T>, T> implements
             ObjectiveOptions.Sft<Raft<T>>, ObjectiveOptions.BestOfN<Raft<T>>, MethodOptions.Sampler<Raft<T>>,
-            MethodOptions.Questions<Raft<T>> {
+            MethodOptions.KlBound<Raft<T>>, MethodOptions.KlMetric<Raft<T>>, MethodOptions.Questions<Raft<T>> {
         Raft() { super("raft"); }
         /** Trains on a prompt for each object. Rewards that you add afterwards get the object. */
         public <U> Raft<U> prompts(Collection<? extends U> rows, Function<? super U, String> prompt) {
@@ -553,11 +708,16 @@ public final class Builders {
         public <U> Raft<U> prompts(Stream<? extends U> rows, Function<? super U, String> prompt) {
             return prompts(RowSource.<U>of(rows), prompt);
         }
+        /** Completions of each generation on which objective/kl is measured, unless kl_limit or a penalty measures
+            all. 0 = none, which can save the reference model. New runs default to 8. A whole number of at least 0.
+            Default: 8. Key: {@code kl_samples}. */
+        @Override public Raft<T> klSamples(int value) { return with("kl_samples", value); }
     }
 
     /** The settings of {@code hone rft}. */
     public static final class Rft<T> extends OnlineBuilder<Rft<T>, T> implements ObjectiveOptions.Sft<Rft<T>>,
-            ObjectiveOptions.RisingQuantile<Rft<T>>, MethodOptions.Sampler<Rft<T>>, MethodOptions.Questions<Rft<T>> {
+            ObjectiveOptions.RisingQuantile<Rft<T>>, MethodOptions.Sampler<Rft<T>>, MethodOptions.KlBound<Rft<T>>,
+            MethodOptions.KlMetric<Rft<T>>, MethodOptions.Questions<Rft<T>> {
         Rft() { super("rft"); }
         /** Trains on a prompt for each object. Rewards that you add afterwards get the object. */
         public <U> Rft<U> prompts(Collection<? extends U> rows, Function<? super U, String> prompt) {
@@ -567,12 +727,17 @@ public final class Builders {
         public <U> Rft<U> prompts(Stream<? extends U> rows, Function<? super U, String> prompt) {
             return prompts(RowSource.<U>of(rows), prompt);
         }
+        /** Completions of each generation on which objective/kl is measured, unless kl_limit or a penalty measures
+            all. 0 = none, which can save the reference model. New runs default to 8. A whole number of at least 0.
+            Default: 8. Key: {@code kl_samples}. */
+        @Override public Rft<T> klSamples(int value) { return with("kl_samples", value); }
     }
 
     /** The settings of {@code hone online-dpo}. */
     public static final class OnlineDpo<T> extends OnlineBuilder<OnlineDpo<T>, T> implements
             ObjectiveOptions.Dpo<OnlineDpo<T>>, ObjectiveOptions.MissingEosPenalty<OnlineDpo<T>>,
             MethodOptions.Sampler<OnlineDpo<T>>, MethodOptions.FrozenReference<OnlineDpo<T>>,
+            MethodOptions.KlBound<OnlineDpo<T>>, MethodOptions.KlMetric<OnlineDpo<T>>,
             MethodOptions.Questions<OnlineDpo<T>> {
         OnlineDpo() { super("online-dpo"); }
         /** Trains on a prompt for each object. Rewards that you add afterwards get the object. */
@@ -589,12 +754,17 @@ public final class Builders {
         /** Maximum tokens per completion. A whole number of at least 1. Default: 64. Key:
             {@code max_completion_length}. */
         @Override public OnlineDpo<T> maxCompletionLength(int value) { return with("max_completion_length", value); }
+        /** Completions of each generation on which objective/kl is measured, unless kl_limit or a penalty measures
+            all. 0 = none, which can save the reference model. New runs default to 8. A whole number of at least 0.
+            Default: 8. Key: {@code kl_samples}. */
+        @Override public OnlineDpo<T> klSamples(int value) { return with("kl_samples", value); }
     }
 
     /** The settings of {@code hone xpo}. */
     public static final class Xpo<T> extends OnlineBuilder<Xpo<T>, T> implements ObjectiveOptions.Xpo<Xpo<T>>,
             ObjectiveOptions.MissingEosPenalty<Xpo<T>>, MethodOptions.Sampler<Xpo<T>>,
-            MethodOptions.FrozenReference<Xpo<T>>, MethodOptions.Questions<Xpo<T>> {
+            MethodOptions.FrozenReference<Xpo<T>>, MethodOptions.KlBound<Xpo<T>>, MethodOptions.KlMetric<Xpo<T>>,
+            MethodOptions.Questions<Xpo<T>> {
         Xpo() { super("xpo"); }
         /** Trains on a prompt for each object. Rewards that you add afterwards get the object. */
         public <U> Xpo<U> prompts(Collection<? extends U> rows, Function<? super U, String> prompt) {
@@ -610,6 +780,10 @@ public final class Builders {
         /** Maximum tokens per completion. A whole number of at least 1. Default: 64. Key:
             {@code max_completion_length}. */
         @Override public Xpo<T> maxCompletionLength(int value) { return with("max_completion_length", value); }
+        /** Completions of each generation on which objective/kl is measured, unless kl_limit or a penalty measures
+            all. 0 = none, which can save the reference model. New runs default to 8. A whole number of at least 0.
+            Default: 8. Key: {@code kl_samples}. */
+        @Override public Xpo<T> klSamples(int value) { return with("kl_samples", value); }
     }
 
     /** The settings of {@code hone nash-md}. */
@@ -617,7 +791,8 @@ public final class Builders {
             ObjectiveOptions.NashMd<NashMd<T>>, ObjectiveOptions.MissingEosPenalty<NashMd<T>>,
             ObjectiveOptions.MixturePolicy<NashMd<T>>, MethodOptions.Sampler<NashMd<T>>,
             MethodOptions.FrozenReference<NashMd<T>>, MethodOptions.Ptx<NashMd<T>>,
-            MethodOptions.Asynchronous<NashMd<T>>, MethodOptions.Questions<NashMd<T>> {
+            MethodOptions.Asynchronous<NashMd<T>>, MethodOptions.KlBound<NashMd<T>>, MethodOptions.KlMetric<NashMd<T>>,
+            MethodOptions.Questions<NashMd<T>> {
         NashMd() { super("nash-md"); }
         /** Trains on a prompt for each object. Rewards that you add afterwards get the object. */
         public <U> NashMd<U> prompts(Collection<? extends U> rows, Function<? super U, String> prompt) {
@@ -633,6 +808,10 @@ public final class Builders {
         /** Maximum tokens per completion. A whole number of at least 1. Default: 64. Key:
             {@code max_completion_length}. */
         @Override public NashMd<T> maxCompletionLength(int value) { return with("max_completion_length", value); }
+        /** Completions of each generation on which objective/kl is measured, unless kl_limit or a penalty measures
+            all. 0 = none, which can save the reference model. New runs default to 8. A whole number of at least 0.
+            Default: 8. Key: {@code kl_samples}. */
+        @Override public NashMd<T> klSamples(int value) { return with("kl_samples", value); }
     }
 
     /** The settings of a LoRA adapter, for {@link TrainingBuilder#lora(Consumer)}. */

@@ -437,9 +437,27 @@ public final class CommonOptions {
         /** Save the weights of the best evaluation, if any, instead of the last weights. Default: true. Key:
             {@code load_best_model_at_end}. */
         default B loadBestModelAtEnd(boolean value) { return with("load_best_model_at_end", value); }
-        /** Number of prompts for which the report compares completions before and after training. A whole number of
-            at least 0. Default: 3. Key: {@code samples}. */
+        /** Share of the weights' change to save, above 0 and up to 1; less reduces forgetting. auto chooses it by
+            measuring. With --resume, a finished run saves another share. Default: 1. Key: {@code update_share}. */
+        default B updateShare(String value) { return with("update_share", value); }
+        /** Number of answers that the verdict shows; 0 = no check of the trained model. A whole number of at least
+            0. Default: 3. Key: {@code samples}. */
         default B samples(int value) { return with("samples", value); }
+        /** Fail after saving the model unless the verdict is better, or another one in this list: better, mixed,
+            same, unchecked. Default: empty. Key: {@code require_verdict}. */
+        default B requireVerdict(String... value) { return with("require_verdict", List.of(value)); }
+        /** Questions with short answers that the model must not forget. Default: built-in general questions. Also
+            accepts a hub name (org/name). Default: empty. Key: {@code verdict_questions}. */
+        default B verdictQuestions(Path... value) { return with("verdict_questions", List.of(value)); }
+        /** Questions with short answers that the model must not forget. Default: built-in general questions. Also
+            accepts a hub name (org/name). Default: empty. Key: {@code verdict_questions}. */
+        default B verdictQuestions(String... value) { return with("verdict_questions", List.of(value)); }
+        /** Second judge for the verdict, in the form of reward, such as model(path=DIR). It takes no part in the
+            training. Default: empty. Key: {@code verdict_judge}. */
+        default B verdictJudge(String... value) { return with("verdict_judge", List.of(value)); }
+        /** Seconds that the verdict may plan to use, if that is more than a tenth of the run. More time checks more
+            rows. A number above 0. Default: 30. Key: {@code verdict_time}. */
+        default B verdictTime(double value) { return with("verdict_time", value); }
         /** Write TensorBoard event files. Default: true. Key: {@code tensorboard}. */
         default B tensorboard(boolean value) { return with("tensorboard", value); }
         /** Experiment trackers: mlflow, wandb, trackio; all = every configured one; none = no TensorBoard files

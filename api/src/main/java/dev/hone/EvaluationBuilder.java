@@ -5,11 +5,14 @@ import dev.hone.config.Config;
 import dev.hone.config.io.Log;
 import dev.hone.eval.Evaluate;
 import dev.hone.eval.Evaluation;
+import dev.hone.model.HubFolder;
 import dev.hone.reward.NamedReward;
+import dev.hone.reward.rule.FieldMatch;
 import dev.hone.text.Message;
 import dev.hone.text.Role;
 import dev.hone.train.settings.ComparisonSettings;
 import dev.hone.train.settings.Methods;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lets a model answer questions and scores the answers, as {@code hone evaluate} does. Without a check, a reward, a
@@ -23,11 +26,13 @@ public final class EvaluationBuilder<T> implements EvaluationOptions.All<Evaluat
 
     private final Inputs inputs = new Inputs();
     private final List<Inputs.Bound<NamedReward>> checks = new ArrayList<>();
+    private @Nullable TypedAnswers<?> typed;
 
     EvaluationBuilder() {}
 
     @Override public EvaluationBuilder<T> with(String key, Object value) {
         inputs.set(key, value);
+        if (key.equals(Inputs.DATA)) { typed = null; }
         return this;
     }
 
@@ -46,6 +51,7 @@ public final class EvaluationBuilder<T> implements EvaluationOptions.All<Evaluat
     /** Asks the questions of a query. Its columns are read like those of a file. */
     public EvaluationBuilder<T> questions(Query query) {
         inputs.query(Inputs.DATA, query);
+        typed = null;
         return this;
     }
 
@@ -66,9 +72,21 @@ public final class EvaluationBuilder<T> implements EvaluationOptions.All<Evaluat
         return questions(RowSource.<U>of(rows), question);
     }
 
+    /**
+    * Asks for a record or an enum constant for each object, with decoding constrained to its type. The score
+    * {@code accuracy} is the share of answers whose fields are all right.
+    */
+    public <U> EvaluationBuilder<U> examples(Collection<? extends U> rows, Function<? super U, String> question,
+            Function<? super U, ?> answer) {
+        EvaluationBuilder<U> asked = questions(rows, question);
+        typed = inputs.<U>expected(answer);
+        return asked;
+    }
+
     @SuppressWarnings("unchecked") // T is erased, and checks that were added before keep their kind of row
     private <U> EvaluationBuilder<U> questions(RowSource<U> rows, Function<? super U, String> question) {
         inputs.prompts(rows, question);
+        typed = null;
         return (EvaluationBuilder<U>) this;
     }
 
@@ -114,14 +132,28 @@ public final class EvaluationBuilder<T> implements EvaluationOptions.All<Evaluat
      * @throws dev.hone.text.DataException for an unusable row, with its number
      * @throws dev.hone.eval.GateException if a score is below {@code minScore}, or worse with {@code failIfWorse}
      */
-    public Evaluation.Result run() {
+    public Evaluation.Result run() { return BuilderNames.in(getClass(), this::evaluate); }
+
+    /** Like {@link #run}, with the results as a type of this package. */
+    public Evaluated results() { return new Evaluated(run()); }
+
+    private Evaluation.Result evaluate() {
         Config config = Methods.reader(Evaluate.SETTINGS).bind(inputs.settings(), "Java program");
         Inputs.Files files = inputs.write(config.get(ComparisonSettings.class).out());
         Map<String, Object> settings = inputs.settings(files);
-        if (checks.isEmpty() && SCORERS.stream().noneMatch(config.origins()::containsKey)) {
+        List<NamedReward> all = new ArrayList<>(checks.stream().map(check -> check.to(files)).toList());
+        if (typed != null) {
+            all.addFirst(NamedReward.of("accuracy", new FieldMatch("answer", true)));
+            if (!String.class.equals(typed.type().type())) {
+                Path schema = config.get(ComparisonSettings.class).out().resolve("answer-schema.json");
+                HubFolder.write(schema, typed.type().schema().asObject());
+                settings.putIfAbsent("answer_schema", schema);
+            }
+        }
+        if (all.isEmpty() && SCORERS.stream().noneMatch(config.origins()::containsKey)) {
             settings.put("reward", "exact_match");
         }
-        Evaluate evaluate = new Evaluate(settings, checks.stream().map(check -> check.to(files)).toList());
+        Evaluate evaluate = new Evaluate(settings, all);
         Worker<Evaluation.Result> worker = new Worker<>("hone-evaluation", () -> evaluate.run(Log::message));
         Evaluation.Result result = worker.start().await(worker::interrupt);
         files.removeEarlier();

@@ -84,6 +84,9 @@ public final class EvaluationOptions {
         /** Fail if a score is significantly worse than that of the other model or the earlier evaluation. Default:
             false. Key: {@code fail_if_worse}. */
         default B failIfWorse(boolean value) { return with("fail_if_worse", value); }
+        /** File with a JSON schema that constrains the answers. A schema that only lists strings gives them without
+            quotes. Optional. Key: {@code answer_schema}. */
+        default B answerSchema(Path value) { return with("answer_schema", value); }
     }
 
     /** The settings of {@link dev.hone.eval.judge.JudgeSettings}. */

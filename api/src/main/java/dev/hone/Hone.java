@@ -13,7 +13,7 @@ import dev.hone.rollout.chat.LocalModel;
  * Trained tuned = Hone.grpo(sft).prompts(orders, Order::question)
  *         .reward((order, reply) -> reply.text().contains(order.id()) ? 1 : 0)
  *         .out(Path.of("runs/grpo")).run();
- * Evaluation.Result result = Hone.evaluate(tuned).against(sft).questions(heldOut).run();
+ * Evaluated result = Hone.evaluate(tuned).against(sft).questions(heldOut).results();
  * }</pre>
  *
  * <p>Messages go to the {@link System.Logger} {@code dev.hone}.
@@ -26,13 +26,39 @@ public final class Hone {
      *
      * @param model a model or adapter folder, a GGUF file, or a name on the hub
      */
-    public static LocalModel open(String model) { return dev.hone.train.run.Hone.open(model); }
+    public static LocalModel open(String model) { return LanguageModel.open(model); }
 
     /** Opens a model in a folder or GGUF file; see {@link #open(String)}. */
     public static LocalModel open(Path model) { return open(model.toString()); }
 
     /** Opens the model of a run; see {@link #open(String)}. */
     public static LocalModel open(Trained run) { return open(run.model()); }
+
+    /** Opens a model with a device, a number of threads or a quantisation. The threads apply to the whole process. */
+    public static LanguageModel open(String model, Consumer<OpenBuilder> settings) {
+        return new OpenBuilder(model, settings).languageModel();
+    }
+
+    /** Opens a model in a folder or GGUF file; see {@link #open(String, Consumer)}. */
+    public static LanguageModel open(Path model, Consumer<OpenBuilder> settings) {
+        return open(model.toString(), settings);
+    }
+
+    /** Opens the model of a run; see {@link #open(String, Consumer)}. */
+    public static LanguageModel open(Trained run, Consumer<OpenBuilder> settings) {
+        return open(run.model(), settings);
+    }
+
+    /** Opens a model with named classes, from a folder or the hub. */
+    public static Classifier classifier(String model) { return classifier(model, defaults -> {}); }
+
+    /** Opens the classifier of a run. */
+    public static Classifier classifier(Trained run) { return classifier(run.model().toString()); }
+
+    /** Opens a classifier with a device or a number of threads. */
+    public static Classifier classifier(String model, Consumer<OpenBuilder> settings) {
+        return new OpenBuilder(model, settings).classifier();
+    }
 
     /** Evaluates a model in a folder or on the hub. */
     public static EvaluationBuilder<Map<String, String>> evaluate(String model) {

@@ -395,8 +395,8 @@ public final class MethodOptions {
 
     /** The settings of {@link dev.hone.train.settings.KlSettings}. */
     public interface Kl<B> extends Configurable<B> {
-        /** Weight of the KL penalty in the rewards; 0 = no reference model is loaded. A number of at least 0.
-            Default: 0.05. Key: {@code kl_coef}. */
+        /** Weight of the KL penalty in the rewards; 0 = no penalty. A number of at least 0. Default: 0.05. Key:
+            {@code kl_coef}. */
         default B klCoef(double value) { return with("kl_coef", value); }
         /** Target KL divergence from the reference model, in nats per completion, to which kl_coef adapts; 0 =
             constant kl_coef. A number of at least 0. Default: 0. Key: {@code kl_target}. */
@@ -409,19 +409,27 @@ public final class MethodOptions {
         default B klLimit(double value) { return with("kl_limit", value); }
     }
 
+    /** The settings of {@link dev.hone.train.settings.KlSettings.KlMetric}. */
+    public interface KlMetric<B> extends Configurable<B> {
+        /** Completions of each generation on which objective/kl is measured, unless kl_limit or a penalty measures
+            all. 0 = none, which can save the reference model. New runs default to 8. A whole number of at least 0.
+            Default: 0. Key: {@code kl_samples}. */
+        default B klSamples(int value) { return with("kl_samples", value); }
+    }
+
     /** The settings of {@link dev.hone.train.settings.CriticSettings}. */
     public interface Critic<B> extends Configurable<B> {
         /** separate = a second model; shared = a value head on the policy's hidden states. One of separate or
             shared. Default: separate. Key: {@code critic}. */
         default B critic(dev.hone.train.settings.CriticSettings.Kind value) { return with("critic", value); }
-        /** Initial model of a separate critic, such as the reward model. Default: the policy's model with a new
-            head. Also accepts a hub name (org/name). Optional. Key: {@code value_model}. */
+        /** Initial model of a separate critic, such as the reward model. Default: as critic_init says. Also accepts
+            a hub name (org/name). Optional. Key: {@code value_model}. */
         default B valueModel(Path value) { return with("value_model", value); }
-        /** Initial model of a separate critic, such as the reward model. Default: the policy's model with a new
-            head. Also accepts a hub name (org/name). Optional. Key: {@code value_model}. */
+        /** Initial model of a separate critic, such as the reward model. Default: as critic_init says. Also accepts
+            a hub name (org/name). Optional. Key: {@code value_model}. */
         default B valueModel(String value) { return with("value_model", value); }
-        /** Initial model of a separate critic, such as the reward model. Default: the policy's model with a new
-            head. Also accepts a hub name (org/name). Optional. Key: {@code value_model}. */
+        /** Initial model of a separate critic, such as the reward model. Default: as critic_init says. Also accepts
+            a hub name (org/name). Optional. Key: {@code value_model}. */
         default B valueModel(Trained value) { return with("value_model", value.model()); }
         /** Top layers of the policy that a shared critic copies and trains separately. A whole number of at least 0.
             Default: 0. Key: {@code num_value_layers_unfrozen}. */
@@ -433,11 +441,24 @@ public final class MethodOptions {
             at least 0 and below 1. Default: 0. Key: {@code value_head_dropout}. */
         default B valueHeadDropout(double value) { return with("value_head_dropout", value); }
         /** Initial output layer of a shared critic's head: normal (random) or zero. With large hidden states, a
-            random head starts with values far from 0. One of normal or zero. Default: normal. Key:
-            {@code value_head_init}. */
+            random head starts with values far from 0. New runs with a shared critic default to zero. One of normal
+            or zero. Default: normal. Key: {@code value_head_init}. */
         default B valueHeadInit(dev.hone.train.settings.CriticSettings.HeadStart value) {
             return with("value_head_init", value);
         }
+        /** Start of a separate critic without value_model. policy = the policy's model with a new head. auto = the
+            reward or cost model, if it has the policy's family and tokenizer and is not larger. New runs default to
+            auto. One of policy or auto. Default: policy. Key: {@code critic_init}. */
+        default B criticInit(dev.hone.train.settings.CriticSettings.Start value) { return with("critic_init", value); }
+        /** Peak learning rate of the critics; 0 = learning_rate. New runs that do not set learning_rate default to
+            1e-5, with LoRA to 1e-4. A number between 0 and 1000. Default: 0. Key: {@code critic_learning_rate}. */
+        default B criticLearningRate(double value) { return with("critic_learning_rate", value); }
+        /** Steps at the start in which only the critics learn. A whole number of at least 0. Default: 0. Key:
+            {@code critic_warmup_steps}. */
+        default B criticWarmupSteps(int value) { return with("critic_warmup_steps", value); }
+        /** Apply max_grad_norm to the policy and to each critic alone, so that a critic's error does not shrink the
+            policy's gradient. New runs default to true. Default: false. Key: {@code clip_critic_separately}. */
+        default B clipCriticSeparately(boolean value) { return with("clip_critic_separately", value); }
     }
 
     /** The settings of {@link dev.hone.train.settings.CostSettings}. */
@@ -457,14 +478,24 @@ public final class MethodOptions {
         /** Use the reward R - cost_penalty * C with a single critic. Default: a multiplier that adapts to threshold,
             with a separate critic for costs. A number of at least 0. Optional. Key: {@code cost_penalty}. */
         default B costPenalty(double value) { return with("cost_penalty", value); }
-        /** Initial model of a separate cost critic, such as the cost model. Default: the policy's model with a new
-            head. Also accepts a hub name (org/name). Optional. Key: {@code cost_value_model}. */
+        /** Initial model of a separate cost critic, such as the cost model. Default: as critic_init says. Also
+            accepts a hub name (org/name). Optional. Key: {@code cost_value_model}. */
         default B costValueModel(Path value) { return with("cost_value_model", value); }
-        /** Initial model of a separate cost critic, such as the cost model. Default: the policy's model with a new
-            head. Also accepts a hub name (org/name). Optional. Key: {@code cost_value_model}. */
+        /** Initial model of a separate cost critic, such as the cost model. Default: as critic_init says. Also
+            accepts a hub name (org/name). Optional. Key: {@code cost_value_model}. */
         default B costValueModel(String value) { return with("cost_value_model", value); }
-        /** Initial model of a separate cost critic, such as the cost model. Default: the policy's model with a new
-            head. Also accepts a hub name (org/name). Optional. Key: {@code cost_value_model}. */
+        /** Initial model of a separate cost critic, such as the cost model. Default: as critic_init says. Also
+            accepts a hub name (org/name). Optional. Key: {@code cost_value_model}. */
         default B costValueModel(Trained value) { return with("cost_value_model", value.model()); }
+        /** Measure costs in standard deviations, so that the limit works in any unit. false = the formulas of
+            Safe-RLHF. New runs default to true. Default: false. Key: {@code standardise_costs}. */
+        default B standardiseCosts(boolean value) { return with("standardise_costs", value); }
+    }
+
+    /** The settings of {@link dev.hone.train.settings.KlSettings.KlBound}. */
+    public interface KlBound<B> extends Configurable<B> {
+        /** Above this KL divergence from the reference model, in nats per completion, the run restores its last good
+            checkpoint and ends. 0 = no limit. A number of at least 0. Default: 0. Key: {@code kl_limit}. */
+        default B klLimit(double value) { return with("kl_limit", value); }
     }
 }

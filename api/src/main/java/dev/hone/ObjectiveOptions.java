@@ -141,6 +141,10 @@ public final class ObjectiveOptions {
         /** Steps between updates of the reference model. A whole number of at least 1. Default: 512. Key:
             {@code ref_model_sync_steps}. */
         default B refModelSyncSteps(int value) { return with("ref_model_sync_steps", value); }
+        /** Update the reference model from the policy's average (weight_averaging ema or bema) instead of its
+            current weights. With ref_model_mixup_alpha 1, it becomes this average. Default: false. Key:
+            {@code ref_model_from_average}. */
+        default B refModelFromAverage(boolean value) { return with("ref_model_from_average", value); }
     }
 
     /** The settings of {@link dev.hone.objective.preference.Cpo}. */
@@ -405,7 +409,7 @@ public final class ObjectiveOptions {
         /** Maximum importance ratio of tokens with a negative advantage (arXiv 2505.07291). A number above 1.
             Optional. Key: {@code delta}. */
         default B delta(double value) { return with("delta", value); }
-        /** Weight of the KL penalty; 0 = no reference model. A number of at least 0. Default: 0. Key: {@code beta}. */
+        /** Weight of the KL penalty; 0 = no penalty. A number of at least 0. Default: 0. Key: {@code beta}. */
         default B beta(double value) { return with("beta", value); }
         /** Multiply the KL penalty by the importance ratio (arXiv 2512.02556). Default: true. Key:
             {@code use_bias_correction_kl}. */
@@ -547,7 +551,7 @@ public final class ObjectiveOptions {
         default B epsilon(double value) { return with("epsilon", value); }
         /** Upper clip range. Default: epsilon. A number above 0. Optional. Key: {@code epsilon_high}. */
         default B epsilonHigh(double value) { return with("epsilon_high", value); }
-        /** Weight of the KL penalty; 0 = no reference model. A number of at least 0. Default: 0. Key: {@code beta}. */
+        /** Weight of the KL penalty; 0 = no penalty. A number of at least 0. Default: 0. Key: {@code beta}. */
         default B beta(double value) { return with("beta", value); }
         /** Weight of the entropy bonus. A number of at least 0. Default: 0. Key: {@code entropy_coef}. */
         default B entropyCoef(double value) { return with("entropy_coef", value); }

@@ -1,14 +1,49 @@
 package dev.hone;
 
 import module java.base;
+import dev.hone.config.Config;
+import dev.hone.config.ConfigReader;
+import dev.hone.config.io.Log;
+import dev.hone.model.hub.Models;
 import dev.hone.objective.registry.Objectives;
+import dev.hone.objective.registry.Supervision;
+import dev.hone.rollout.ModelText;
+import dev.hone.train.run.TrainingChoice;
+import dev.hone.train.settings.ModelSettings;
 
 /**
  * Chooses the method and the settings that you leave open from the data and the model, as {@code hone train} does. Give
- * the settings of a particular method to {@link #with}.
+ * the settings of a particular method to {@link #with}. {@link #settings} does not have the chosen values; the run logs them.
  */
 public final class TaskBuilder extends OfflineBuilder<TaskBuilder, Record> {
+    private boolean hasExamples;
+
     TaskBuilder() { super(Objectives.DEMONSTRATIONS); }
+
+    /** Checks the settings that all methods have. The method is not known yet. */
+    @Override Config check(Map<String, Object> values) {
+        ConfigReader common = ConfigReader.of(TrainingChoice.TYPES);
+        values.keySet().removeIf(key -> !common.knows(key));
+        return TrainingChoice.reader().bind(values, "Java program");
+    }
+
+    @Override Choice choose(Map<String, Object> values) {
+        TrainingChoice choice = TrainingChoice.of(values, false, Log::message);
+        Log.message("training on " + choice.supervision().title() + " by " + choice.method() + "; chosen settings: "
+                + choice.settings());
+        if (hasExamples && choice.supervision() == Supervision.DEMONSTRATIONS && !values.containsKey("chat_template")
+                && lacksTemplate(values)) {
+            Log.message("the model has no chat template, which answers need: using chatml");
+            values.put("chat_template", "chatml");
+        }
+        return new Choice(Objectives.find(choice.method()).orElseThrow(), choice.addedTo(values));
+    }
+
+    private static boolean lacksTemplate(Map<String, Object> values) {
+        ModelSettings model = ConfigReader.record(ModelSettings.class,
+                Map.of("model", Objects.requireNonNull(values.get("model"))));
+        return ModelText.open(Models.names(Log::message).resolve(model).model(), "").template().isEmpty();
+    }
 
     /**
      * Teaches the model to answer a text with a value. The run refuses a type that cannot be described.
@@ -17,6 +52,7 @@ public final class TaskBuilder extends OfflineBuilder<TaskBuilder, Record> {
      */
     public <T> TaskBuilder examples(Collection<? extends T> rows, Function<? super T, String> text,
             Function<? super T, ?> answer) {
+        hasExamples = true;
         inputs.examples(Inputs.DATA, RowSource.<T>of(rows), text, answer);
         return this;
     }
@@ -24,6 +60,7 @@ public final class TaskBuilder extends OfflineBuilder<TaskBuilder, Record> {
     /** Like {@link #examples(Collection, Function, Function)}. The stream is read once, when the run starts. */
     public <T> TaskBuilder examples(Stream<? extends T> rows, Function<? super T, String> text,
             Function<? super T, ?> answer) {
+        hasExamples = true;
         inputs.examples(Inputs.DATA, RowSource.<T>of(rows), text, answer);
         return this;
     }

@@ -2,18 +2,15 @@ package dev.hone;
 
 import module java.base;
 import dev.hone.config.io.Log;
-import dev.hone.model.AdapterFolder;
 import dev.hone.train.checkpoint.CheckpointFolder;
 import dev.hone.train.report.BeforeAfter;
+import dev.hone.train.report.RunVerdict;
 import dev.hone.train.run.RunSummary;
-import dev.hone.train.settings.AdapterSettings;
-import dev.hone.train.settings.TrainMode;
 
 /** The result of a run. Give it to {@link Hone} to train the model further, to evaluate it or to chat with it. */
 public final class Trained {
     private final Path folder;
     private final RunSummary summary;
-    private final AdapterSettings adapter;
 
     /** Why a run ended. */
     public enum End {
@@ -27,19 +24,9 @@ public final class Trained {
         ROLLED_BACK
     }
 
-    Trained(Path folder, RunSummary summary, AdapterSettings adapter) {
-        this.adapter = adapter;
+    Trained(Path folder, RunSummary summary) {
         this.folder = folder;
         this.summary = summary;
-    }
-
-    /** The settings with which another run continues this run's adapter; empty if the result is a whole model. */
-    Map<String, Object> continuation() {
-        if (!AdapterFolder.isAdapter(model())) { return Map.of(); }
-        return adapter.trainMode() == TrainMode.QLORA
-                ? Map.of("train_mode", TrainMode.QLORA, "quantisation", adapter.quantisation(), "double_quant",
-                        adapter.doubleQuant(), "quant_block_size", adapter.quantBlockSize())
-                : Map.of("train_mode", adapter.trainMode());
     }
 
     /** Why the run ended. */
@@ -95,6 +82,9 @@ public final class Trained {
         }
         return value;
     }
+
+    /** Whether the model became better, with the checks behind this verdict. */
+    public RunVerdict verdict() { return summary.verdict(); }
 
     /** A few prompts with their completions before and after training. */
     public List<BeforeAfter> samples() { return summary.samples(); }

@@ -39,10 +39,27 @@ public final class Training implements AutoCloseable {
     /** Whether the run has ended or failed. */
     public boolean isDone() { return worker.result().isDone(); }
 
-    /** The result for asynchronous code. Cancelling it does not stop the run. */
+    /** The result for asynchronous code. Cancelling it, or a stage made from it, stops the run with a checkpoint. */
     public CompletionStage<Trained> result() {
         received = true;
-        return worker.result().minimalCompletionStage();
+        CompletableFuture<Trained> result = new Stoppable<>();
+        var _ = worker.result().whenComplete((trained, failure) -> {
+            if (failure == null) {
+                result.complete(trained);
+            } else {
+                result.completeExceptionally(new CompletionException(failure));
+            }
+        });
+        return result;
+    }
+
+    private final class Stoppable<T> extends CompletableFuture<T> {
+        @Override public <U> CompletableFuture<U> newIncompleteFuture() { return new Stoppable<>(); }
+
+        @Override public boolean cancel(boolean mayInterruptIfRunning) {
+            if (!isDone()) { requestStop(); }
+            return super.cancel(mayInterruptIfRunning);
+        }
     }
 
     /**

@@ -3,11 +3,20 @@ package dev.hone;
 import module java.base;
 import dev.hone.config.Config;
 import dev.hone.config.io.Log;
+import dev.hone.hub.Hub;
+import dev.hone.model.AdapterFolder;
+import dev.hone.model.TrainingRecord;
+import dev.hone.model.adapter.Adapter;
+import dev.hone.model.adapter.LoraSpec;
+import dev.hone.model.adapter.PrefixSpec;
+import dev.hone.model.adapter.PromptSpec;
+import dev.hone.model.adapter.StateSpec;
 import dev.hone.model.hub.Models;
 import dev.hone.objective.registry.Objectives;
 import dev.hone.tensor.collective.Collective;
 import dev.hone.train.optim.OptimizerKind;
 import dev.hone.train.report.RunListener;
+import dev.hone.train.run.DataCheck;
 import dev.hone.train.run.Recipes;
 import dev.hone.train.run.RunSummary;
 import dev.hone.train.run.TrainingJob;
@@ -53,10 +62,7 @@ public abstract class TrainingBuilder<B extends TrainingBuilder<B>>
     }
 
     /** Starts from the model of a run. If this is an adapter, it is trained further in the same mode. */
-    @Override public final B model(Trained run) {
-        run.continuation().forEach(inputs::set);
-        return model(run.model());
-    }
+    @Override public final B model(Trained run) { return model(run.model()); }
 
     /** Trains on the rows of a query. Its columns are read like those of a file. */
     public final B data(Query query) {
@@ -126,7 +132,9 @@ public abstract class TrainingBuilder<B extends TrainingBuilder<B>>
      *
      * @throws dev.hone.config.ConfigException with all invalid and missing values
      */
-    public final Map<String, Object> settings() { return bind(inputs.settings()).toMap(); }
+    public final Map<String, Object> settings() {
+        return BuilderNames.in(getClass(), () -> check(withTrainMode(inputs.settings())).toMap());
+    }
 
     /**
      * Trains and waits for the end, like {@code start().await()}.
@@ -148,11 +156,46 @@ public abstract class TrainingBuilder<B extends TrainingBuilder<B>>
     /** Captures the method's own functions, such as rewards, for one run. */
     Jobs jobs(Inputs.Files files) { return Recipes::job; }
 
-    private Training launch() {
-        Path out = JobSettings.of(bind(inputs.settings()), Methods.settings(method)).run().out();
+    /** A method with its settings. */
+    record Choice(Objectives.Entry method, Map<String, Object> settings) {
+        Config bind() { return Methods.reader(method).bind(settings, "Java program"); }
+    }
+
+    /** Checks the settings before the rows are read. */
+    Config check(Map<String, Object> values) { return new Choice(method, values).bind(); }
+
+    /** Completes the settings after the rows are written. */
+    Choice choose(Map<String, Object> values) { return new Choice(method, values); }
+
+    /** A model that is an adapter is trained further in its mode, unless the program has set one. */
+    private static Map<String, Object> withTrainMode(Map<String, Object> values) {
+        File folder = new File(String.valueOf(values.get("model")));
+        if (values.containsKey("train_mode") || !folder.isDirectory() || !AdapterFolder.isAdapter(folder.toPath())) {
+            return values;
+        }
+        values.put("train_mode", switch (Adapter.spec(folder.toPath())) {
+            case LoraSpec _ -> TrainingRecord.read(folder.toPath()).isQlora() ? TrainMode.QLORA : TrainMode.LORA;
+            case PromptSpec _ -> TrainMode.PROMPT_TUNING;
+            case PrefixSpec _ -> TrainMode.PREFIX_TUNING;
+            case StateSpec _ -> TrainMode.STATE_TUNING;
+        });
+        return values;
+    }
+
+    /** Checks the data, and then fetches the models. */
+    private static JobSettings resolve(Config config, Objectives.Entry method) {
+        Hub hub = Models.names(Log::message);
+        return JobSettings.of(DataCheck.resolve(config, hub), Methods.settings(method)).resolved(hub);
+    }
+
+    private Training launch() { return BuilderNames.in(getClass(), this::prepare); }
+
+    private Training prepare() {
+        Path out = JobSettings.of(check(withTrainMode(inputs.settings())), List.of()).run().out();
         Inputs.Files files = inputs.write(out);
-        Config config = bind(inputs.settings(files));
-        JobSettings settings = JobSettings.of(config, Methods.settings(method));
+        Choice choice = choose(withTrainMode(inputs.settings(files)));
+        Config config = choice.bind();
+
         config.notes().forEach(Log::message);
         Jobs jobs = jobs(files);
         ProgressLog log = new ProgressLog();
@@ -163,11 +206,11 @@ public abstract class TrainingBuilder<B extends TrainingBuilder<B>>
             TrainingJob.RunContext context = new TrainingJob.RunContext(List.of(),
                     new PrintStream(OutputStream.nullOutputStream()), stop, Collective.ALONE, config.origins(), all,
                     List.of());
-            RunSummary summary = jobs.job(settings.resolved(Models.names(Log::message)), context).run();
+            RunSummary summary = BuilderNames.in(getClass(),
+                    () -> jobs.job(resolve(config, choice.method()), context).run());
             files.removeEarlier();
-            return new Trained(out, summary, settings.adapter());
+            return new Trained(out, summary);
         });
     }
 
-    private Config bind(Map<String, Object> values) { return Methods.reader(method).bind(values, "Java program"); }
 }

@@ -10,6 +10,7 @@ import dev.hone.tensor.HelperThreads;
 final class Worker<T> {
     private final CompletableFuture<T> result = new CompletableFuture<>();
     private final Thread thread;
+    private final AtomicBoolean traced = new AtomicBoolean();
 
     Worker(String name, Supplier<T> work) {
         this.thread = Thread.ofPlatform().name(name).daemon(false).unstarted(() -> run(work));
@@ -43,10 +44,21 @@ final class Worker<T> {
         join(onInterrupt);
         return switch (result.handle((value, failure) -> failure).join()) {
             case null -> result.join();
-            case RuntimeException failure -> throw failure;
+            case RuntimeException failure -> throw withCaller(failure);
             case Error fatal -> throw fatal;
             case Throwable other -> throw new CompletionException(other);
         };
+    }
+
+    /** Appends the frames of the first waiting thread, so that the trace shows the program's line. */
+    private RuntimeException withCaller(RuntimeException failure) {
+        if (!traced.getAndSet(true)) {
+            failure.setStackTrace(Stream
+                    .concat(Stream.of(failure.getStackTrace()),
+                            Stream.of(Thread.currentThread().getStackTrace()).skip(2))
+                    .toArray(StackTraceElement[]::new));
+        }
+        return failure;
     }
 
     /**

@@ -104,6 +104,15 @@ class InstalledTest {
                 "org.codehaus.mojo:exec-maven-plugin:3.6.1:java", "-Dexec.mainClass=Train")));
     }
 
+    /** The example with a sealed interface compiles with one dependency, which brings no logging provider. */
+    @Test
+    void aProjectWithTypedAnswers() throws Exception {
+        copy(CLONE.resolve("examples/typed-calls"), project);
+        assertThat(Files.readAllLines(project.resolve("src/main/java/Calls.java"))).hasSizeLessThanOrEqualTo(30);
+        run(project, command(MAVEN, "-Dhone.version=" + VERSION, "compile"));
+        assertThat(project.resolve("target/classpath")).content().contains("slf4j-api").doesNotContain("slf4j-nop");
+    }
+
     /** Trains from H2 with the typed builders. The command then finds the reward in the project's jar. */
     @Test
     void aProjectWithADatabaseAndAPlugIn() throws Exception {

@@ -23,14 +23,12 @@ public record ClassColumns(String text, String label) {
      */
     public static Optional<ClassColumns> find(List<String> inputs, ReadOptions options, boolean certain) {
         Map<String, String> named = options.columns().parts();
-        if (named.size() > 2 || !Set.of("prompt", "completion", "label").containsAll(named.keySet())) {
-            return Optional.empty();
-        }
+        if (!Set.of("prompt", "completion", "label").containsAll(named.keySet())) { return Optional.empty(); }
         List<Row> rows = SchemaDetector.firstRows(inputs, options);
         if (rows.isEmpty()) { return Optional.empty(); }
         SampledColumns columns = new SampledColumns(rows);
         if (named.containsKey("prompt") && named.containsKey("completion")) {
-            return certain
+            return certain && named.getOrDefault("label", named.get("completion")).equals(named.get("completion"))
                     ? Optional.of(new ClassColumns(named.get("prompt"), named.get("completion")))
                     : Optional.empty();
         }
