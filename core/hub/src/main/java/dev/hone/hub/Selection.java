@@ -9,7 +9,8 @@ import tools.jackson.databind.json.JsonMapper;
 record Selection(HubName name, List<String> files) {
     private static final String CONFIG = "(adapter_|hf_quant_)?config\\.json";
     private static final String TOKENIZER = CONFIG + "|(generation_config|tokenizer|tokenizer_config|special_tokens_map"
-            + "|added_tokens|vocab|chat_template)\\.json|(merges|vocab|rwkv_vocab_v20230424)\\.txt|tokenizer\\.model"
+            + "|added_tokens|vocab|chat_template|hone)\\.json|(merges|vocab|rwkv_vocab_v20230424)\\.txt"
+            + "|(tokenizer|spiece)\\.model"
             + "|(processor|(video_)?preprocessor)_config\\.json|(additional_chat_templates/)?[\\w.-]+\\.jinja";
     /** The ending of a file that lists the files of sharded weights, whose names can be chosen freely. */
     static final String INDEX = ".index.json";

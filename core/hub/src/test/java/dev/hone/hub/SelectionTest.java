@@ -15,6 +15,13 @@ class SelectionTest {
     }
 
     @Test
+    void anAdapterComesWithItsTrainingRecordAndItsTokenizer() {
+        List<String> files = List.of("adapter_config.json", "adapter_model.safetensors", "hone.json", "spiece.model");
+        assertThat(Selection.of(Names.MODEL, HubName.of("org/adapter").orElseThrow(), new Listing("c0", files)))
+                .isEqualTo(files);
+    }
+
+    @Test
     void splitsByTheNamesOfFiles() {
         String[] files = {"README.md", "data/train-00000-of-00002.parquet", "data/train-00001-of-00002.parquet",
                 "data/test_sft-00000-of-00001.parquet", "dataset_infos.json"};
