@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import module java.base;
 import dev.hone.cli.main.Cli;
 import dev.hone.testkit.Clone;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** One whole run of each main kind of method, in the quick set. */
+@Tag("slow")
 class ShortRunsTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """

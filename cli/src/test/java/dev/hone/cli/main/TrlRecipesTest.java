@@ -6,6 +6,7 @@ import module java.base;
 import dev.hone.config.Config;
 import dev.hone.config.ConfigReader;
 import dev.hone.testkit.Clone;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -13,6 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /** Recipes as TRL's users write them run as they are, but for the folders and files that they name. */
+@Tag("slow")
 class TrlRecipesTest {
     private static final Pattern ROW = Pattern.compile("^\\| `([^`]+: [^`]+)` \\| `([^`]+: [^`]+)` \\|",
             Pattern.MULTILINE);

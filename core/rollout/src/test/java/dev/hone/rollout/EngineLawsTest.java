@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** What a request gets depends on the request alone, in every family of models. */
 @Tag("golden")
+@Tag("slow")
 class EngineLawsTest {
     private static final int REQUESTS = 4;
     private static int threads;

@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Greedy completions of every causal checkpoint of the golden folder, token by token. */
 @Tag("golden")
+@Tag("slow")
 class GreedyGoldenTest {
     static Stream<Path> models() { return Golden.folders("models").stream(); }
 

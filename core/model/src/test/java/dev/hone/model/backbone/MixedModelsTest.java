@@ -36,6 +36,7 @@ import tools.jackson.databind.JsonNode;
 
 /** The families with mixed stacks, wrappers or stacked experts agree with transformers, and keep the laws of all. */
 @Tag("golden")
+@Tag("slow")
 class MixedModelsTest {
     @TempDir
     Path out;

@@ -46,6 +46,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Models that see, against transformers. */
 @Tag("golden")
+@Tag("slow")
 class VisionGoldenTest {
     private static final String ALL = "dev.hone.model.vision.VisionFixture#all";
 

@@ -33,6 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * Answers that share the rows of their prompt give what they give written out: log-probabilities, scores and gradients.
  */
+@Tag("slow")
 public class PrefixSharingTest {
     private static final String PLAIN = """
             {"model_type": "llama", "hidden_size": 32, "num_hidden_layers": 2, "num_attention_heads": 4, "num_key_value_heads": 2,

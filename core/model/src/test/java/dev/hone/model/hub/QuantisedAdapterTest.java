@@ -40,6 +40,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * QLoRA: an adapter on a quantised base against the same on the dense model of the numbers that the codes stand for.
  */
 @Tag("golden")
+@Tag("slow")
 class QuantisedAdapterTest {
     private static final Quantisation SMALL_BLOCKS = new Quantisation(Quantisation.Kind.NF4, 32, false);
 
