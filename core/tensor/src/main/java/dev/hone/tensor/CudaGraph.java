@@ -7,7 +7,6 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG;
 import module java.base;
 import org.bytedeco.javacpp.Pointer;
 import org.bytedeco.pytorch.PointerConsumer;
-import org.bytedeco.pytorch.global.torch;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,7 +22,6 @@ final class CudaGraph implements AutoCloseable {
     /** More than the size of the C++ object. */
     private static final int OBJECT_BYTES = 4096;
     private static final int THREAD_LOCAL_MODE = 1;
-    private static final int NON_BLOCKING = 1;
     private static final int INVALIDATED = 2;
     private static final Map<Device, MemorySegment> STREAMS = new HashMap<>();
     /** Not volatile: only the capturing thread must see it, and every op of every thread reads it. */
@@ -78,38 +76,22 @@ final class CudaGraph implements AutoCloseable {
      */
     static CudaGraph capture(Device device, Optional<CudaGraph> other, Supplier<Tensor> computation) {
         synchronized (CAPTURE) {
-            byte usualDevice = torch.getDeviceIndex();
-            byte index = (byte) device.index();
-            torch.setDeviceIndex(index);
-            CudaGraph graph = new CudaGraph();
-            try (var usual = torch.getCurrentStream(index);
-                    var side = org.bytedeco.pytorch.Stream.unpack3(stream(device).address(), index,
-                            torch.DeviceType.CUDA)) {
-                usual.synchronize(); // reports earlier errors, which would otherwise surface in an unguarded call
-                torch.setCurrentStream(side);
+            return CudaStreams.on(device, stream(device), () -> {
+                CudaGraph graph = new CudaGraph();
                 try {
                     graph.record(device, other, computation);
-                } finally {
-                    torch.setCurrentStream(usual);
+                    return graph;
+                } catch (RuntimeException | Error failure) {
+                    graph.close();
+                    throw failure;
                 }
-                return graph;
-            } catch (RuntimeException | Error failure) {
-                graph.close();
-                throw failure;
-            } finally {
-                torch.setDeviceIndex(usualDevice);
-            }
+            });
         }
     }
 
     /** The stream for captures, which cannot use the default stream. */
     private static MemorySegment stream(Device device) {
-        return STREAMS.computeIfAbsent(device, any -> {
-            MemorySegment created = Arena.ofAuto().allocate(ADDRESS);
-            int error = CLibrary.call(Functions.RUNTIME, "cudaStreamCreateWithPriority", created, NON_BLOCKING, 0);
-            if (error != 0) { throw new IllegalStateException("cannot create a CUDA stream: error " + error); }
-            return created.get(ADDRESS, 0);
-        });
+        return STREAMS.computeIfAbsent(device, CudaStreams::create);
     }
 
     private void record(Device device, Optional<CudaGraph> other, Supplier<Tensor> computation) {

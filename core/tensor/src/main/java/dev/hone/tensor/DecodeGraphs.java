@@ -38,7 +38,10 @@ public final class DecodeGraphs implements AutoCloseable {
             step = null;
         }
         if (step == null && failure.isEmpty() && !seen.add(shape)) {
-            capture(shape, input.length, computation);
+            synchronized (CudaGraph.CAPTURE) {
+                // During a capture, libtorch frees no cached memory, so another thread could run out of it.
+                if (!CudaStreams.areConcurrent()) { capture(shape, input.length, computation); }
+            }
             step = steps.get(shape);
         }
         if (step == null) { return computation.apply(Tensors.indices(input, device)); }

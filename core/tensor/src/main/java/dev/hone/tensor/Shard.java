@@ -41,6 +41,7 @@ final class Shard {
             try (Scope scope = Scope.open()) {
                 tensor.data(Tensors.empty(tensor.dtype(), tensor.device(), tensor.shape()), null);
                 source.read(tensor, 0, 0, tensor.size(0));
+                CudaStreams.handOver(tensor.device());
             }
         }
         users++;
@@ -57,7 +58,10 @@ final class Shard {
 
     synchronized boolean isLoaded() { return users > 0; }
 
-    synchronized void reshard() { if (--users == 0) { empty(); } }
+    synchronized void reshard() {
+        CudaStreams.handOver(tensor.device());
+        if (--users == 0) { empty(); }
+    }
 
     /**
      * Replaces the data by a single NaN (0 for integers) expanded to the full shape. Accidental reads return it, and

@@ -44,27 +44,47 @@ public record GpuFit(RunPlan plan, int bytes, int ranks) {
         Device device = plan.settings().model().place();
         if (device.kind() != Device.Kind.CUDA) { return; }
         new GpuFit(plan, plan.settings().model().computed().bytes(), ranks.size()).require(device,
-                Machine.memoryAvailable(device) / ranks.gpuSharers(), Machine.memory(device) / ranks.gpuSharers());
+                Machine.memoryAvailable(device) / ranks.gpuSharers(), Machine.memory(device) / ranks.gpuSharers(),
+                Machine.memoryAvailable() / ranks.localSize());
     }
 
-    private void require(Device device, long free, long all) {
+    /** @param hostFree bytes of main memory for this rank */
+    private void require(Device device, long free, long all, long hostFree) {
         LearningSettings learning = plan.settings().learning();
         Choice chosen = new Choice(plan.settings().adapter().trainMode(), OptimizerKind.of(learning.optim()),
                 learning.optimOffload());
         double needed = least(chosen);
-        if (needed <= free) { return; }
+        if (needed <= free && offloaded(chosen) <= hostFree) { return; }
         Map<String, Choice> others = new LinkedHashMap<>();
         others.put("optim adamw_8bit", new Choice(chosen.mode, OptimizerKind.ADAMW_8BIT, chosen.offloads));
-        others.put("optim_offload true", new Choice(chosen.mode, chosen.optimizer, true));
+        others.put("optim_offload " + !chosen.offloads, new Choice(chosen.mode, chosen.optimizer, !chosen.offloads));
         others.put("train_mode lora", new Choice(TrainMode.LORA, chosen.optimizer, chosen.offloads));
         others.put("train_mode qlora", new Choice(TrainMode.QLORA, chosen.optimizer, chosen.offloads));
         String fitting = others.entrySet().stream()
-                .filter(other -> least(other.getValue()) <= MemoryPlan.GPU_SHARE * free)
+                .filter(other -> least(other.getValue()) <= MemoryPlan.GPU_SHARE * free
+                        && offloaded(other.getValue()) <= hostFree)
                 .map(other -> String.format(Locale.ROOT, "%s (%.1f GB)", other.getKey(), least(other.getValue()) / 1e9))
                 .collect(Collectors.joining(" or "));
+        if (needed <= free) {
+            throw new ModelException(String.format(Locale.ROOT,
+                    "optim_offload needs %.1f GB of main memory%s, but %.1f GB"
+                            + " are free. %s, or use a machine with more memory",
+                    offloaded(chosen) / 1e9,
+                    ranks > 1 ? " for each rank" : "", hostFree / 1e9,
+                    fitting.isEmpty() ? "Use a smaller model" : "Set " + fitting));
+        }
         throw GpuWeights.refusal("this run needs at least", needed, device, free, all,
                 (fitting.isEmpty() ? "Use a smaller model" : "Set " + fitting)
                         + ", or share the models among more GPUs: hone launch --devices N … --sharding zero3");
+    }
+
+    /** Bytes of optimizer state that each rank keeps in main memory. */
+    private double offloaded(Choice choice) {
+        if (!choice.offloads) { return 0; }
+        double resident = least(new Choice(choice.mode, choice.optimizer, false)) - least(choice);
+        double perWeight = Forecast.stateBytes(choice.optimizer, bytes);
+        // offloaded state has master weights for every type, as resident state has for 16-bit types
+        return resident / perWeight * Forecast.stateBytes(choice.optimizer, Short.BYTES);
     }
 
     /** Bytes that each rank needs at least. */

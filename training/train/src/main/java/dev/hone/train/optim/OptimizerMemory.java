@@ -12,16 +12,12 @@ public interface OptimizerMemory extends AutoCloseable {
     OptimizerMemory RESIDENT = (dtype, device, shape) -> Scope.owned(() -> Tensors.zeros(dtype, device, shape));
 
     /**
-     * Page-locked host memory for parameters on a CUDA device. The CPU updates a copy of the weights: gradients are
-     * copied to the host and new weights back to the device (arXiv 2101.06840).
+     * Main memory for parameters on a CUDA device. The CPU updates a copy of the weights: gradients are
+     * copied to the host and new weights back to the device (arXiv 2101.06840). Only the buffer for a gradient is page-locked. The moments never travel, and libtorch would round each locked tensor up to a power of two.
      */
     OptimizerMemory HOST = new OptimizerMemory() {
         @Override public Tensor zeros(DType dtype, Device device, long... shape) {
-            return Scope.owned(() -> {
-                Tensor host = Tensors.pinned(dtype, shape);
-                host.fill(0);
-                return host;
-            });
+            return RESIDENT.zeros(dtype, Device.CPU, shape);
         }
 
         @Override public boolean away(Device device) { return !device.isCpu(); }

@@ -8,6 +8,7 @@ import dev.hone.rollout.PromptTokens;
 import dev.hone.rollout.Rollout;
 import dev.hone.rollout.RolloutEngine;
 import dev.hone.rollout.RolloutEngine.EngineLimits;
+import dev.hone.tensor.CudaStreams;
 import dev.hone.train.offline.FollowingCopy;
 
 /** Generates with a copy of the policy, so that the policy can train meanwhile. An interrupt ends a generation. */
@@ -34,9 +35,11 @@ public final class BackgroundSource implements CompletionSource {
     @Override public void update(long version) { copy.follow(1); }
 
     @Override public List<Rollout> generate(List<PromptTokens> prompts, GenerationConfig config) {
-        return completions.generate(prompts, config, INTERRUPTIBLE);
+        return CudaStreams.inBackground(copy.decoder().device(),
+                () -> completions.generate(prompts, config, INTERRUPTIBLE));
     }
 
-    @Override
-    public List<Attempt> play(Function<RolloutEngine, List<Attempt>> player) { return player.apply(episodes); }
+    @Override public List<Attempt> play(Function<RolloutEngine, List<Attempt>> player) {
+        return CudaStreams.inBackground(copy.decoder().device(), () -> player.apply(episodes));
+    }
 }
