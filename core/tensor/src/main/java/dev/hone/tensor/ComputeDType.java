@@ -4,11 +4,12 @@ import module java.base;
 
 /** The {@code dtype} setting: a fixed number type, or the fastest one for the device. */
 public enum ComputeDType {
-    AUTO, BF16, FP32, FP64;
+    AUTO, BF16, FP32, FP64, FP16;
 
     public DType on(Device device) {
         return switch (settled(device)) {
             case BF16 -> DType.BFLOAT16;
+            case FP16 -> DType.FLOAT16;
             case FP64 -> DType.FLOAT64;
             case FP32, AUTO -> DType.FLOAT32;
         };
@@ -30,6 +31,10 @@ public enum ComputeDType {
             case AUTO -> Optional.of("computing in " + settled(device) + ": " + device.reason());
             case BF16 -> Optional.of("warning: computing in bf16 is slow here: " + device.reason() + "; fp32 is faster,"
                     + " and --dtype auto selects it").filter(slow -> !device.bf16());
+            case FP16 -> Optional
+                    .of("warning: fp16 can overflow and is meant for GPUs without bf16; --dtype auto selects "
+                            + AUTO.settled(device) + " here")
+                    .filter(needless -> device.bf16() || !device.kernels().startsWith("CUDA"));
             case FP32, FP64 -> Optional.empty();
         };
     }

@@ -6,6 +6,7 @@ import dev.hone.tensor.DType;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
+import dev.hone.tensor.autograd.LossScale;
 import dev.hone.tensor.autograd.Tape;
 import dev.hone.tensor.collective.Collective;
 
@@ -176,7 +177,7 @@ public final class RouterLoss {
         boolean here = onHost.test(logits);
         double factor = coefficient * share * logits.size(1) / (here ? layers : there).size() / tokens;
         Tensor taken = here ? Tensors.of(mean(Load::taken)).to(DType.FLOAT32) : meanThere().select(0, 0);
-        Tensor weights = taken.mul(factor);
+        Tensor weights = taken.mul(factor * LossScale.factor());
         Tensor probabilities = probabilities(logits);
         Tensor along = probabilities.mul(weights).sum(-1, true);
         Tensor whole = Tensors.zerosLike(logits);

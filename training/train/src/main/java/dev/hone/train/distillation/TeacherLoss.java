@@ -9,6 +9,7 @@ import dev.hone.tensor.DType;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
+import dev.hone.tensor.autograd.LossScale;
 import dev.hone.tensor.kernel.FusedCrossEntropy;
 import dev.hone.tensor.kernel.Kernels;
 import dev.hone.text.encode.Example;
@@ -51,7 +52,7 @@ record TeacherLoss<S extends LossInputs>(Teacher<S> teacher, Objective<S> object
                     Tensor value = objective.compute(opinion.inputs(leaf, first + from));
                     sum.addInPlace(value.detach());
                     if (trains) {
-                        value.backward();
+                        LossScale.backward(value);
                         part.copyFrom(leaf.grad());
                     }
                 }

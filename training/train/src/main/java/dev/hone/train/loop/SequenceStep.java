@@ -1,6 +1,7 @@
 package dev.hone.train.loop;
 
 import module java.base;
+import dev.hone.tensor.autograd.LossScale;
 import dev.hone.text.encode.Example;
 import dev.hone.objective.MetricTotals;
 import dev.hone.objective.Need;
@@ -111,7 +112,7 @@ public final class SequenceStep<S extends LossInputs> implements TrainStep {
         Outputs leaf = outputs.leaf();
         S inputs = builder.inputs(leaf, rows, totals, history);
         Tensor value = objective.compute(inputs);
-        value.backward();
+        LossScale.backward(value);
         Result result = new Result(value.detach().item(), read(inputs, leaf, rows));
         if (objective instanceof UnpairedObjective unpaired && inputs instanceof UnpairedInputs seen) {
             next = unpaired.remember(seen);

@@ -6,6 +6,7 @@ import dev.hone.objective.LossDivisors;
 import dev.hone.objective.Objective;
 import dev.hone.objective.TokenInputs;
 import dev.hone.tensor.Tensor;
+import dev.hone.tensor.autograd.LossScale;
 import dev.hone.tensor.kernel.FusedCrossEntropy;
 import dev.hone.text.encode.Example;
 
@@ -61,7 +62,7 @@ public interface TokenLoss {
                     Tensor value = objective.compute(new TokenInputs(logProbs, means,
                             rows.weights().narrow(0, first, logProbs.count()), step.tokens()));
                     if (!trains) { return new Value(value.detach(), scores.scores()); }
-                    value.backward();
+                    LossScale.backward(value);
                     return new Value(value.detach(), scores.gradient(logProbs.grad(), means.gradOrZeros()));
                 };
             }

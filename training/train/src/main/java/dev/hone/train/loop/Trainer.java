@@ -3,13 +3,16 @@ package dev.hone.train.loop;
 import module java.base;
 import dev.hone.model.backbone.RouterLoss;
 import dev.hone.objective.MetricTotals;
+import dev.hone.tensor.autograd.LossScale;
 import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.collective.Collective;
 import dev.hone.train.checkpoint.CheckpointState;
+import dev.hone.train.checkpoint.StateDict;
 import dev.hone.train.data.Batch;
 import dev.hone.train.optim.GradientClip;
 import dev.hone.train.optim.GradientSum;
 import dev.hone.train.optim.LisaLayers;
+import dev.hone.train.optim.LossScaler;
 import dev.hone.train.optim.Optimizer;
 import dev.hone.train.optim.Schedule;
 import dev.hone.train.optim.StepInBackward;
@@ -29,6 +32,7 @@ public final class Trainer {
     private final Optional<StepInBackward> inBackward;
     private final Optional<LisaLayers> draws;
     private final Optional<RouterLoss> routerLoss;
+    private final LossScaler scaler;
     private long stepsDone;
     private long tokensSeen;
     private int skippedInARow;
@@ -80,6 +84,7 @@ public final class Trainer {
         this.inBackward = inBackward;
         this.draws = draws;
         this.routerLoss = routerLoss;
+        this.scaler = new LossScaler(parameters);
     }
 
     /** Returns the number of completed steps, including skipped ones. */
@@ -92,7 +97,11 @@ public final class Trainer {
     public void resumeAt(CheckpointState state) {
         stepsDone = state.step();
         tokensSeen = state.tokens();
+        scaler.loadStateDict(state.dict());
     }
+
+    /** Returns the values that {@link #resumeAt} reads besides step and tokens. */
+    StateDict stateDict() { return scaler.stateDict(); }
 
     /** Returns the ranks that train together. */
     Collective ranks() { return plan.gradients().ranks(); }
@@ -133,9 +142,13 @@ public final class Trainer {
         Map<String, Double> metrics = new LinkedHashMap<>(batch.metrics());
         metrics.putAll(result.metrics().reported());
         if (plan.gradients().ranks().size() > 1) { metrics.put(SENT, (plan.gradients().sentBytes() - sent) / 1e6); }
+        if (scaler.isEnabled()) { metrics.put(LossScaler.SCALE, scaler.scale()); }
         StepReport report = new StepReport(stepsDone, batch.epoch(), result.loss(), norm, rate, metrics, batch.tokens(),
                 (System.nanoTime() - begun) / 1e9);
-        skippedInARow = finite ? 0 : skippedInARow + 1;
+        if (finite) {
+            skippedInARow = 0;
+            scaler.stepped();
+        }
         return new Outcome(report, finite ? Optional.empty() : Optional.of(skipped(report, batch)),
                 callbacks.stream().flatMap(callback -> callback.warning(report.more()).stream()).toList());
     }
@@ -167,12 +180,15 @@ public final class Trainer {
 
     private Gradients after(Batch batch, double rate) {
         GradientSum gradients = plan.gradients();
-        TrainStep.Result result = learn(batch.among(gradients.peers(), gradients));
-        double[] squares = gradients.finishGroups(clipGroups);
+        double scale = scaler.scale();
+        TrainStep.Result result = LossScale.with(scale, () -> learn(batch.among(gradients.peers(), gradients)));
+        double[] squares = Arrays.stream(gradients.finishGroups(clipGroups)).map(sum -> sum / (scale * scale))
+                .toArray();
         Gradients found = new Gradients(result, Math.sqrt(Arrays.stream(squares).sum()));
         if (found.finite()) {
             optimizer.stepGroups(clipGroups, rate,
-                    Arrays.stream(squares).map(sum -> GradientClip.factor(Math.sqrt(sum), plan.maxGradientNorm()))
+                    Arrays.stream(squares)
+                            .map(sum -> GradientClip.factor(Math.sqrt(sum), plan.maxGradientNorm()) / scale)
                             .toArray());
         }
         parameters.forEach(Parameter::clearGradient);
@@ -186,8 +202,8 @@ public final class Trainer {
                     + " micro-batches, expected 1: the weights would be updated with the gradients of the first"
                     + " micro-batch alone");
         }
-        steps.begin(rate);
-        TrainStep.Result result = learn(batch);
+        steps.begin(rate, scaler.scale());
+        TrainStep.Result result = LossScale.with(scaler.scale(), () -> learn(batch));
         return new Gradients(result, steps.end(parameters));
     }
 
@@ -201,7 +217,14 @@ public final class Trainer {
         }
     }
 
+    /** Handles a step that was not finite. An overflow that a smaller loss scale can prevent does not count as a failure. */
     private String skipped(StepReport report, Batch batch) {
+        if (Double.isFinite(report.loss()) && scaler.lower()) {
+            return "step " + report.step() + ": a gradient overflowed in fp16, so "
+                    + (inBackward.isPresent() ? "the rest of " : "") + "the step was skipped; the loss scale is now "
+                    + (long) scaler.scale();
+        }
+        skippedInARow++;
         String description = "step " + report.step() + ": loss " + report.loss() + ", gradient norm "
                 + report.gradientNorm()
                 + "; no step was taken. Rows: " + String.join(", ", batch.names());

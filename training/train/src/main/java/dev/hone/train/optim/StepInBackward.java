@@ -1,6 +1,7 @@
 package dev.hone.train.optim;
 
 import module java.base;
+import dev.hone.config.Internal;
 import dev.hone.tensor.autograd.Parameter;
 
 /**
@@ -16,12 +17,18 @@ public final class StepInBackward implements Consumer<List<Parameter>> {
     private final Optimizer optimizer;
     private boolean stepping;
     private double rate;
+    private double lossScale = 1;
     private double squares;
 
     public StepInBackward(Optimizer optimizer) { this.optimizer = optimizer; }
 
     /** Starts a step: the following gradients update the weights. */
-    public void begin(double learningRate) {
+    public void begin(double learningRate) { begin(learningRate, 1); }
+
+    /** @param scale factor of the loss, by which the gradients are divided */
+    @Internal
+    public void begin(double learningRate, double scale) {
+        lossScale = scale;
         stepping = true;
         rate = learningRate;
         squares = 0;
@@ -31,7 +38,7 @@ public final class StepInBackward implements Consumer<List<Parameter>> {
     @Override public void accept(List<Parameter> complete) {
         if (stepping) {
             squares += GradientClip.squares(complete);
-            if (Double.isFinite(squares)) { optimizer.step(complete, rate, 1); }
+            if (Double.isFinite(squares)) { optimizer.step(complete, rate, 1 / lossScale); }
         }
         complete.forEach(Parameter::clearGradient);
     }
@@ -44,6 +51,6 @@ public final class StepInBackward implements Consumer<List<Parameter>> {
     public double end(List<Parameter> parameters) {
         accept(parameters);
         stepping = false;
-        return Math.sqrt(squares);
+        return Math.sqrt(squares) / lossScale;
     }
 }

@@ -126,7 +126,7 @@ public record ForecastSettings(
         public double memory() { return memory; }
 
         /** Operations per second in matrix products. */
-        public double products(DType dtype) { return dtype == DType.BFLOAT16 ? bf16 : fp32; }
+        public double products(DType dtype) { return dtype.bytes() < Float.BYTES ? bf16 : fp32; }
 
         /** Bytes per second. */
         public double bandwidth() { return bandwidth; }
