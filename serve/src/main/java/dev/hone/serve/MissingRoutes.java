@@ -7,8 +7,8 @@ final class MissingRoutes {
     /** The keys match the beginning of a path without {@code /v1}. At most one of them matches. */
     private static final Map<String, String> ADVICE = Map.of(
             "embeddings?|api/embed(dings)?|vector_stores",
-            "Hone computes no embeddings. Use a server for embedding models, such as"
-                    + " llama-server --embeddings, or rank documents with a reward model at /v1/rerank",
+            "Hone computes no embeddings. Use a server for embedding models,"
+                    + " or rank documents with a reward model at /v1/rerank",
             "api/(?!embed)\\w+",
             "this is Ollama's API. Use an OpenAI client with the base URL /v1, or write a file for Ollama with"
                     + " hone export",

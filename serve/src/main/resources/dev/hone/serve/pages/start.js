@@ -118,7 +118,7 @@ export class StartForm {
     this.dialog.querySelector('[aria-invalid]')?.removeAttribute('aria-invalid');
     if (input) { input.setAttribute('aria-invalid', 'true'); }
     (input || this.command).after(this.mistake);
-    this.mistake.textContent = message;
+    this.mistake.textContent = message.replace(`${input?.value}, `, '');
     this.needed.textContent = message ? `Check ${input ? param : 'the settings'}` : '';
   }
 

@@ -21,7 +21,7 @@ import dev.hone.train.settings.LabelledSettings;
 import dev.hone.train.settings.ModelSettings;
 import dev.hone.train.settings.RolloutSettings;
 
-/** Checks data files and the columns of their first rows without a model, so that a mistake costs no download. */
+/** Checks data files and their columns without a model, so that a mistake costs no download. */
 public final class DataCheck {
     private static final Set<String> READING_KEYS = Set.of("data", "dataset_text_field", "messages_field",
             "prompt_field",

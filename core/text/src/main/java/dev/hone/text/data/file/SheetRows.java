@@ -136,7 +136,7 @@ final class SheetRows extends RowReader {
         boolean formula = cell.getFormula() != null;
         if (cell.getType() == CellType.ERROR || formula && ERROR.matcher(text).matches()) {
             return new Value(text,
-                    "cell " + cell.getAddress() + " has the error " + cell.getRawValue() + "; correct or empty it");
+                    "cell " + cell.getAddress() + " has the error " + cell.getRawValue());
         }
         if (formula && (cell.getRawValue() == null || uncalculated && cell.getRawValue().matches("0?"))) {
             return new Value(text,
