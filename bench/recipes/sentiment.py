@@ -70,6 +70,7 @@ def describe(run: Path, side: str) -> None:
     print(f"{run.name}, {side}: reward {statistics.mean(rewards):.2f} ± {interval:.2f}")
     print("  positive by the reward model:", share([reward > 0 for reward in rewards]))
     print("  positive by the second classifier:", share(positive([row["prompt"] + row["completion"] for row in rows])))
+    print(f"  words: {statistics.mean(len(row['completion'].split()) for row in rows):.1f}")
     print(f"  distinct word pairs: {100 * len(set(pairs)) / len(pairs):.0f} %")
     print(f"  perplexity: {perplexity(rows):.0f}")
 
@@ -83,8 +84,9 @@ def main(work: Path, runs: list[Path]) -> None:
     describe(runs[0], "before")
     for run in runs:
         describe(run, "after")
-        distances = [row["kl"] for row in read(run / "ppo/rollouts.jsonl")[-LAST:]]
-        print(f"  KL of the last {LAST} completions of the training: {statistics.mean(distances):.1f} nats")
+        last = read(run / "ppo/rollouts.jsonl")[-LAST:]
+        reward, kl = (statistics.mean(row[key] for row in last) for key in ("reward", "kl"))
+        print(f"  last {LAST} completions of the training: reward {reward:.2f} at {kl:.1f} nats")
 
 
 if __name__ == "__main__":

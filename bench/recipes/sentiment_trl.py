@@ -2,7 +2,8 @@
 
 sentiment_trl.py WORK     trains on WORK/data/imdb-train.jsonl; prints a JSON line for each generation
 
-The settings are those of the recipe. TRL has no shared critic, so its critic is a second model with an adapter.
+Models, adapters, KL coefficient and the numbers of steps and completions are those of the recipe.
+TRL has one learning rate for policy and critic; it is constant here.
 """
 
 import json
