@@ -82,6 +82,7 @@ public record PipelineStage(String name, StageCommand command, Section section, 
         uses.forEach(stage -> parts.add(before.getOrDefault(stage, "")));
         values(Stream.of(DATA, POLICIES, REWARD_MODELS, List.of("chat_template")).flatMap(List::stream).sorted()
                 .toList())
+                .filter(text -> !text.contains("{{") && !text.contains("{%")) // the text of a template is no glob
                 .map(text -> Hub.named(text).equals(text) ? withoutOptions(text) : text) // a commit is in the path
                 .map(Path::of)
                 .filter(path -> uses.stream().noneMatch(stage -> path.startsWith(folder.resolveSibling(stage))))

@@ -98,6 +98,15 @@ class PipelineCommandTest {
     }
 
     @Test
+    void theTextOfATemplateNamesNoFiles() throws IOException {
+        Path file = file(stage("sft", "rows.jsonl", "chat_template: '" + folder + "/{{ messages[0].content }}'"));
+        PipelineStage stage = new PipelinePlan(file, Main.COMMANDS).stages().getFirst();
+        String digest = stage.digest(Map.of());
+        write("unrelated.jsonl", "{}");
+        assertThat(stage.digest(Map.of())).isEqualTo(digest);
+    }
+
+    @Test
     void tellsEveryMistakeOfEveryStageBeforeAnythingRuns() throws IOException {
         Cli cli = run(file(stage("sft", "rows.jsonl", "lerning_rate: 1"), stage("reward", "nowhere.jsonl"),
                 stage("gate", "pairs.jsonl", "reward_model: stage rewrd"),
