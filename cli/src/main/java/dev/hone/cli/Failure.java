@@ -10,6 +10,8 @@ import dev.hone.hub.HubException;
  */
 public final class Failure {
     private static final int FRAMES = 12;
+    /** CUDA has no memory for a context, a library or page-locked main memory. */
+    private static final String CUDA_RUNTIME = "CUDA error: out of memory";
 
     private final Throwable cause;
 
@@ -53,7 +55,7 @@ public final class Failure {
     private boolean isOutOfMemory() {
         String message = String.valueOf(cause.getMessage());
         return cause instanceof OutOfMemoryError || message.contains("DefaultCPUAllocator")
-                || message.contains("CUDA out of memory");
+                || Stream.of("CUDA out of memory", CUDA_RUNTIME, "_STATUS_ALLOC_FAILED").anyMatch(message::contains);
     }
 
     /** The first line, without libtorch's C++ stack and its advice for Python programs. */
@@ -66,7 +68,11 @@ public final class Failure {
         if (cause instanceof OutOfMemoryError) {
             return "Increase Java's memory with HONE_HEAP (such as HONE_HEAP=8g), or read less data at once.";
         }
-        return shortMessage().contains("CUDA")
+        if (shortMessage().contains(CUDA_RUNTIME)) {
+            return "Check with nvidia-smi that no other process uses the GPU. If it has room, page-locked main memory ran"
+                    + " out: set a smaller microbatch_tokens, or do without activation_offloading, optim_offload and gpu_layers.";
+        }
+        return shortMessage().contains("CUDA") || shortMessage().contains("_STATUS_ALLOC_FAILED")
                 ? "Check with nvidia-smi that no other process uses the GPU. For training, set a smaller"
                         + " microbatch_tokens, or train_mode lora or qlora, optim adamw_8bit, or optim_offload true."
                 : "Use a smaller model, shorter rows (max_length) or smaller batches (microbatch_tokens).";

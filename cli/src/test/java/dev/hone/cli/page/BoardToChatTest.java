@@ -122,7 +122,8 @@ class BoardToChatTest {
                     .forEach((key, value) -> set(page, key, value));
             button(page, "Start").click();
             assertThat(page.locator(".state")).hasText(new String[]{"finished", "finished"});
-            assertThat(page.locator(".verdict h2")).containsText("exact_match");
+            assertThat(page.locator(".verdict h2"))
+                    .hasText(RunVerdict.read(folder.resolve("runs/scores")).orElseThrow().headline());
             browser.requireFaultless(page);
         }
     }
