@@ -16,7 +16,7 @@ public record ModelSettings(
                 + " Hugging Face format, GGUF file, or adapter folder that names its base model.")
         Path model,
         @Setting(value = "auto", aliases = "torch_dtype", doc = "Number type: auto = the fastest for the device; bf16"
-                + " also keeps trained weights in float32; fp64 is slow, for comparing runs.")
+                + " and fp16 (for older GPUs) also keep trained weights in float32; fp64 is slow, for comparing runs.")
         ComputeDType dtype,
         @Setting(value = "auto", doc = "Device: auto, cpu, cuda or cuda:N.")
         String device,
