@@ -199,9 +199,10 @@ final class PlanChecks {
                         "The limit skips steps, but a fused backward pass would already have updated some layers.")
                 .require(!searches || rollouts.numMiniBatches() == 1, "num_mini_batches",
                         rollouts.numMiniBatches(), "1", "The line search uses all completions of a generation.")
-                .require(!searches || settings.model().dtype() != ComputeDType.BF16, "dtype",
+                .require(!searches || !Set.of(ComputeDType.BF16, ComputeDType.FP16).contains(settings.model().dtype()),
+                        "dtype",
                         settings.model().dtype(), "auto or fp32", "The line search tries steps that are too small for"
-                                + " bf16.")
+                                + " " + settings.model().dtype() + ".")
                 .require(!searches || settings.training().sharding() != Sharding.ZERO3, "sharding",
                         settings.training().sharding(), "none, zero1 or zero2",
                         "The line search updates all weights at once.")

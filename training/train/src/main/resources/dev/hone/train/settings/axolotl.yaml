@@ -38,8 +38,8 @@ peft_init_lora_weights: {else: {init_lora_weights: "{}"}}
 lora_target_parameters: {else: "Name modules in lora_target_modules."}
 unfrozen_parameters: {else: "num_layers_unfrozen trains the highest layers; single parameters cannot be chosen."}
 bf16 bfloat16: {auto: {}, full: {dtype: bf16}, true: {dtype: bf16}, false: {}}
-fp16 float16: {false: {}, auto: {}, true: "Hone computes in bf16, which has the range of float32: set bf16."}
-torch_dtype: {bfloat16: {dtype: bf16}, float32: {dtype: fp32}}
+fp16 float16: {false: {}, auto: {}, true: {dtype: fp16}}
+torch_dtype: {bfloat16: {dtype: bf16}, float16: {dtype: fp16}, float32: {dtype: fp32}}
 
 # -------- data --------
 

@@ -48,7 +48,7 @@ double_quantization: {else: {double_quant: "{}"}}
 quantization_type: {nf4: {}}
 bf16: {true: {dtype: bf16}, false: {}}
 pure_bf16: {false: {}, true: {dtype: bf16}}
-fp16: {false: {}, true: "Hone computes in bf16, which has the range of float32: set bf16."}
+fp16: {false: {}, true: {dtype: fp16}}
 
 # -------- data --------
 

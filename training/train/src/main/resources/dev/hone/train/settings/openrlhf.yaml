@@ -34,7 +34,7 @@ reward.remote_url remote_rm_url:
   else: "Serve the function over HTTP and name its address: reward: http(url=…). Rules such as numeric_match need no server."
 critic.model_name_or_path critic_pretrain: {else: {value_model: "{}"}}
 ref.model_name_or_path ref_pretrain: {else: {ref_model: "{}"}}
-ds.param_dtype param_dtype: {bf16: {dtype: bf16}, fp32: {dtype: fp32}, fp16: "Hone computes in bf16, which has the range of float32."}
+ds.param_dtype param_dtype: {bf16: {dtype: bf16}, fp32: {dtype: fp32}, fp16: {dtype: fp16}}
 bf16: {else: {dtype: bf16}}
 ds.lora.rank lora_rank: {0: {}, else: {train_mode: lora, lora_r: "{}", lora_alpha: "{ds.lora.alpha|lora_alpha|'16'}", lora_dropout: "{ds.lora.dropout|lora_dropout|'0'}", lora_target_modules: "{ds.lora.target_modules|target_modules|'all-linear'}"}}
 ds.lora.alpha lora_alpha ds.lora.dropout lora_dropout ds.lora.target_modules target_modules: {else: {}}

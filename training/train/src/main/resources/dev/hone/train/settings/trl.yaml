@@ -8,11 +8,11 @@ torch_dtype dtype:
   auto: {dtype: auto}
   float32: {dtype: fp32}
   bfloat16: {dtype: bf16}
-  float16: &fp16 Hone computes in bf16, which has the range of float32; write bf16, or fp32 if the device has none.
-  fp16: *fp16
-  half: *fp16
+  float16: {dtype: fp16}
+  fp16: {dtype: fp16}
+  half: {dtype: fp16}
 bf16: {true: {dtype: bf16}, false: {dtype: fp32}}
-fp16: {false: {}, else: *fp16}
+fp16: {false: {}, true: {dtype: fp16}}
 bf16_full_eval fp16_full_eval: {false: {}, note: "Evaluation uses the same dtype as training."}
 tf32: {false: {}, note: "dtype sets the precision of matrix products; bf16 is faster than tf32."}
 use_cpu no_cuda: {false: {}, true: {device: cpu}}
