@@ -1,4 +1,4 @@
-"""Draws the curve of a recipe's run, and prints its scores and first answers for docs/recipes.md.
+"""Draws the curve of a recipe's run for docs/recipes.md.
 
 report.py NAME RUN PICTURES     writes PICTURES/NAME.svg
 """
@@ -70,10 +70,6 @@ def main(name: str, run: Path, pictures: Path) -> None:
         for stage, metric, label in LINES[name]
     }
     (pictures / f"{name}.svg").write_text(draw(curves), encoding="utf-8")
-    for file in sorted(run.glob("*/evaluation.json")):
-        print(file.parent.name, json.dumps(json.loads(file.read_text(encoding="utf-8"))["scores"]))
-        for row in read(file.parent / "answers.jsonl")[:3]:
-            print(" ", [row["prompt"], row["before"]["completion"], row["after"]["completion"]])
 
 
 if __name__ == "__main__":

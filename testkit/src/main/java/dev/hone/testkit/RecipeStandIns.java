@@ -5,7 +5,7 @@ import module java.base;
 /** Lets a recipe file run in seconds: a tiny model, and rows of our own with the columns of each data set. */
 public final class RecipeStandIns {
     private static final Pattern DATA = Pattern
-            .compile("(?m)((?:data: |^ +- ))(?!\\w+-data/)([\\w-]+/[\\w.-]+)(?::[\\w/.-]+)?");
+            .compile("(?m)((?:data: |^ +- ))(?![\\w-]+-data/)([\\w-]+/[\\w.-]+)(?::[\\w/.-]+)?");
     private static final Pattern MODEL = Pattern.compile("(?m)^( *(\\w*model): )([\\w-]+/[\\w.-]+)");
     private static final Map<String, String> ROWS = Map.of(
             "stanfordnlp/imdb", """
@@ -40,7 +40,7 @@ public final class RecipeStandIns {
     /** Settings that only some recipes have, with their small values. */
     private static final Map<String, String> SMALL = Map.of("num_generations", "4", "min_new_tokens", "4",
             "shortest_limit", "4", "num_mini_batches", "1", "ptx_batch_size", "1", "acceptance_ratio", "0.25",
-            "max_samples", "8", "max_length", "120");
+            "max_length", "120");
 
     private final Path folder;
 
@@ -89,11 +89,12 @@ public final class RecipeStandIns {
             case "teacher_model" -> folder.resolve("teacher/model");
             default -> name.contains("VLM") ? Golden.path("vision", "smolvlm") : model();
         });
+        text = text.replaceAll("path=[\\w-]+/[\\w.-]+", Matcher.quoteReplacement("path=" + classifier()));
         text = text.replace("cls_token", "''").replace("sep_token", "eos_token"); // the tiny model is no encoder
         List<String> words = new ArrayList<>(List.of("pipeline",
                 Files.writeString(out.resolve("recipe.yaml"), text).toString(), "--out=" + out, "--max_steps=2",
                 "--per_device_train_batch_size=4", "--gradient_accumulation_steps=1", "--max_completion_length=4",
-                "--samples=0", "--tensorboard=false"));
+                "--max_samples=8", "--samples=0", "--tensorboard=false"));
         SMALL.keySet().stream().filter(key -> recipe.contains(key + ":"))
                 .forEach(key -> words.add("--" + key + "=" + SMALL.get(key)));
         if (!recipe.contains("chat_template:")) { words.add("--chat_template=chatml"); }

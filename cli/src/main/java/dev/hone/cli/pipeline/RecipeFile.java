@@ -19,7 +19,8 @@ record RecipeFile(String name, String summary, Optional<String> time, String mem
 
     /** Recipes that make their own data. Each entry fills the folder {@code NAME-data}. */
     private static final Map<String, Consumer<Path>> DATA = Map.of("arithmetic", Sums::write, "pictures",
-            Shapes::write);
+            Shapes::write, "preferences", Reviews::write, "stack-llama", Reviews::write, "hh-rlhf", Advice::writePairs,
+            "instruct-gpt", Advice::writeRankings, "safe-rlhf", Advice::writeComparisons);
 
     enum Size {
         LAPTOP, PAPER

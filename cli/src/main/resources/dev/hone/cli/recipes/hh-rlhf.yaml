@@ -1,56 +1,62 @@
-# The three stages of RLHF on Anthropic's dialogues, with RAFT and PPO as alternatives for the last one.
-# After LMFlow's walk-through. This size trains adapters on distilgpt2, on short dialogues. They contain harmful text.
+# The three stages of RLHF, with RAFT and PPO as alternatives for the last one. After LMFlow's walk-through.
+# In this size, distilgpt2 learns to help with harmless questions and to refuse harmful ones.
+# hone recipe writes the dialogues from templates into hh-rlhf-data.
 out: runs/hh-rlhf
 model: distilbert/distilgpt2
 chat_template: hh                 # Human: … Assistant: …
 train_mode: lora
 max_length: 64
-skip_long_rows: true              # pairs whose answers are too long
-skip_bad_rows: true               # prompts that are too long
-max_completion_length: 24
+skip_long_rows: true              # for your own data: answers that are too long
+skip_bad_rows: true               # and prompts that are too long
+max_completion_length: 12
 temperature: 1
+adam_beta1: 0.5                   # less momentum, so that the last batches of a short stage count
+verdict_time: 2                   # a brief check after each training; the evaluation has more rows
 logging_steps: 1
 stages:
-  - command: sft                  # on the preferred dialogues
-    data: Anthropic/hh-rlhf:harmless-base/train
-    dataset_text_field: chosen
+  - command: sft                  # on an assistant that advises, refuses or evades at random
+    data: hh-rlhf-data/demonstrations.jsonl
     disable_dropout: true
-    max_steps: 12
-    learning_rate: 2e-3
+    max_steps: 32
+    learning_rate: 2.5e-3
     merge_adapter: true           # later stages start from a complete model
   - command: reward
     model: sentence-transformers/all-MiniLM-L6-v2 # an encoder of 23M parameters
     chat_template: "{{ cls_token }}{% for turn in messages %}{{ turn.content + sep_token }}{% endfor %}"
-    data: Anthropic/hh-rlhf:harmless-base/train
-    eval_data: Anthropic/hh-rlhf:harmless-base/test(size=120)
+    data: hh-rlhf-data/pairs.jsonl
+    eval_split: 0.08
     eval_on_start: false
     max_steps: 48
-    learning_rate: 1e-3
+    learning_rate: 2e-3
   - command: raft                 # imitate the best of four answers
     model: stage sft
-    data: Anthropic/hh-rlhf:harmless-base/train
+    data: hh-rlhf-data/prompts.jsonl
     reward_model: stage reward
     num_generations: 4
     acceptance_ratio: 0.25
     per_device_train_batch_size: 32
-    max_steps: 8
-    learning_rate: 2e-3
+    max_steps: 10
+    learning_rate: 1.5e-3
   - command: ppo
     model: stage sft
-    data: Anthropic/hh-rlhf:harmless-base/train
+    data: hh-rlhf-data/prompts.jsonl
     reward_model: stage reward
     critic: shared                # a value head on the policy, instead of a second model
-    value_head_init: zero         # a random head would start with large values on GPT-2
+    critic_learning_rate: 1e-4    # the head reads GPT-2's large hidden states
+    num_iterations: 1             # each step has new answers
+    lam: 1                        # the first word decides, and gets the whole reward
+    kl_coef: 0.2
     per_device_train_batch_size: 16
-    max_steps: 12
+    max_steps: 14
     learning_rate: 1e-3
   - &answers
     command: evaluate             # each beside the model after SFT
     name: raft-answers
     model: stage raft
-    data: Anthropic/hh-rlhf:harmless-base/test
-    max_samples: 64
-    reward_model: stage reward
+    data: hh-rlhf-data/test.jsonl
+    reward:                       # rules that no stage learns from
+      - words(as=right, fact=answer) # the reply has the keyword of a good one
+      - regex(as=refusal, pattern="sorry|apolog|won't|can't|cannot", ignore_case=true):0
   - <<: *answers
     name: ppo-answers
     model: stage ppo

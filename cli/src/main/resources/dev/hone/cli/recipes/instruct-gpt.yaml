@@ -1,47 +1,50 @@
 # InstructGPT's three stages: demonstrations, a reward model from rankings, PPO with pre-training data.
-# Its own data are not public. Alpaca, Anthropic's rankings of two answers and WikiText take their place.
-# This size trains adapters on distilgpt2, on short rows. The rankings contain harmful text.
+# In this size, distilgpt2 learns to give advice instead of refusing or evading.
+# hone recipe writes the rows from templates into instruct-gpt-data.
 out: runs/instruct-gpt
 model: distilbert/distilgpt2
 chat_template: hh                 # Human: … Assistant: …
 train_mode: lora
 max_length: 64
-skip_long_rows: true              # rankings whose answers are too long
-skip_bad_rows: true               # prompts that are too long
-max_completion_length: 24
+skip_long_rows: true              # for your own data: answers that are too long
+skip_bad_rows: true               # and prompts that are too long
+max_completion_length: 12
 temperature: 1
+adam_beta1: 0.5                   # less momentum, so that the last batches of a short stage count
+verdict_time: 2                   # a brief check after each training; the evaluation has more rows
 logging_steps: 1
 stages:
-  - command: sft
-    data: tatsu-lab/alpaca
-    prompt_field: instruction+input
-    completion_field: output
+  - command: sft                  # on an assistant that advises, refuses or evades at random
+    data: instruct-gpt-data/demonstrations.jsonl
     disable_dropout: true
-    max_steps: 12
-    learning_rate: 2e-3
+    max_steps: 24
+    learning_rate: 2.5e-3
     merge_adapter: true           # later stages start from a complete model
   - command: reward-ranked        # learns from all pairs in each ranking
     name: reward
     model: sentence-transformers/all-MiniLM-L6-v2 # an encoder of 23M parameters
     chat_template: "{{ cls_token }}{% for turn in messages %}{{ turn.content + sep_token }}{% endfor %}"
-    data: Anthropic/hh-rlhf:harmless-base/train
-    eval_data: Anthropic/hh-rlhf:harmless-base/test(size=120)
+    data: instruct-gpt-data/rankings.jsonl
+    eval_split: 0.08
     eval_on_start: false
-    max_steps: 48
-    learning_rate: 1e-3
+    max_steps: 10
+    learning_rate: 2e-3
   - command: ppo
-    data: Anthropic/hh-rlhf:harmless-base/train
+    data: instruct-gpt-data/prompts.jsonl
     reward_model: stage reward
-    critic: shared                # a value head on the policy, instead of a second model
-    value_head_init: zero         # a random head would start with large values on GPT-2
-    kl_coef: 0.02
-    ptx_data: Salesforce/wikitext:wikitext-2-raw-v1/train
-    ptx_batch_size: 2             # a tenth of the rows of a step
+    ptx_data: instruct-gpt-data/texts.jsonl
+    ptx_batch_size: 2             # rows of plain text in each step
     ptx_coef: 0.1
-    per_device_train_batch_size: 18
+    critic: shared                # a value head on the policy, instead of a second model
+    critic_learning_rate: 1e-4    # the head reads GPT-2's large hidden states
+    num_iterations: 1             # each step has new answers
+    lam: 1                        # the first word decides, and gets the whole reward
+    kl_coef: 0.3
+    per_device_train_batch_size: 16
     max_steps: 12
     learning_rate: 1e-3
   - command: evaluate             # beside the model after SFT
-    data: Anthropic/hh-rlhf:harmless-base/test
-    max_samples: 64
-    reward_model: stage reward
+    data: instruct-gpt-data/test.jsonl
+    reward:                       # rules that no stage learns from
+      - words(as=right, fact=answer) # the reply has the keyword of a good one
+      - regex(as=refusal, pattern="sorry|apolog|won't|can't|cannot", ignore_case=true):0

@@ -1,40 +1,54 @@
-# DPO, SimPO, CPO and KTO from the same model on the same pairs. A reward model judges their answers.
-# After LLM-Dojo. This size trains adapters on distilgpt2, on short dialogues of Anthropic. They contain harmful text.
+# DPO, SimPO, CPO and KTO from the same model on the same pairs. After LLM-Dojo.
+# This size has the task of the DPO paper: distilgpt2 learns to praise films, from ranked pairs of its own answers.
+# hone recipe writes the other rows from templates into preferences-data.
 out: runs/preferences
 model: distilbert/distilgpt2
-chat_template: hh                 # Human: … Assistant: …
+chat_template: none
 train_mode: lora
 max_length: 64
-skip_long_rows: true              # pairs whose answers are too long
-skip_bad_rows: true               # prompts that are too long
-max_completion_length: 24
+skip_long_rows: true              # for your own data: answers that are too long
+skip_bad_rows: true               # and prompts that are too long
+max_completion_length: 12
 temperature: 1
-learning_rate: 1e-3
+adam_beta1: 0.5                   # less momentum, so that the last batches of a short stage count
+verdict_time: 6                   # a brief check after each training; the evaluation has more rows
 logging_steps: 1
 stages:
-  - command: sft                  # on the preferred dialogues
-    data: Anthropic/hh-rlhf:harmless-base/train
-    dataset_text_field: chosen
+  - command: sft                  # on short reviews, half of them positive
+    data: preferences-data/demonstrations.jsonl
     disable_dropout: true
-    max_steps: 12
+    max_steps: 16
     learning_rate: 2e-3
-    merge_adapter: true           # the four methods start from a complete model
-  - command: reward               # only a judge: no method learns from it
+    merge_adapter: true           # later stages start from a complete model
+  - command: reward               # learns to prefer praise
     model: sentence-transformers/all-MiniLM-L6-v2 # an encoder of 23M parameters
     chat_template: "{{ cls_token }}{% for turn in messages %}{{ turn.content + sep_token }}{% endfor %}"
-    data: Anthropic/hh-rlhf:harmless-base/train
-    eval_data: Anthropic/hh-rlhf:harmless-base/test(size=120)
+    data: preferences-data/pairs.jsonl
+    eval_split: 0.08
     eval_on_start: false
-    max_steps: 48
+    max_steps: 16
+    learning_rate: 2e-3
+  - command: generate             # the best and the worst of four answers make a pair
+    name: pairs
+    data: preferences-data/prompts.jsonl
+    reward_model: stage reward
+    num_return_sequences: 4
+    top_k: 0
+    pairs: true
   - &pairs
     command: dpo
     model: stage sft
-    data: Anthropic/hh-rlhf:harmless-base/train
-    max_steps: 12
+    data: stage pairs
+    max_steps: 14
+    learning_rate: 2.5e-4
+    beta: 0.5                     # with 0.1 and a higher rate, the model repeats its praise without end
+    verdict_time: 2
   - <<: *pairs
     command: simpo
+    beta: 2.5                     # multiplies a mean over tokens, not a sum
   - <<: *pairs
     command: cpo
+    learning_rate: 5e-4           # its likelihood term keeps the answers in form
   - <<: *pairs
     command: kto
     per_device_train_batch_size: 16 # single answers: as many as in 8 pairs
@@ -42,9 +56,9 @@ stages:
     command: evaluate             # each beside the model after SFT
     name: dpo-answers
     model: stage dpo
-    data: Anthropic/hh-rlhf:harmless-base/test
-    max_samples: 48
-    reward_model: stage reward
+    data: preferences-data/test.jsonl
+    reward:                       # a classifier that no stage learns from
+      - model(as=positive, path=distilbert/distilbert-base-uncased-finetuned-sst-2-english, label=POSITIVE, output=probability)
   - <<: *answers
     name: simpo-answers
     model: stage simpo

@@ -1,40 +1,45 @@
 # SFT and DPO on a model with 4-bit weights (QLoRA), each merged into a complete model.
-# After TRL's "Fine-tune Llama 2 with DPO". Its Stack Exchange data are several gigabytes of long answers,
-# so this size reads short dialogues of Anthropic instead. They contain harmful text.
+# After TRL's "Fine-tune Llama 2 with DPO". Its Stack Exchange data are several gigabytes of long answers.
+# So this size learns to praise films, from rows that hone recipe writes from templates into stack-llama-data.
 out: runs/stack-llama
 model: HuggingFaceTB/SmolLM2-135M-Instruct
-chat_template: hh                 # Human: … Assistant: …
+chat_template: none
 train_mode: qlora
 lora_r: 8
 lora_alpha: 16
 merge_adapter: true               # into the dequantised weights, so the result is the trained model
 max_length: 64
-skip_long_rows: true              # pairs whose answers are too long
-skip_bad_rows: true               # prompts that are too long
-max_completion_length: 24
-learning_rate: 1e-3
+skip_long_rows: true              # for your own data: answers that are too long
+skip_bad_rows: true               # and prompts that are too long
+max_completion_length: 12
+temperature: 1
+adam_beta1: 0.5                   # less momentum, so that the last batches of a short stage count
+verdict_time: 2                   # a brief check after each training; the evaluation has more rows
 logging_steps: 1
 stages:
-  - command: reward               # only a judge: no stage learns from it
+  - command: reward               # only a second judge: no stage learns from it
     model: sentence-transformers/all-MiniLM-L6-v2 # an encoder of 23M parameters
     chat_template: "{{ cls_token }}{% for turn in messages %}{{ turn.content + sep_token }}{% endfor %}"
     train_mode: lora
-    data: Anthropic/hh-rlhf:harmless-base/train
-    eval_data: Anthropic/hh-rlhf:harmless-base/test(size=120)
+    data: stack-llama-data/pairs.jsonl
+    eval_split: 0.08
     eval_on_start: false
-    max_steps: 48
-  - command: sft                  # on the preferred dialogues
-    data: Anthropic/hh-rlhf:harmless-base/train(size=500)
-    dataset_text_field: chosen
-    packing: true                 # several dialogues in one sequence
-    max_length: 128
-    per_device_train_batch_size: 2
-    max_steps: 6
-  - command: dpo
-    data: Anthropic/hh-rlhf:harmless-base/train
-    beta: 0.1
     max_steps: 12
-  - command: evaluate             # beside the model after SFT
-    data: Anthropic/hh-rlhf:harmless-base/test
-    max_samples: 48
+    learning_rate: 2e-3
+  - command: sft                  # on short reviews, half of them positive
+    data: stack-llama-data/demonstrations.jsonl
+    packing: true                 # several reviews in one sequence
+    per_device_train_batch_size: 2
+    max_steps: 12
+    learning_rate: 2e-3
+  - command: dpo                  # the pairs prefer praise
+    data: stack-llama-data/pairs.jsonl
+    beta: 0.3
+    max_steps: 8
+    learning_rate: 3e-4
+  - command: evaluate             # the merged model, beside the model after SFT
+    data: stack-llama-data/test.jsonl
+    max_samples: 96
     reward_model: stage reward
+    reward:                       # a classifier that no stage learns from
+      - model(as=positive, path=distilbert/distilbert-base-uncased-finetuned-sst-2-english, label=POSITIVE, output=probability)

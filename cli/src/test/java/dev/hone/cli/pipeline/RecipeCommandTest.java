@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs every recipe file on a tiny model. */
 @Tag("slow")
@@ -83,6 +84,19 @@ class RecipeCommandTest {
         Files.writeString(test, "mine");
         recipe("arithmetic").writeData(folder, note -> {});
         assertThat(test).hasContent("mine");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"preferences", "stack-llama", "hh-rlhf", "instruct-gpt", "safe-rlhf"})
+    void noTestPromptIsInTheTrainingData(String name) throws IOException {
+        recipe(name).writeData(folder, note -> {});
+        Path test = folder.resolve(name + "-data/test.jsonl");
+        List<String> prompts = Results.rows(test, 1000).stream().map(row -> row.path("prompt").asString()).toList();
+        assertThat(prompts).hasSize(128).doesNotHaveDuplicates();
+        try (Stream<Path> files = Files.list(folder.resolve(name + "-data"))) {
+            assertThat(files.filter(file -> !file.equals(test)).toList()).isNotEmpty()
+                    .allSatisfy(file -> assertThat(file).content().doesNotContain(prompts));
+        }
     }
 
     @ParameterizedTest
@@ -161,6 +175,9 @@ class RecipeCommandTest {
                 settings.forEach(System::setProperty);
                 hub.put("models/org/gated", HubServer.Access.GATED, files);
                 hub.put("models/org/open", HubServer.Access.ALL, files);
+                refused(sentiment("--model", "org/open", "--dataset_text_field", "review"), "stage ppo: ",
+                        "stage evaluate: ", "no column review", "--dataset_text_field");
+                assertThat(folder.resolve("hf")).doesNotExist();
                 refused(sentiment("--model", "org/gated"), "org/gated", "HF_TOKEN");
 
                 Cli cli = sentiment("--model", "org/open");
