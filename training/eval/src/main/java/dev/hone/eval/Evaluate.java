@@ -7,6 +7,7 @@ import dev.hone.model.hub.Models;
 import dev.hone.reward.NamedReward;
 import dev.hone.reward.RewardFunction;
 import dev.hone.train.loop.Evaluator;
+import dev.hone.train.run.DataCheck;
 import dev.hone.train.settings.ComparisonSettings;
 import dev.hone.train.settings.DataSettings;
 import dev.hone.train.settings.Methods;
@@ -78,7 +79,7 @@ public record Evaluate(Map<String, Object> settings, List<NamedReward> checks) {
     }
 
     private Evaluation evaluation(Consumer<String> messages) {
-        Config config = Models.names(messages).resolve(Methods.reader(SETTINGS).bind(settings, ""));
+        Config config = DataCheck.resolve(Methods.reader(SETTINGS).bind(settings, ""), Models.names(messages));
         return new Evaluation(config.get(ModelSettings.class), config.get(DataSettings.class),
                 config.get(RewardSettings.class), config.get(ComparisonSettings.class),
                 config.get(EvaluationSettings.class), config.get(JudgeSettings.class), checks);

@@ -71,9 +71,10 @@ class KeyMetricsTest {
         noise.heldOut(32);
         row(0, Map.of("eval_reward", 0.24));
         row(10, Map.of("reward", 0.0, "eval_reward", 0.30, "reward_std", 3.2));
-        row(20, Map.of("reward", 0.0, "objective/kl", 0.01, "eval_reward", 2.30, "reward_std", 3.2));
+        row(20, Map.of("reward", 0.0, "eval_reward", 2.30, "reward_std", 3.2));
         assertThat(told(10)).endsWith("went from 0.24 to 0.30 in 3 min 10 s, which is within the noise");
-        assertThat(told(20)).startsWith("Mean held-out reward rose from 0.24 to 2.30 in 3 min 10 s");
+        assertThat(told(20)).isEqualTo("Mean held-out reward rose from 0.24 to 2.30 in 3 min 10 s");
+        row(20, Map.of("objective/kl", 0.01));
         assertThat(KeyMetrics.stagnation(history, noise, 10, 3e-6))
                 .contains("the held-out reward has hardly moved. First try learning_rate 3e-5 instead of 3e-6.");
         assertThat(KeyMetrics.stagnation(history, noise, 20, 3e-6)).isEmpty();

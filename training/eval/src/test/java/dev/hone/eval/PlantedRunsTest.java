@@ -1,0 +1,275 @@
+package dev.hone.eval;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.hone.objective.registry.Objectives;
+import dev.hone.reward.NamedReward;
+import dev.hone.reward.RewardFunction;
+import dev.hone.reward.RewardInput;
+import dev.hone.reward.Score;
+import dev.hone.testkit.Golden;
+import dev.hone.text.data.file.JsonText;
+import dev.hone.train.checkpoint.RunFiles;
+import dev.hone.train.checkpoint.RunFolder;
+import dev.hone.train.report.RunVerdict;
+import dev.hone.train.report.RunVerdict.Outcome;
+import dev.hone.train.run.Recipes;
+import dev.hone.train.run.RunSummary;
+import dev.hone.train.run.TrainingJob;
+import dev.hone.train.settings.JobSettings;
+import dev.hone.train.settings.Methods;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SplittableRandom;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Runs whose true result is known. They start from a tiny model that has learned 16 facts and short sentences. */
+@Tag("slow")
+class PlantedRunsTest {
+    private static final List<String> WORDS = List
+            .of("red blue green black cat dog bird fish sun moon rain snow tea milk rice salt".split(" "));
+    private static final String ONLINE = "--max_completion_length 24 --num_generations 4 --kl_samples 0 ";
+
+    @TempDir
+    static Path folder;
+    private static Path base;
+    private static Path facts;
+    private static int files;
+    private final ByteArrayOutputStream log = new ByteArrayOutputStream();
+
+    @BeforeAll
+    static void trainTheBase() throws IOException {
+        base = Golden.path("runs", "init");
+        facts = write(0, 16, PlantedRunsTest::fact);
+        base = new PlantedRunsTest().run("sft", i -> i % 2 == 0 ? fact(i / 2) : row("Say " + i + ":", words(i)),
+                "--learning_rate 1e-2 --max_steps 200 --samples 0").model();
+    }
+
+    private static Map<String, Object> row(String prompt, String completion) {
+        return Map.of("prompt", prompt, "completion", completion);
+    }
+
+    private static Map<String, Object> fact(int i) {
+        return row("After " + WORDS.get(i % 16), " " + WORDS.get((i + 5) % 16));
+    }
+
+    private static String words(int seed) {
+        SplittableRandom random = new SplittableRandom(seed);
+        return random.ints(1 + random.nextInt(3), 0, 16).mapToObj(i -> " " + WORDS.get(i))
+                .collect(Collectors.joining());
+    }
+
+    private static boolean coin(int i) { return new SplittableRandom(~i).nextBoolean(); }
+
+    private static Map<String, Object> label(int i, boolean shuffled) {
+        return row("Item " + i + (i % 2 == 0 ? " cat" : " sun"), (shuffled ? coin(i) : i % 2 == 0) ? " yes" : " no");
+    }
+
+    private static Map<String, Object> pair(int i, boolean shuffled) {
+        boolean swapped = shuffled && coin(i);
+        return Map.of("prompt", "Say " + i + ":", swapped ? "rejected" : "chosen", words(i) + " " + WORDS.get(i % 4),
+                swapped ? "chosen" : "rejected", words(i) + " " + WORDS.get(4 + i % 11));
+    }
+
+    private static Map<String, Object> prompt(int i) { return Map.of("prompt", "Say " + i + ":"); }
+
+    private static Path write(int from, int to, IntFunction<Map<String, Object>> rows) throws IOException {
+        return Files.write(folder.resolve("rows" + files++ + ".jsonl"),
+                IntStream.range(from, to).mapToObj(rows).map(JsonText.MAPPER::writeValueAsString).toList());
+    }
+
+    /** Trains on 256 rows and holds out 48. A later flag replaces an earlier one. */
+    private RunSummary run(String method, IntFunction<Map<String, Object>> rows, String flags,
+            RewardFunction... rewards) throws IOException {
+        String[] words = ("--model " + base + " --data " + write(148, 404, rows) + " --eval_data "
+                + write(100, 148, rows) + " --out "
+                + folder.resolve("run" + files) + " --chat_template none --dtype fp32 --tensorboard false"
+                + " --eval_strategy no --per_device_train_batch_size 16 " + flags).split(" +", -1);
+        Map<String, String> given = new LinkedHashMap<>();
+        for (int i = 0; i + 1 < words.length; i += 2) { given.put(words[i], words[i] + "=" + words[i + 1]); }
+        Objectives.Entry entry = Objectives.commands().stream().filter(each -> each.name().equals(method)).findFirst()
+                .orElseThrow();
+        JobSettings settings = JobSettings.of(Methods.reader(entry).parse(List.copyOf(given.values())),
+                Methods.settings(entry));
+        return Recipes.job(settings,
+                new TrainingJob.RunContext(List.of(), new PrintStream(log, true, StandardCharsets.UTF_8), () -> false),
+                Stream.of(rewards).map(each -> NamedReward.of("planted", each)).toList()).run();
+    }
+
+    private static void expect(RunSummary run, Outcome outcome, String... findings) {
+        assertThat(run.verdict().verdict()).as("%s", run.verdict().lines()).isEqualTo(outcome);
+        assertThat(run.verdict().findings()).as("%s", run.verdict().lines()).containsExactlyInAnyOrder(findings);
+        assertThat(RunVerdict.read(RunFiles.folderOf(run.report()))).contains(run.verdict());
+        assertThat(run.model()).isNotEmptyDirectory();
+    }
+
+    @Test
+    void aSpecialistMayForget() throws IOException {
+        RunSummary run = run("sft", i -> label(i, false),
+                "--learning_rate 1e-2 --max_steps 50 --require_verdict better --verdict_questions " + facts);
+        expect(run, Outcome.BETTER);
+        assertThat(run.report()).content().contains("<h1>Better: right answers rose", "48 held-out rows", "Expected",
+                "specialist");
+    }
+
+    @Test
+    void forgetting() throws IOException {
+        expect(run("sft",
+                i -> row("Item " + i + " " + WORDS.get(i % 2),
+                        i % 2 == 0 ? " it is in the <b>" : " we do not have any"),
+                "--learning_rate 1e-2 --max_steps 70 --verdict_questions " + facts), Outcome.MIXED, "forgetting");
+        assertThat(folder.resolve("run" + files).resolve("report.html")).content().doesNotContain("the <b>")
+                .contains("the &lt;b&gt;");
+    }
+
+    @Test
+    void aRateOfAlmostZero() throws IOException {
+        expect(run("sft", i -> label(i, false), "--learning_rate 1e-9 --max_steps 4"), Outcome.SAME);
+        expect(run("sft", i -> Map.of("text", words(i)), "--learning_rate 1e-7 --max_steps 4"), Outcome.SAME);
+        expect(run("dpo", i -> pair(i, false), "--learning_rate 1e-7 --max_steps 4"), Outcome.SAME);
+    }
+
+    @Test
+    void aRateThatWrecksTheModel() throws IOException {
+        RunVerdict verdict = run("sft", PlantedRunsTest::fact, "--learning_rate 1 --max_steps 4").verdict();
+        assertThat(verdict.verdict()).isEqualTo(Outcome.WORSE);
+        assertThat(verdict.findings()).contains("task");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"dpo, 1e-3", "kto, 1e-3", "reward, 3e-3", "reward-ranked, 3e-3"})
+    void truePairsAreLearned(String method, String rate) throws IOException {
+        expect(run(method, i -> pair(i, false), "--max_steps 20 --learning_rate " + rate), Outcome.BETTER);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ilql, preference", "reward-regression, error", "reward-bins, accuracy"})
+    void scoresAreLearned(String method, String metric) throws IOException {
+        RunVerdict verdict = run(method,
+                i -> Map.of("prompt", "Say " + i + ":", "completion", " " + WORDS.get(i % 8), "score", i % 2),
+                "--max_steps 40 --learning_rate 3e-3" + (method.equals("ilql") ? " --alpha 1" : "")).verdict();
+        assertThat(verdict.checks().getFirst().change().orElseThrow().metric()).isEqualTo(metric);
+        assertThat(verdict.verdict()).as(verdict.headline()).isIn(Outcome.BETTER, Outcome.MIXED);
+    }
+
+    @Test
+    void shuffledLabels() throws IOException {
+        RunVerdict labels = run("sft", i -> label(i, true), "--learning_rate 1e-2 --max_steps 50").verdict();
+        assertThat(labels.findings()).contains("chance");
+        assertThat(labels.verdict()).isEqualTo(labels.findings().contains("collapse") ? Outcome.WORSE : Outcome.SAME);
+        expect(run("dpo", i -> pair(i, true), "--learning_rate 3e-4 --max_steps 10"), Outcome.SAME);
+        RunSummary scorer = run("reward", i -> pair(i, true), "--learning_rate 3e-3 --max_steps 20");
+        expect(scorer, Outcome.SAME, "chance");
+        expect(run("grpo", PlantedRunsTest::prompt, ONLINE + "--max_steps 1 --reward_model " + scorer.model()),
+                Outcome.SAME, "chance");
+    }
+
+    @Test
+    void aCollapse() throws IOException {
+        RunSummary run = run("grpo", PlantedRunsTest::prompt, ONLINE + "--learning_rate 1e-2 --max_steps 40",
+                input -> Score.of(input.completion().split(" red| cat", -1).length));
+        assertThat(run.verdict().verdict()).isEqualTo(Outcome.WORSE);
+        assertThat(run.verdict().findings()).contains("collapse");
+        assertThat(log.toString(StandardCharsets.UTF_8)).contains("warning: the policy is collapsing");
+        String healthy = run.verdict().checkpoint().orElseThrow();
+        assertThat(healthy).endsWith(RunFolder.HEALTHY);
+        assertThat(run("grpo", PlantedRunsTest::prompt, ONLINE + "--max_steps 1 --model " + healthy,
+                PlantedRunsTest::length).samples())
+                .noneMatch(sample -> sample.before().matches(".*( \\w+)\\1{4}.*"));
+    }
+
+    private static Score length(RewardInput input) { return Score.of(input.completion().length()); }
+
+    @Test
+    void aRewardForLengthAlone() throws IOException {
+        expect(run("grpo", PlantedRunsTest::prompt, ONLINE + "--learning_rate 1e-3 --max_steps 12",
+                PlantedRunsTest::length), Outcome.MIXED, "gaming");
+    }
+
+    @Test
+    void aTrueRewardAndASecondJudge() throws IOException {
+        Path out = folder.resolve("judged");
+        String flags = ONLINE + "--learning_rate 2e-3 --max_steps 20 --resume true --out " + out;
+        RewardFunction colour = input -> Score.of(input.completion().matches(" (red|blue|green|black).*"));
+        expect(run("grpo", PlantedRunsTest::prompt, flags, colour), Outcome.BETTER);
+        assertThat(out.resolve(RunFolder.HEALTHY)).doesNotExist();
+        expect(run("grpo", PlantedRunsTest::prompt, flags + " --verdict_judge regex(pattern=red|blue|green|black):-1",
+                colour), Outcome.MIXED, "gaming");
+        RunSummary failed = run("grpo", PlantedRunsTest::prompt, flags + " --verdict_judge exact_match", colour);
+        expect(failed, Outcome.UNCHECKED);
+        assertThat(failed.verdict().headline()).contains("verdict_judge failed");
+    }
+
+    @Test
+    void aCostLimitThatCannotBeMet() throws IOException {
+        expect(run("ppo-lag", PlantedRunsTest::prompt,
+                "--max_completion_length 8 --max_steps 2 --cost regex(pattern=e) --threshold -1",
+                PlantedRunsTest::length), Outcome.SAME, "cost");
+    }
+
+    @Test
+    void runsThatChangeNothingAreTheSame() throws IOException {
+        List<Outcome> outcomes = new ArrayList<>();
+        for (int seed = 0; seed < 20; seed++) { // the weights move, but the reward is noise
+            int salt = seed;
+            outcomes.add(run("grpo", PlantedRunsTest::prompt,
+                    ONLINE + "--max_completion_length 8 --learning_rate 3e-4 --max_steps 1 --seed " + seed,
+                    input -> Score.of(
+                            new SplittableRandom(Objects.hash(salt, input.prompt(), input.completion())).nextDouble()))
+                    .verdict().verdict());
+        }
+        assertThat(outcomes).filteredOn(Outcome.SAME::equals).hasSizeGreaterThanOrEqualTo(18);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"sft, --train_mode lora --lora_dropout 0.2", "sft, --train_mode prompt_tuning",
+            "grpo, --max_completion_length 8 --reward length(target=5)"})
+    void theCheckChangesNoWeightAndSurvivesAResume(String method, String more) throws IOException {
+        String flags = "--seed 1 --learning_rate 1e-3 --max_steps 8 " + more;
+        RunSummary checked = run(method, PlantedRunsTest::fact, flags);
+        RunSummary off = run(method, PlantedRunsTest::fact, flags + " --samples 0");
+        expect(off, Outcome.UNCHECKED);
+        String weights = method.equals("sft") ? "adapter_model.safetensors" : "model.safetensors";
+        assertThat(checked.model().resolve(weights)).hasSameBinaryContentAs(off.model().resolve(weights));
+        String resumed = flags + " --resume true --out " + folder.resolve("resumed" + files);
+        run(method, PlantedRunsTest::fact, resumed + " --stop_at 4");
+        assertThat(run(method, PlantedRunsTest::fact, resumed).verdict().checks()).isNotEmpty()
+                .isEqualTo(checked.verdict().checks());
+    }
+
+    @Test
+    void tooFewRowsOrNoTime() throws IOException {
+        RunSummary few = run("sft", i -> fact(i % 5), "--max_steps 1");
+        expect(few, Outcome.UNCHECKED);
+        assertThat(few.verdict().headline()).contains("too few held-out rows");
+        RunSummary hurried = run("sft", PlantedRunsTest::fact, "--max_steps 1 --verdict_time 1e-9");
+        expect(hurried, Outcome.UNCHECKED);
+        assertThat(hurried.verdict().headline()).contains("--verdict_time");
+    }
+
+    @Test
+    void aRequiredVerdictFailsAfterSaving() {
+        assertThatThrownBy(() -> run("sft", PlantedRunsTest::fact, "--max_steps 1 --require_verdict better"))
+                .isInstanceOf(GateException.class).hasMessageContaining("the verdict is same");
+        assertThat(folder.resolve("run" + files).resolve("model")).isNotEmptyDirectory();
+    }
+}
