@@ -73,7 +73,8 @@ final class ScheduleMaker {
     private Schedule warmupStableDecay() {
         require(settings.lrSchedulerKwargs().containsKey("num_decay_steps"), "num_decay_steps", "nothing",
                 "a whole number");
-        long decay = whole("num_decay_steps", 0);
+        double length = number("num_decay_steps", 0); // below 1, a share of all steps, like warmup_steps
+        long decay = length > 0 && length < 1 ? (long) Math.ceil(total * length) : whole("num_decay_steps", 0);
         long stable = whole("num_stable_steps", total - warmup - decay);
         double least = number("min_lr_ratio", 0);
         require(stable >= 0, "num_stable_steps", stable, "warm-up and decay that fit in the run");

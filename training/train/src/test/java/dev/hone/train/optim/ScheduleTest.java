@@ -44,6 +44,14 @@ class ScheduleTest {
     }
 
     @Test
+    void aDecayBelowOneIsAShareOfTheRun() {
+        LearningSettings settings = ConfigReader.record(LearningSettings.class, Map.of("lr_scheduler_type",
+                "warmup_stable_decay", "lr_scheduler_kwargs", Map.of("num_decay_steps", 0.375, "decay_type", "linear")));
+        assertThat(settings.schedule(32).factor(26)).isEqualTo(0.5);
+        assertThat(settings.schedule(1).factor(0)).isEqualTo(1);
+    }
+
+    @Test
     void leastRateIsAbsoluteOrAShare() {
         Schedule absolute = of(Schedule.Kind.COSINE_WITH_MIN_LR, 1e-3, Map.of("min_lr", 2e-4)).schedule(10);
         Schedule share = of(Schedule.Kind.COSINE_WITH_MIN_LR, 1e-3, Map.of("min_lr_rate", 0.2)).schedule(10);
