@@ -4,7 +4,7 @@ import module java.base;
 
 /** The {@code dtype} setting: a fixed number type, or the fastest one for the device. */
 public enum ComputeDType {
-    AUTO, BF16, FP32, FP64, FP16;
+    AUTO, BF16, FP16, FP32, FP64;
 
     public DType on(Device device) {
         return switch (settled(device)) {

@@ -13,7 +13,8 @@ public interface OptimizerMemory extends AutoCloseable {
 
     /**
      * Main memory for parameters on a CUDA device. The CPU updates a copy of the weights: gradients are
-     * copied to the host and new weights back to the device (arXiv 2101.06840). Only the buffer for a gradient is page-locked. The moments never travel, and libtorch would round each locked tensor up to a power of two.
+     * copied to the host and new weights back to the device (arXiv 2101.06840). Only the buffer for a gradient is
+     * page-locked. The moments never travel, and libtorch would round each locked tensor up to a power of two.
      */
     OptimizerMemory HOST = new OptimizerMemory() {
         @Override public Tensor zeros(DType dtype, Device device, long... shape) {
