@@ -9,6 +9,7 @@ import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
 import org.bytedeco.javacpp.chrono.Milliseconds;
+import org.bytedeco.pytorch.LongVector;
 import org.bytedeco.pytorch.Store;
 import org.bytedeco.pytorch.TensorVector;
 import org.bytedeco.pytorch.Work;
@@ -16,7 +17,7 @@ import org.bytedeco.pytorch.nccl.ProcessGroupNCCL;
 
 /**
  * Connects the GPUs of the ranks directly with NVIDIA's NCCL. It is used if every rank has the native library and a GPU
- * of its own, and if a first sum is right. {@code -Dhone.nccl=false} disables it.
+ * of its own, and if a trial gives the right numbers. {@code -Dhone.nccl=false} disables it.
  */
 final class Nccl {
     private static final System.Logger LOG = System.getLogger("dev.hone");
@@ -115,18 +116,34 @@ final class Nccl {
         }
     }
 
-    /** Sums a one over all ranks and returns an error message if the result is wrong. */
+    /** Tries a sum, an all-to-all and a transfer to the next rank. Returns an error message if a result is wrong. */
     private static String trial(Transport transport, Rank rank, Device device) {
-        try (Scope scope = Scope.open()) {
-            Tensor ones = Tensors.zeros(DType.FLOAT32, device, 1).add(1);
-            try (TensorVector tensors = new TensorVector(ones.raw());
-                    Work work = transport.backend().allreduce(tensors)) {
-                work._wait();
+        int size = rank.size();
+        int previous = Math.floorMod(rank.rank() - 1, size);
+        try (Scope scope = Scope.open();
+                LongVector counts = new LongVector(LongStream.generate(() -> 1).limit(size).toArray())) {
+            Tensor sum = Tensors.zeros(DType.FLOAT32, device, 1).add(1);
+            Tensor sent = Tensors.zeros(DType.FLOAT32, device, size).add(rank.rank() + 1);
+            Tensor fromAll = Tensors.zerosLike(sent);
+            Tensor fromPrevious = Tensors.zerosLike(sent);
+            try (TensorVector tensors = new TensorVector(sum.raw())) {
+                await(transport.backend().allreduce(tensors));
             }
-            double sum = ones.item();
-            return sum == rank.size() || !Gpu.compares(device)
-                    ? ""
-                    : "a sum over " + rank.size() + " ranks gave " + sum;
+            await(transport.backend().alltoall_base(fromAll.raw(), sent.raw(), counts, counts));
+            await(transport.exchange(Map.of((rank.rank() + 1) % size, sent), Map.of(previous, fromPrevious)));
+            double transferred = fromPrevious.toDoubles()[0]; // waits for all three
+            if (!Gpu.compares(device)) { return ""; }
+            if (sum.item() != size) { return "a sum over " + size + " ranks gave " + sum.item(); }
+            if (!Arrays.equals(fromAll.toDoubles(), IntStream.rangeClosed(1, size).asDoubleStream().toArray())) {
+                return "an all-to-all between " + size + " ranks gave wrong numbers";
+            }
+            return transferred == previous + 1 ? "" : "a transfer from rank " + previous + " gave wrong numbers";
+        }
+    }
+
+    private static void await(Work work) {
+        try (work) {
+            work._wait();
         }
     }
 

@@ -1,6 +1,7 @@
 package dev.hone.tensor.collective;
 
 import module java.base;
+import dev.hone.config.Internal;
 import dev.hone.tensor.CLibrary;
 import dev.hone.tensor.Engine;
 import dev.hone.tensor.Gpu;
@@ -60,6 +61,7 @@ public final class ProcessGroup implements Collective {
     private boolean gpus;
     private int sharers = 1;
     private Optional<Transport> gpu = Optional.empty();
+    private Optional<GpuTransfers> transfers = Optional.empty();
     private int splits;
     private volatile boolean lost;
     private volatile boolean stalled;
@@ -98,6 +100,18 @@ public final class ProcessGroup implements Collective {
     void serveTensors() {
         serves = true;
         parts.forEach(ProcessGroup::serveTensors);
+    }
+
+    /** Allows transfers between pairs of GPUs; empty without NCCL. All ranks call this together. */
+    Optional<GpuTransfers> connectPairs(dev.hone.tensor.Device device) {
+        Transport way = way(device);
+        if (way != host) { orderWith(new GpuTransfers(way, device, rank(), this::abort)); }
+        return transfers;
+    }
+
+    private void orderWith(GpuTransfers pairs) {
+        transfers = Optional.of(pairs);
+        parts.forEach(part -> part.orderWith(pairs));
     }
 
     /**
@@ -155,7 +169,8 @@ public final class ProcessGroup implements Collective {
         ProcessGroup group = new ProcessGroup(among, address, own, group(among, address, own, arrival), heartbeat,
                 arrival, silence, progress.among(key, members));
         group.serves = serves;
-        group.gpus = gpus;
+        group.transfers = transfers;
+        group.gpus = gpus || gpu.isPresent();
         group.sharers = sharers;
         parts.add(group);
         return group;
@@ -237,11 +252,13 @@ public final class ProcessGroup implements Collective {
     }
 
     /** Selects the transport for a tensor. All ranks call this with tensors on the same kind of device. */
-    private Transport way(Tensor tensor) {
-        dev.hone.tensor.Device.Kind kind = tensor.device().kind();
+    private Transport way(Tensor tensor) { return way(tensor.device()); }
+
+    private Transport way(dev.hone.tensor.Device device) {
+        dev.hone.tensor.Device.Kind kind = device.kind();
         if (gpus && kind == dev.hone.tensor.Device.Kind.CUDA) {
             gpus = false; // connects once
-            Nccl.connect(this, rank, tensor.device(), BACKEND_TIMEOUT).ifPresent(this::connected);
+            Nccl.connect(this, rank, device, BACKEND_TIMEOUT).ifPresent(this::connected);
         }
         return gpu.filter(way -> way.kind() == kind).orElse(host);
     }
@@ -268,12 +285,14 @@ public final class ProcessGroup implements Collective {
             waits = progress.begun() == lastBegun && !progress.missing().isEmpty() ? waits + 1 : 0;
             lastBegun = progress.begun();
             if (isTooLong(waits)) { stalled = true; }
-            if ((silent == CHECKS || lost || stalled) && !closed) {
-                lost = true;
-                gone = true;
-                gpu.ifPresent(Transport::abort);
-            }
+            if ((silent == CHECKS || lost || stalled) && !closed) { abort(); }
         }
+    }
+
+    private void abort() {
+        lost = true;
+        gone = true;
+        gpu.ifPresent(Transport::abort);
     }
 
     /** Checks are counted instead of time, because a scheduler may suspend all ranks for hours. */
@@ -286,7 +305,7 @@ public final class ProcessGroup implements Collective {
         Tensor near = way.near(sum);
         try (TensorVector tensors = new TensorVector(near.raw())) {
             // ring all-reduce: each rank sends all parts but one, once to sum them and once to distribute the sums
-            Work work = begin(() -> way.backend().allreduce(tensors), 2 * bytes(near) * (size() - 1) / size());
+            Work work = begin(way, () -> way.backend().allreduce(tensors), 2 * bytes(near) * (size() - 1) / size());
             return () -> {
                 await(way, work);
                 give(near, sum);
@@ -330,7 +349,9 @@ public final class ProcessGroup implements Collective {
         };
     }
 
-    private static long round(int ranks) { return Math.min(ROUND, ROUNDS / ranks); }
+    /** Elements for each rank in one transfer. */
+    @Internal
+    public static long round(int ranks) { return Math.min(ROUND, ROUNDS / ranks); }
 
     /** Bytes that a rank sends and receives at a time when it transfers float32 data in several rounds. */
     public static long mostUnderWay(int ranks) { return 2 * round(ranks) * ranks * Float.BYTES; }
@@ -356,7 +377,8 @@ public final class ProcessGroup implements Collective {
             Transport way = way(whole);
             Tensor part = own.to(way.device(whole)).contiguous();
             Tensor near = way.near(whole);
-            await(way, begin(() -> way.backend()._allgather_base(near.raw(), part.raw()), bytes(part) * (size() - 1)));
+            await(way, begin(way, () -> way.backend()._allgather_base(near.raw(), part.raw()),
+                    bytes(part) * (size() - 1)));
             give(near, whole);
         }
     }
@@ -399,7 +421,7 @@ public final class ProcessGroup implements Collective {
     /** Sends one part to each rank and receives one from each. */
     private Work exchange(Transport way, Tensor given, long[] givenCounts, Tensor got, long[] gotCounts) {
         try (LongVector out = new LongVector(gotCounts); LongVector in = new LongVector(givenCounts)) {
-            return begin(() -> way.backend().alltoall_base(got.raw(), given.raw(), out, in),
+            return begin(way, () -> way.backend().alltoall_base(got.raw(), given.raw(), out, in),
                     (given.count() - givenCounts[rank()]) * given.dtype().bytes());
         }
     }
@@ -410,6 +432,15 @@ public final class ProcessGroup implements Collective {
         if (near == result) { return; }
         result.copyFrom(near);
         near.close();
+    }
+
+    /** Starts an operation in the order that {@link GpuTransfers} needs. */
+    private Work begin(Transport way, Supplier<Work> call, long bytes) {
+        if (way == host || transfers.isEmpty()) { return begin(call, bytes); }
+        sum(0); // no rank still waits for weights
+        Work work = transfers.get().exclusively(() -> begin(call, bytes));
+        sum(0); // no rank asks for weights before all have started
+        return work;
     }
 
     private Work begin(Supplier<Work> call, long bytes) {

@@ -1,6 +1,7 @@
 package dev.hone.tensor.collective;
 
 import module java.base;
+import dev.hone.config.Internal;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
@@ -12,8 +13,9 @@ import dev.hone.tensor.Tensors;
  */
 public final class TensorServer implements AutoCloseable {
     private static final int SECRET = 16;
-    /** Axis (-1 = whole tensor), start and length. */
-    private static final int PART = Integer.BYTES + 2 * Long.BYTES;
+    /** Axis (-1 = whole tensor), start, length, and the rank that receives with NCCL or {@link #BY_SOCKET}. */
+    private static final int PART = 2 * Integer.BYTES + 2 * Long.BYTES;
+    private static final int BY_SOCKET = -1;
     private static final long PIECE = 1 << 30;
     private static final long BUFFER = 2 << 20;
 
@@ -29,6 +31,7 @@ public final class TensorServer implements AutoCloseable {
     /** Seconds since the current read began or last got bytes. */
     private final AtomicLong silent = new AtomicLong();
     private volatile Optional<SocketChannel> reading = Optional.empty();
+    private volatile Optional<GpuTransfers> gpus = Optional.empty();
 
     /** The address of a rank and the secret that it expects first, so that other programs cannot read weights. */
     private record Peer(InetSocketAddress place, byte[] secret) {}
@@ -52,6 +55,17 @@ public final class TensorServer implements AutoCloseable {
         }
         Thread.ofPlatform().daemon().name("hone-tensors-" + ranks.rank()).start(this::accept);
         Thread.ofPlatform().daemon().name("hone-tensor-reads-" + ranks.rank()).start(this::watchReads);
+    }
+
+    /**
+     * Makes this thread's reads into a GPU use NCCL, if all ranks can. Other reads go through main memory. All ranks
+     * call this together.
+     */
+    @Internal
+    public void connect(Device device) {
+        if (device.kind() != Device.Kind.CUDA || !(ranks instanceof ProcessGroup group)) { return; }
+        gpus = group.connectPairs(device);
+        ranks.sum(0); // every rank can send before the first one reads
     }
 
     /** Ends a read that gets no bytes, because a channel has no timeout. */
@@ -88,6 +102,7 @@ public final class TensorServer implements AutoCloseable {
     private void serve(SocketChannel client) {
         try (client) {
             if (!MessageDigest.isEqual(secret, bytes(client, SECRET))) { return; }
+            client.setOption(StandardSocketOptions.TCP_NODELAY, true);
             while (true) {
                 int length = ByteBuffer.wrap(bytes(client, Integer.BYTES)).getInt();
                 String name = new String(bytes(client, length), StandardCharsets.UTF_8);
@@ -95,9 +110,15 @@ public final class TensorServer implements AutoCloseable {
                 try (Scope scope = Scope.open()) {
                     Tensor whole = Objects.requireNonNull(lent.get(name), name).get();
                     int axis = part.getInt();
-                    Tensor tensor = (axis < 0 ? whole : whole.narrow(axis, part.getLong(), part.getLong()))
-                            .contiguous();
+                    long start = part.getLong();
+                    long entries = part.getLong();
+                    int receiver = part.getInt();
+                    Tensor tensor = (axis < 0 ? whole : whole.narrow(axis, start, entries)).contiguous();
                     sent.addAndGet(tensor.count() * tensor.dtype().bytes());
+                    if (receiver != BY_SOCKET) {
+                        gpus.orElseThrow().send(tensor, receiver, client);
+                        continue;
+                    }
                     throughHost(tensor, (piece, near) -> {
                         if (near != piece) { near.copyFrom(piece); }
                         move(near.memory(), client::write);
@@ -170,20 +191,21 @@ public final class TensorServer implements AutoCloseable {
             silent.set(0);
             SocketChannel way = way(rank);
             reading = Optional.of(way);
+            Optional<GpuTransfers> direct = gpus
+                    .filter(transfers -> rank != ranks.rank() && transfers.canReceive(place));
             byte[] asked = name.getBytes(StandardCharsets.UTF_8);
             ByteBuffer request = ByteBuffer.allocate(Integer.BYTES + asked.length + PART).putInt(asked.length)
-                    .put(asked).putInt(axis).putLong(start).putLong(length);
+                    .put(asked).putInt(axis).putLong(start).putLong(length)
+                    .putInt(direct.isPresent() ? ranks.rank() : BY_SOCKET);
             move(MemorySegment.ofArray(request.array()), way::write);
             Tensor whole = place.raw().is_contiguous()
                     ? place
                     : Tensors.empty(place.dtype(), place.device(), place.shape());
-            throughHost(whole, (piece, near) -> {
-                move(near.memory(), buffer -> {
-                    silent.set(0);
-                    return way.read(buffer);
-                });
-                if (near != piece) { piece.copyFrom(near); }
-            });
+            if (direct.isPresent()) {
+                direct.get().receive(whole, rank, way);
+            } else {
+                receive(whole, way);
+            }
             if (whole != place) { place.copyFrom(whole); }
         } catch (IOException e) {
             String reason = silent.get() > patience.toSeconds()
@@ -196,6 +218,16 @@ public final class TensorServer implements AutoCloseable {
         } finally {
             reading = Optional.empty();
         }
+    }
+
+    private void receive(Tensor place, SocketChannel channel) throws IOException {
+        throughHost(place, (piece, near) -> {
+            move(near.memory(), buffer -> {
+                silent.set(0);
+                return channel.read(buffer);
+            });
+            if (near != piece) { piece.copyFrom(near); }
+        });
     }
 
     private SocketChannel way(int rank) throws IOException {

@@ -1,11 +1,13 @@
 package dev.hone.tensor.collective;
 
+import module java.base;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
-import java.util.function.Consumer;
 import org.bytedeco.pytorch.Backend;
+import org.bytedeco.pytorch.TensorVector;
 import org.bytedeco.pytorch.Work;
+import org.bytedeco.pytorch.global.torch.ScalarType;
 
 /**
  * A backend of libtorch's c10d.
@@ -25,6 +27,26 @@ record Transport(Backend backend, Device.Kind kind, Consumer<Work> order) implem
         return tensor.device().equals(device) && tensor.raw().is_contiguous()
                 ? tensor
                 : Scope.owned(() -> tensor.to(device).contiguous());
+    }
+
+    /**
+     * Starts sending and receiving contiguous tensors, which are listed by peer. Only these peers take part. As a batch,
+     * the transfers use NCCL's communicator of the whole group; single ones would create another for each pair.
+     */
+    Work exchange(Map<Integer, Tensor> sent, Map<Integer, Tensor> received) {
+        backend.startCoalescing();
+        sent.forEach((peer, tensor) -> asBytes(tensor, bytes -> backend.send(bytes, peer, 0)));
+        received.forEach((peer, tensor) -> asBytes(tensor, bytes -> backend.recv(bytes, peer, 0)));
+        return backend.endCoalescing();
+    }
+
+    /** NCCL lacks some of libtorch's types. */
+    private static void asBytes(Tensor tensor, Consumer<TensorVector> call) {
+        try (var flat = tensor.raw().flatten();
+                var bytes = flat.view(ScalarType.Byte);
+                TensorVector list = new TensorVector(bytes)) {
+            call.accept(list);
+        }
     }
 
     /** Ends all operations, also those that wait for other ranks. Any thread can call it. */

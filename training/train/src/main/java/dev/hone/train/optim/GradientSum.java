@@ -50,8 +50,11 @@ public final class GradientSum implements Consumer<List<Parameter>> {
      */
     public static long underWay(long numbers, long largest, int ranks, boolean split) {
         if (ranks == 1) { return 0; }
-        if (largest >= Shards.TOGETHER) { // large parameters are sent separately, in rounds
-            return (split ? 2 : 1) * largest * Float.BYTES + (split ? ProcessGroup.mostUnderWay(ranks) : 0);
+        if (largest >= Shards.TOGETHER) {
+            if (!split) { return largest * Float.BYTES; }
+            // a bucket waits for about one layer of each owner, with gradients of 16 bits, and is sent in rounds
+            long waiting = Math.min(Shards.bucketLimit(numbers), 2 * largest * ranks) * Short.BYTES;
+            return Math.max(waiting, 2 * largest * Float.BYTES) + ProcessGroup.mostUnderWay(ranks);
         }
         long bucket = Math.min(numbers, Shards.TOGETHER + largest) * Float.BYTES;
         return split ? 2 * (AHEAD + 1) * bucket : bucket; // send buffers and the data received from other ranks
@@ -99,15 +102,19 @@ public final class GradientSum implements Consumer<List<Parameter>> {
     }
 
     private void send(List<Parameter> bucket) {
+        bucket.stream().filter(each -> each.gradient().isPresent()).forEach(reached::add);
+        if (shards.split() && Shards.isLarge(bucket)) {
+            sendInRounds(bucket);
+            return;
+        }
         Tensor flat = Scope.owned(() -> bucket.size() == 1 // a single parameter needs no copy
                 ? wide(bucket.getFirst())
                 : Tensors.cat(bucket.stream().map(GradientSum::wide).toList(), 0));
-        bucket.stream().filter(each -> each.gradient().isPresent()).forEach(reached::add);
         bucket.forEach(Parameter::clearGradient);
         if (shards.split()) {
             long[] counts = shards.counts(bucket);
             long count = counts[peers().rank()];
-            Tensor own = count == flat.count() // avoids a second copy of a large embedding table
+            Tensor own = count == flat.count()
                     ? flat
                     : Scope.owned(() -> Tensors.empty(flat.dtype(), flat.device(), count));
             Collective.Pending work = peers().beginReduceScatter(flat, own, counts);
@@ -126,11 +133,43 @@ public final class GradientSum implements Consumer<List<Parameter>> {
         settle(AHEAD);
     }
 
+    /** Sums a large bucket. An owner's sums replace its gradients piece by piece. */
+    private void sendInRounds(List<Parameter> bucket) {
+        settle(0);
+        try (Scope scope = Scope.open()) {
+            Map<Parameter, Tensor> gradients = new IdentityHashMap<>();
+            for (Parameter parameter : bucket) {
+                gradients.put(parameter, shards.owns(parameter) ? wide(parameter) : flat(parameter));
+                parameter.clearGradient();
+            }
+            for (BucketRound round : shards.rounds(bucket, peers())) {
+                sum(round, piece -> piece.of(Objects.requireNonNull(gradients.get(piece.parameter()))));
+            }
+            gradients.keySet().removeIf(parameter -> !shards.owns(parameter));
+            gradients.forEach((parameter, sum) -> take(List.of(parameter), sum));
+        }
+    }
+
+    private void sum(BucketRound round, Function<BucketRound.Piece, Tensor> view) {
+        try (Scope scope = Scope.open()) {
+            Tensor flat = Scope.tidy(() -> Tensors
+                    .cat(round.pieces().stream().map(view).map(piece -> piece.to(piece.dtype().wide())).toList(), 0));
+            int rank = peers().rank();
+            Tensor received = flat.narrow(0, LongStream.of(round.counts()).limit(rank).sum(), round.counts()[rank]);
+            peers().beginReduceScatter(flat, received, round.counts()).await();
+            BucketRound.scatter(received,
+                    round.pieces().stream().filter(piece -> shards.owns(piece.parameter())).map(view).toList());
+        }
+    }
+
     private void settle(int left) { while (underWay.size() > left) { underWay.remove().run(); } }
 
+    private static Tensor flat(Parameter parameter) {
+        return parameter.gradient().orElseGet(() -> Tensors.zerosLike(parameter.value())).reshape(-1);
+    }
+
     private static Tensor wide(Parameter parameter) {
-        return parameter.gradient().orElseGet(() -> Tensors.zerosLike(parameter.value()))
-                .to(parameter.value().dtype().wide()).reshape(-1);
+        return Scope.tidy(() -> flat(parameter).to(parameter.value().dtype().wide()));
     }
 
     /** Adds the concatenated sums to the sums of earlier rounds. */

@@ -7,6 +7,7 @@ import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
 import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.collective.Collective;
+import dev.hone.tensor.collective.ProcessGroup;
 import dev.hone.tensor.collective.TensorServer;
 
 /**
@@ -22,6 +23,7 @@ public final class Shards implements AutoCloseable {
      * memory.
      */
     static final long TOGETHER = 8 << 20;
+    private static final long LARGEST_BUCKET = 1 << 30;
 
     private final Collective ranks;
     private final Collective peers;
@@ -114,23 +116,53 @@ public final class Shards implements AutoCloseable {
     public boolean owns(Parameter parameter) { return owner(parameter) == ranks.rank(); }
 
     /**
-     * Groups parameters for transfer. Each bucket has one type and is sorted by owner; large parameters have separate
-     * buckets.
+     * Groups parameters for transfer. Each bucket has one type and is sorted by owner. It grows until all owners have a
+     * part in it, because otherwise all ranks would send to a few. {@link #bucketLimit} bounds its memory.
      */
     List<List<Parameter>> buckets(List<Parameter> parameters) {
+        long limit = split() ? bucketLimit(count(parameters)) : 0;
         List<List<Parameter>> buckets = new ArrayList<>();
-        long numbers = TOGETHER;
+        long numbers = 0;
         for (Parameter parameter : parameters) {
-            if (Math.max(numbers, parameter.value().count()) >= TOGETHER
-                    || parameter.value().dtype() != buckets.getLast().getFirst().value().dtype()) {
+            long count = parameter.value().count();
+            boolean joins = !buckets.isEmpty()
+                    && parameter.value().dtype() == buckets.getLast().getFirst().value().dtype()
+                    && (Math.max(numbers, count) < TOGETHER
+                            || numbers + count <= limit && lacksAnOwner(buckets.getLast()));
+            if (!joins) {
                 buckets.add(new ArrayList<>());
                 numbers = 0;
             }
             buckets.getLast().add(parameter);
-            numbers += parameter.value().count();
+            numbers += count;
         }
         buckets.forEach(bucket -> bucket.sort(Comparator.comparingInt(this::owner)));
         return buckets;
+    }
+
+    /** The elements up to which a bucket waits for further owners, if a model trains this many. */
+    static long bucketLimit(long trained) { return Math.min(LARGEST_BUCKET, trained / 4); }
+
+    /** Whether a peer has less than a quarter of an equal share. A norm alone keeps no link busy. */
+    private boolean lacksAnOwner(List<Parameter> bucket) {
+        LongSummaryStatistics shares = LongStream.of(counts(bucket)).summaryStatistics();
+        return shares.getMin() < shares.getAverage() / 4;
+    }
+
+    private static long count(List<Parameter> parameters) {
+        return parameters.stream().mapToLong(parameter -> parameter.value().count()).sum();
+    }
+
+    /** Whether a bucket is too large for a copy, so that it travels in {@link #rounds}. */
+    static boolean isLarge(List<Parameter> bucket) {
+        return count(bucket) > (bucket.size() == 1 ? 1 : 2) * TOGETHER;
+    }
+
+    /** @param group all ranks, or the peers */
+    List<BucketRound> rounds(List<Parameter> bucket, Collective group) {
+        int neighbours = ranks.size() / group.size();
+        return BucketRound.of(bucket, parameter -> owner(parameter) / neighbours, group.size(),
+                ProcessGroup.round(group.size()));
     }
 
     /** Lets other ranks read a tensor of this rank at any time. */
@@ -163,6 +195,7 @@ public final class Shards implements AutoCloseable {
             Optional<Parameter> parameter = Optional.ofNullable(known.get(matrix));
             parameter.ifPresent(apart::add);
             int owner = parameter.map(this::owner).orElseGet(() -> keepers[least(loads, bytes(matrix))]);
+            if (names == 0) { server.orElseThrow().connect(matrix.device()); }
             String name = "matrix " + names++;
             if (owner == ranks.rank()) {
                 matrix.keep();
@@ -190,11 +223,9 @@ public final class Shards implements AutoCloseable {
     long sentBytes() { return ranks.sentBytes() + server.map(TensorServer::sentBytes).orElse(0L); }
 
     /** The number of elements in a bucket that each peer owns. */
-    long[] counts(List<Parameter> bucket) { return counts(bucket, neighbours()); }
-
-    private long[] counts(List<Parameter> bucket, int neighbours) {
-        long[] counts = new long[ranks.size() / neighbours];
-        bucket.forEach(parameter -> counts[owner(parameter) / neighbours] += parameter.value().count());
+    long[] counts(List<Parameter> bucket) {
+        long[] counts = new long[peers.size()];
+        bucket.forEach(parameter -> counts[owner(parameter) / neighbours()] += parameter.value().count());
         return counts;
     }
 
@@ -207,26 +238,23 @@ public final class Shards implements AutoCloseable {
         if (!apart.isEmpty()) { meet(); }
         for (List<Parameter> bucket : buckets(parameters.stream().filter(each -> !apart.contains(each)).toList())) {
             try (Scope scope = Scope.open()) {
-                long[] counts = counts(bucket, 1);
-                Tensor like = bucket.getFirst().value();
-                if (bucket.size() == 1) { // a single parameter needs no copy
-                    Tensor value = like.reshape(-1);
-                    ranks.allGather(value.narrow(0, 0, counts[ranks.rank()]), value, counts);
-                    continue;
+                Map<Parameter, Tensor> values = new IdentityHashMap<>();
+                bucket.forEach(parameter -> values.put(parameter, parameter.value().contiguous()));
+                for (BucketRound round : rounds(bucket, ranks)) {
+                    spread(round, piece -> piece.of(Objects.requireNonNull(values.get(piece.parameter()))));
                 }
-                Tensor whole = Tensors.empty(like.dtype(), like.device(), LongStream.of(counts).sum());
-                List<Tensor> own = Stream.concat(Stream.of(whole.narrow(0, 0, 0)),
-                        bucket.stream().filter(this::owns).map(each -> each.value().reshape(-1))).toList();
-                ranks.allGather(Tensors.cat(own, 0), whole, counts);
-                long from = 0;
-                for (Parameter parameter : bucket) {
-                    Tensor value = parameter.value();
-                    if (!owns(parameter)) {
-                        value.copyFrom(whole.narrow(0, from, value.count()).reshape(value.shape()));
-                    }
-                    from += value.count();
-                }
+                values.forEach((parameter, value) -> parameter.value().copyFrom(value)); // free if it was contiguous
             }
+        }
+    }
+
+    private void spread(BucketRound round, Function<BucketRound.Piece, Tensor> view) {
+        try (Scope scope = Scope.open()) {
+            List<Tensor> views = round.pieces().stream().map(view).toList();
+            Tensor whole = Tensors.cat(views, 0);
+            long start = LongStream.of(round.counts()).limit(ranks.rank()).sum();
+            ranks.allGather(whole.narrow(0, start, round.counts()[ranks.rank()]), whole, round.counts());
+            BucketRound.scatter(whole, views);
         }
     }
 }

@@ -103,6 +103,37 @@ class ShardsTest {
         }
     }
 
+    /** Each parameter is larger than a round. Its numbers depend on their place, so a shifted piece would show. */
+    @Test
+    void largeParametersOfAllOwnersShareABucket() throws Exception {
+        long count = Shards.TOGETHER + 5;
+        RankThreads.run(2, ranks -> {
+            try (Scope scope = Scope.open()) {
+                Tensor places = Tensors.full(1, DType.FLOAT32, count).cumsum(0);
+                List<Parameter> parameters = IntStream.range(0, 8)
+                        .mapToObj(i -> new Parameter("weight." + i, Tensors.zeros(DType.FLOAT32, count))).toList();
+                try (Shards shards = Shards.of(ranks, parameters)) {
+                    assertThat(shards.buckets(parameters)).hasSize(4)
+                            .allSatisfy(bucket -> assertThat(shards.counts(bucket)).containsExactly(count, count));
+                    GradientSum gradients = new GradientSum(shards, parameters, true);
+                    for (int i = 0; i < parameters.size(); i++) {
+                        parameters.get(i)
+                                .accumulate(ranks.isFirst() ? places.copy() : Tensors.full(i, DType.FLOAT32, count));
+                    }
+                    gradients.finish(parameters);
+                    parameters.forEach(each -> each.gradient().ifPresent(each.value()::copyFrom));
+                    shards.spread(parameters);
+                    for (int i = 0; i < parameters.size(); i++) {
+                        try (Scope step = Scope.open(); Parameter parameter = parameters.get(i)) {
+                            assertThat(parameter.value().sub(places).sub(i).square().sum().item()).isZero();
+                        }
+                    }
+                }
+                return true;
+            }
+        });
+    }
+
     /** What is complete is on its way before backward ends, and no rank has to have rows in each round. */
     @Test
     void gradientsTravelWhileBackwardGoesOn() throws Exception {
