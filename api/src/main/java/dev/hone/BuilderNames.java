@@ -8,7 +8,8 @@ final class BuilderNames {
     /** A whole command, which stays as it is, or a flag with a simple value. */
     private static final Pattern FLAG = Pattern
             .compile(
-                    "\\bhone [a-z-]+(?: \\S+)?(?: --\\S+(?: [^-\\s]\\S*)?)+|(?<![\\w/\"'-])--([a-z][a-z0-9_]*)(?: (true|false|\\d+(?:\\.\\d+)?(?:e-?\\d+)?)\\b)?");
+                    "\\bhone [a-z-]+(?: \\S+)?(?: --\\S+(?: [^-\\s]\\S*)?)+"
+                            + "|(?<![\\w/\"'-])--([a-z][a-z0-9_]*)(?: (true|false|\\d+(?:\\.\\d+)?(?:e-?\\d+)?)\\b)?");
     private static final Pattern KEY = Pattern.compile("(?<![\\w/\"'-])[a-z][a-z0-9]*(?:_[a-z0-9]+)+\\b");
 
     private BuilderNames() {}

@@ -10,6 +10,7 @@ import dev.hone.text.data.Passage;
 import dev.hone.text.data.ReadOptions;
 import dev.hone.text.data.Sample;
 import dev.hone.text.data.file.DataFolder;
+import dev.hone.train.data.Mixture;
 import dev.hone.train.data.PromptRow;
 import dev.hone.train.data.PromptText;
 import dev.hone.train.settings.DataSettings;
@@ -25,14 +26,15 @@ final class ClassQuestions {
                 data.completionField()));
         named.values().removeIf(String::isEmpty);
         ReadOptions options = new ReadOptions(Columns.ofParts(named), data.dialogueFormat(), data.skipBadRows())
-                .withFields(groupBy.isEmpty() ? List.of() : List.of(groupBy));
+                .withFields(Stream.concat(data.fields().stream(), Stream.of(groupBy)).filter(name -> !name.isEmpty())
+                        .toList());
         List<String> files = DataFolder.forEvaluation(data.inputs());
         Optional<ClassColumns> columns = ClassColumns.find(files, options, true);
         if (columns.isEmpty()) { return PromptText.questions(classifier.text().folder(), data); }
         Dataset read = columns.get().read(files, options);
         List<PromptRow> rows = new ArrayList<>();
         Set<String> unknown = new TreeSet<>();
-        for (Sample sample : read.samples()) {
+        for (Sample sample : read.part(Mixture.heldOut(data.parts(), read.samples())).samples()) {
             String text = ClassColumns.text(sample);
             String name = columns.get().name(sample);
             int index = TextClassifier.index(classifier.classes(), name);

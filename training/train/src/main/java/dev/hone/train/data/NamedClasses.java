@@ -57,10 +57,14 @@ public record NamedClasses(ClassColumns columns, List<String> names) {
         return DataSplit.byRow(data, files -> {
             Dataset read = columns.read(files, options);
             Dataset rows = data.evalSplit() > 0 ? read.part(interleaved(read.samples())) : read;
-            return new Dataset(RowList.map(rows.samples(), sample -> TextClassifier
-                    .sample(ClassColumns.text(sample), index(sample), tokenizer, window).at(sample.origin())),
+            return new Dataset(RowList.map(rows.samples(), sample -> numbered(sample, tokenizer, window)),
                     rows.schema(), rows.skipped());
         });
+    }
+
+    private Sample numbered(Sample row, Tokenizer tokenizer, int window) {
+        Sample text = TextClassifier.sample(ClassColumns.text(row), index(row), tokenizer, window);
+        return new Sample(text.prompt(), text.answers(), text.numbers(), row.fields(), row.origin());
     }
 
     private int index(Sample sample) {
