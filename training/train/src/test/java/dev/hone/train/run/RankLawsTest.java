@@ -21,6 +21,7 @@ import dev.hone.train.checkpoint.CheckpointException;
 import dev.hone.train.checkpoint.CheckpointJson;
 import dev.hone.train.loop.RecipeRuns;
 import dev.hone.train.optim.Shards;
+import dev.hone.train.report.RunVerdict;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -233,6 +234,8 @@ class RankLawsTest {
             judged.add(calls.get());
         }
         assertThat(judged).containsOnly(judged.getFirst());
+        assertThat(RunVerdict.read(folder.resolve("on" + ranks)).orElseThrow().answers()).isNotEmpty()
+                .isEqualTo(RunVerdict.read(folder.resolve("on1")).orElseThrow().answers());
         requireSame("on1", "on" + ranks);
         assertThat(completions("on" + ranks)).isEqualTo(completions("on1")).hasSizeGreaterThan(8);
     }

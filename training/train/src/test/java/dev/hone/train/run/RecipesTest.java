@@ -85,6 +85,7 @@ class RecipesTest {
         RunSummary summary = runs.run(entry.name(), "run", RecipeRuns.POLICY, runs.data(entry.name()),
                 settings.toArray(String[]::new));
         assertThat(summary.steps()).isEqualTo(3);
+        assertThat(summary.samples()).as(summary.verdict().headline()).isNotEmpty();
         assertThat(runs.history("run").curve("loss").ys()).hasSize(3);
         assertThat(Arrays.stream(runs.history("run").curve("loss").ys()).allMatch(Double::isFinite)).isTrue();
         assertThat(summary.metrics()).containsKeys(metrics(entry).toArray(String[]::new)).containsKey("eval_loss");
