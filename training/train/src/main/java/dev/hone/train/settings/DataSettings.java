@@ -23,7 +23,8 @@ import dev.hone.text.template.ChatTemplate;
 @SettingGroup("Data")
 public record DataSettings(
         @Setting(names = Setting.Names.DATASET, required = true, aliases = {
-                "dataset_name", "dataset"}, doc = "Files, folders or globs: .jsonl, .json, .csv, .parquet, also as .gz"
+                "dataset_name",
+                "dataset"}, doc = "Files, folders or globs: .jsonl, .json, .csv, .xlsx, .parquet; text files also as .gz"
                         + " or .zst. Options select the rows of an epoch: (share=0.2), (size=1000), (weight=2),"
                         + " (priority=COLUMN).")
         List<String> data,
