@@ -259,12 +259,14 @@ public final class KvCache extends DecodeCache {
     Tensor values(int layer) { return values.get(layer); }
 
     @Override protected void copy(int from, int to, int count, int length) {
-        keys.forEach(layer -> copy(layer.narrow(2, 0, Math.ceilDiv(length, tile)), from, to, count));
-        values.forEach(layer -> copy(layer.narrow(2, 0, length), from, to, count));
+        keys.forEach(layer -> copy(layer, Math.ceilDiv(length, tile), from, to, count));
+        values.forEach(layer -> copy(layer, length, from, to, count));
     }
 
-    private static void copy(Tensor used, int from, int to, int count) {
+    /** Closes its views, which would keep the old memory during a later change of size. */
+    private static void copy(Tensor all, int length, int from, int to, int count) {
         try (Scope scope = Scope.open()) {
+            Tensor used = all.narrow(2, 0, length);
             used.narrow(0, to, count).copyFrom(used.narrow(0, from, 1));
         }
     }
