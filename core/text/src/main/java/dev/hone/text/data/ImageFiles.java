@@ -18,10 +18,11 @@ final class ImageFiles {
     Path find(String name, Path dataFile) {
         List<Path> starts = folder.map(List::of).orElseGet(() -> List.of(dataFile.resolveSibling(""), Path.of("")));
         String plain = name.strip().replaceFirst("^\"(.*)\"$", "$1").replace('\\', '/');
-        return starts.stream().map(start -> start.resolve(name)).filter(Files::exists).findFirst()
+        String exact = File.separatorChar == '/' ? name : plain; // Windows refuses quotes and a final blank
+        return starts.stream().map(start -> start.resolve(exact)).filter(Files::exists).findFirst()
                 .or(() -> starts.stream().flatMap(start -> similar(start.resolve(plain).toAbsolutePath()).stream())
                         .findFirst())
-                .orElseGet(() -> starts.getFirst().resolve(name));
+                .orElseGet(() -> starts.getFirst().resolve(exact));
     }
 
     private Optional<Path> similar(Path path) {

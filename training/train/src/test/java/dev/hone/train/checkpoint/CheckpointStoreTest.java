@@ -11,6 +11,8 @@ import dev.hone.tensor.safetensors.SafetensorsException;
 import dev.hone.tensor.safetensors.SafetensorsWriter;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(120)
@@ -227,6 +229,7 @@ class CheckpointStoreTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "a folder with an open file cannot be deleted")
     void aFolderThatVanishedIsTold() throws IOException {
         Path run = folder.resolve("run");
         try (CheckpointStore store = CheckpointStore.open(run, 1, CheckpointSamples.NO_WARNING)) {
@@ -238,6 +241,7 @@ class CheckpointStoreTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs a symbolic link")
     void leftoversOfAKilledSaveAreClearedAndNothingElse() throws IOException {
         try (CheckpointStore store = open(3)) {
             CheckpointSamples.save(store, 1, 2);

@@ -7,6 +7,8 @@ import module java.base;
 import dev.hone.config.ConfigException;
 import dev.hone.config.Problem;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class ReadFilesTest {
@@ -26,6 +28,7 @@ class ReadFilesTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs a symbolic link")
     void everyModelAndEveryFileOfDataThatARunWouldReplaceIsNamed() throws IOException {
         write("run/model/config.json", "{}");
         write("run/checkpoint-5/config.json", "{}");

@@ -47,7 +47,7 @@ class RunFolderTest {
     @Test
     void aFileSystemThatTakesNoFilesIsToldWithTheWayOut() {
         Path kernel = Path.of("/proc/self");
-        assumeTrue(Files.isDirectory(kernel));
+        assumeTrue(kernel.isAbsolute() && Files.isDirectory(kernel));
         assertThatThrownBy(() -> RunFolder.open(kernel)).isInstanceOf(UncheckedIOException.class)
                 .hasMessageContaining("/proc/self")
                 .hasMessageContaining("cannot be written");
@@ -61,7 +61,8 @@ class RunFolderTest {
 
     private List<String> files() throws IOException {
         try (Stream<Path> all = Files.walk(folder)) {
-            return all.filter(Files::isRegularFile).map(file -> folder.relativize(file).toString()).sorted().toList();
+            return all.filter(Files::isRegularFile).map(file -> folder.relativize(file).toString().replace('\\', '/'))
+                    .sorted().toList();
         }
     }
 

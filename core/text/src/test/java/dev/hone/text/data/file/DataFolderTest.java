@@ -21,7 +21,7 @@ class DataFolderTest {
     }
 
     private List<String> names(List<String> files) {
-        return files.stream().map(file -> folder.relativize(Path.of(file)).toString()).toList();
+        return files.stream().map(file -> folder.relativize(Path.of(file)).toString().replace('\\', '/')).toList();
     }
 
     @Test
@@ -33,7 +33,8 @@ class DataFolderTest {
         assertThat(names(DataFolder.forEvaluation(inputs))).containsExactly("held-out.csv", "my-test.jsonl",
                 "validation/part-0.jsonl");
         assertThat(DataFolder.notes(inputs)).containsExactly(folder + ": reading contest.jsonl, latest-train.jsonl;"
-                + " not held-out.csv, my-test.jsonl, validation/part-0.jsonl, which by name belong to evaluation (eval_data)");
+                + " not held-out.csv, my-test.jsonl, " + Path.of("validation", "part-0.jsonl")
+                + ", which by name belong to evaluation (eval_data)");
     }
 
     /** What is named by itself is meant. */
