@@ -15,6 +15,7 @@ import dev.hone.config.YamlFile;
 import dev.hone.hub.Hub;
 import dev.hone.model.hub.Models;
 import dev.hone.text.DataException;
+import dev.hone.text.data.file.DataFiles;
 import dev.hone.train.checkpoint.ReadFiles;
 import dev.hone.train.run.DataCheck;
 import dev.hone.train.settings.ModelSettings;
@@ -311,7 +312,8 @@ final class PipelinePlan {
         private void missing(Section in) {
             Stream.concat(PipelineStage.DATA.stream(), Stream.of("dataset_name", "dataset")).forEach(key -> in
                     .texts(key).stream().map(PipelineStage::withoutOptions)
-                    .filter(text -> !PipelineStage.GLOB.matcher(text).find() && !Files.exists(Path.of(text))
+                    .filter(text -> !PipelineStage.GLOB.matcher(text).find()
+                            && !Files.exists(DataFiles.onDisk(Path.of(text)))
                             && !there.contains(Path.of(text)) && !Hub.isName(text))
                     .forEach(text -> own.add(in.problem(key, "existing files", "There is no " + text + "."))));
             MODELS.forEach(key -> in.texts(key).stream().map(Path::of)

@@ -7,6 +7,7 @@ import dev.hone.config.ConfigReader;
 import dev.hone.config.ConfigWriter;
 import dev.hone.config.YamlFile.Section;
 import dev.hone.hub.Hub;
+import dev.hone.text.data.file.DataFiles;
 import dev.hone.train.checkpoint.FileDigest;
 
 /**
@@ -84,7 +85,7 @@ public record PipelineStage(String name, StageCommand command, Section section, 
                 .toList())
                 .filter(text -> !text.contains("{{") && !text.contains("{%")) // the text of a template is no glob
                 .map(text -> Hub.named(text).equals(text) ? withoutOptions(text) : text) // a commit is in the path
-                .map(Path::of)
+                .map(Path::of).map(DataFiles::onDisk)
                 .filter(path -> uses.stream().noneMatch(stage -> path.startsWith(folder.resolveSibling(stage))))
                 .forEach(path -> parts.add(fingerprint(path)));
         return FileDigest.sha256((String.join("\0", parts) + "\0").getBytes(StandardCharsets.UTF_8));

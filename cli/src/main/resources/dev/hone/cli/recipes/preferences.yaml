@@ -42,7 +42,6 @@ stages:
     max_steps: 14
     learning_rate: 2.5e-4
     beta: 0.5                     # with 0.1 and a higher rate, the model repeats its praise without end
-    verdict_time: 2
   - <<: *pairs
     command: simpo
     beta: 2.5                     # multiplies a mean over tokens, not a sum

@@ -14,7 +14,7 @@ skip_bad_rows: true               # and prompts that are too long
 max_completion_length: 12
 temperature: 1
 adam_beta1: 0.5                   # less momentum, so that the last batches of a short stage count
-verdict_time: 2                   # a brief check after each training; the evaluation has more rows
+verdict_time: 6                   # a brief check after each training; the evaluation has more rows
 logging_steps: 1
 stages:
   - command: reward               # only a second judge: no stage learns from it

@@ -107,6 +107,16 @@ class PipelineCommandTest {
     }
 
     @Test
+    void aSheetChangesWithItsWorkbook() throws IOException {
+        write("faq.xlsx", "old");
+        PipelineStage stage = new PipelinePlan(file(stage("sft", "faq.xlsx#Prices")), Main.COMMANDS).stages()
+                .getFirst();
+        String digest = stage.digest(Map.of());
+        write("faq.xlsx", "new");
+        assertThat(stage.digest(Map.of())).isNotEqualTo(digest);
+    }
+
+    @Test
     void tellsEveryMistakeOfEveryStageBeforeAnythingRuns() throws IOException {
         Cli cli = run(file(stage("sft", "rows.jsonl", "lerning_rate: 1"), stage("reward", "nowhere.jsonl"),
                 stage("gate", "pairs.jsonl", "reward_model: stage rewrd"),
