@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The first run on a GPU: is it right, how fast is it, what fails? Takes about 30 minutes for a model of 1 B parameters.
+# The first run on a GPU: is it right, how fast is it, what fails? Meant for a model of about 1 B parameters.
 #
 #   bench/gpu/first.sh MODEL ROWS.jsonl PAIRS.jsonl QUESTIONS.jsonl RESULTS
 #
@@ -62,10 +62,24 @@ train 17-stop sft again $new --data "$rows" --max_steps 10 --stop_at 5
 train 18-resume sft again --data "$rows" --max_steps 10 --resume true
 gpus=$(nvidia-smi --list-gpus 2>/dev/null | wc -l)
 if [ "$gpus" -gt 1 ] && [ "$device" = cuda ]; then # the same losses; the time shows what NCCL gains
-    ranks() { local name=$1 options=$2; step "$name" env HONE_JAVA_OPTS="$options" "$hone" launch --devices "$gpus" sft --model "$model" --logging_steps 1 --save_steps 0 --samples 0 --out "$results/$name" $new --data "$rows" --max_steps 20 --packing true --per_device_train_batch_size 32; }
+    ranks() { local name=$1 options=$2; shift 2; step "$name" env HONE_JAVA_OPTS="$options" "$hone" launch --devices "$gpus" sft --model "$model" --logging_steps 1 --save_steps 0 --samples 0 --out "$results/$name" $new --data "$rows" --max_steps 20 --packing true --per_device_train_batch_size 32 "$@"; }
     ranks 19-nccl ""
     ranks 20-gloo -Dhone.nccl=false
+    ranks 21-zero2 "" --sharding zero2
+    ranks 22-zero3 "" --sharding zero3
+    ranks 23-zero3-gloo -Dhone.nccl=false --sharding zero3
 fi
+train 24-fp16 sft fp16 $new --data "$rows" --max_steps 10 --dtype fp16
+train 25-background grpo background $new --data "$questions" --max_steps 5 --reward numeric_match --max_staleness 1
+
+# Step 02 has compared each of Hone's kernels with the CPU. These steps repeat 14, 15 and 09 without one kernel:
+# the losses should be about the same, and the time shows what the kernel gains.
+without() { local kernel=$1; shift; HONE_JAVA_OPTS="${HONE_JAVA_OPTS-} -Dhone.gpu.without=$kernel" "$@"; }
+for kernel in cross_entropy swiglu nf4 rotation dropout; do
+    without $kernel train "26-without-$kernel" sft without $new --data "$rows" --max_steps 10 --train_mode qlora
+done
+without adam_8bit train 27-without-adam_8bit sft without $new --data "$rows" --max_steps 5 --optim adamw_8bit
+without sampler write 28-without-sampler --temperature 1 --num_return_sequences 8
 
 [ -z "$watch" ] || kill "$watch"
 exit $failed

@@ -11,7 +11,7 @@
   </parent>
   <artifactId>hone-null-gpu</artifactId>
   <name>hone-null-gpu</name>
-  <description>Runs libtorch's CUDA build on a simulated GPU that computes nothing. See docs/gpu.md.</description>
+  <description>Runs libtorch's CUDA build on a simulated GPU, with and without arithmetic. See docs/gpu.md.</description>
 
   <properties>
     <hone.module>dev.hone.nullgpu</hone.module>
@@ -67,6 +67,27 @@
           <!-- Ranks inherit these options. -->
           <argLine>${hone.jvm} -Dhone.gpu.compare=false "-Dorg.bytedeco.javacpp.cachedir=${null-gpu.folder}/cache"</argLine>
         </configuration>
+        <executions>
+          <execution>
+            <id>default-test</id>
+            <configuration><excludedGroups>computing</excludedGroups></configuration>
+          </execution>
+          <execution>
+            <!-- One JVM, so that its tests share the self-check. -->
+            <id>computing</id>
+            <goals><goal>test</goal></goals>
+            <configuration>
+              <groups>computing</groups>
+              <forkCount>1</forkCount>
+              <runOrder>alphabetical</runOrder>
+              <environmentVariables>
+                <NULL_COMPUTE>1</NULL_COMPUTE>
+                <NULL_GIB>4</NULL_GIB>
+              </environmentVariables>
+              <argLine>${hone.jvm} "-Dorg.bytedeco.javacpp.cachedir=${null-gpu.folder}/cache"</argLine>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>

@@ -5,6 +5,8 @@ set -euo pipefail
 [ $# -eq 3 ] || { sed -n 2,3p "$0" >&2; exit 2; }
 here=$(dirname "$(readlink -f "$0")")
 sources=$here/src/main/c
+tensor=$here/../../core/tensor/src
+kernels=("$tensor/test/c/host.cpp" "$tensor/main/resources/dev/hone/tensor/kernels.cu")
 pytorch=$2 cuda=$3
 NEEDED_KIB=3700000
 
@@ -53,6 +55,19 @@ fetch_jars() {
     echo "$pytorch $cuda" >jars/version
 }
 
+# The jars have no headers. The wheel for ARM has the same ones as that for x86-64, at a sixth of the size.
+fetch_headers() {
+    [ "$(cat include/version 2>/dev/null)" != "$pytorch" ] || return 0
+    say "fetching the headers of libtorch"
+    rm -rf include part
+    python3 -m pip download -q --no-cache-dir --no-deps --only-binary :all: --platform manylinux_2_28_aarch64 \
+        --python-version 3.12 --dest part "torch==${pytorch%%-*}"
+    python3 -m zipfile -e part/*.whl part
+    mv part/torch/include include
+    rm -rf part
+    echo "$pytorch" >include/version
+}
+
 # stand_in LIBRARY PATTERN SOURCE…: each needed symbol that matches and has no source becomes a function that returns 0.
 stand_in() {
     local library=$1 pattern=$2 linked=(lib/libcudart.so.13)
@@ -63,7 +78,7 @@ stand_in() {
     sed -n "/$pattern/ { s/@.*//; p }" jars/symbols | sort -u | comm -23 - part/written |
         sed 's/.*/int &(void) { return 0; }/' >part/generated.c
     echo "$library { global: *; };" >part/versions # NVIDIA versions its symbols by the name of the library
-    gcc -shared -fPIC part/own.o part/generated.c "${linked[@]}" -o "lib/$library" \
+    gcc -shared -fPIC part/own.o part/generated.c "${linked[@]}" -lstdc++ -o "lib/$library" \
         -Wl,-soname,"$library" -Wl,--version-script,part/versions
 }
 
@@ -74,22 +89,26 @@ if [ -n "$(ls -A)" ] && ! [ -e lock ]; then say "$folder holds other files: name
 [ "$(uname -sm)" = "Linux x86_64" ] || skip "it needs Linux on x86-64"
 exec 9>lock
 flock 9
-version=$(cat "$here/setup.sh" "$sources"/* <(echo "$pytorch $cuda") | sha256sum)
+version=$(cat "$here/setup.sh" "$sources"/* "${kernels[@]}" <(echo "$pytorch $cuda") | sha256sum)
 [ "$(cat ready 2>/dev/null)" != "$version" ] || exit 0
-for tool in gcc nm python3; do command -v "$tool" >/dev/null || skip "it needs $tool"; done
+for tool in gcc g++ nm python3; do command -v "$tool" >/dev/null || skip "it needs $tool"; done
 room=$(($(df -Pk . | awk 'NR == 2 { print $4 }') + $(du -sk . | cut -f 1)))
 [ "$room" -ge "$NEEDED_KIB" ] || skip "it needs 3.5 GB in $folder, and the disk has room for $((room / 1000)) MB"
 
 rm -f ready
 fetch_wheels
 fetch_jars
+fetch_headers
 rm -rf lib part
 mkdir lib part
-stand_in libcudart.so.13 '@libcudart\.so' device.c kernels.c memory.c streams.c
+stand_in libcudart.so.13 '@libcudart\.so' computing.c device.c kernels.c memory.c order.c streams.c
 stand_in libcuda.so.1 '^cu[A-Z]' driver.c
 stand_in libcublas.so.13 '@libcublas\.so' cublas.c
 stand_in libcublasLt.so.13 '@libcublasLt\.so' cublasLt.c
-stand_in libnccl.so.2 '^nccl' nccl.c
+stand_in libnccl.so.2 '^nccl' nccl.cpp
+g++ -std=c++17 -O1 -shared -fPIC "${kernels[0]}" -o lib/libhone-host.so
+g++ -std=c++17 -O1 -DNDEBUG -shared -fPIC -Wall -isystem include "$sources/ops.cpp" lib/libcudart.so.13 \
+    -o lib/libnull-ops.so
 rm -rf part
 echo "$version" >ready
 say "ready in $folder"

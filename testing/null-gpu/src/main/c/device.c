@@ -14,6 +14,7 @@ int null_setting(const char *variable, int fallback) {
 static __thread int current_device;
 
 int cudaGetDeviceCount(int *count) {
+    null_install_ops(); // libtorch counts the devices before its first op
     *count = null_devices();
     return cudaSuccess;
 }

@@ -4,6 +4,7 @@
 #include "null.h"
 
 enum { CAPABILITY_MAJOR = 75, CAPABILITY_MINOR = 76, UUID_BYTES = 16 };
+enum { INVALID_VALUE = 1, NO_BINARY_FOR_GPU = 209 };
 
 // ---- Devices
 
@@ -24,6 +25,7 @@ int cuDeviceGetUuid_v2(char *uuid, int device) {
     memset(uuid, 0, UUID_BYTES);
     uuid[0] = device;
     uuid[1] = null_setting("CUDA_VISIBLE_DEVICES", 0);
+    uuid[2] = null_computes(); // Hone stores the result of the self-check by this identifier
     return 0;
 }
 
@@ -64,8 +66,20 @@ int cuDevicePrimaryCtxGetState(int device, unsigned *flags, int *active) {
 
 // ---- Kernels that are compiled at run time
 
-int cuModuleLoadData(void **module) { return null_handle(module); }
-int cuModuleGetFunction(void **function) { return null_handle(function); }
+// With NULL_NO_MODULES=1, the driver refuses compiled code, as it does if the code is for another GPU.
+int cuModuleLoadData(void **module) {
+    return null_setting("NULL_NO_MODULES", 0) ? NO_BINARY_FOR_GPU : null_handle(module);
+}
+
 int cuTensorMapEncodeTiled(void) { return 0; }
 
-int cuLaunchKernel(void) { return null_launch(); }
+// The handle of a function is its name.
+int cuModuleGetFunction(char **function, void *module, const char *name) {
+    *function = strdup(name);
+    return 0;
+}
+
+int cuLaunchKernel(const char *function, unsigned grid_x, unsigned grid_y, unsigned grid_z, unsigned block_x,
+                   unsigned block_y, unsigned block_z, unsigned shared_bytes, void *stream, void **parameters) {
+    return grid_x ? null_launch_named(function, grid_x, stream, parameters) : INVALID_VALUE;
+}

@@ -1,11 +1,14 @@
 // Memory in the CUDA runtime. Device memory is mapped without access rights: it costs nothing, and a read by the host
-// crashes. Copies to the host give zeros.
+// crashes. Copies to the host give zeros, unless the device computes.
+#define _GNU_SOURCE
+#include <errno.h>
 #include <limits.h>
 #include <pthread.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
+#include <sys/param.h>
 #include <unistd.h>
 
 #include <driver_types.h>
@@ -13,6 +16,7 @@
 #include "null.h"
 
 #define MAX_ALLOCATIONS 200000
+#define NAN_BYTES (16L << 20)
 
 static struct allocation {
     char *start; // NULL in a free entry
@@ -42,6 +46,30 @@ static void note_peak(void) {
     }
 }
 
+// The bytes of the computing device start as NaN. They are private copies of one file, so unused pages cost nothing.
+static void map_shadow(char *start, size_t bytes) {
+    static int file = -1;
+    if (file < 0) {
+        file = memfd_create("nan", MFD_CLOEXEC);
+        void *ones = memset(malloc(NAN_BYTES), 0xff, NAN_BYTES);
+        if (write(file, ones, NAN_BYTES) != NAN_BYTES) {
+            null_fail("cannot write a file in memory", strerror(errno));
+        }
+        free(ones);
+    }
+    for (size_t done = 0; done < bytes; done += NAN_BYTES) {
+        if (mmap(null_shadow(start + done), MIN(NAN_BYTES, bytes - done), PROT_READ | PROT_WRITE,
+                 MAP_PRIVATE | MAP_FIXED_NOREPLACE | MAP_NORESERVE, file, 0) == MAP_FAILED) {
+            null_fail("cannot map the bytes of the device", strerror(errno));
+        }
+    }
+}
+
+// NULL_PINNED_MIB limits the size of a page-locked allocation.
+static size_t room(int on_device) {
+    return on_device ? null_free_bytes() : (long)null_setting("NULL_PINNED_MIB", 1 << 18) << 20;
+}
+
 static int allocate(void **pointer, size_t bytes, enum cudaMemoryType type) {
     int on_device = type == cudaMemoryTypeDevice;
     bytes = bytes ? bytes : 1;
@@ -51,7 +79,7 @@ static int allocate(void **pointer, size_t bytes, enum cudaMemoryType type) {
         entry++;
     }
     void *start = MAP_FAILED;
-    if (entry < MAX_ALLOCATIONS && (!on_device || bytes <= (size_t)null_free_bytes())) {
+    if (entry < MAX_ALLOCATIONS && bytes <= room(on_device)) {
         int rights = on_device ? PROT_NONE : PROT_READ | PROT_WRITE;
         start = mmap(NULL, bytes, rights, MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
     }
@@ -61,6 +89,9 @@ static int allocate(void **pointer, size_t bytes, enum cudaMemoryType type) {
         allocation_count += entry == allocation_count;
         used_bytes += on_device ? bytes : 0;
         note_peak();
+        if (on_device && null_computes()) {
+            map_shadow(start, bytes);
+        }
     }
     pthread_mutex_unlock(&allocation_lock);
     return start == MAP_FAILED ? cudaErrorMemoryAllocation : cudaSuccess;
@@ -79,10 +110,15 @@ static struct allocation *allocation_at(const char *address) {
 int cudaMalloc(void **pointer, size_t bytes) { return allocate(pointer, bytes, cudaMemoryTypeDevice); }
 int cudaHostAlloc(void **pointer, size_t bytes) { return allocate(pointer, bytes, cudaMemoryTypeHost); }
 
+// As on a GPU, freeing waits for all streams.
 int cudaFree(void *pointer) {
+    null_await_device();
     pthread_mutex_lock(&allocation_lock);
     struct allocation *found = allocation_at(pointer);
     if (found) {
+        if (found->type == cudaMemoryTypeDevice && null_computes()) {
+            munmap(null_shadow(found->start), found->bytes);
+        }
         munmap(found->start, found->bytes);
         used_bytes -= found->type == cudaMemoryTypeDevice ? found->bytes : 0;
         found->start = NULL;
@@ -107,8 +143,12 @@ int cudaMemGetInfo(size_t *free_bytes, size_t *total_bytes) {
     return cudaSuccess;
 }
 
-int cudaMemcpy(void *to, const void *from, size_t bytes, enum cudaMemcpyKind kind) {
-    if (kind == cudaMemcpyDeviceToHost) {
+int cudaMemcpyAsync(void *to, const void *from, size_t bytes, enum cudaMemcpyKind kind, void *stream) {
+    if (null_computes() && !null_inside_op) {
+        null_await_stream(stream);
+        memmove(kind == cudaMemcpyDeviceToHost ? to : null_shadow(to),
+                kind == cudaMemcpyHostToDevice ? from : null_shadow(from), bytes);
+    } else if (kind == cudaMemcpyDeviceToHost) {
         memset(to, 0, bytes);
     } else {
         null_counters[kind == cudaMemcpyHostToDevice ? NULL_UPLOADS : NULL_LAUNCHES]++;
@@ -116,8 +156,8 @@ int cudaMemcpy(void *to, const void *from, size_t bytes, enum cudaMemcpyKind kin
     return cudaSuccess;
 }
 
-int cudaMemcpyAsync(void *to, const void *from, size_t bytes, enum cudaMemcpyKind kind) {
-    return cudaMemcpy(to, from, bytes, kind);
+int cudaMemcpy(void *to, const void *from, size_t bytes, enum cudaMemcpyKind kind) {
+    return cudaMemcpyAsync(to, from, bytes, kind, NULL);
 }
 
 int cudaMemsetAsync(void) { return null_launch(); }

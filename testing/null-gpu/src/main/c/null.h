@@ -4,6 +4,8 @@
 #ifndef NULL_H
 #define NULL_H
 
+#include "computing.h"
+
 #define NULL_HANDLE ((void *)64) // a context, module or the like, which nobody reads
 
 enum null_counter { NULL_LAUNCHES, NULL_WAITS, NULL_UPLOADS, NULL_REPLAYS, NULL_PEAK_BYTES, NULL_COUNTERS };
@@ -25,9 +27,12 @@ static inline int null_handle(void **handle) {
     return 0;
 }
 
-static inline int null_launch(void) {
-    null_counters[NULL_LAUNCHES]++;
-    return 0;
-}
+// Counts a launch. The computing device runs a named kernel if it is one of Hone's.
+int null_launch(void);
+int null_launch_named(const char *name, unsigned blocks, void *stream, void **parameters);
+
+void null_install_ops(void);
+void null_await_device(void);
+_Noreturn void null_fail(const char *problem, const char *detail);
 
 #endif

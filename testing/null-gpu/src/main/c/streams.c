@@ -1,5 +1,5 @@
-// Streams, events and graphs of the CUDA runtime. As on a GPU, a thread that waits during its capture invalidates it.
-#include <stddef.h>
+// Waits, captures and graphs of the CUDA runtime. As on a GPU, a thread that waits during its capture invalidates it.
+#include <stdlib.h>
 
 #include <driver_types.h>
 
@@ -9,19 +9,24 @@ static __thread enum cudaStreamCaptureStatus capture;
 static __thread void *captured_stream;
 static __thread unsigned long long capture_id;
 
-static long next_number(void) {
-    static _Atomic long last = 0x1000;
-    return last += 16; // libtorch tells its own streams from others by the lowest bit
-}
+// The tasks of the computing device, which each replay runs again.
+static __thread struct graph {
+    struct null_task *tasks;
+    size_t count;
+} *recorded;
 
-static int new_handle(void **handle) {
-    *handle = (void *)next_number();
-    return cudaSuccess;
-}
+int null_captures(void *stream) { return capture != cudaStreamCaptureStatusNone && stream == captured_stream; }
 
-int cudaStreamCreateWithPriority(void **stream) { return new_handle(stream); }
-int cudaEventCreate(void **event) { return new_handle(event); }
-int cudaEventCreateWithFlags(void **event) { return new_handle(event); }
+void null_submit(void *stream, struct null_task task) {
+    if (null_captures(stream)) {
+        recorded->tasks = realloc(recorded->tasks, (recorded->count + 1) * sizeof task);
+        recorded->tasks[recorded->count++] = task;
+    } else {
+        null_await_stream(stream);
+        task.run(task.state);
+        task.release(task.state);
+    }
+}
 
 int cudaDeviceGetStreamPriorityRange(int *least, int *greatest) {
     *least = 0;
@@ -29,7 +34,7 @@ int cudaDeviceGetStreamPriorityRange(int *least, int *greatest) {
     return cudaSuccess;
 }
 
-int cudaDeviceSynchronize(void) {
+static int note_wait(void) {
     null_counters[NULL_WAITS]++;
     if (capture == cudaStreamCaptureStatusNone) {
         return cudaSuccess;
@@ -38,19 +43,30 @@ int cudaDeviceSynchronize(void) {
     return cudaErrorStreamCaptureUnsupported;
 }
 
-int cudaStreamSynchronize(void) { return cudaDeviceSynchronize(); }
+int cudaDeviceSynchronize(void) {
+    null_await_device();
+    return note_wait();
+}
+
+int cudaStreamSynchronize(void *stream) {
+    null_await_stream(stream);
+    return note_wait();
+}
 
 int cudaStreamBeginCapture(void *stream) {
+    static _Atomic long captures;
     capture = cudaStreamCaptureStatusActive;
     captured_stream = stream;
-    capture_id = next_number();
+    capture_id = ++captures;
+    recorded = calloc(1, sizeof *recorded);
     return cudaSuccess;
 }
 
 int cudaStreamEndCapture(void *stream, void **graph) {
     int valid = capture == cudaStreamCaptureStatusActive;
     capture = cudaStreamCaptureStatusNone;
-    return valid ? new_handle(graph) : cudaErrorStreamCaptureInvalidated;
+    *graph = valid ? recorded : NULL;
+    return valid ? cudaSuccess : cudaErrorStreamCaptureInvalidated;
 }
 
 int cudaStreamIsCapturing(void *stream, int *status) {
@@ -71,11 +87,28 @@ int cudaGraphGetNodes(void *graph, void *nodes, size_t *count) {
 }
 
 // With NULL_NO_GRAPHS=1, a graph fails at the end of its capture, where libtorch throws a C++ exception.
-int cudaGraphInstantiateWithFlags(void **executable) {
-    return null_setting("NULL_NO_GRAPHS", 0) ? cudaErrorNotSupported : new_handle(executable);
+int cudaGraphInstantiateWithFlags(struct graph **executable, struct graph *graph) {
+    if (null_setting("NULL_NO_GRAPHS", 0)) {
+        return cudaErrorNotSupported;
+    }
+    *executable = graph;
+    return cudaSuccess;
 }
 
-int cudaGraphLaunch(void) {
+int cudaGraphExecDestroy(struct graph *graph) {
+    for (size_t i = 0; i < graph->count; i++) {
+        graph->tasks[i].release(graph->tasks[i].state);
+    }
+    free(graph->tasks);
+    free(graph);
+    return cudaSuccess;
+}
+
+int cudaGraphLaunch(struct graph *graph, void *stream) {
+    null_await_stream(stream);
+    for (size_t i = 0; i < graph->count; i++) {
+        graph->tasks[i].run(graph->tasks[i].state);
+    }
     null_counters[NULL_REPLAYS]++;
     return cudaSuccess;
 }

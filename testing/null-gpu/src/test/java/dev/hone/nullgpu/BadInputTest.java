@@ -6,6 +6,7 @@ import static dev.hone.nullgpu.NullDevice.child;
 import static dev.hone.nullgpu.NullDevice.words;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import module java.base;
 import dev.hone.cli.Failure;
@@ -105,6 +106,20 @@ class BadInputTest {
     }
 
     @Test
+    void kernelsThatTheDriverRefusesAreSwitchedOff() throws Exception {
+        Ran ran = generate("cuda", Map.of("NULL_NO_MODULES", "1"), false);
+        assertThat(ran.code()).as(ran.text()).isZero();
+        assertThat(ran.text()).containsOnlyOnce("computing without").contains("the driver refuses Hone");
+    }
+
+    @Test
+    void withoutNvrtcPlainOpsRun() throws Exception {
+        Ran ran = generate("cuda", without("libnvrtc.so.13"), false);
+        assertThat(ran.code()).as(ran.text()).isZero();
+        assertThat(ran.text()).containsOnlyOnce("libnvrtc.so.13 is missing");
+    }
+
+    @Test
     void theCpuOfAMachineWithAGpuIsExplained() throws Exception {
         assertThat(generate("cpu", Map.of(), false).text()).contains("computing on the CPU, because device is cpu");
     }
@@ -125,7 +140,7 @@ class BadInputTest {
         String sft = "sft --model %s --data %s --out %s";
         long uploads = Counter.UPLOADS.value();
         Ran large = NullDevice.run(words(sft, model, ROWS, folder.resolve("run")), "");
-        refused(large, "needs at least", "optim_offload true", "train_mode lora", "zero3");
+        refused(large, "needs at least", "train_mode lora", "zero3");
         assertThat(large.text()).doesNotContain("nvidia-smi");
         refused(withFree(25.7, words(sft, small, ROWS, folder.resolve("run"))), "nvidia-smi", "optim adamw_8bit");
         refused(withFree(8, words("generate --model %s --prompt Hello", model)), "the weights in", "8.0 of");
@@ -133,12 +148,39 @@ class BadInputTest {
     }
 
     @Test
+    void offloadingIsRefusedAndNotAdvisedIfMainMemoryIsTooSmall() throws IOException {
+        assumeTrue(Machine.memoryAvailable() < 80e9, "the state of this model would fit");
+        Object[] places = {SparseModel.LLAMA_7B.write(folder.resolve("7b"), false), ROWS, folder.resolve("run")};
+        String sft = "sft --model %s --data %s --out %s";
+        refused(NullDevice.run(words(sft + " --optim_offload true", places), ""), "GB of main memory",
+                "train_mode lora");
+        Ran resident = NullDevice.run(words(sft, places), "");
+        refused(resident, "needs at least");
+        assertThat(resident.text()).doesNotContain("optim_offload");
+    }
+
+    @Test
+    void tooLittleMemoryForPinningOrCublasGetsARemedy() {
+        try (Scope scope = Scope.open()) {
+            assertThat(reported(catchThrowable(() -> Tensors.pinned(DType.UINT8, 1L << 40)))).hasLineCount(1)
+                    .contains("hone: out of memory", "page-locked", "activation_offloading");
+        }
+        assertThat(reported(
+                new RuntimeException("CUDA error: CUBLAS_STATUS_ALLOC_FAILED when calling `cublasCreate(handle)`")))
+                .hasLineCount(1).contains("hone: out of memory", "microbatch_tokens");
+    }
+
+    private static String reported(Throwable failure) {
+        ByteArrayOutputStream text = new ByteArrayOutputStream();
+        new Failure(failure).report(new PrintStream(text, true, StandardCharsets.UTF_8), Map.of());
+        return text.toString(StandardCharsets.UTF_8);
+    }
+
+    @Test
     void runningOutOfMemoryTakesOneLine() {
         try (Scope scope = Scope.open()) {
-            ByteArrayOutputStream text = new ByteArrayOutputStream();
-            new Failure(catchThrowable(() -> Tensors.empty(DType.UINT8, NullDevice.GPU, 100L << 30)))
-                    .report(new PrintStream(text, true, StandardCharsets.UTF_8), Map.of());
-            assertThat(text.toString(StandardCharsets.UTF_8)).hasLineCount(1).hasSizeLessThan(500)
+            assertThat(reported(catchThrowable(() -> Tensors.empty(DType.UINT8, NullDevice.GPU, 100L << 30))))
+                    .hasLineCount(1).hasSizeLessThan(500)
                     .contains("CUDA out of memory", "train_mode lora", "adamw_8bit", "optim_offload");
         }
     }

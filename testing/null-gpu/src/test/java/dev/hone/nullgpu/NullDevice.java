@@ -76,11 +76,16 @@ final class NullDevice implements BeforeAllCallback {
      * Starts a command in a new JVM.
      *
      * @param environment changes to the variables of this process, such as the settings of the null device
-     * @param compares whether Hone checks the numbers of the device, which are all wrong
+     * @param compares whether Hone checks the numbers of the device, which are all wrong unless it computes
      */
     static Process start(List<String> words, Map<String, String> environment, boolean compares, Path log)
             throws IOException {
-        List<String> command = ChildJvm.command(Main.class, "--add-modules=jdk.incubator.vector", "-Xmx1g",
+        return start(Main.class, words, environment, compares, log);
+    }
+
+    static Process start(Class<?> main, List<String> words, Map<String, String> environment, boolean compares, Path log)
+            throws IOException {
+        List<String> command = ChildJvm.command(main, "--add-modules=jdk.incubator.vector", "-Xmx1g",
                 "-Dhone.threads=1", "-Dhone.gpu.compare=" + compares, "-XX:ErrorFile=" + log + ".crash",
                 "-Dorg.bytedeco.javacpp.cachedir=" + FOLDER.resolve("cache"));
         // quantising and hashing 13 GB need the optimising compiler

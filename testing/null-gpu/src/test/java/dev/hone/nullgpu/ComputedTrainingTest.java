@@ -1,0 +1,97 @@
+package dev.hone.nullgpu;
+
+import static dev.hone.nullgpu.ComputingDevice.ANSWERS;
+import static dev.hone.nullgpu.ComputingDevice.BF16;
+import static dev.hone.nullgpu.ComputingDevice.FP16;
+import static dev.hone.nullgpu.ComputingDevice.FP32;
+import static dev.hone.nullgpu.ComputingDevice.rows;
+import static dev.hone.nullgpu.ComputingDevice.train;
+import static dev.hone.nullgpu.ComputingDevice.withFault;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.within;
+import static org.assertj.core.api.Assertions.withinPercentage;
+
+import module java.base;
+import dev.hone.nullgpu.ComputingDevice.Run;
+import dev.hone.nullgpu.NullDevice.Counter;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Two steps on the computing device have the losses and gradient norms of the CPU in float32. */
+@Tag(ComputingDevice.TAG)
+@ExtendWith(NullDevice.class)
+class ComputedTrainingTest {
+    private static final String PAIRS = "\"prompt\": \"Say #: \", \"chosen\": \"It is #.\", \"rejected\": \"No.\"";
+    private static final String PROMPTS = "\"prompt\": \"Say #: \"";
+    private static final String GRPO = "grpo --max_completion_length 8 --shortest_limit 1 --reward length(target=100)";
+    private static final String BACKWARD = "aten::_fused_rms_norm_backward";
+
+    @TempDir
+    Path folder;
+
+    private Run agreesUntilAFaultIsPlanted(String command, String row, String dtype, double tolerance)
+            throws Exception {
+        Path rows = rows(folder, row);
+        Run expected = train(command + " --device cpu --dtype fp32", rows, "cpu");
+        String onGpu = command + " --device cuda --dtype " + dtype;
+        Run found = train(onGpu, rows, "gpu");
+        found.assertAgrees(expected, tolerance);
+        Run faulty = withFault(BACKWARD + " 1.1", () -> train(onGpu, rows, "faulty"));
+        assertThatThrownBy(() -> faulty.assertAgrees(expected, tolerance)).isInstanceOf(AssertionError.class);
+        return found;
+    }
+
+    @Test
+    void sftWithQlora() throws Exception {
+        agreesUntilAFaultIsPlanted("sft --train_mode qlora --lora_dropout 0", ANSWERS, "bf16", BF16);
+    }
+
+    @Test
+    void dpoWithAnOffloadedOptimizer() throws Exception {
+        agreesUntilAFaultIsPlanted("dpo --optim_offload true", PAIRS, "bf16", BF16);
+    }
+
+    /** In float32, so that both devices draw the same tokens. */
+    @Test
+    void grpo() throws Exception { agreesUntilAFaultIsPlanted(GRPO, PROMPTS, "fp32", FP32); }
+
+    @Test
+    void generationInTheBackgroundUsesNoGraphs() throws Exception {
+        String command = GRPO + " --max_staleness 1 --dtype bf16 --device cuda";
+        Path rows = rows(folder, PROMPTS);
+        assertThat(Counter.REPLAYS.during(() -> train(command.replace("staleness 1", "staleness 0"), rows, "now")))
+                .isPositive();
+        assertThat(Counter.REPLAYS.during(() -> train(command, rows, "ahead"))).isZero();
+        assertThat(new Run(folder.resolve("ahead"), "").metric("grad_norm")[0]).isPositive().isCloseTo(
+                new Run(folder.resolve("now"), "").metric("grad_norm")[0], withinPercentage(100 * BF16));
+    }
+
+    @Test
+    void fp16() throws Exception {
+        assertThat(agreesUntilAFaultIsPlanted("sft", ANSWERS, "fp16", FP16).metric("loss_scale")).containsExactly(4096,
+                4096);
+    }
+
+    @Test
+    void fp16WithAnAdapterAndPairs() throws Exception {
+        Run run = agreesUntilAFaultIsPlanted("dpo --train_mode qlora --lora_dropout 0", PAIRS, "fp16", FP16);
+        assertThat(run.metric("loss_scale")).containsExactly(4096, 4096);
+    }
+
+    /** Each step has all rows, so unchanged weights give the same loss again. */
+    @Test
+    void anOverflowSkipsAStepAndTheLowerScaleSurvivesAResume() throws Exception {
+        Path rows = rows(folder, ANSWERS);
+        String command = "sft --device cuda --dtype fp16";
+        Run clean = train(command, rows, "clean");
+        assertThat(withFault(BACKWARD + " 1e6", () -> train(command + " --stop_at 1", rows, "run")).text())
+                .containsOnlyOnce("step 1: a gradient overflowed in fp16, so the step was skipped");
+        Run resumed = train(command + " --resume true", rows, "run");
+        assertThat(resumed.metric("loss")[1]).isCloseTo(clean.metric("loss")[0], within(FP16));
+        assertThat(clean.metric("loss")[1]).isLessThan(clean.metric("loss")[0] - 10 * FP16);
+        assertThat(resumed.metric("loss_scale")).containsExactly(4096, 2048);
+    }
+}
