@@ -18,8 +18,9 @@ public final class CommonOptions {
         /** Model folder in Hugging Face format, GGUF file, or adapter folder that names its base model. Also accepts
             a hub name (org/name). Required. Key: {@code model}. */
         default B model(Trained value) { return with("model", value.model()); }
-        /** Number type: auto = the fastest for the device; bf16 also keeps trained weights in float32; fp64 is slow,
-            for comparing runs. One of auto, bf16, fp32 or fp64. Default: auto. Key: {@code dtype}. */
+        /** Number type: auto = the fastest for the device; bf16 and fp16 (for older GPUs) also keep trained weights
+            in float32; fp64 is slow, for comparing runs. One of auto, bf16, fp16, fp32 or fp64. Default: auto. Key:
+            {@code dtype}. */
         default B dtype(dev.hone.tensor.ComputeDType value) { return with("dtype", value); }
         /** Device: auto, cpu, cuda or cuda:N. Default: auto. Key: {@code device}. */
         default B device(String value) { return with("device", value); }
@@ -30,13 +31,13 @@ public final class CommonOptions {
 
     /** The settings of {@link dev.hone.train.settings.DataSettings}. */
     public interface Data<B> extends Configurable<B> {
-        /** Files, folders or globs: .jsonl, .json, .csv, .parquet, also as .gz or .zst. Options select the rows of
-            an epoch: (share=0.2), (size=1000), (weight=2), (priority=COLUMN). Also accepts a hub name (org/name).
-            Required. Key: {@code data}. */
+        /** Files, folders or globs: .jsonl, .json, .csv, .xlsx, .parquet; text files also as .gz or .zst. Options
+            select the rows of an epoch: (share=0.2), (size=1000), (weight=2), (priority=COLUMN). Also accepts a hub
+            name (org/name). Required. Key: {@code data}. */
         default B data(Path... value) { return with("data", List.of(value)); }
-        /** Files, folders or globs: .jsonl, .json, .csv, .parquet, also as .gz or .zst. Options select the rows of
-            an epoch: (share=0.2), (size=1000), (weight=2), (priority=COLUMN). Also accepts a hub name (org/name).
-            Required. Key: {@code data}. */
+        /** Files, folders or globs: .jsonl, .json, .csv, .xlsx, .parquet; text files also as .gz or .zst. Options
+            select the rows of an epoch: (share=0.2), (size=1000), (weight=2), (priority=COLUMN). Also accepts a hub
+            name (org/name). Required. Key: {@code data}. */
         default B data(String... value) { return with("data", List.of(value)); }
         /** Files for evaluation; empty = eval_split of the data. Also accepts a hub name (org/name). Default: empty.
             Key: {@code eval_data}. */

@@ -57,8 +57,8 @@ public final class MethodOptions {
             itself, with privileged_context in its prompt. Also accepts a hub name (org/name). Optional. Key:
             {@code teacher_model}. */
         default B teacherModel(Trained value) { return with("teacher_model", value.model()); }
-        /** Number type of the teacher; auto = same as the student. One of auto, bf16, fp32 or fp64. Default: auto.
-            Key: {@code teacher_dtype}. */
+        /** Number type of the teacher; auto = same as the student. One of auto, bf16, fp16, fp32 or fp64. Default:
+            auto. Key: {@code teacher_dtype}. */
         default B teacherDtype(dev.hone.tensor.ComputeDType value) { return with("teacher_dtype", value); }
         /** Format of the teacher's weights; nf4, int8 and stored are as in quantisation. One of none, nf4, int8 or
             stored. Default: none. Key: {@code teacher_quantisation}. */
