@@ -16,7 +16,7 @@ if ! [ "$counter" -nt "$here/src/main/c/counting.cpp" ]; then
 fi
 models=$(mktemp -d)
 trap 'rm -rf "$models"' EXIT
-LD_LIBRARY_PATH=$folder/lib HONE_CUDA_LIBS=$folder/lib:$folder/wheels "${JAVA_HOME:+$JAVA_HOME/bin/}java" \
+LD_LIBRARY_PATH=$folder/lib HONE_CUDA_LIBS=$folder/lib:$folder/wheels "$("$here/../../hone" --print-jdk)/bin/java" \
     --enable-native-access=ALL-UNNAMED --add-modules=jdk.incubator.vector -Dhone.gpu.compare=false \
     -Dorg.bytedeco.javacpp.cachedir="$folder/cache" -cp "$lib/*:$folder/jars/*:${CLASSPATH:-$here/target/test-classes}" \
     dev.hone.nullgpu.Traffic "$counter" "$models"
