@@ -46,7 +46,8 @@ class ScheduleTest {
     @Test
     void aDecayBelowOneIsAShareOfTheRun() {
         LearningSettings settings = ConfigReader.record(LearningSettings.class, Map.of("lr_scheduler_type",
-                "warmup_stable_decay", "lr_scheduler_kwargs", Map.of("num_decay_steps", 0.375, "decay_type", "linear")));
+                "warmup_stable_decay", "lr_scheduler_kwargs",
+                Map.of("num_decay_steps", 0.375, "decay_type", "linear")));
         assertThat(settings.schedule(32).factor(26)).isEqualTo(0.5);
         assertThat(settings.schedule(1).factor(0)).isEqualTo(1);
     }
