@@ -196,7 +196,7 @@ public final class CommonOptions {
             paged_adamw_8bit), schedule_free_adamw, muon, adam, sgd, adafactor, lion, rmsprop, adagrad or
             adopt_atan2. Default: adamw. Key: {@code optim}. */
         default B optim(String value) { return with("optim", value); }
-        /** Keep the optimizer state in a memory-mapped file in --out, which can exceed RAM (CPU), or in page-locked
+        /** Keep the optimizer state in a memory-mapped file in --out, which can exceed RAM (CPU), or in the regular
             host memory, where the CPU updates it (CUDA). Slower, same result. Default: false. Key:
             {@code optim_offload}. */
         default B optimOffload(boolean value) { return with("optim_offload", value); }

@@ -18,7 +18,7 @@ public record LearningSettings(
                 + " rmsprop, adagrad or adopt_atan2.")
         String optim,
         @Setting(value = "false", doc = "Keep the optimizer state in a memory-mapped file in --out, which can exceed RAM"
-                + " (CPU), or in page-locked host memory, where the CPU updates it (CUDA). Slower, same result.")
+                + " (CPU), or in the regular host memory, where the CPU updates it (CUDA). Slower, same result.")
         boolean optimOffload,
         @Setting(value = "0", min = 0, doc = "Weight decay of matrices and embeddings, not of biases and norms.")
         double weightDecay,
