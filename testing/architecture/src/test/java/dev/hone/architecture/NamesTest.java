@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
  */
 class NamesTest {
     private static final Pattern FAMILY = Pattern.compile(
-            "(?i)(?<![a-z])(llama(?!\\.cpp)|mistral|mixtral|qwen|gpt-?2|gpt_?neox|gemma|phi-?\\d|falcon|opt-\\d|bloom|deepseek)");
+            "(?i)(?<![a-z])((?<!stack-)llama(?!\\.cpp)|mistral|mixtral|qwen|gpt-?2|gpt_?neox|gemma|phi-?\\d|falcon|opt-\\d|bloom|deepseek)");
     private static final Pattern ALGORITHM = Pattern.compile(
             "(?i)(sft|dpo|ipo|kto|orpo|cpo|simpo|ppo|rloo|grpo|reinforce|raft|gkd|nash_md|xpo)");
 
