@@ -79,7 +79,7 @@ class DataSelectionTest {
 
     @Test
     void everyRecipeNamesPartsThatExist() throws IOException {
-        Pattern data = Pattern.compile("(?m)(?:data: |^ +- )(?!\\w+-data/)(([\\w-]+/[\\w.-]+)(?::([\\w/.-]+))?)");
+        Pattern data = Pattern.compile("(?m)(?:data: |^ +- )(?![\\w-]+-data/)(([\\w-]+/[\\w.-]+)(?::([\\w/.-]+))?)");
         Set<String> used = new HashSet<>();
         try (DirectoryStream<Path> recipes = Files
                 .newDirectoryStream(Clone.path("cli/src/main/resources/dev/hone/cli/recipes"), "*.yaml")) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.within;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import module java.base;
+import org.assertj.core.data.Offset;
 import org.junit.jupiter.api.Test;
 import dev.hone.tensor.TestDevice;
 import dev.hone.text.encode.Packed;
@@ -84,8 +85,10 @@ class RewardModelGoldenTest {
             int[] types = {0, 0, 0, 0, 1, 1, 1, 1};
             TokenBatch pair = row(model, ids, new float[]{0, 0, 0, 0, 1, 1, 1, 1});
             Tensor hidden = ((Encoder) plain.backbone()).hidden(Tape.inference(), pair, ForwardOptions.PLAIN, types);
-            assertThat(model.scores(Tape.inference(), pair).toFloats()).isEqualTo(plain.head().scores(Tape.inference(),
-                    plain.pooling().pool(Tape.inference(), hidden, pair.starts())).toFloats())
+            float[] expected = plain.head()
+                    .scores(Tape.inference(), plain.pooling().pool(Tape.inference(), hidden, pair.starts())).toFloats();
+            // The model computes only the pooled row of its last layer, and a product of one row sums in another order.
+            assertThat(model.scores(Tape.inference(), pair).toFloats()).containsExactly(expected, Offset.offset(1e-5f))
                     .isNotEqualTo(plain.scores(Tape.inference(), pair).toFloats());
             TokenBatch alone = row(model, ids, new float[]{0, 1, 1, 1, 1, 1, 1, 1});
             assertThat(model.scores(Tape.inference(), alone).toFloats())
