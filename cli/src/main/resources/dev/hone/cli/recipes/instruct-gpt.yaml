@@ -41,8 +41,8 @@ stages:
     lam: 1                        # the first word decides, and gets the whole reward
     kl_coef: 0.3
     per_device_train_batch_size: 16
-    max_steps: 12
-    learning_rate: 1e-3
+    max_steps: 10
+    learning_rate: 7e-4
   - command: evaluate             # beside the model after SFT
     data: instruct-gpt-data/test.jsonl
     reward:                       # rules that no stage learns from

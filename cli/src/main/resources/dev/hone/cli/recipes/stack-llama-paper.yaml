@@ -1,4 +1,4 @@
-# SFT and DPO on Llama 2 with 4-bit weights (QLoRA), each merged into a complete model.
+# SFT and DPO on Llama 2 with 4-bit weights (QLoRA), then merged into a complete model.
 # The model, data and settings of TRL's "Fine-tune Llama 2 with DPO". The model is gated: set HF_TOKEN.
 out: runs/stack-llama-paper
 model: meta-llama/Llama-2-7b-hf
@@ -7,7 +7,6 @@ train_mode: qlora
 lora_r: 8
 lora_alpha: 16
 lora_target_modules: [q_proj, v_proj]
-merge_adapter: true               # into the dequantised weights, so the result is the trained model
 save_dtype: bf16
 max_length: 1024
 skip_long_rows: true
@@ -26,6 +25,8 @@ stages:
     max_steps: 500
     learning_rate: 1e-4
   - command: dpo
+    # Continues the adapter of SFT. Quantising a merged model again would round most of its update away.
+    merge_adapter: true           # into the dequantised weights, so the result is the trained model
     data: lvwerra/stack-exchange-paired:data/rl/train
     eval_data: lvwerra/stack-exchange-paired:data/evaluation/train(size=1000)
     columns: {prompt: question, chosen: response_j, rejected: response_k}

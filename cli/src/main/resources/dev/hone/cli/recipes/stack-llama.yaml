@@ -1,4 +1,4 @@
-# SFT and DPO on a model with 4-bit weights (QLoRA), each merged into a complete model.
+# SFT and DPO on a model with 4-bit weights (QLoRA), then merged into a complete model.
 # After TRL's "Fine-tune Llama 2 with DPO". Its Stack Exchange data are several gigabytes of long answers.
 # So this size learns to praise films, from rows that hone recipe writes from templates into stack-llama-data.
 out: runs/stack-llama
@@ -7,7 +7,6 @@ chat_template: none
 train_mode: qlora
 lora_r: 8
 lora_alpha: 16
-merge_adapter: true               # into the dequantised weights, so the result is the trained model
 max_length: 64
 skip_long_rows: true              # for your own data: answers that are too long
 skip_bad_rows: true               # and prompts that are too long
@@ -33,6 +32,8 @@ stages:
     max_steps: 12
     learning_rate: 2e-3
   - command: dpo                  # the pairs prefer praise
+    # Continues the adapter of SFT. Quantising a merged model again would round most of its update away.
+    merge_adapter: true           # into the dequantised weights, so the result is the trained model
     data: stack-llama-data/pairs.jsonl
     beta: 0.3
     max_steps: 8
