@@ -2,8 +2,8 @@
 
 sentiment_trl.py WORK     trains on WORK/data/imdb-train.jsonl; prints a JSON line for each generation
 
-Models, adapters, KL coefficient and the numbers of steps and completions are those of the recipe.
-TRL has one learning rate for policy and critic; it is constant here.
+Models, adapters and the numbers of steps and completions are those of the recipe.
+TRL has one learning rate for policy and critic; it is constant here, and the KL coefficient is 0.1.
 """
 
 import json
