@@ -68,9 +68,10 @@ class TrainingTest {
     void printsNothingAndLeavesNoThread() throws Exception {
         ChildJvm.Result result = ChildJvm.run(Host.class);
         assertThat(result.exitCode()).as(result.errors()).isZero();
-        assertThat(result.errors().lines().filter(line -> !line.startsWith("WARNING: "))).isEmpty(); // of the JVM
-        assertThat(result.output()).contains("INFO step 1/1: reward", "WARNING the data makes only",
-                "INFO settings: ", "threads: []");
+        // The JVM warns, and so does SLF4J in an application without a provider.
+        assertThat(result.errors().lines().filter(line -> !line.matches("(WARNING|SLF4J\\(W\\)): .*"))).isEmpty();
+        assertThat(result.output()).contains("INFO step 1/1: reward", "INFO settings: ", "threads: []")
+                .containsPattern("WARNING .*unread");
     }
 
     /** A program that trains, evaluates and chats, and then lists the new threads outside the pools of the JDK. */
@@ -91,7 +92,8 @@ class TrainingTest {
             });
             Set<Thread> before = Thread.getAllStackTraces().keySet();
             Path out = Files.createTempDirectory("host");
-            Trained sft = steps(-1, Hone.sft(MODEL), out.resolve("sft")).data(Tiny.demonstrations(8)).threads(2).run();
+            Trained sft = steps(-1, Hone.sft(MODEL), out.resolve("sft")).data(Tiny.demonstrations(8)).threads(2)
+                    .with("chat_template_kwargs", Map.of("unread", "1")).run();
             Trained grpo = steps(1, Hone.grpo(sft), out.resolve("grpo")).prompts(Tiny.orders(2), Order::question)
                     .maxCompletionLength(4).environment(ProgramDataTest.Desk::new)
                     .reward((order, reply) -> reply.raw().hashCode() % 100).run();
