@@ -32,7 +32,8 @@ class EarlierExamplesTest {
                 Clone.path("examples/capitals.jsonl").toString(), folder.resolve("run").toString()};
         new Loader().define(folder.resolve("Train.class")).getMethod("main", String[].class).invoke(null,
                 (Object) arguments);
-        assertThat(Files.readAllLines(folder.resolve("run/rollouts.jsonl"))).hasSize(20 * 8);
+        // The example leaves the batch size open, so Hone chooses 32.
+        assertThat(Files.readAllLines(folder.resolve("run/rollouts.jsonl"))).hasSize(20 * 32);
     }
 
     /** Defines a class although today's example of the same name is on the class path. */
