@@ -29,10 +29,12 @@ final class ComputingDevice {
         }
     }
 
+    /** The library must stay loaded, because libtorch may not have opened it yet. */
     private static void plant(String fault) {
         try (Arena arena = Arena.ofConfined()) {
             Linker.nativeLinker()
-                    .downcallHandle(SymbolLookup.libraryLookup("libcudart.so.13", arena).findOrThrow("null_plant"),
+                    .downcallHandle(
+                            SymbolLookup.libraryLookup("libcudart.so.13", Arena.global()).findOrThrow("null_plant"),
                             FunctionDescriptor.ofVoid(ValueLayout.ADDRESS))
                     .invokeExact(arena.allocateFrom(fault));
         } catch (Throwable e) {
