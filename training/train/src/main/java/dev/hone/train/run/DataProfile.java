@@ -12,6 +12,7 @@ import dev.hone.text.data.Sample;
 import dev.hone.train.data.Mixture;
 import dev.hone.train.settings.DataSettings;
 import dev.hone.train.settings.LabelledSettings;
+import dev.hone.train.verdict.AnswerMatch;
 
 /**
  * The size and kind of training data, from which {@link SettingRules} chooses settings.
@@ -27,7 +28,6 @@ record DataProfile(int rows, Answers answers, boolean splittable) {
     private static final double NEARLY_ALL = 0.9;
     /** Streams have no rows before they are tokenized. They count as a large corpus. */
     private static final DataProfile STREAM = new DataProfile(100_000, Answers.LONG, false);
-    private static final Pattern STRUCTURE = Pattern.compile("(?s)\\{.*}|\\[.*]|<.*>|[\\w.]+\\(.*\\)|```json.*```");
 
     enum Answers {
         /** JSON, calls or labels: the model becomes a specialist. */
@@ -79,7 +79,7 @@ record DataProfile(int rows, Answers answers, boolean splittable) {
     }
 
     private static boolean isStructured(Passage answer) {
-        return STRUCTURE.matcher(answer.text().strip()).matches()
+        return AnswerMatch.isStructured(answer.text())
                 || answer.messages().stream().anyMatch(message -> message.extras().containsKey("tool_calls"));
     }
 }

@@ -11,11 +11,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
 /** Compares replies with the answers in the data. */
 public final class AnswerMatch {
+    private static final Pattern STRUCTURE = Pattern.compile("(?s)\\{.*}|\\[.*]|<.*>|[\\w.]+\\(.*\\)|```json.*```");
+
     private AnswerMatch() {}
 
     /** Whether a reply contains one of the answers as whole words. */
@@ -42,12 +45,10 @@ public final class AnswerMatch {
         return key;
     }
 
-    /** Whether an answer is JSON, a tool call, or a call in the form {@code name(arguments)}. */
-    static boolean isStructured(ReplyParts reply) {
-        String text = reply.text().strip();
-        return !reply.calls().isEmpty() || json(text).isPresent()
-                || text.matches("(?s)\\[?[\\w.]+\\(.*\\)]?|```json.*```");
-    }
+    /** Whether a text has the form of JSON, XML or a call such as {@code name(arguments)}. */
+    public static boolean isStructured(String text) { return STRUCTURE.matcher(text.strip()).matches(); }
+
+    static boolean isStructured(ReplyParts reply) { return !reply.calls().isEmpty() || isStructured(reply.text()); }
 
     private static Optional<JsonNode> json(String text) {
         if (!text.startsWith("{") && !text.startsWith("[")) { return Optional.empty(); }

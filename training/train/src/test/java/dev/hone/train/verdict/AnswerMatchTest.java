@@ -26,6 +26,21 @@ class AnswerMatchTest {
                 .equals(AnswerMatch.key(ReplyFormat.DEFAULT.read(reply)))).isEqualTo(equal);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
+            {"team": "billing"}      | true
+            {'team': 'billing'}      | true
+            <team>billing</team>     | true
+            [play(genre="jazz")]     | true
+            shop.refund(7)           | true
+            Ask billing (room 7)     | false
+            [1] explains the refund. | false
+            """)
+    void theRulesAndTheVerdictAgreeOnStructuredAnswers(String answer, boolean structured) {
+        assertThat(AnswerMatch.isStructured(answer)).isEqualTo(structured);
+        assertThat(AnswerMatch.isStructured(ReplyFormat.DEFAULT.read(answer))).isEqualTo(structured);
+    }
+
     @Test
     void theBuiltInSetsAreDisjointAndGiveNoAnswerAway() {
         List<GeneralQuestions.Question> all = Stream.of(GeneralQuestions.VERDICT, GeneralQuestions.TUNING)
