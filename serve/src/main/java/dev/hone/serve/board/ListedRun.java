@@ -13,7 +13,6 @@ import tools.jackson.databind.JsonNode;
 /** A run in the list of the board. It reads only the manifest, the verdict and the end of the metrics, and only if they changed. */
 final class ListedRun {
     static final String EVALUATION = "evaluation.json";
-    static final String VERDICT = "verdict.json";
     private static final Pattern EXPORTED = Pattern.compile("[\\w.-]+\\.gguf(\\.Modelfile)?");
     private static final String LOCK = ".checkpoints.lock";
     private static final int TAIL = 1 << 16;
@@ -95,8 +94,8 @@ final class ListedRun {
     }
 
     private void refresh() {
-        boolean compared = Files.exists(folder.root().resolve(VERDICT));
-        Path result = folder.root().resolve(compared ? VERDICT : EVALUATION);
+        boolean compared = Files.exists(folder.verdict());
+        Path result = compared ? folder.verdict() : folder.root().resolve(EVALUATION);
         Stamp written = Stamp.of(result);
         if (!written.equals(judged)) {
             judged = written;

@@ -54,7 +54,7 @@ final class RunFinder {
 
     /** The files of which a run, an evaluation or a finished pipeline has at least one. */
     static Stream<Path> marks(Path folder) {
-        return Stream.of(new RunFolder(folder).metrics(), folder.resolve(LOG), folder.resolve(ListedRun.EVALUATION),
-                folder.resolve(ListedRun.VERDICT));
+        RunFolder run = new RunFolder(folder);
+        return Stream.of(run.metrics(), folder.resolve(LOG), folder.resolve(ListedRun.EVALUATION), run.verdict());
     }
 }
