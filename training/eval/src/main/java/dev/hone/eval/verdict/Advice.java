@@ -43,7 +43,7 @@ record Advice(VerdictJudge.Evidence run) {
     private String chosen(String flags) { return "Train again with the settings that hone train chooses: " + flags; }
 
     private String slower() {
-        return run.flags().filter(flags -> rateIn(flags) <= rate() / 2).map(this::chosen)
+        return run.flags().get().filter(flags -> rateIn(flags) <= rate() / 2).map(this::chosen)
                 .orElse("Train again from the start with --learning_rate " + Numbers.scientific(rate() / 5) + ".");
     }
 
@@ -78,10 +78,11 @@ record Advice(VerdictJudge.Evidence run) {
                     + " Check more rows: a larger --eval_data and a higher --verdict_time.";
         }
         if (task == Metric.REWARD) {
-            return run.flags().filter(_ -> KeyMetrics.needsHigherRate(history, history.lastStep())).map(this::chosen)
+            return run.flags().get().filter(_ -> KeyMetrics.needsHigherRate(history, history.lastStep()))
+                    .map(this::chosen)
                     .orElseGet(() -> KeyMetrics.advice(history, history.lastStep(), rate()));
         }
-        return run.flags().map(this::chosen).orElse(run.after().heldOut()
+        return run.flags().get().map(this::chosen).orElse(run.after().heldOut()
                 ? "Train on more rows."
                 : "Train for twice as many steps: --max_steps " + 2 * Math.max(1, history.lastStep()) + ".");
     }

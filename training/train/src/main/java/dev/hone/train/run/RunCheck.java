@@ -247,7 +247,7 @@ final class RunCheck {
         RunVerdict verdict = VerdictJudge.find()
                 .map(judge -> judge.judge(
                         new VerdictJudge.Evidence(start.measured(), after, start.specialist(), known, settings, history,
-                                TrainingChoice.advice(settings))))
+                                () -> TrainingChoice.advice(settings))))
                 .orElseGet(() -> RunVerdict.unchecked("a verdict needs the dependency dev.hone:hone-eval"));
         return verdict.with(answers(start.measured(), after), Optional.empty());
     }
