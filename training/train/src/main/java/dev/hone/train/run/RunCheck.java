@@ -191,6 +191,9 @@ final class RunCheck {
 
     OptionalDouble taskBefore() { return baseline.map(each -> each.measured().score()).orElse(OptionalDouble.empty()); }
 
+    /** Why the last measurement failed, or why there is none. */
+    String reason() { return reason; }
+
     boolean isSpecialist() { return baseline.filter(Baseline::specialist).isPresent(); }
 
     /** General questions that the verdict does not ask. Choosing between close scores needs more of them. */

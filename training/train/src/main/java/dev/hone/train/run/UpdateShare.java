@@ -86,20 +86,32 @@ final class UpdateShare implements AutoCloseable {
                         .average()
                         .orElse(Double.NaN);
             } catch (RuntimeException failure) { // the model must still be saved
-                notes.accept("warning: update_share auto cannot measure the model: " + failure.getMessage());
+                warnUnmeasured(Objects.requireNonNullElse(failure.getMessage(), failure.toString()));
                 return Double.NaN;
             }
         };
         return Optional.of(new Score(score.getAsDouble(), score)).filter(each -> each.before() > 0);
     }
 
+    private double taskScore() {
+        OptionalDouble score = check.task();
+        if (score.isEmpty()) { warnUnmeasured(check.reason()); }
+        return score.orElse(Double.NaN);
+    }
+
+    private void warnUnmeasured(String reason) {
+        notes.accept("warning: update_share auto cannot measure the model, so it may save too much of the update: "
+                + reason);
+    }
+
     /** Gives the model in memory its final weights. */
     void apply() {
+        if (setting.equals(AUTO) && check.taskBefore().isEmpty()) { warnUnmeasured(check.reason()); }
         if (initial.isEmpty()) { return; }
         double share = general.isEmpty()
                 ? Double.parseDouble(setting)
                 : search(this::scale,
-                        new Score(check.taskBefore().orElseThrow(), () -> check.task().orElse(Double.NaN)),
+                        new Score(check.taskBefore().orElseThrow(), this::taskScore),
                         general.get(), notes);
         scale(share);
         notes.accept("saving the model with --update_share " + MainSettings.formatValue(share));

@@ -49,6 +49,14 @@ class UpdateShareTest {
         assertThatThrownBy(() -> train("--update_share " + value)).hasMessageContaining("update_share");
     }
 
+    @Test
+    void autoWarnsIfItCannotMeasureTheModel() {
+        RecipeRuns runs = RecipeRuns.in(folder);
+        runs.run("sft", "run", RecipeRuns.POLICY, runs.data("gkd"), "--max_steps", "1", "--samples", "2",
+                "--update_share", "auto", "--verdict_time", "1e-9");
+        assertThat(runs.told().toString()).containsPattern("update_share auto cannot measure .* higher --verdict_time");
+    }
+
     private static double search(DoubleUnaryOperator task, DoubleUnaryOperator general) {
         double[] share = {1};
         return UpdateShare.search(value -> share[0] = value,
