@@ -217,7 +217,11 @@ public abstract class OnlineRecipe<M extends Model> implements Recipe<M> {
                         steps.microbatches(), run.placement());
     }
 
-    KlLimit klLimit(M model) {
+    KlLimit klLimit(Run run, M model) {
+        if (rollouts.generationKlLimit() > 0 && online.gradient().filter(each -> each.opponent().isEmpty()).isEmpty()) {
+            run.listener().message("warning: generation_kl_limit has no effect, because this method does not compare"
+                    + " the policy with the one that generated the completions. Use kl_limit instead");
+        }
         return new KlLimit(model.parameters(),
                 new KlLimit.Limits(online.klLimit(), rollouts.generationKlLimit(), rollouts.steps()));
     }

@@ -13,6 +13,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What holds a policy back while it learns from rewards: costs, demonstrations, trust regions, limits. */
 @Tag("slow")
@@ -131,8 +133,15 @@ class OnlineBoundsTest {
     }
 
     @Test
-    void answersThatThePolicyHasLeftBehindAreNotLearnedFrom() {
-        runs.run("ppo", "left", EVEN, "--max_steps", "4", "--learning_rate", "2e-2", "--kl_coef", "0",
+    void aMethodThatCannotLimitItsChangeWarns() {
+        runs.run("raft", "unlimited", EVEN, "--max_steps", "1", "--num_generations", "4", "--generation_kl_limit", "1");
+        assertThat(runs.runs().told().toString()).contains("generation_kl_limit has no effect", "Use kl_limit");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ppo, --kl_coef, 0", "grpo, --num_generations, 4", "gmpo, --num_generations, 4"})
+    void answersThatThePolicyHasLeftBehindAreNotLearnedFrom(String method, String key, String value) {
+        runs.run(method, "left", EVEN, "--max_steps", "4", "--learning_rate", "2e-2", key, value,
                 "--num_iterations", "4", "--generation_kl_limit", "1e-3", "--save_steps", "1", "--save_total_limit",
                 "9");
         assertThat(runs.metric("left", "policy/left_out")).hasSize(3);

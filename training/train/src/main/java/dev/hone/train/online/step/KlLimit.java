@@ -16,7 +16,7 @@ public final class KlLimit implements StepCallback {
     /** Metric for the KL divergence from the reference, in nats per completion. */
     public static final String DISTANCE = "objective/kl";
     static final String LEFT_OUT = "policy/left_out";
-    private static final String APPROXIMATE = "policy/approxkl_avg";
+    static final String APPROXIMATE = "policy/approxkl_avg";
     private static final String KEY = "kl_limit";
     private static final String GOOD = "good_step";
     private static final String ENDED = "ended_generation";

@@ -231,6 +231,12 @@ public record RolloutInputBuilder(ActorCritic model, ForwardOptions options, Rea
             metrics.mean("mask/kept_mass", whole(outputs).sub(masked).exp())
                     .mean("mask/size", sizes(supports, masked.device()));
         }
+        if (all(rows, Column.BEHAVIOUR)) { // KlLimit needs this metric, and some objectives lack it
+            Tensor behaviour = ReadTokens.column(rows, Column.BEHAVIOUR, outputs.device());
+            Tensor logRatios = outputs.get(Signal.LOG_PROBS).narrow(0, 0, behaviour.count()).detach().sub(behaviour);
+            metrics.mean(KlLimit.APPROXIMATE, logRatios.square().mul(0.5),
+                    ReadTokens.column(rows, Column.WEIGHT, outputs.device()));
+        }
         if (all(rows, Column.SAMPLED)) {
             Tensor sampled = ReadTokens.column(rows, Column.SAMPLED, outputs.device());
             Tensor behaviour = reading.importance().isOn() && all(rows, Column.BEHAVIOUR)
