@@ -253,7 +253,7 @@ class VisionRunsTest {
 
     /** Opens and encodes images, runs the tower on each, and prints the heap after a tenth of them and after all. */
     static final class ManyImages {
-        static void main(String[] words) {
+        static void main(String[] words) throws InterruptedException {
             int count = Integer.parseInt(words[0]);
             ModelText text = ModelText.open(Golden.path("vision", "llava"), "");
             try (Decoder model = Decoder.load(text.folder(), DType.FLOAT32, Device.CPU)) {
@@ -267,12 +267,20 @@ class VisionRunsTest {
                                 .map(own -> new Encoded(own, new float[own.length])).toList()), model.vocabulary(),
                                 Device.CPU));
                     }
-                    if (done + 50 == count / 10 || done + 50 == count) {
-                        System.gc();
-                        System.out.println(Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory());
-                    }
+                    if (done + 50 == count / 10 || done + 50 == count) { System.out.println(liveHeap()); }
                 }
             }
+        }
+
+        /** The records of dead image readers and inflaters stay until other threads of the JDK have disposed of them. */
+        private static long liveHeap() throws InterruptedException {
+            long least = Long.MAX_VALUE;
+            for (int round = 0; round < 10; round++) {
+                System.gc();
+                least = Math.min(least, Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory());
+                Thread.sleep(50);
+            }
+            return least;
         }
     }
 }
