@@ -35,7 +35,7 @@ stages:
     num_generations: 4
     acceptance_ratio: 0.25
     per_device_train_batch_size: 32
-    max_steps: 8
+    max_steps: 20
     learning_rate: 4e-4           # RAFT has no KL penalty: at 1.5e-3 the model repeats itself
   - command: ppo
     model: stage sft
@@ -47,7 +47,7 @@ stages:
     lam: 1                        # the first word decides, and gets the whole reward
     kl_coef: 0.2
     per_device_train_batch_size: 16
-    max_steps: 12
+    max_steps: 24
     learning_rate: 7e-4
   - &answers
     command: evaluate             # each beside the model after SFT

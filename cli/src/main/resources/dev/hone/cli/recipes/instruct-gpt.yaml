@@ -47,4 +47,4 @@ stages:
     data: instruct-gpt-data/test.jsonl
     reward:                       # rules that no stage learns from
       - words(as=right, fact=answer) # the reply has the keyword of a good one
-      - regex(as=refusal, pattern="sorry|apolog|won't|can't|cannot", ignore_case=true):0
+      - regex(as=refusal, pattern="sorry|apolog|won't|can't|cannot", ignore_case=true):-1
