@@ -16,6 +16,7 @@ import dev.hone.train.report.RunVerdict;
 import dev.hone.train.report.RunVerdict.Outcome;
 import dev.hone.train.run.Recipes;
 import dev.hone.train.run.RunSummary;
+import dev.hone.train.run.TrainingChoice;
 import dev.hone.train.run.TrainingJob;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.Methods;
@@ -32,6 +33,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.function.IntFunction;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -146,6 +148,20 @@ class PlantedRunsTest {
         expect(run("sft", i -> label(i, false), "--learning_rate 1e-9 --max_steps 4"), Outcome.SAME);
         expect(run("sft", i -> Map.of("text", words(i)), "--learning_rate 1e-7 --max_steps 4"), Outcome.SAME);
         expect(run("dpo", i -> pair(i, false), "--learning_rate 1e-7 --max_steps 4"), Outcome.SAME);
+    }
+
+    @Test
+    void theAdviceForAnAdapterKeepsHoneTrainFromTrainingAllWeights() throws IOException {
+        String advice = run("sft", PlantedRunsTest::fact,
+                "--train_mode lora --lora_r 4 --learning_rate 1 --max_steps 4")
+                .verdict().advice();
+        List<String> words = new ArrayList<>(List.of("--model", base.toString(), "--data", facts.toString(), "--out",
+                folder.resolve("advised").toString(), "--chat_template", "none"));
+        Pattern.compile("(--\\w+) ([\\w.-]*\\w)").matcher(advice).results()
+                .forEach(flag -> words.addAll(List.of(flag.group(1), flag.group(2))));
+        assertThat(words).contains("--learning_rate");
+        assertThat(TrainingChoice.of(words, List.of(), _ -> {}).settings()).as(advice).containsEntry("train_mode",
+                "lora");
     }
 
     @Test

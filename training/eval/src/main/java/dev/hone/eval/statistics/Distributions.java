@@ -2,8 +2,8 @@ package dev.hone.eval.statistics;
 
 import org.hipparchus.special.Beta;
 
-/** Distribution functions of Student's t and of the binomial distribution with p = ½. */
-final class Distributions {
+/** Distribution functions of Student's t and of the binomial distribution. */
+public final class Distributions {
     /** Normal quantile of 97.5 %. */
     static final double Z = 1.959963984540054;
     /** With so many degrees of freedom, Student's t is normal. */
@@ -38,6 +38,11 @@ final class Distributions {
      */
     static double tail(int rows) {
         return student(-Math.sqrt(rows / (rows - 1.0)) * studentQuantile(rows - 1.0), NORMAL);
+    }
+
+    /** The probability of at least this number of successes in independent trials. */
+    public static double atLeast(int successes, int trials, double chance) {
+        return successes == 0 ? 1 : Beta.regularizedBeta(chance, successes, trials - successes + 1.0);
     }
 
     /** The two-sided p value for this number of heads in fair coin tosses. */

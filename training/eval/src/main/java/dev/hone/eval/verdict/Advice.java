@@ -15,6 +15,17 @@ import java.util.Optional;
 /** Chooses one thing to try after a verdict. It advises a higher rate only if the model has hardly moved. */
 record Advice(VerdictJudge.Evidence run) {
     String after(RunVerdict verdict) {
+        String advice = remedy(verdict);
+        JobSettings settings = run.settings();
+        // hone train reads a rate without a setting of an adapter as a rate for all weights.
+        boolean newAdapter = settings.adapter().trainMode().ranked() && settings.formerAdapter().isEmpty();
+        return newAdapter && advice.contains("learning_rate")
+                ? advice + (advice.endsWith(".") ? "" : ".") + " Keep --lora_r " + settings.adapter().loraR()
+                        + ", because this rate is for an adapter."
+                : advice;
+    }
+
+    private String remedy(RunVerdict verdict) {
         List<String> findings = verdict.findings();
         if (findings.contains("collapse") && !findings.contains("chance")) { return slower(); }
         if (findings.contains("cost")) {
@@ -73,7 +84,7 @@ record Advice(VerdictJudge.Evidence run) {
             return "The initial model already solves these rows. Add harder ones.";
         }
         Optional<Difference> change = Difference.of(task, run.before(), run.after());
-        if (change.filter(each -> each.gain() > 5 * each.least()).isPresent()) {
+        if (change.filter(Difference::isLargeGain).isPresent()) {
             return "The gain may be real, but these rows cannot show it."
                     + " Check more rows: a larger --eval_data and a higher --verdict_time.";
         }

@@ -62,6 +62,9 @@ record Difference(Metric metric, double before, double after, Comparison compari
         return gain() > 0 ? Verdict.BETTER : Verdict.WORSE;
     }
 
+    /** Whether the gain would be large, if more rows confirmed it. */
+    boolean isLargeGain() { return gain() > 5 * least; }
+
     boolean improved() { return verdict() == Verdict.BETTER; }
 
     boolean worsened() { return verdict() == Verdict.WORSE; }

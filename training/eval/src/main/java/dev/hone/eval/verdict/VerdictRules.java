@@ -1,5 +1,6 @@
 package dev.hone.eval.verdict;
 
+import dev.hone.eval.statistics.Distributions;
 import dev.hone.objective.policy.Lagrangian;
 import dev.hone.reward.metric.Diversity;
 import dev.hone.train.checkpoint.RunFiles;
@@ -107,16 +108,34 @@ public final class VerdictRules {
         harmed = task.worsened();
         checks.add(task.check("task", harmed, summary));
         if (task.metric() == Metric.EXACT && !gained && !harmed) {
-            Difference.of(Metric.LOSS, before, after).ifPresent(loss -> {
-                harmed = loss.worsened() && task.gain() <= 0 && -loss.gain() > DAMAGE * Math.max(1, loss.before());
-                checks.add(loss.check("task", harmed, loss.sentence(rows)));
-            });
+            Difference.of(Metric.LOSS, before, after).ifPresent(loss -> decideByLoss(task, loss));
         } else {
             Difference.of(task.metric(), after.of(Metric.GUESS), after.of(task.metric()), after)
                     .filter(guess -> !guess.improved())
                     .filter(_ -> gained || task.metric() != Metric.EXACT).ifPresent(this::chance);
         }
         if (gained) { Gaming.atEqualLength(before, after, task).ifPresent(checks::add); }
+    }
+
+    /**
+     * The loss decides if the right answers are too few for it. A falling loss is not enough, because a model that
+     * learns only the form of the answers has one too.
+     */
+    private void decideByLoss(Difference right, Difference loss) {
+        harmed = loss.worsened() && right.gain() <= 0 && -loss.gain() > DAMAGE * Math.max(1, loss.before());
+        gained = loss.improved() && right.isLargeGain() && beatsGuessing(right);
+        if (gained) { summary += ", and " + loss.sentence(rows); }
+        checks.add(loss.check("task", harmed, loss.sentence(rows)));
+    }
+
+    /** Whether the replies would rarely be right so often if they were dealt to the questions at random. */
+    private boolean beatsGuessing(Difference right) {
+        double[] guesses = after.of(Metric.GUESS);
+        if (guesses.length == 0) { return true; } // all questions have the same answer
+        double chance = (Arrays.stream(guesses).average().orElseThrow() * (guesses.length - 1) + right.after())
+                / guesses.length;
+        return Distributions.atLeast((int) Math.round(right.after() * guesses.length), guesses.length,
+                chance) < Difference.LEVEL;
     }
 
     private void chance(Difference guess) {

@@ -32,6 +32,8 @@ public final class PolicyProbe implements TaskProbe {
     private static final int NEW_TOKENS = 64;
     private static final int SHORT_LIMIT = 256;
     private static final int REPLIES = 16;
+    /** Rows whose loss accompanies short answers, if a quarter of the budget allows it. */
+    private static final int LOSS_ROWS = 8;
 
     private final GreedyReplies model;
     private final Decoder policy;
@@ -68,10 +70,13 @@ public final class PolicyProbe implements TaskProbe {
                 values(read, guard), questions.ask(replies, limit, false, guard), List.of());
     }
 
-    /** The loss on a few rows shows damage to a model that had no right answer before. */
+    /** The loss on a few rows shows a gain or damage if the right answers are too few to show it. */
     private Supplier<Measurement> shortAnswers(CheckBudget budget) {
-        int count = budget.times(0.88).requireRows(rows.trained(), questions.cost(SHORT_LIMIT));
-        List<Example> read = rows.first(budget.times(0.12).rows(rows.trained(), rows.cost(policy)));
+        double cost = rows.cost(policy);
+        List<Example> read = rows.first(Math.max(budget.times(0.12).rows(rows.trained(), cost),
+                Math.min(LOSS_ROWS, budget.times(0.25).rows(rows.trained(), cost))));
+        int count = budget.times(1 - read.size() * cost / budget.tokens(rows.trained()))
+                .requireRows(rows.trained(), questions.cost(SHORT_LIMIT));
         return () -> {
             double[] losses = losses(read, budget.guard());
             List<Measurement.Reply> replies = questions.ask(count, SHORT_LIMIT, true, budget.guard());
