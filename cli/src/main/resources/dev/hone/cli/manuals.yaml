@@ -348,8 +348,8 @@ chat:
   purpose: |
     Reads your messages line by line and prints the replies while they are generated. The model sees the whole chat
     through its chat template; without a template, each line is continued separately. /help lists the commands
-    (/retry, /temperature, /top_p, /reset, /system, /save, /quit). Ctrl-C stops a reply, Ctrl-D ends the chat. If
-    standard input is not a terminal, each line is a message and only the replies are printed.
+    (/retry, /temperature, /top_p, /reset, /system, /image, /save, /quit). Ctrl-C stops a reply, Ctrl-D ends the chat.
+    If standard input is not a terminal, each line is a message and only the replies are printed.
   examples:
     - hone chat --model runs/chat/model
     - hone chat --model runs/chat/model --system 'Answer briefly.' --temperature 0.7
@@ -447,16 +447,16 @@ merge:
   usage: '--model ADAPTER_DIR --out DIR [--base DIR] [--key value …]'
   purpose: |
     Adds the weights of a LoRA adapter to its base model, in float32, and writes a complete Hugging Face model
-    with tokenizer and chat template. This also works for qlora adapters: the base model's files are not
-    quantised. The base model is --base, or the folder in the adapter's base_model_name_or_path, relative to the
-    adapter's folder or the working directory.
+    with tokenizer and chat template. A qlora adapter is added to the dequantised weights that it was trained on.
+    The base model is --base, or the folder in the adapter's base_model_name_or_path, relative to the adapter's
+    folder or the working directory.
   examples:
     - hone merge --model runs/chat/model --out models/chat
     - hone merge --model adapters/chat --base models/base --out models/chat --save_dtype bf16
 
 export:
   summary: write a model as a GGUF file for llama.cpp and Ollama
-  usage: '--model DIR --out FILE.gguf [--type f16 | q8_0 | q6_k | q5_k_m | q4_k_m]'
+  usage: '--model DIR --out FILE.gguf [--type f16 | q8_0 | q6_k | q5_k_m | q4_k_m | q4_k]'
   purpose: |
     Writes one file with weights, tokenizer and chat template; an adapter is merged first. Hone then reads the
     file and compares its log-probs with the model's. If they differ, the file is deleted. Models that llama.cpp

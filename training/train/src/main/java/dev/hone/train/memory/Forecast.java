@@ -479,7 +479,8 @@ public final class Forecast {
 
     /** @param bytes per weight */
     static double stateBytes(OptimizerKind optimizer, int bytes) {
-        return (bytes == 2 ? Float.BYTES : 0) + switch (optimizer) {
+        boolean master = bytes == 2 || optimizer == OptimizerKind.SCHEDULE_FREE_ADAMW; // it averages a copy
+        return (master ? Float.BYTES : 0) + switch (optimizer) {
             case ADAMW, ADAM, SCHEDULE_FREE_ADAMW, ADOPT_ATAN2 -> 8;
             case ADAMW_8BIT -> 2.04;
             case MUON, LION, RMSPROP, ADAGRAD -> 4;

@@ -150,7 +150,7 @@ public record ForecastScaling(ForecastSettings settings, ForecastSpeed speed, Li
             lines.put("writing together",
                     String.format(Locale.ROOT, "two all-reduces per layer and token, each at least %.0f µs with NCCL"
                             + " (8 bytes took 37 µs on eight RTX 4090, NVIDIA/nccl issue 1530, and 10 on two A100,"
-                            + " NVIDIA/nccl-tests issue 331); with Gloo, which is used now, they take milliseconds",
+                            + " NVIDIA/nccl-tests issue 331); with Gloo they take milliseconds",
                             1e6 * Forecast.LATENCY));
         }
         lines.put("a step",
