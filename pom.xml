@@ -479,7 +479,7 @@
       <modules><module>testing/installed</module></modules>
     </profile>
     <profile>
-      <!-- Runs the commands on a simulated GPU (docs/gpu.md, "The null device"). -->
+      <!-- Runs the commands on a simulated GPU (docs/gpu.md, "Simulated GPUs"). -->
       <id>null-gpu</id>
       <modules><module>testing/null-gpu</module></modules>
     </profile>

@@ -174,8 +174,8 @@ public final class JudgeReward implements BatchReward, AutoCloseable {
             double lowest,
             @Setting(value = "10", doc = "Best score.")
             double highest,
-            @Setting(value = "3", min = 1, doc = "With pairs: number of other answers with which each answer is"
-                    + " compared.")
+            @Setting(value = "3", min = 1, doc = "With pairs: compare each answer with this many following ones,"
+                    + " in a ring.")
             int opponents,
             @Setting(value = "false", doc = "Whether the service must constrain the judge's replies to a JSON schema."
                     + " Small models need this; hone serve, vLLM, llama.cpp and OpenAI support it.")
