@@ -50,7 +50,7 @@ import java.util.function.Supplier;
  */
 final class RunCheck {
     /** Operations per second that turn {@code verdict_time} into tokens: two cores with AVX2, and a small GPU. */
-    private static final double CPU_SPEED = 7e10;
+    private static final double CPU_SPEED = 5.5e10;
     private static final double GPU_SPEED = 3e12;
     /** The clock ends a measurement only if it is this many times slower than planned. */
     private static final int PATIENCE = 20;

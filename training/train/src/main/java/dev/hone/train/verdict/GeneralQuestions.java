@@ -48,7 +48,8 @@ public final class GeneralQuestions {
             int[] ids = model.encode(new Passage.Dialogue(List.of(Message.user(question.text())), List.of(),
                     Map.of("enable_thinking", false)));
             int limit = NEW_TOKENS + model.text().tokenizer().encode(question.answers().getFirst()).length;
-            double more = ids.length + limit; // most replies end early
+            // Most replies of a chat model end early.
+            double more = ids.length + limit * (model.text().template().isPresent() ? 1 : CheckBudget.GENERATED);
             if (cost + more > tokens) { break; }
             if (!model.fits(ids)) { continue; }
             cost += more;
