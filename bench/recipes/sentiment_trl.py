@@ -1,6 +1,6 @@
 """The recipe `sentiment` with TRL's PPO, for the comparison in docs/recipes.md. TRL 1.12 is the last version with it.
 
-sentiment_trl.py WORK     trains on WORK/data/imdb-train.jsonl; prints a JSON line for each generation
+sentiment_trl.py WORK SEED     trains on WORK/data/imdb-train.jsonl; prints a JSON line for each generation
 
 Models, adapters and the numbers of steps and completions are those of the recipe.
 TRL has one learning rate for policy and critic; it is constant here, and the KL coefficient is 0.1.
@@ -57,7 +57,8 @@ def adapter() -> Any:
     return LoraConfig(r=16, lora_alpha=32, target_modules=["c_attn", "c_proj", "c_fc"], fan_in_fan_out=True)
 
 
-def main(work: Path) -> None:
+def main(work: Path, seed: int) -> None:
+    torch.manual_seed(seed)
     tokenizer = AutoTokenizer.from_pretrained(POLICY, padding_side="left")
     tokenizer.pad_token = tokenizer.convert_ids_to_tokens(188)  # the byte 0, which the model does not write
     lines = (work / "data/imdb-train.jsonl").read_text(encoding="utf-8").split("\n")
@@ -69,6 +70,7 @@ def main(work: Path) -> None:
     critic.score.requires_grad_(True)
     settings = PPOConfig(
         output_dir=str(work / "runs/trl"),
+        seed=seed,
         total_episodes=512,
         per_device_train_batch_size=16,
         gradient_accumulation_steps=2,
@@ -103,4 +105,4 @@ def main(work: Path) -> None:
 
 
 if __name__ == "__main__":
-    main(Path(sys.argv[1]))
+    main(Path(sys.argv[1]), int(sys.argv[2]))

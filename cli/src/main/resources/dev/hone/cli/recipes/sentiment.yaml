@@ -23,7 +23,7 @@ stages:
     adam_beta1: 0.5               # less momentum, so that the last batches of a short run count
     lr_scheduler_type: warmup_stable_decay
     lr_scheduler_kwargs: {num_decay_steps: 0.625} # a share of the steps
-    kl_coef: 0.06                 # lower values give more reward and stranger text
+    kl_coef: 0.12                 # lower values give more reward and stranger text
     logging_steps: 2
   - command: evaluate             # beside the model before training
     data: stanfordnlp/imdb:plain_text/test(size=128)
