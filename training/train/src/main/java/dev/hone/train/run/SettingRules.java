@@ -118,7 +118,7 @@ final class SettingRules {
     private void demonstrations() {
         switch (data.answers()) {
             case STRUCTURED -> {
-                epochs(1, batch(), toSee(Math.max(200, 800 * Math.min(1, WIDTH / model.width())), 12));
+                epochs(1, batch(), toSee(Math.clamp(1200 * Math.pow(WIDTH / model.width(), 1.5), 200, 1200), 12));
                 holdOut(500);
                 // Exact answers still rise when the held-out loss has stopped falling.
                 chosen.put("load_best_model_at_end", "false");
