@@ -34,6 +34,13 @@ class SettingRulesTest {
     }
 
     @Test
+    void aSmallModelSeesCallsMoreOften() {
+        assertThat(choose(SMALL, 200, Answers.STRUCTURED, Map.of())).containsEntry("num_train_epochs", "6");
+        assertThat(choose(model(1.7e9, 2048, 24), 100, Answers.STRUCTURED, Map.of()))
+                .containsEntry("num_train_epochs", "2");
+    }
+
+    @Test
     void theMemoryDecidesWhichWeightsTrain() {
         assertThat(choose(model(7e9, 4096, 200), 60_000, Answers.LONG, Map.of())).doesNotContainKey("train_mode");
         assertThat(choose(model(7e9, 4096, 24), 60_000, Answers.LONG, Map.of())).containsEntry("train_mode", "lora");
