@@ -254,6 +254,6 @@ public abstract class OnlineRecipe<M extends Model> implements Recipe<M> {
 
     /** Measures the rewards of new completions, for the verdict. */
     Supplier<TaskProbe> probe(Sources sources, Decoder policy) {
-        return () -> new RewardProbe(sources.training(), policy, text);
+        return () -> new RewardProbe(sources.training(), policy, text, online.samples());
     }
 }

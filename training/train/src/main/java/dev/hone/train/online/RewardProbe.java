@@ -40,12 +40,17 @@ final class RewardProbe implements TaskProbe {
     private final boolean heldOut;
     private final List<PromptRow> prompts;
     private final double promptTokens;
+    /** The completions of a prompt share its tokens in training. */
+    private final double trainedPromptTokens;
     private final int limit;
     /** The first measurement decides how many completions fit. */
     private final List<List<PromptRow>> rounds = new ArrayList<>();
 
-    /** @param training gives the rewards and the sampling; this probe works without the other ranks */
-    RewardProbe(RolloutCollector training, Decoder policy, PromptText text) {
+    /**
+     * @param training gives the rewards and the sampling; this probe works without the other ranks
+     * @param samples completions per prompt in training
+     */
+    RewardProbe(RolloutCollector training, Decoder policy, PromptText text, int samples) {
         this.collector = new RolloutCollector(
                 new LocalSource(policy, model -> RolloutEngine.builder(model).text(text.words()), Collective.ALONE),
                 training.sampling(), training.episodes(), training.functions(), Collective.ALONE,
@@ -54,10 +59,11 @@ final class RewardProbe implements TaskProbe {
         List<PromptRow> all = heldOut ? text.evaluation() : text.training();
         this.prompts = IntStream.of(CheckBudget.draw(all.size())).mapToObj(all::get).toList();
         this.promptTokens = prompts.stream().mapToInt(row -> row.ids().length).average().orElse(1);
+        this.trainedPromptTokens = promptTokens / samples;
         this.limit = training.sampling().settings().maxCompletionLength();
     }
 
-    @Override public double trainedTokens() { return promptTokens + limit / 2.0; }
+    @Override public double trainedTokens() { return trainedPromptTokens + limit / 2.0; }
 
     @Override public Supplier<Measurement> open(CheckBudget budget) {
         if (!heldOut && collector.episodes().filter(each -> !each.source().isRepeatable()).isPresent()) {
@@ -87,7 +93,7 @@ final class RewardProbe implements TaskProbe {
                 done.stream().mapToInt(group -> group.rollouts().getFirst().completionIds().length).average()
                         .orElse(limit));
         int fitting = Math.min(MOST_PER_PROMPT * prompts.size(),
-                budget.rows(promptTokens + length, promptTokens + CheckBudget.GENERATED * length));
+                budget.rows(trainedPromptTokens + length, promptTokens + CheckBudget.GENERATED * length));
         int more = Math.min(TOGETHER, fitting - done.size());
         if (more < CheckBudget.LEAST_ROWS && !done.isEmpty()) { return false; }
         return rounds.add(IntStream.range(done.size(), done.size() + Math.max(more, CheckBudget.LEAST_ROWS))
