@@ -1,6 +1,6 @@
 """The recipe `sentiment` with TRL's PPO, for the comparison in docs/recipes.md. TRL 1.12 is the last version with it.
 
-sentiment_trl.py WORK SEED     trains on WORK/data/imdb-train.jsonl; prints a JSON line for each generation
+sentiment_trl.py WORK [SEED]   trains on WORK/data/imdb-train.jsonl; prints a JSON line for each generation
 
 Models, adapters and the numbers of steps and completions are those of the recipe.
 TRL has one learning rate for policy and critic; it is constant here, and the KL coefficient is 0.1.
@@ -105,4 +105,4 @@ def main(work: Path, seed: int) -> None:
 
 
 if __name__ == "__main__":
-    main(Path(sys.argv[1]), int(sys.argv[2]))
+    main(Path(sys.argv[1]), int(sys.argv[2]) if len(sys.argv) > 2 else 42)
