@@ -46,13 +46,7 @@ public final class Distributions {
     }
 
     /** The two-sided p value for this number of heads in fair coin tosses. */
-    static double fairCoin(int heads, int throwsOfIt) {
-        double sum = 0;
-        double term = -throwsOfIt * Math.log(2);
-        for (int k = 0; k <= Math.min(heads, throwsOfIt - heads); k++) {
-            sum += Math.exp(term);
-            term += Math.log(throwsOfIt - k) - Math.log(k + 1);
-        }
-        return Math.min(1, 2 * sum);
+    static double fairCoin(int heads, int tosses) {
+        return Math.min(1, 2 * atLeast(Math.max(heads, tosses - heads), tosses, 0.5));
     }
 }
