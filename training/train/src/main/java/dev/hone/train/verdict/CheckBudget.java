@@ -27,6 +27,9 @@ public record CheckBudget(double floor, double runRows, double passes, double sh
 
     public CheckBudget times(double factor) { return new CheckBudget(floor, runRows, passes, share * factor, guard); }
 
+    /** The budget that remains after {@code spent} tokens; {@code trained} is as in {@link #tokens}. */
+    CheckBudget after(double trained, double spent) { return times(1 - spent / tokens(trained)); }
+
     /** @param trained tokens that the run computes for a row */
     public double tokens(double trained) { return share * Math.max(floor, RUN_SHARE * runRows * passes * trained); }
 

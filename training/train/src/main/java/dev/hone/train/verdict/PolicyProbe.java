@@ -62,7 +62,7 @@ public final class PolicyProbe implements TaskProbe {
                 ? Math.max(REPLIES, settings.run().samples())
                 : Integer.MAX_VALUE;
         int replies = Math.min(wanted, budget.times(0.45).rows(rows.trained(), questions.cost(limit)));
-        CheckBudget rest = budget.times(1 - replies * questions.cost(limit) / budget.tokens(rows.trained()));
+        CheckBudget rest = budget.after(rows.trained(), replies * questions.cost(limit));
         List<Example> read = rows.first(rest.requireRows(rows.trained(), rows.cost(policy)));
         Runnable guard = budget.guard();
         return () -> new Measurement(rows.kind() == DataKind.DEMONSTRATIONS ? Metric.LOSS : Metric.PREFERENCE,
@@ -75,7 +75,7 @@ public final class PolicyProbe implements TaskProbe {
         double cost = rows.cost(policy);
         List<Example> read = rows.first(Math.max(budget.times(0.12).rows(rows.trained(), cost),
                 Math.min(LOSS_ROWS, budget.times(0.25).rows(rows.trained(), cost))));
-        int count = budget.times(1 - read.size() * cost / budget.tokens(rows.trained()))
+        int count = budget.after(rows.trained(), read.size() * cost)
                 .requireRows(rows.trained(), questions.cost(SHORT_LIMIT));
         return () -> {
             double[] losses = losses(read, budget.guard());
