@@ -121,12 +121,12 @@ public abstract class OnlineBuilder<B extends OnlineBuilder<B, T>, T> extends Tr
     }
 
     @Override final Jobs jobs(Inputs.Files files) {
-        List<NamedReward> ownRewards = rewards.stream().map(reward -> reward.to(files)).toList();
-        List<NamedReward> ownCosts = costs.stream().map(cost -> cost.to(files)).toList();
+        List<NamedReward> allRewards = rewards.stream().map(reward -> reward.to(files)).toList();
+        List<NamedReward> allCosts = costs.stream().map(cost -> cost.to(files)).toList();
         EnvironmentFactory factory = environments == null ? null : environments.to(files);
         return (settings, context) -> Recipes.job(settings, factory == null
                 ? context
                 : context.with(new EpisodePlayer(factory, settings.own(RolloutSettings.Environment.class).limits())),
-                ownRewards, ownCosts);
+                allRewards, allCosts);
     }
 }

@@ -131,8 +131,8 @@ final class BuilderSources {
         boolean online = entry.kind().isOnline();
         String self = name + (online ? "<T>" : "");
         String base = online ? "OnlineBuilder" : "OfflineBuilder";
-        List<Class<? extends Record>> own = Methods.settings(entry);
-        String implemented = interfaces(own.stream().filter(type -> !ONLINE.contains(type)).toList(), self);
+        List<Class<? extends Record>> methodTypes = Methods.settings(entry);
+        String implemented = interfaces(methodTypes.stream().filter(type -> !ONLINE.contains(type)).toList(), self);
         StringBuilder text = new StringBuilder(
                 "\n" + doc("    ", "The settings of {@code hone " + entry.name() + "}."));
         text.append(wrap("    ", "public static final class " + self + " extends " + base + "<" + self
@@ -145,12 +145,12 @@ final class BuilderSources {
                             + "<? extends U> rows, Function<? super U, String> prompt)",
                             "return prompts(RowSource.<U>of(rows), prompt);"));
         }
-        if (own.contains(CostSettings.class)) {
+        if (methodTypes.contains(CostSettings.class)) {
             text.append(doc(MEMBER, "Adds a cost of your own; above 0 means unsafe.")).append(method(MEMBER,
                     "public " + self + " cost(String name, RowReward<? super T> cost)", "return addCost(name, cost);"));
         }
         Map<String, String> help = Descriptions.byKey(Methods.reader(entry));
-        for (Key usual : JobSettings.types(own).stream().flatMap(type -> keys(type).stream()).toList()) {
+        for (Key usual : JobSettings.types(methodTypes).stream().flatMap(type -> keys(type).stream()).toList()) {
             Key key = new Key(usual.name(), usual.component(), help.get(usual.name()));
             if (!key.equals(usual)) { // the method has another default
                 text.append(setters("@Override public " + self, key.component().getName(), key, "with"));

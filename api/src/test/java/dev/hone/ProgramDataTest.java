@@ -80,9 +80,9 @@ class ProgramDataTest {
                 .evalPrompts(orders.subList(6, 8)).history(order -> List.of(Message.system("Be brief.")))
                 .column("context", Order::item).reward((order, reply) -> {
                     seen.add(order);
-                    boolean own = reply.input().messages()
+                    boolean sameMessages = reply.input().messages()
                             .equals(List.of(Message.system("Be brief."), Message.user(order.question())));
-                    return own && order.item().equals(reply.input().facts().get("context")) ? 1 : 0;
+                    return sameMessages && order.item().equals(reply.input().facts().get("context")) ? 1 : 0;
                 }).reward("short", 0.1, (order, reply) -> -reply.text().length()).loadBestModelAtEnd(false);
         Trained whole = grpo.apply("whole").run();
         assertThat(seen).containsExactlyInAnyOrderElementsOf(orders).allMatch(order -> order == orders.get(order.id()));

@@ -38,13 +38,13 @@ public final class KernelBench {
     private KernelBench(DType dtype) { this.dtype = dtype; }
 
     private static Map<String, List<String>> ways() {
-        Map<String, List<String>> ways = new LinkedHashMap<>();
-        ways.put("libtorch", List.of());
+        Map<String, List<String>> variants = new LinkedHashMap<>();
+        variants.put("libtorch", List.of());
         for (int bits : new int[]{128, 256, 512}) {
-            ways.put(bits + " bits",
+            variants.put(bits + " bits",
                     List.of("--add-modules=jdk.incubator.vector", "-XX:MaxVectorSize=" + bits / Byte.SIZE));
         }
-        return ways;
+        return variants;
     }
 
     public static void main(String[] args) throws IOException, InterruptedException {
@@ -56,10 +56,10 @@ public final class KernelBench {
         }
         Map<String, Map<String, List<Double>>> all = new LinkedHashMap<>();
         for (int round = 0; round < Integer.parseInt(args[0]); round++) {
-            for (Map.Entry<String, List<String>> way : WAYS.entrySet()) {
-                measured(way.getValue(), name).forEach((kernel, time) -> all
+            for (Map.Entry<String, List<String>> variant : WAYS.entrySet()) {
+                measured(variant.getValue(), name).forEach((kernel, time) -> all
                         .computeIfAbsent(kernel, none -> new LinkedHashMap<>())
-                        .computeIfAbsent(way.getKey(), none -> new ArrayList<>()).add(time));
+                        .computeIfAbsent(variant.getKey(), none -> new ArrayList<>()).add(time));
             }
         }
         System.out.println("| " + name + ", ms | " + String.join(" | ", WAYS.keySet()) + " |");
@@ -74,10 +74,12 @@ public final class KernelBench {
 
     private static Map<String, Double> measured(List<String> options, String dtype) throws IOException,
             InterruptedException {
-        List<String> own = ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+        List<String> jvmOptions = ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
                 .filter(option -> !option.contains("incubator")).toList();
-        List<String> command = Stream.of(List.of(ProcessHandle.current().info().command().orElse("java")), own, options,
-                List.of("-cp", System.getProperty("java.class.path"), KernelBench.class.getName(), "measure", dtype))
+        List<String> command = Stream
+                .of(List.of(ProcessHandle.current().info().command().orElse("java")), jvmOptions, options,
+                        List.of("-cp", System.getProperty("java.class.path"), KernelBench.class.getName(), "measure",
+                                dtype))
                 .flatMap(List::stream).toList();
         Process process = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start();
         Map<String, Double> times = new LinkedHashMap<>();

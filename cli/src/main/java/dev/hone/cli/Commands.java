@@ -39,15 +39,15 @@ public record Commands(List<Command> all) {
     public String help() {
         Map<String, String> summaries = new LinkedHashMap<>();
         all.forEach(command -> summaries.put(command.name(), command.manual().summary()));
-        Manual own = Manual.of("help", "help", Optional.empty());
-        summaries.put("help", own.summary());
+        Manual helpManual = Manual.of("help", "help", Optional.empty());
+        summaries.put("help", helpManual.summary());
         summaries.put("version", "print the version");
         Map<String, List<String>> sections = new LinkedHashMap<>(Manual.sections());
         List<String> others = new ArrayList<>(summaries.keySet());
         sections.values().forEach(others::removeAll);
         sections.put("Other", others);
         int width = summaries.keySet().stream().mapToInt(String::length).max().orElse(0);
-        return own.purpose().replace("{commands}\n", sections.entrySet().stream()
+        return helpManual.purpose().replace("{commands}\n", sections.entrySet().stream()
                 .map(section -> section.getKey() + ":\n" + section.getValue().stream().filter(summaries::containsKey)
                         .map(name -> "  " + name + " ".repeat(width + 2 - name.length()) + summaries.get(name) + "\n")
                         .collect(Collectors.joining()))

@@ -42,17 +42,17 @@ public record Route(String method, String path, String contentType, long mostByt
 
     /** Returns the path variables if the path matches this route. */
     Optional<Map<String, String>> match(List<String> parts) {
-        List<String> own = Paths.parts(path.replace("{", "").replace("}", ""));
+        List<String> pattern = Paths.parts(path.replace("{", "").replace("}", ""));
         List<String> written = Arrays.stream(path.split("/")).filter(part -> !part.isEmpty()).toList();
         boolean rest = path.endsWith("...}");
-        if (rest ? parts.size() < own.size() : parts.size() != own.size()) { return Optional.empty(); }
+        if (rest ? parts.size() < pattern.size() : parts.size() != pattern.size()) { return Optional.empty(); }
         Map<String, String> found = new HashMap<>();
-        for (int i = 0; i < own.size(); i++) {
-            boolean last = rest && i == own.size() - 1;
+        for (int i = 0; i < pattern.size(); i++) {
+            boolean last = rest && i == pattern.size() - 1;
             if (written.get(i).startsWith("{")) {
-                found.put(own.get(i).replace("...", ""),
+                found.put(pattern.get(i).replace("...", ""),
                         last ? String.join("/", parts.subList(i, parts.size())) : parts.get(i));
-            } else if (!own.get(i).equals(parts.get(i))) { return Optional.empty(); }
+            } else if (!pattern.get(i).equals(parts.get(i))) { return Optional.empty(); }
         }
         return Optional.of(found);
     }

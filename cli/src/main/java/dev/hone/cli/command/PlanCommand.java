@@ -22,18 +22,18 @@ public final class PlanCommand extends Command {
 
     /** {@code --devices 8…1024} is {@code --devices 8 --max_devices 1024}. */
     @Override public List<String> own(List<String> words) {
-        List<String> own = new ArrayList<>();
+        List<String> kept = new ArrayList<>();
         for (String word : words) {
             Matcher range = RANGE.matcher(word.replaceFirst("^--devices=", ""));
             boolean flag = word.startsWith("--devices=");
-            if (range.matches() && (flag || !own.isEmpty() && own.getLast().equals("--devices"))) {
-                own.addAll(List.of(flag ? "--devices=" + range.group(1) : range.group(1), "--max_devices",
+            if (range.matches() && (flag || !kept.isEmpty() && kept.getLast().equals("--devices"))) {
+                kept.addAll(List.of(flag ? "--devices=" + range.group(1) : range.group(1), "--max_devices",
                         range.group(2)));
             } else {
-                own.add(word);
+                kept.add(word);
             }
         }
-        return own;
+        return kept;
     }
 
     @Override public int run(Call call, Terminal terminal) {

@@ -115,9 +115,9 @@ final class RewardRun {
             List<double[]> scores = scorer.score(rows.examples().subList(from, to).stream()
                     .flatMap(row -> IntStream.range(0, sequences).mapToObj(row::sequence)).toList());
             for (int row = from; row < to; row++) {
-                List<double[]> own = scores.subList((row - from) * sequences, (row - from + 1) * sequences);
-                for (double[] score : own) { requireFinite(score, rows.origins().get(row)); }
-                results.accept(row, own);
+                List<double[]> rowScores = scores.subList((row - from) * sequences, (row - from + 1) * sequences);
+                for (double[] score : rowScores) { requireFinite(score, rows.origins().get(row)); }
+                results.accept(row, rowScores);
             }
         }
     }

@@ -67,10 +67,10 @@ public final class BoardCommand extends Command {
     private static LocalModel open(Path named, Board board, Call call, Terminal terminal) {
         Path folder = GgufFolder.of(Hub.model(named.toString()));
         Function<Path, ModelText> texts = each -> {
-            ModelText own = ModelText.open(each, "");
-            return own.template().isPresent()
-                    ? own
-                    : board.trainedTemplate(named).map(file -> ModelText.open(each, file.toString())).orElse(own);
+            ModelText modelText = ModelText.open(each, "");
+            return modelText.template().isPresent()
+                    ? modelText
+                    : board.trainedTemplate(named).map(file -> ModelText.open(each, file.toString())).orElse(modelText);
         };
         return LocalModel.open(folder, () -> LoadedModel.open(call.get(ComputeSettings.class).of(folder),
                 call.get(WeightSettings.class), "", terminal::note).model(), texts, QUEUE);

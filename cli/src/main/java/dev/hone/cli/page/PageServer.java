@@ -19,13 +19,13 @@ final class PageServer {
      * @return the exit code
      */
     static int serve(String name, ServerSettings settings, List<Route> routes, Terminal terminal) {
-        Optional<String> own = settings.key(System.getenv());
-        String key = own.orElseGet(PageServer::random);
+        Optional<String> configured = settings.key(System.getenv());
+        String key = configured.orElseGet(PageServer::random);
         try (Interrupts interrupts = Interrupts.listen(_ -> {});
                 WebServer server = WebServer.start(settings, Optional.of(key), routes, terminal::note)) {
             terminal.note(name + ": " + server.loginUrl());
             terminal.note("The link works once. Other browsers open " + server.url() + " and enter "
-                    + (own.isPresent() ? "the key of " + settings.apiKeyEnv() : "the key " + key) + ".");
+                    + (configured.isPresent() ? "the key of " + settings.apiKeyEnv() : "the key " + key) + ".");
             while (!interrupts.requested()) { Thread.sleep(LOOK); }
             return interrupts.exitCode().orElse(0);
         } catch (InterruptedException stopped) {

@@ -22,16 +22,16 @@ final class Overrides {
     /**
      * Separates the arguments of a command from the flags for the stages.
      *
-     * @param own whether to return the former or the latter
+     * @param ofCommand whether to return the former or the latter
      */
-    static List<String> select(List<String> words, ConfigReader command, boolean own) {
+    static List<String> select(List<String> words, ConfigReader command, boolean ofCommand) {
         List<String> selected = new ArrayList<>();
         boolean known = true;
         for (String word : words) {
             if (word.startsWith("--")) {
                 known = command.keys().contains(word.substring(2).replaceFirst("(?s)=.*", "").replace('-', '_'));
             }
-            if (known == own) { selected.add(word); }
+            if (known == ofCommand) { selected.add(word); }
         }
         return selected;
     }

@@ -31,11 +31,12 @@ final class StageLaunch {
         Results.replace(file, settings); // JSON is YAML
 
         Command launch = commands.require("launch");
-        List<String> own = List.of("--devices", Integer.toString(devices));
-        List<String> words = Stream.of(List.of(launch.name()), own, List.of(stage.command().name(), file.toString()))
+        List<String> deviceFlag = List.of("--devices", Integer.toString(devices));
+        List<String> words = Stream
+                .of(List.of(launch.name()), deviceFlag, List.of(stage.command().name(), file.toString()))
                 .flatMap(List::stream).toList();
         int code = Heartbeat.pausedDuring(terminal,
-                () -> launch.run(new Command.Call(launch.reader().parse(own), words, commands), terminal));
+                () -> launch.run(new Command.Call(launch.reader().parse(deviceFlag), words, commands), terminal));
         if (code != 0 && code <= SIGNALLED) {
             throw new FailedException(
                     "the stage " + stage.name() + " has ended with exit code " + code + " (see above)");

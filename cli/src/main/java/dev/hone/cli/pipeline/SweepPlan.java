@@ -41,10 +41,10 @@ record SweepPlan(SweepCommand.Settings settings, Section base, RunSettings run,
     /** @throws ConfigException with the mistakes of all trials, before the first one runs */
     static SweepPlan read(Command.Call call, Terminal terminal) {
         List<String> words = call.words().subList(1, call.words().size());
-        ConfigReader own = ConfigReader.of(SweepCommand.Settings.class);
+        ConfigReader sweepReader = ConfigReader.of(SweepCommand.Settings.class);
         Optional<String> first = words.stream().findFirst().filter(word -> !word.matches("-.*|.*\\.ya?ml"));
         List<String> rest = words.subList(first.isPresent() ? 1 : 0, words.size());
-        String name = first.or(() -> own.given(rest, List.of("config")).text(COMMAND))
+        String name = first.or(() -> sweepReader.given(rest, List.of("config")).text(COMMAND))
                 .orElseThrow(() -> new ConfigException(new Problem("sweep", "no method", "a command that trains", "",
                         "For example: hone sweep sft --model …, or command: sft in the file.")));
         if (!(call.commands().require(name).meant(rest, call.commands(),
@@ -56,8 +56,8 @@ record SweepPlan(SweepCommand.Settings settings, Section base, RunSettings run,
         ConfigReader reader = Methods
                 .reader(Stream.concat(method.settings().stream(), Stream.of(SweepCommand.Settings.class)).toList());
         Section given = reader.given(rest, method.bare(rest)).without(COMMAND);
-        SweepCommand.Settings settings = own.pick(given).get(SweepCommand.Settings.class);
-        Section base = given.without(own.keys().toArray(String[]::new));
+        SweepCommand.Settings settings = sweepReader.pick(given).get(SweepCommand.Settings.class);
+        Section base = given.without(sweepReader.keys().toArray(String[]::new));
         if (base.keys().contains(STOP_AT)) {
             throw new ConfigException(base.problem(STOP_AT, "nothing", "The sweep sets this value: see"
                     + " reduction_factor."));

@@ -213,10 +213,12 @@ class GenerateCommandTest {
                 .read(List.of(pairs.toString()), ReadOptions.defaults().withKind(DataKind.PREFERENCES))
                 .samples();
         assertThat(read).isNotEmpty().allSatisfy(pair -> {
-            List<String> own = all.stream().filter(row -> row.get("prompt").stringValue().equals(pair.prompt().text()))
+            List<String> completions = all.stream()
+                    .filter(row -> row.get("prompt").stringValue().equals(pair.prompt().text()))
                     .map(row -> row.get("completion").stringValue()).sorted(Comparator.comparingInt(String::length))
                     .toList();
-            assertThat(pair.answers()).extracting(Passage::text).containsExactly(own.getLast(), own.getFirst());
+            assertThat(pair.answers()).extracting(Passage::text).containsExactly(completions.getLast(),
+                    completions.getFirst());
         });
         Cli trained = Cli.model("dpo", "--data", pairs.toString(), "--out", folder.resolve("run").toString(),
                 "--chat_template", template, "--max_steps", "1", "--samples", "0");

@@ -80,9 +80,10 @@ class NewCommandTest {
     }
 
     @Test
-    void theColumnOfTheTextsCanBeNamed(@TempDir Path own) throws IOException {
-        Path rows = Files.writeString(own.resolve("rows.csv"), "Nummer;Inhalt\n1;the boat is late\n2;the net is wet\n");
-        Cli made = Cli.run("new", "--out", own.resolve("model").toString(), "--tokenizer_data", rows.toString(),
+    void theColumnOfTheTextsCanBeNamed(@TempDir Path temporary) throws IOException {
+        Path rows = Files.writeString(temporary.resolve("rows.csv"),
+                "Nummer;Inhalt\n1;the boat is late\n2;the net is wet\n");
+        Cli made = Cli.run("new", "--out", temporary.resolve("model").toString(), "--tokenizer_data", rows.toString(),
                 "--dataset_text_field", "Inhalt", "--vocab_size", "261", "--hidden_size", "32", "--num_hidden_layers",
                 "1",
                 "--num_attention_heads", "2");

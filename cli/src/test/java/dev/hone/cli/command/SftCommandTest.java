@@ -91,10 +91,10 @@ class SftCommandTest {
     void aRunDoesNotWriteOverTheModelThatItReads() throws IOException {
         assertThat(sft().code()).isZero();
         byte[] before = Files.readAllBytes(out.resolve("model/model.safetensors"));
-        Cli own = Cli.run("sft", "--model", out.resolve("model").toString(), "--data", data.toString(), "--out",
+        Cli overwriting = Cli.run("sft", "--model", out.resolve("model").toString(), "--data", data.toString(), "--out",
                 out.toString(), "--overwrite");
-        assertThat(own.code()).isEqualTo(2);
-        assertThat(own.err()).contains("model: found", "another --out");
+        assertThat(overwriting.code()).isEqualTo(2);
+        assertThat(overwriting.err()).contains("model: found", "another --out");
         assertThat(out.resolve("model/model.safetensors")).hasBinaryContent(before);
         Cli score = Cli.model("score", "--data", data.toString(), "--out", data.toString());
         assertThat(score.code()).isEqualTo(2);

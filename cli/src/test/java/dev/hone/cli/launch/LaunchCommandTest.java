@@ -38,9 +38,9 @@ class LaunchCommandTest {
         return words;
     }
 
-    private HoneProcess launch(List<String> training, String... own) throws IOException {
+    private HoneProcess launch(List<String> training, String... flags) throws IOException {
         List<String> words = new ArrayList<>(List.of("launch", "--devices", "2"));
-        words.addAll(List.of(own));
+        words.addAll(List.of(flags));
         words.addAll(training);
         return HoneProcess.start(List.of(), folder.resolve("log"), words);
     }

@@ -213,8 +213,8 @@ class DocCommandsTest {
         if (line.matches("serve --model runs/\\S+")) { return served(words); }
         if (NOT_RUN.containsKey(command.manual().name()) || words.contains("--teacher_url") // where nobody answers
                 || line.contains("language=python")) { // which this machine may lack
-            List<String> own = words.subList(1, words.size());
-            return reader.parse(command.own(own), command.bare(own)).toMap().isEmpty() ? "no settings" : "";
+            List<String> arguments = words.subList(1, words.size());
+            return reader.parse(command.own(arguments), command.bare(arguments)).toMap().isEmpty() ? "no settings" : "";
         }
         if (all.getFirst().equals("launch") && given.getFirst().equals("sft")) { // LaunchCommandTest starts its ranks
             ConfigReader.of(Main.COMMANDS.require("launch").settings()).parse(all.subList(1, before));
@@ -260,8 +260,8 @@ class DocCommandsTest {
         if (NAME.matcher(word).matches() || !FILE.matcher(word).matches() && !Files.exists(folder.resolve(word))) {
             return word;
         }
-        Path own = Clone.root().resolve(word);
-        return (Files.exists(own) ? own : folder.resolve(word)).toString();
+        Path inClone = Clone.root().resolve(word);
+        return (Files.exists(inClone) ? inClone : folder.resolve(word)).toString();
     }
 
     private void prepare(String page) throws IOException {

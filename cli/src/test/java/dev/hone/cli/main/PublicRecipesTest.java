@@ -76,12 +76,12 @@ class PublicRecipesTest {
         assertThat(folder.resolve("mine.yaml")).content().doesNotContain("a-secret");
     }
 
-    private static Map<String, Object> with(Map<String, Object> own) {
-        Map<String, Object> all = new LinkedHashMap<>(own);
+    private static Map<String, Object> with(Map<String, Object> changes) {
+        Map<String, Object> all = new LinkedHashMap<>(changes);
         Stream.of(Map.entry("model", List.of("model_name_or_path", "sft_model_path")),
                 Map.entry("data", List.of("dataset_name", "dataset_mixture", "dataset_mixer", "datasets")),
                 Map.entry("out", List.of("output_dir")))
-                .filter(key -> key.getValue().stream().noneMatch(own::containsKey))
+                .filter(key -> key.getValue().stream().noneMatch(changes::containsKey))
                 .forEach(key -> all.putIfAbsent(key.getKey(), key.getKey().substring(0, 1)));
         return all;
     }

@@ -35,11 +35,11 @@ final class Binder {
         }
         source.stream().filter(raw -> keys.find(raw.name()).isEmpty()).forEach(raw -> written.put(raw.name(), raw));
         Map<KeySpec, List<Raw>> known = new LinkedHashMap<>();
-        Dialect.Translation own = dialect.interpret(source, keys, given);
-        problems.addAll(own.refused());
-        notes.addAll(own.notes());
-        later.addAll(own.later());
-        for (Raw raw : own.raws()) {
+        Dialect.Translation translation = dialect.interpret(source, keys, given);
+        problems.addAll(translation.refused());
+        notes.addAll(translation.notes());
+        later.addAll(translation.later());
+        for (Raw raw : translation.raws()) {
             keys.find(raw.name()).ifPresentOrElse(key -> known.computeIfAbsent(key, k -> new ArrayList<>()).add(raw),
                     () -> problems.add(unknown(raw)));
         }
@@ -142,7 +142,8 @@ final class Binder {
         List<Value> others = new ArrayList<>(known.getOrDefault(false, List.of()));
         if (others.isEmpty()) { return; }
         String receiver = key.setting().others();
-        Optional.ofNullable(given.get(receiver)).ifPresent(own -> others.addAll(ValueType.entries(own.value(), "")));
+        Optional.ofNullable(given.get(receiver))
+                .ifPresent(earlier -> others.addAll(ValueType.entries(earlier.value(), "")));
         given.put(key.name(), new Raw(key.name(), new Value.Items(known.getOrDefault(true, List.of())), raw.where()));
         given.put(receiver, new Raw(receiver, new Value.Items(others), raw.where()));
     }
@@ -187,8 +188,8 @@ final class Binder {
         List<String> words = List.of(message.split("[^A-Za-z0-9_]+"));
         List<KeySpec> mentioned = group.keys().stream()
                 .filter(key -> words.contains(key.name()) || words.contains(key.component().getName())).toList();
-        List<KeySpec> own = group.keys().stream().filter(key -> given.containsKey(key.name())).toList();
-        List<KeySpec> blamed = !mentioned.isEmpty() ? mentioned : !own.isEmpty() ? own : group.keys();
+        List<KeySpec> givenKeys = group.keys().stream().filter(key -> given.containsKey(key.name())).toList();
+        List<KeySpec> blamed = !mentioned.isEmpty() ? mentioned : !givenKeys.isEmpty() ? givenKeys : group.keys();
         return new Problem(listed(blamed, KeySpec::name),
                 listed(blamed, key -> key.name() + " = " + Show.value(value(key))), "compatible values",
                 listed(blamed, this::where), message.endsWith(".") ? message : message + ".");

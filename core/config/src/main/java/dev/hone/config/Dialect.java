@@ -100,10 +100,10 @@ public final class Dialect {
     /** The other tool's defaults, under its own keys. */
     Map<String, Object> defaults(String command) {
         Map<String, Object> all = parsed.computeIfAbsent(yaml, Dialect::parse).getOrDefault("_defaults", Map.of());
-        Map<String, Object> own = new LinkedHashMap<>();
+        Map<String, Object> merged = new LinkedHashMap<>();
         Stream.of("all", command).map(all::get).filter(Map.class::isInstance)
-                .forEach(values -> ((Map<?, ?>) values).forEach((key, value) -> own.put(key.toString(), value)));
-        return own;
+                .forEach(values -> ((Map<?, ?>) values).forEach((key, value) -> merged.put(key.toString(), value)));
+        return merged;
     }
 
     /** Whether two names are synonyms, such as an old and a new name. */
@@ -119,14 +119,14 @@ public final class Dialect {
 
     /** Replaces sections by separate keys, and {@code no_x} by x: false. */
     private void flatten(Raw raw, Predicate<String> here, Consumer<Raw> flat) {
-        boolean own = here.test(raw.name());
-        if (!own && raw.value() instanceof Value.Entries section && !knows(raw.name()) && opens(raw.name())) {
+        boolean isSetting = here.test(raw.name());
+        if (!isSetting && raw.value() instanceof Value.Entries section && !knows(raw.name()) && opens(raw.name())) {
             section.values().forEach((name, value) -> flatten(
                     new Raw(raw.name() + "." + name, value, section.places().getOrDefault(name, raw.where())), here,
                     flat));
             return;
         }
-        if (!own && values(raw.name()).get("rows") instanceof Map<?, ?> rows
+        if (!isSetting && values(raw.name()).get("rows") instanceof Map<?, ?> rows
                 && raw.value() instanceof Value.Items(List<Value> items)) {
             List<String> texts = rows.values().stream()
                     .flatMap(text -> text instanceof List<?> several ? several.stream() : Stream.of(text))
@@ -140,7 +140,7 @@ public final class Dialect {
                     }));
         }
         String positive = raw.name().startsWith("no_") ? raw.name().substring("no_".length()) : "";
-        boolean negated = !own && !knows(raw.name()) && text(raw.value()).equalsIgnoreCase("true")
+        boolean negated = !isSetting && !knows(raw.name()) && text(raw.value()).equalsIgnoreCase("true")
                 && (knows(positive) || here.test(positive));
         flat.accept(negated ? new Raw(positive, Value.loose("false"), raw.where()) : raw);
     }
@@ -197,9 +197,9 @@ public final class Dialect {
             }
         }
         result.raws.removeIf(raw -> changed.stream().anyMatch(key -> keys.find(key).equals(keys.find(raw.name()))));
-        Set<Optional<KeySpec>> own = result.raws.stream().filter(raw -> !(raw.value() instanceof Value.Nothing))
+        Set<Optional<KeySpec>> setKeys = result.raws.stream().filter(raw -> !(raw.value() instanceof Value.Nothing))
                 .map(raw -> keys.find(raw.name())).collect(Collectors.toSet());
-        same.values().stream().filter(raw -> !own.contains(keys.find(raw.name()))).forEach(result.raws::add);
+        same.values().stream().filter(raw -> !setKeys.contains(keys.find(raw.name()))).forEach(result.raws::add);
         return result;
     }
 
@@ -268,8 +268,8 @@ public final class Dialect {
         }
 
         private List<String> value(Raw raw, Map<String, Value> part, String name) {
-            Value own = part.get(name);
-            return own != null ? texts(own) : name.isEmpty() ? texts(raw.value()) : given(name);
+            Value entry = part.get(name);
+            return entry != null ? texts(entry) : name.isEmpty() ? texts(raw.value()) : given(name);
         }
 
         /** The entries of a list of sections, or the keys and values of a section. */

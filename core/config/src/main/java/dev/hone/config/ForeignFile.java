@@ -105,11 +105,11 @@ public final class ForeignFile {
     public Converted convert(ConfigReader reader) {
         Keys keys = reader.described();
         Dialect.Translation translated = tool.dialect().translate(withDefaults(), keys);
-        Dialect.Translation own = reader.own(translated.raws());
+        Dialect.Translation translation = reader.own(translated.raws());
         List<Problem> missing = new ArrayList<>(translated.refused());
-        missing.addAll(own.refused());
+        missing.addAll(translation.refused());
         StringBuilder yaml = new StringBuilder();
-        for (Raw raw : own.raws()) {
+        for (Raw raw : translation.raws()) {
             KeySpec key = keys.find(raw.name()).orElseThrow();
             try {
                 Object read = key.read(raw);
@@ -121,7 +121,7 @@ public final class ForeignFile {
             }
         }
         Set<String> found = missing.stream().map(Problem::key).collect(Collectors.toSet());
-        reader.mistakes(own.raws()).stream().filter(problem -> found.add(problem.key())).forEach(missing::add);
+        reader.mistakes(translation.raws()).stream().filter(problem -> found.add(problem.key())).forEach(missing::add);
         return new Converted(yaml.toString(), List.copyOf(missing),
                 Stream.concat(translated.notes().stream(), translated.later().stream()).toList());
     }

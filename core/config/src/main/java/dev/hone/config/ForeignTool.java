@@ -37,11 +37,11 @@ public record ForeignTool(String name, List<String> marks, Dialect dialect) {
         List<ForeignTool> marked = here.relatives().stream()
                 .filter(tool -> unknown.stream().anyMatch(raw -> tool.marks.contains(raw.name()))).toList();
         return of(unknown.stream().map(Raw::name).toList(), marked).map(tool -> {
-            List<Raw> own = unknown.stream().filter(raw -> tool.dialect.meets(raw.name())).toList();
-            String file = own.getFirst().where().replaceFirst(":\\d+$", "");
+            List<Raw> foreign = unknown.stream().filter(raw -> tool.dialect.meets(raw.name())).toList();
+            String file = foreign.getFirst().where().replaceFirst(":\\d+$", "");
             boolean flags = file.startsWith("flag ");
-            return new Problem("config", own.size() + " keys of " + tool.name + " (" + own.stream().limit(NAMED)
-                    .map(Raw::name).collect(Collectors.joining(", ")) + (own.size() > NAMED ? ", …)" : ")"),
+            return new Problem("config", foreign.size() + " keys of " + tool.name + " (" + foreign.stream().limit(NAMED)
+                    .map(Raw::name).collect(Collectors.joining(", ")) + (foreign.size() > NAMED ? ", …)" : ")"),
                     "keys of Hone or TRL", flags ? "command line" : file,
                     flags
                             ? "Put the command into a file such as run.sh: hone config import run.sh writes its settings for"

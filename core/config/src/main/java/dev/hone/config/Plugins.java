@@ -78,8 +78,8 @@ public final class Plugins {
             for (PoolEntry entry : constants(open.pop())) {
                 if (!(entry instanceof MemberRefEntry member)) { continue; }
                 Class<?> used = load(member.owner(), plugin);
-                boolean own = maker(used).equals(maker(plugin)) && jar(used).equals(jar(plugin));
-                if (own && seen.add(used)) { open.push(used); }
+                boolean sameOrigin = maker(used).equals(maker(plugin)) && jar(used).equals(jar(plugin));
+                if (sameOrigin && seen.add(used)) { open.push(used); }
             }
         }
     }

@@ -165,23 +165,23 @@ public final class YamlFile {
 
     /** The keys of a section, including keys merged by {@code <<} that the section does not have itself. */
     private static List<NodeTuple> tuples(MappingNode mapping) {
-        List<NodeTuple> own = new ArrayList<>();
+        List<NodeTuple> direct = new ArrayList<>();
         List<NodeTuple> merged = new ArrayList<>();
         for (NodeTuple pair : mapping.getValue()) {
             if (!name(pair).equals("<<")) {
-                own.add(pair);
+                direct.add(pair);
             } else if (pair.getValueNode() instanceof MappingNode section) {
                 merged.addAll(tuples(section));
             } else if (pair.getValueNode() instanceof SequenceNode list
                     && list.getValue().stream().allMatch(MappingNode.class::isInstance)) {
                 list.getValue().forEach(section -> merged.addAll(tuples((MappingNode) section)));
             } else {
-                own.add(pair);
+                direct.add(pair);
             }
         }
-        Set<String> names = own.stream().map(YamlFile::name).collect(Collectors.toSet());
-        merged.stream().filter(pair -> names.add(name(pair))).forEach(own::add);
-        return own;
+        Set<String> names = direct.stream().map(YamlFile::name).collect(Collectors.toSet());
+        merged.stream().filter(pair -> names.add(name(pair))).forEach(direct::add);
+        return direct;
     }
 
     private List<Raw> pairs(Node root) {

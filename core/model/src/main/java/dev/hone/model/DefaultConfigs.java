@@ -50,8 +50,8 @@ public final class DefaultConfigs {
     static Optional<ObjectNode> text(ObjectNode whole) {
         String type = whole.path("model_type").asString("");
         ObjectNode text;
-        if (whole.get("text_config") instanceof ObjectNode own) {
-            text = own.deepCopy();
+        if (whole.get("text_config") instanceof ObjectNode section) {
+            text = section.deepCopy();
             boolean named = text.has("model_type") || all().has(type + "_text") || QWEN_VL.containsKey(type);
             if (!named) { return Optional.empty(); }
         } else if (QWEN_VL.containsKey(type)) { // older files have the keys of the text side at the top

@@ -112,7 +112,7 @@ public final class HubConfig {
     public ObjectNode wrapped(ObjectNode changed) {
         if (wrapper.isEmpty()) { return changed; }
         ObjectNode whole = wrapper.get().deepCopy();
-        ObjectNode text = whole.get("text_config") instanceof ObjectNode own ? own : whole;
+        ObjectNode text = whole.get("text_config") instanceof ObjectNode section ? section : whole;
         for (Map.Entry<String, JsonNode> entry : changed.properties()) {
             String key = entry.getKey();
             if (entry.getValue().equals(root.get(key))) { continue; }

@@ -210,9 +210,10 @@ public record ModelSpec(Architecture architecture, Size size, Attention attentio
         /** The attention of a part of the key heads and the query heads that share them. */
         Attention part(int which, int parts) {
             int first = keyHeads * which / parts;
-            AttentionShape own = shape().heads(first, keyHeads * (which + 1) / parts - first);
-            return new Attention(own.heads(), own.keyHeads(), headSize, bias, outputBias, headNorm, ropes, windows,
-                    interleaved, own.scores(), latent);
+            AttentionShape partShape = shape().heads(first, keyHeads * (which + 1) / parts - first);
+            return new Attention(partShape.heads(), partShape.keyHeads(), headSize, bias, outputBias, headNorm, ropes,
+                    windows,
+                    interleaved, partShape.scores(), latent);
         }
 
         /** Whether the rotary positions of a token can depend on the length of its sequence. */

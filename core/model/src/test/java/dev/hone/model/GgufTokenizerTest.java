@@ -53,14 +53,14 @@ class GgufTokenizerTest {
                 "x 1 2 3 4 5 6 7 8 9 0 and 1 2 3 4 5");
         BpeSettings settings = new BpeSettings(300, List.of("<|end|>"), Map.of("eos_token", "<|end|>"), 100, "");
         new BpeTrainer(settings).train(texts).write(folder);
-        Tokenizer own = Tokenizer.load(folder);
+        Tokenizer original = Tokenizer.load(folder);
         ObjectNode keys = GgufTokenizer.keys(folder, 300);
         assertThat(keys.path("tokenizer.ggml.tokens").valueStream().map(JsonNode::stringValue)).contains(" 5");
         Path other = folder.resolve("other");
         assertThat(other.toFile().mkdir()).isTrue();
         GgufTokenizer.write(keys, other);
         assertThat(texts)
-                .allSatisfy(text -> assertThat(Tokenizer.load(other).encode(text)).isEqualTo(own.encode(text)));
+                .allSatisfy(text -> assertThat(Tokenizer.load(other).encode(text)).isEqualTo(original.encode(text)));
     }
 
     @ParameterizedTest

@@ -39,7 +39,7 @@ public record ModelText(Path folder, Tokenizer tokenizer, Optional<ChatTemplate>
                 TrainingRecord.template(model, words.vocabulary(), template));
         return ProcessorConfig.open(model, folder, words.vocabulary(), imageProcessor)
                 .map(processor -> new ModelText(folder, new ImageTokenizer(words, processor),
-                        chat.map(own -> own.withImageMarker(processor.marker()))))
+                        chat.map(found -> found.withImageMarker(processor.marker()))))
                 .orElseGet(() -> new ModelText(folder, words, chat));
     }
 

@@ -52,9 +52,9 @@ record RankCommands(Collective ranks, int batch) {
                 .toArray());
     }
 
-    private int[] exchange(long... own) {
+    private int[] exchange(long... local) {
         try (Scope scope = Scope.open()) {
-            return LongStream.of(ranks.gather(Tensors.of(own, own.length)).toLongs()).mapToInt(Math::toIntExact)
+            return LongStream.of(ranks.gather(Tensors.of(local, local.length)).toLongs()).mapToInt(Math::toIntExact)
                     .toArray();
         }
     }

@@ -64,7 +64,9 @@ final class RemoteRun implements AutoCloseable {
         if (answer.state() == Future.State.FAILED) {
             Throwable failure = answer.exceptionNow();
             row.result().completeExceptionally(failure);
-            throw failure instanceof RuntimeException own ? own : new IllegalStateException("sampling failed", failure);
+            throw failure instanceof RuntimeException unchecked
+                    ? unchecked
+                    : new IllegalStateException("sampling failed", failure);
         }
         RemoteSampler.Tokens tokens = answer.resultNow();
         try {

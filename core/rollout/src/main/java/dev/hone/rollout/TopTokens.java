@@ -59,11 +59,11 @@ record TopTokens(int[] ids, float[] logProbs) {
                 try (Scope chunk = Scope.open()) {
                     Tensor logProbs = model.head().logits(hidden.narrow(0, first - 1L, rows)).to(DType.FLOAT32)
                             .logSoftmax(-1);
-                    float[] own = logProbs.gather(1, Tensors.indices(Arrays.copyOfRange(ids, first, first + rows))
+                    float[] chosen = logProbs.gather(1, Tensors.indices(Arrays.copyOfRange(ids, first, first + rows))
                             .to(model.device()).unsqueeze(1)).reshape(-1).toFloats();
                     List<TopTokens> best = best(logProbs, count);
                     for (int row = 0; row < rows; row++) {
-                        tokens.add(new Token(ids[first + row], own[row], own[row], best.get(row).ids,
+                        tokens.add(new Token(ids[first + row], chosen[row], chosen[row], best.get(row).ids,
                                 best.get(row).logProbs, version));
                     }
                 }

@@ -56,8 +56,8 @@ class JointEngineTest {
         try (Decoder model = SmallModel.make(3)) {
             List<String> expected = answers(new RolloutEngine(model, LIMITS, Optional.empty()));
             List<List<String>> found = RankThreads.run(2, ranks -> {
-                try (Decoder own = SmallModel.make(3)) {
-                    RolloutEngine engine = RolloutEngine.joint(own, LIMITS, Optional.empty(), ranks);
+                try (Decoder whole = SmallModel.make(3)) {
+                    RolloutEngine engine = RolloutEngine.joint(whole, LIMITS, Optional.empty(), ranks);
                     if (ranks.isFirst()) { return answers(engine); }
                     assertThatThrownBy(() -> engine.submit(requests().getFirst(), TokenListener.NONE))
                             .hasMessageContaining("rank 1");

@@ -99,14 +99,17 @@ record CudaLibraries(Map<String, Path> found, List<Path> older) {
 
     /** Opens the libraries for the life of the process, and returns those that are missing or damaged. */
     List<String> open() {
-        Map<String, Path> own = fromJars() ? Map.of() : found;
+        Map<String, Path> installed = fromJars() ? Map.of() : found;
         List<String> missing = new ArrayList<>();
         for (Library library : NEEDED) {
             String name = library.file();
-            Optional<Path> file = Optional.ofNullable(own.get(name)).or(() -> inJar(name).map(CudaLibraries::unpack));
+            Optional<Path> file = Optional.ofNullable(installed.get(name))
+                    .or(() -> inJar(name).map(CudaLibraries::unpack));
             if (!open(file.map(Path::toString).orElse(name))) { missing.add(name); }
         }
-        if (missing.isEmpty()) { LATER.stream().filter(own::containsKey).forEach(name -> open("" + own.get(name))); }
+        if (missing.isEmpty()) {
+            LATER.stream().filter(installed::containsKey).forEach(name -> open("" + installed.get(name)));
+        }
         return missing;
     }
 

@@ -148,8 +148,8 @@ public final class Tensor implements AutoCloseable {
 
     /** Whether the data is in memory now: the tensor is not sharded, or it is {@linkplain #unshard in use}. */
     public boolean isLoaded() {
-        Shard own = shard;
-        return own == null || own.isLoaded();
+        Shard current = shard;
+        return current == null || current.isLoaded();
     }
 
     /**
@@ -157,13 +157,13 @@ public final class Tensor implements AutoCloseable {
      * sharded.
      */
     public void unshard() {
-        Shard own = shard;
-        if (own != null) { own.unshard(); }
+        Shard current = shard;
+        if (current != null) { current.unshard(); }
     }
 
     public void reshard() {
-        Shard own = shard;
-        if (own != null) { own.reshard(); }
+        Shard current = shard;
+        if (current != null) { current.reshard(); }
     }
 
     /** Loads the data permanently. No effect if the tensor is not sharded. */
@@ -191,8 +191,8 @@ public final class Tensor implements AutoCloseable {
 
     /** As {@link #narrow}. For a sharded or compact tensor, copies only this part. */
     public Tensor part(int axis, long start, long length) {
-        Shard own = shard;
-        if (own != null) { return own.part(axis, start, length); }
+        Shard current = shard;
+        if (current != null) { return current.part(axis, start, length); }
         return withCompact(values -> axis == 0
                 ? rows(values, start, length)
                 : rows(values, 0, size(0)).narrow(axis, start, length)).orElseGet(() -> narrow(axis, start, length));
@@ -529,8 +529,8 @@ public final class Tensor implements AutoCloseable {
     public Tensor gradOrZeros() { return hasGrad().orElseGet(() -> Tensors.zerosLike(this)); }
 
     private Optional<Tensor> hasGrad() {
-        org.bytedeco.pytorch.Tensor own = raw().grad(); // a view of this tensor's field, freed with it
-        return own.defined() ? Optional.of(wrap(new org.bytedeco.pytorch.Tensor(own))) : Optional.empty();
+        org.bytedeco.pytorch.Tensor gradient = raw().grad(); // a view of this tensor's field, freed with it
+        return gradient.defined() ? Optional.of(wrap(new org.bytedeco.pytorch.Tensor(gradient))) : Optional.empty();
     }
 
     // reading values, one transfer each

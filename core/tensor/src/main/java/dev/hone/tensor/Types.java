@@ -36,9 +36,9 @@ public final class Types {
     }
 
     public static DType of(ScalarType type) {
-        DType own = OURS.get(type.intern());
-        if (own == null) { throw new IllegalStateException("libtorch type " + type + " is not supported by Hone"); }
-        return own;
+        DType dtype = OURS.get(type.intern());
+        if (dtype == null) { throw new IllegalStateException("libtorch type " + type + " is not supported by Hone"); }
+        return dtype;
     }
 
     /** Shared; callers must not close it. */

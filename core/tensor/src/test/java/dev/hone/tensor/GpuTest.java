@@ -56,7 +56,7 @@ class GpuTest {
 
     @Test
     void librariesAreSearchedInTheSettingThenInEnvironmentsThenInTheToolkit(@TempDir Path root) throws IOException {
-        Path own = file(root, "own/libcurand.so.10");
+        Path curand = file(root, "own/libcurand.so.10");
         file(root, "venv/lib/python3.12/site-packages/nvidia/cu13/lib/libcurand.so.10");
         Path cudnn = file(root, "venv/lib/python3.12/site-packages/nvidia/cudnn/lib/libcudnn.so.9");
         Path nccl = file(root, "conda/lib/libnccl.so.2");
@@ -64,7 +64,7 @@ class GpuTest {
         Path cupti = file(root, "toolkit/extras/CUPTI/lib64/libcupti.so.13");
         assertThat(CudaLibraries.search(CudaLibraries.roots(Map.of("HONE_CUDA_LIBS", root + "/none:" + root + "/own",
                 "VIRTUAL_ENV", root + "/venv", "CONDA_PREFIX", root + "/conda", "CUDA_HOME", root + "/toolkit")))
-                .found()).containsValues(own, cudnn, nccl, cupti);
+                .found()).containsValues(curand, cudnn, nccl, cupti);
     }
 
     @Test

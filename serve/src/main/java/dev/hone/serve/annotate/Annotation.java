@@ -291,14 +291,15 @@ public final class Annotation implements AutoCloseable {
     private Map<String, Object> status(String annotator) {
         List<Item> items = annotations.items();
         Map<String, Map<Judgement.State, Long>> counts = annotations.annotators();
-        Map<Judgement.State, Long> own = counts.getOrDefault(annotator, Map.of());
+        Map<Judgement.State, Long> byState = counts.getOrDefault(annotator, Map.of());
         Map<String, Integer> answers = items.stream()
                 .collect(Collectors.toMap(Item::id, item -> item.answers().size()));
         Agreement agreement = Agreement.of(task, items.stream().map(item -> annotations.done(item.id()))
                 .filter(done -> done.size() > 1).toList(), answers);
         return Json.object("total", items.size(), "left", annotations.left(), "mine",
-                own.getOrDefault(Judgement.State.DONE, 0L), "drafts", own.getOrDefault(Judgement.State.DRAFT, 0L),
-                "skipped", own.getOrDefault(Judgement.State.SKIPPED, 0L), "news", news, "annotators",
+                byState.getOrDefault(Judgement.State.DONE, 0L), "drafts",
+                byState.getOrDefault(Judgement.State.DRAFT, 0L),
+                "skipped", byState.getOrDefault(Judgement.State.SKIPPED, 0L), "news", news, "annotators",
                 counts.entrySet().stream().map(each -> Json.object("name", each.getKey(), "done",
                         each.getValue().getOrDefault(Judgement.State.DONE, 0L))).toList(),
                 "agreement", Json.orNull(Optional.of(agreement).filter(each -> each.compared() > 0)

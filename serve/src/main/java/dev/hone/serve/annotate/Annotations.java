@@ -39,13 +39,13 @@ final class Annotations {
     private void count(Judgement judgement) {
         seen.add(judgement.id());
         version++;
-        Map<String, Judgement> own = judgements.computeIfAbsent(judgement.item(), _ -> new LinkedHashMap<>());
+        Map<String, Judgement> byAnnotator = judgements.computeIfAbsent(judgement.item(), _ -> new LinkedHashMap<>());
         Deque<String> past = finished.computeIfAbsent(judgement.annotator(), _ -> new ArrayDeque<>());
         past.remove(judgement.item());
         if (judgement.state() == Judgement.State.UNDONE) {
-            own.remove(judgement.annotator());
+            byAnnotator.remove(judgement.annotator());
         } else {
-            own.put(judgement.annotator(), judgement);
+            byAnnotator.put(judgement.annotator(), judgement);
             past.addLast(judgement.item());
         }
     }

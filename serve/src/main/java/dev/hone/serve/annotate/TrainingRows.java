@@ -39,12 +39,12 @@ final class TrainingRows {
         for (String name : List.of("pairs", "rankings", "labels", "scores", "demonstrations", "written-prompts",
                 "trees")) {
             Path file = settings.out().resolve(name + ".jsonl");
-            List<Map<String, Object>> own = rows.files.getOrDefault(name, List.of());
-            if (!own.isEmpty() || Files.exists(file)) {
+            List<Map<String, Object>> fileRows = rows.files.getOrDefault(name, List.of());
+            if (!fileRows.isEmpty() || Files.exists(file)) {
                 AtomicFiles.replace(file,
-                        own.stream().map(row -> RowImages.line(row) + "\n").collect(Collectors.joining())
+                        fileRows.stream().map(row -> RowImages.line(row) + "\n").collect(Collectors.joining())
                                 .getBytes(StandardCharsets.UTF_8));
-                written.put(file.getFileName().toString(), own.size());
+                written.put(file.getFileName().toString(), fileRows.size());
             }
         }
         return written;
@@ -132,8 +132,8 @@ final class TrainingRows {
             reply.put("synthetic", !item.model().isEmpty());
             if (!item.model().isEmpty()) { reply.put("model_name", item.model()); }
             if (!values.isEmpty() && task == Task.RANK) {
-                double own = values.get(i);
-                reply.put("rank", values.stream().filter(other -> other < own).distinct().count());
+                double value = values.get(i);
+                reply.put("rank", values.stream().filter(other -> other < value).distinct().count());
             } else if (!values.isEmpty()) {
                 reply.put("labels", Map.of("quality", Json.object("value",
                         task == Task.SCALE ? (values.get(i) - 1) / (scale - 1) : values.get(i), "count", done.size())));

@@ -117,14 +117,14 @@ public final class Board {
     }
 
     private Map<String, Object> curves(ListedRun run) {
-        RunCurves own;
+        RunCurves runCurves;
         synchronized (curves) {
-            own = curves.computeIfAbsent(run.folder().metrics(), RunCurves::new);
+            runCurves = curves.computeIfAbsent(run.folder().metrics(), RunCurves::new);
             if (curves.size() > KEPT) { curves.pollFirstEntry(); }
         }
         try {
             if (Files.exists(run.folder().root())) {
-                own.update();
+                runCurves.update();
             } else {
                 throw new NoSuchFileException(run.id());
             }
@@ -133,9 +133,9 @@ public final class Board {
         } catch (IOException unreadable) {
             throw ApiException.of(500, "the metrics of " + run.id() + " cannot be read: " + unreadable.getMessage());
         }
-        Map<String, Object> json = new LinkedHashMap<>(own.json());
+        Map<String, Object> json = new LinkedHashMap<>(runCurves.json());
         json.put("verdict", run.verdict());
-        json.put("warnings", Stream.concat(warnings(run), RunWarnings.of(own).stream()).distinct().toList());
+        json.put("warnings", Stream.concat(warnings(run), RunWarnings.of(runCurves).stream()).distinct().toList());
         return json;
     }
 
@@ -147,9 +147,9 @@ public final class Board {
     /** The end of the log. Fine-tuning jobs have it one folder higher. */
     private static String log(ListedRun run) {
         Path root = run.folder().root();
-        String own = ListedRun.messages(root.resolve(RunFinder.LOG), LOG_TAIL);
-        boolean job = own.isEmpty() && String.valueOf(AtomicFiles.folderOf(root).getFileName()).startsWith("ftjob-");
-        return job ? ListedRun.messages(root.resolveSibling("log.txt"), LOG_TAIL) : own;
+        String runLog = ListedRun.messages(root.resolve(RunFinder.LOG), LOG_TAIL);
+        boolean job = runLog.isEmpty() && String.valueOf(AtomicFiles.folderOf(root).getFileName()).startsWith("ftjob-");
+        return job ? ListedRun.messages(root.resolveSibling("log.txt"), LOG_TAIL) : runLog;
     }
 
     private static Response download(ListedRun run, String name) throws IOException {

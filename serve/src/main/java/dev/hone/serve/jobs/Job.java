@@ -86,10 +86,10 @@ final class Job {
         request.effort().ifPresent(effort -> numbers.put("reasoning_effort", effort));
         state.set("hyperparameters", numbers);
         ObjectNode method = Json.MAPPER.createObjectNode().put("type", request.method().key());
-        ObjectNode own = method.putObject(request.method().key());
-        own.set("hyperparameters", numbers.deepCopy());
-        request.grader().ifPresent(grader -> own.set("grader", grader));
-        request.responseFormat().ifPresent(format -> own.set("response_format", format));
+        ObjectNode details = method.putObject(request.method().key());
+        details.set("hyperparameters", numbers.deepCopy());
+        request.grader().ifPresent(grader -> details.set("grader", grader));
+        request.responseFormat().ifPresent(format -> details.set("response_format", format));
         state.set("method", method);
     }
 

@@ -24,8 +24,8 @@ final class JobMetrics {
     /** Returns the supported metrics. Omits infinite numbers and NaN, which JSON does not support. */
     static Map<String, Double> named(Map<String, Double> values) {
         Map<String, Double> named = new LinkedHashMap<>();
-        NAMES.forEach((own, name) -> {
-            Double value = values.get(own);
+        NAMES.forEach((metric, name) -> {
+            Double value = values.get(metric);
             if (value != null && Double.isFinite(value)) { named.put(name, value); }
         });
         return named;
@@ -67,9 +67,9 @@ final class JobMetrics {
         List<String> columns = new ArrayList<>(List.of("step", "train_loss", "train_accuracy", "valid_loss",
                 "valid_mean_token_accuracy"));
         NavigableMap<Long, Map<String, Double>> rows = new TreeMap<>();
-        NAMES.forEach((own, name) -> {
-            double[] steps = history.curve(own).xs();
-            double[] values = history.curve(own).ys();
+        NAMES.forEach((metric, name) -> {
+            double[] steps = history.curve(metric).xs();
+            double[] values = history.curve(metric).ys();
             if (steps.length > 0 && !columns.contains(name)) { columns.add(name); }
             for (int i = 0; i < steps.length; i++) {
                 if (!Double.isFinite(values[i])) { continue; }

@@ -78,14 +78,14 @@ public final class JobProcess {
         } catch (Throwable failure) { // also report an Error
             Throwable cause = failure;
             while (cause instanceof ExecutionException && cause.getCause() != null) { cause = cause.getCause(); }
-            boolean own = cause.getClass().getPackageName().startsWith("dev.hone.")
+            boolean explained = cause.getClass().getPackageName().startsWith("dev.hone.")
                     || cause instanceof UncheckedIOException;
-            if (own) {
+            if (explained) {
                 System.err.println(cause.getMessage());
             } else {
                 failure.printStackTrace();
             }
-            return new End(false, false, own ? String.valueOf(cause.getMessage()) : String.valueOf(cause),
+            return new End(false, false, explained ? String.valueOf(cause.getMessage()) : String.valueOf(cause),
                     cause instanceof DataException);
         }
     }

@@ -44,14 +44,14 @@ record JobRequest(String model, String trainingFile, Optional<String> validation
             String type = each.requiredText("type");
             return Method.of(type).orElseThrow(() -> each.wrong("type", "supervised, dpo or reinforcement"));
         }).orElse(Method.SUPERVISED);
-        Optional<Fields> own = chosen.flatMap(each -> each.object(method.key()));
+        Optional<Fields> details = chosen.flatMap(each -> each.object(method.key()));
         Map<String, Double> numbers = new LinkedHashMap<>();
         if (method == Method.SUPERVISED) {
             body.object("hyperparameters").ifPresent(old -> numbers.putAll(numbers(old, method)));
         }
-        Optional<Fields> parameters = own.flatMap(each -> each.object("hyperparameters"));
+        Optional<Fields> parameters = details.flatMap(each -> each.object("hyperparameters"));
         parameters.ifPresent(each -> numbers.putAll(numbers(each, method)));
-        Optional<JsonNode> grader = own.flatMap(each -> each.node("grader"));
+        Optional<JsonNode> grader = details.flatMap(each -> each.node("grader"));
         if (method == Method.REINFORCEMENT && grader.isEmpty()) {
             throw ApiException.badField("method.reinforcement.grader", "method.reinforcement.grader is missing: a"
                     + " reinforcement job learns from its scores").code("missing_required_parameter");
@@ -66,7 +66,7 @@ record JobRequest(String model, String trainingFile, Optional<String> validation
                     if (!EFFORTS
                             .contains(effort)) { throw each.wrong("reasoning_effort", "default, low, medium or high"); }
                     return effort;
-                })), grader, own.flatMap(each -> each.node("response_format")),
+                })), grader, details.flatMap(each -> each.node("response_format")),
                 body.items("integrations").size());
     }
 
@@ -76,13 +76,14 @@ record JobRequest(String model, String trainingFile, Optional<String> validation
      * @throws ApiException with status 400 for an invalid or unsupported schema
      */
     Optional<JsonNode> schema() {
-        Fields own = Fields.of(Json.MAPPER.valueToTree(Json.object(ResponseFormat.FIELD, Json.orNull(responseFormat))),
+        Fields fields = Fields.of(
+                Json.MAPPER.valueToTree(Json.object(ResponseFormat.FIELD, Json.orNull(responseFormat))),
                 "method." + method.key());
-        Optional<JsonNode> schema = ResponseFormat.schema(own);
+        Optional<JsonNode> schema = ResponseFormat.schema(fields);
         try {
             schema.ifPresent(FormattedAnswers::new);
         } catch (IllegalArgumentException unsupported) {
-            String field = own.path(ResponseFormat.FIELD);
+            String field = fields.path(ResponseFormat.FIELD);
             throw ApiException.badField(field, field + ": " + unsupported.getMessage()).code("invalid_value");
         }
         return schema;

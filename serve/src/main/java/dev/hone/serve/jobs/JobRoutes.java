@@ -20,7 +20,7 @@ public record JobRoutes(FineTuning jobs) {
     private static final int CHECKPOINTS_PER_PAGE = 10;
 
     public List<Route> routes() {
-        List<Route> own = List.of(
+        List<Route> jobRoutes = List.of(
                 Route.post(JOBS, "Creates a job.", request -> Response.json(jobs.create(request.json(),
                         !request.header("X-Stainless-Retry-Count").orElse("0").equals("0")).json())),
                 Route.get(JOBS, "Lists the jobs.", this::list),
@@ -43,7 +43,7 @@ public record JobRoutes(FineTuning jobs) {
                         _ -> {
                             throw noProjects();
                         }));
-        return Stream.concat(own.stream(), new GraderRoutes(jobs).routes().stream()).toList();
+        return Stream.concat(jobRoutes.stream(), new GraderRoutes(jobs).routes().stream()).toList();
     }
 
     private static ApiException noProjects() {

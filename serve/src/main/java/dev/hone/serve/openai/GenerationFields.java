@@ -34,13 +34,14 @@ final class GenerationFields {
     /**
      * Refuses each field that is neither read nor harmless.
      *
-     * @param own the fields that the route reads in addition to {@link #options}
+     * @param routeFields the fields that the route reads in addition to {@link #options}
      */
-    static void requireKnown(Fields body, Set<String> own) {
+    static void requireKnown(Fields body, Set<String> routeFields) {
         if (body.json().findValues("image_url").size() > MOST_IMAGES) {
             throw ApiException.badRequest("the request has too many images, expected at most " + MOST_IMAGES);
         }
-        body.requireOnly(Stream.of(own, READ, HARMLESS, ResponseFormat.FIELDS).flatMap(Set::stream).toList(), NEUTRAL);
+        body.requireOnly(Stream.of(routeFields, READ, HARMLESS, ResponseFormat.FIELDS).flatMap(Set::stream).toList(),
+                NEUTRAL);
         body.object("stream_options").ifPresent(options -> options
                 .requireOnly(Set.of("include_usage", "include_obfuscation"), Map.of("continuous_usage_stats", false)));
     }

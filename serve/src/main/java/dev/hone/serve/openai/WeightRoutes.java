@@ -35,24 +35,25 @@ public final class WeightRoutes {
 
     /** @param root need not exist yet */
     public static List<Route> of(ServedModels models, Path root) {
-        WeightRoutes own = new WeightRoutes(models, root);
+        WeightRoutes routes = new WeightRoutes(models, root);
         return List.of(
                 Route.post("/v1/load_lora_adapter", "Loads the LoRA adapter in `lora_path` as the model `lora_name`.",
-                        own::load),
+                        routes::load),
                 Route.post("/v1/unload_lora_adapter", "Removes the adapter `lora_name`, and cancels its requests.",
-                        own::unload),
+                        routes::unload),
                 Route.post("/collective_rpc",
                         "With the method `reload_weights`, replaces the model's weights by those in `weights_path`.",
-                        own::reload),
+                        routes::reload),
                 Route.post("/reset_prefix_cache", "Drops the cached keys and values of earlier requests.", _ -> {
-                    own.model().freeMemory();
+                    routes.model().freeMemory();
                     return Response.json(Map.of("success", true));
                 }),
                 Route.post("/update_weight_version",
                         "Labels the weights with `new_version`. Completions return it in `weight_versions`.",
-                        own::label),
+                        routes::label),
                 Route.get("/weight_info", "Returns the label of the weights.",
-                        _ -> Response.json(Map.of("weight_version", own.model().label(own.model().load().version())))));
+                        _ -> Response.json(
+                                Map.of("weight_version", routes.model().label(routes.model().load().version())))));
     }
 
     /**

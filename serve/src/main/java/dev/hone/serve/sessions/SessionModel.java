@@ -76,8 +76,8 @@ final class SessionModel implements AutoCloseable {
 
     /** @throws FullException if the row is as long as the training allows */
     Replies ask(ChatRequest request) {
-        ChatRequest own = stopping(request);
-        return rules.protocol.ask(prompt(own), own.options(), this::submit);
+        ChatRequest limited = stopping(request);
+        return rules.protocol.ask(prompt(limited), limited.options(), this::submit);
     }
 
     /** Adds the stop strings of the training. Removes penalties, because the training decides about sampling. */
@@ -89,8 +89,8 @@ final class SessionModel implements AutoCloseable {
 
     /** Repeats recorded answers. */
     Replies repeat(ChatRequest request, List<Recording.Call> answers) {
-        ChatRequest own = stopping(request);
-        return rules.protocol.ask(prompt(own), own.options(), (part, listener) -> {
+        ChatRequest limited = stopping(request);
+        return rules.protocol.ask(prompt(limited), limited.options(), (part, listener) -> {
             Recording.Call answer = answers.get(part.key().sample());
             answer.reply().tokens().forEach(listener::onToken);
             return CompletableFuture.completedFuture(answer.turn());
@@ -154,21 +154,21 @@ final class SessionModel implements AutoCloseable {
     }
 
     private GenerationConfig config(Request request) {
-        GenerationConfig own = rules.generation;
+        GenerationConfig training = rules.generation;
         GenerationConfig asked = request.generation();
-        int room = own.maxNewTokens() - (request.ids().length - recording.start(request.ids()));
+        int room = training.maxNewTokens() - (request.ids().length - recording.start(request.ids()));
         if (room < 1) { throw new FullException(); }
         int length = Math.min(room, asked.maxNewTokens());
         LogitsProcessor constraint = asked.support().constraint();
         AllowedTokens support = constraint == LogitsProcessor.NONE
-                ? own.support()
-                : own.support().withConstraint(constraint);
-        Set<Integer> ends = Stream.of(own, asked).flatMap(each -> each.stop().tokens().stream())
+                ? training.support()
+                : training.support().withConstraint(constraint);
+        Set<Integer> ends = Stream.of(training, asked).flatMap(each -> each.stop().tokens().stream())
                 .collect(Collectors.toSet());
         StoppingCriteria stop = new StoppingCriteria(ends, asked.stop().strings(), asked.stop().replies());
-        return new GenerationConfig(length, 1, own.sampling(), stop,
+        return new GenerationConfig(length, 1, training.sampling(), stop,
                 support.withMinNewTokens(Math.min(support.minNewTokens(), length)),
-                Math.min(own.shortestLimit(), length));
+                Math.min(training.shortestLimit(), length));
     }
 
     /** Cancels running replies and frees their memory. */

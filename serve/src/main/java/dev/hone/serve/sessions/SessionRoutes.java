@@ -30,7 +30,7 @@ final class SessionRoutes {
     }
 
     List<Route> routes() {
-        List<Route> own = List.of(
+        List<Route> sessionRoutes = List.of(
                 Route.post("/sessions", "Takes a task and returns the base URL and key of its episode.",
                         this::take),
                 Route.get(SESSION, "Returns the calls and tokens of an episode.",
@@ -50,7 +50,7 @@ final class SessionRoutes {
                                         "hone"))))),
                 Route.get("/health", "Reports that the server is running.",
                         _ -> Response.json(Map.of("status", "ok"))));
-        return Stream.concat(own.stream(),
+        return Stream.concat(sessionRoutes.stream(),
                 ResponsesRoute.stored(SESSION + "/v1", request -> session(request).responses()).stream()).toList();
     }
 

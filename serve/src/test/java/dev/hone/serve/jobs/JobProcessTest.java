@@ -30,12 +30,12 @@ class JobProcessTest {
     @TempDir
     Path folder;
 
-    private void prepare(String method, String own) throws IOException {
+    private void prepare(String method, String extraFields) throws IOException {
         JobRequest request = JobRequest
                 .of(Fields.parse(("{\"model\":\"m\",\"training_file\":\"f\",\"validation_file\":\"f\","
                         + "\"seed\":1,\"method\":{\"type\":\"" + method + "\",\"" + method
                         + "\":{\"hyperparameters\":{\"n_epochs\":2,"
-                        + "\"batch_size\":2" + own + "}}}}").getBytes(StandardCharsets.UTF_8)));
+                        + "\"batch_size\":2" + extraFields + "}}}}").getBytes(StandardCharsets.UTF_8)));
         Path uploaded = Files.write(folder.resolve("uploaded"), Collections.nCopies(4, ROWS.get(method)));
         TrainingFile file = TrainingFile.convert(uploaded, folder.resolve(RunPlan.TRAINING), request.method());
         TrainingFile.convert(uploaded, folder.resolve(RunPlan.VALIDATION), request.method());
@@ -50,8 +50,8 @@ class JobProcessTest {
             supervised    | ``                                          | loss   | 2e-4
             dpo           | ,"beta":0.2,"learning_rate_multiplier":0.5  | loss   | 5e-6
             reinforcement | ,"compute_multiplier":0.25,"eval_samples":3},"grader":{"type":"string_check","operation":"like","input":"{{sample.output_text}}","reference":"e" | reward | 1e-5""")
-    void eachMethodLearns(String method, String own, String metric, double rate) throws IOException {
-        prepare(method, own);
+    void eachMethodLearns(String method, String extraFields, String metric, double rate) throws IOException {
+        prepare(method, extraFields);
         assertThat(JobProcess.run(folder, () -> false)).isEqualTo(new JobProcess.End(true, false, "", false));
         RunHistory history = RunHistory.read(folder.resolve("run").resolve("metrics.jsonl"));
         assertThat(history.curve(metric).xs()).containsExactly(1, 2, 3, 4);

@@ -79,15 +79,15 @@ class ImageRoutesTest {
     @Test
     void theServerOpensNoPathAndNoWebAddress() throws Exception {
         AtomicInteger requests = new AtomicInteger();
-        HttpServer own = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        own.createContext("/", exchange -> {
+        HttpServer imageServer = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        imageServer.createContext("/", exchange -> {
             requests.incrementAndGet();
             exchange.close();
         });
-        own.start();
+        imageServer.start();
         Path file = Files.write(folder.resolve("own.png"), Pixels.filled(8, 8, 0).png());
         try (SmallServer server = start(MODEL)) {
-            for (String url : List.of("http://127.0.0.1:" + own.getAddress().getPort() + "/a.png",
+            for (String url : List.of("http://127.0.0.1:" + imageServer.getAddress().getPort() + "/a.png",
                     file.toUri().toString(), file.toString().replace('\\', '/'))) {
                 RawClient.Answer answer = server.post(CHAT, chat(url, "What?"));
                 assertThat(answer.status()).isEqualTo(400);
@@ -97,7 +97,7 @@ class ImageRoutesTest {
             assertThat(requests).hasValue(0);
             assertThat(server.post(CHAT, chat(url("wide.png").substring(0, 202), "What?")).body()).contains("damaged");
         } finally {
-            own.stop(0);
+            imageServer.stop(0);
         }
     }
 

@@ -61,13 +61,15 @@ class OpenAiRoutesTest {
                 "{" + HI + wishes + ",'stream':true,'stream_options':{'include_usage':true}}");
         for (int index = 0; index < 2; index++) {
             int at = index;
-            List<JsonNode> own = chunks.stream().map(chunk -> chunk.path("choices").path(0))
+            List<JsonNode> ofChoice = chunks.stream().map(chunk -> chunk.path("choices").path(0))
                     .filter(choice -> choice.path("index").asInt(-1) == at).toList();
-            assertThat(own.getFirst().at("/delta/role").asString()).isEqualTo("assistant");
+            assertThat(ofChoice.getFirst().at("/delta/role").asString()).isEqualTo("assistant");
             assertThat(
-                    own.stream().map(choice -> choice.at("/delta/content").asString("")).collect(Collectors.joining()))
+                    ofChoice.stream().map(choice -> choice.at("/delta/content").asString(""))
+                            .collect(Collectors.joining()))
                     .isEqualTo(whole.at("/choices/" + index + "/message/content").asString());
-            assertThat(own.getLast().get("finish_reason")).isEqualTo(whole.at("/choices/" + index + "/finish_reason"));
+            assertThat(ofChoice.getLast().get("finish_reason"))
+                    .isEqualTo(whole.at("/choices/" + index + "/finish_reason"));
             assertThat(chunks.get(index).at("/choices/0/index").asInt()).isEqualTo(index); // all roles come first
         }
         assertThat(chunks.getLast().get("choices")).isEmpty();
@@ -130,10 +132,10 @@ class OpenAiRoutesTest {
             assertThat(choice.at("/logprobs/token_logprobs/0").isNull()).isTrue();
             assertThat(choice.at("/logprobs/text_offset/0").asInt()).isZero();
             for (int i = 1; i < length; i++) {
-                double own = choice.at("/logprobs/token_logprobs/" + i).asDouble();
+                double chosen = choice.at("/logprobs/token_logprobs/" + i).asDouble();
                 double best = choice.at("/logprobs/top_logprobs/" + i).valueStream().mapToDouble(JsonNode::asDouble)
                         .max().orElseThrow();
-                assertThat(own).isNegative().isLessThanOrEqualTo(best);
+                assertThat(chosen).isNegative().isLessThanOrEqualTo(best);
             }
         }
         JsonNode alone = server.json("/v1/completions",

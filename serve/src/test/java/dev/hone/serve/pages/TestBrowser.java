@@ -93,13 +93,13 @@ public final class TestBrowser implements AutoCloseable {
     }
 
     private static void shoot(Page page, Path folder) {
-        ViewportSize own = page.viewportSize();
+        ViewportSize viewport = page.viewportSize();
         int number = PICTURES.incrementAndGet();
         for (int width : List.of(1280, 390)) {
-            page.setViewportSize(width, own.height);
+            page.setViewportSize(width, viewport.height);
             page.screenshot(new Page.ScreenshotOptions().setPath(folder.resolve(number + "-" + width + ".png")));
         }
-        page.setViewportSize(own.width, own.height);
+        page.setViewportSize(viewport.width, viewport.height);
     }
 
     @Override public void close() {

@@ -67,15 +67,15 @@ class AgentRoutesTest {
             JsonNode task = caller.json(KEY, "/sessions", "{'row':5}");
             assertThat(task.path("messages").path(0).path("content").asString()).isEqualTo("Hi");
             assertThat(task.path("facts").path("answer").asString()).isEqualTo("4");
-            String own = task.path("api_key").asString();
+            String sessionKey = task.path("api_key").asString();
             String session = "/sessions/" + task.path("id").asString();
             assertThat(task.path("base_url").asString()).endsWith(session + "/v1");
 
-            caller.json(own, session + "/v1/chat/completions", QUESTION);
+            caller.json(sessionKey, session + "/v1/chat/completions", QUESTION);
             assertThat(caller.post("another-key", session + "/v1/chat/completions", QUESTION).status()).isEqualTo(401);
-            assertThat(caller.post(own, session + "/reward", "{'reward':100}").status()).isEqualTo(401);
-            assertThat(caller.post(own, session + "/end", "").status()).isEqualTo(401);
-            assertThat(caller.post(own, "/sessions", "").status()).isEqualTo(401);
+            assertThat(caller.post(sessionKey, session + "/reward", "{'reward':100}").status()).isEqualTo(401);
+            assertThat(caller.post(sessionKey, session + "/end", "").status()).isEqualTo(401);
+            assertThat(caller.post(sessionKey, "/sessions", "").status()).isEqualTo(401);
 
             RawClient.Answer seen = caller.client().send("GET", session, "", "Authorization: Bearer " + KEY);
             JsonNode call = JsonMapper.shared().readTree(seen.body()).path("calls").path(0);
@@ -84,7 +84,7 @@ class AgentRoutesTest {
             assertThat(caller.post(KEY, session + "/reward", "{'points':1}").body()).contains("reward is missing");
             caller.json(KEY, session + "/reward", "{'reward':0.7,'parts':{'tests':0.5}}");
             caller.json(KEY, session + "/reward", "{'reward':0.7}");
-            assertThat(caller.post(own, session + "/v1/chat/completions", QUESTION).status()).isEqualTo(409);
+            assertThat(caller.post(sessionKey, session + "/v1/chat/completions", QUESTION).status()).isEqualTo(409);
             assertThat(caller.post(KEY, session + "/reward", "{'reward':0.9}").body())
                     .contains("already has the reward 0.7");
         });

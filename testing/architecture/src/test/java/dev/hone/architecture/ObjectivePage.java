@@ -74,16 +74,16 @@ final class ObjectivePage {
 
     /** The introduction of a method with the loss of another one: its own part first, then the formula of the loss. */
     private String variant(Explanation loss) {
-        String own = entry.extraSettings().stream().filter(this::introduces)
+        String introduced = entry.extraSettings().stream().filter(this::introduces)
                 .map(type -> explanation(type).text()).collect(Collectors.joining("\n\n"));
         String home = home(entry.type());
         String link = "[" + home + "](" + home + ".md)";
         int start = loss.text().indexOf("```");
         int end = loss.text().indexOf("```", start + 1) + 3;
-        return own.isEmpty()
+        return introduced.isEmpty()
                 ? capital(entry.summary()) + ".\n\nThe loss and its metrics come from " + link + ". "
                         + loss.text().substring(0, end)
-                : own + "\n\nThe loss, its symbols and its metrics come from " + link + ":\n\n"
+                : introduced + "\n\nThe loss, its symbols and its metrics come from " + link + ":\n\n"
                         + loss.text().substring(start, end);
     }
 

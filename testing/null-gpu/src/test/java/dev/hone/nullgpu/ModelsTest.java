@@ -86,7 +86,7 @@ class ModelsTest {
             for (int step = 0; step < 3; step++) {
                 assertThat(model.decodeLogits(NEXT, cache).shape()).containsExactly(2, model.vocabulary());
             }
-            if (cache instanceof KvCache own) { assertThat(own.graphs().failure()).isEmpty(); }
+            if (cache instanceof KvCache keysValues) { assertThat(keysValues.graphs().failure()).isEmpty(); }
         }
     }
 

@@ -48,7 +48,7 @@ final class AnnotatedEnvironment implements Environment {
     }
 
     static Environment of(Object target) {
-        return target instanceof Environment own ? own : new AnnotatedEnvironment(target);
+        return target instanceof Environment environment ? environment : new AnnotatedEnvironment(target);
     }
 
     static EnvironmentFactory factory(Class<?> type) {
@@ -89,7 +89,7 @@ final class AnnotatedEnvironment implements Environment {
         try {
             return constructor.newInstance(values.toArray());
         } catch (InvocationTargetException thrown) {
-            if (thrown.getCause() instanceof Exception own) { throw own; }
+            if (thrown.getCause() instanceof Exception cause) { throw cause; }
             throw thrown;
         }
     }
@@ -134,7 +134,7 @@ final class AnnotatedEnvironment implements Environment {
 
     private static Score score(@Nullable Object result, Method method) {
         return switch (result) {
-            case Score own -> own;
+            case Score score -> score;
             case Boolean truth -> Score.of(truth);
             case Number number -> Score.of(number.doubleValue());
             case null, default -> throw new IllegalArgumentException(method + " returned " + result + ": expected a"

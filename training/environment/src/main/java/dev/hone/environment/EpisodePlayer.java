@@ -105,7 +105,7 @@ public final class EpisodePlayer implements EpisodeSource {
             throw new CancellationException("interrupted while running episodes");
         } catch (ExecutionException failed) {
             switch (failed.getCause()) {
-                case RuntimeException own -> throw own;
+                case RuntimeException unchecked -> throw unchecked;
                 case Error fatal -> throw fatal;
                 case null, default -> throw new IllegalStateException(failed);
             }

@@ -26,7 +26,7 @@ final class McpTools implements Environment {
     private List<ToolSpec> tools = List.of();
 
     private McpTools(McpClientTransport transport) {
-        this.process = transport instanceof McpProcess own ? Optional.of(own) : Optional.empty();
+        this.process = transport instanceof McpProcess child ? Optional.of(child) : Optional.empty();
         this.client = McpClient.async(transport).requestTimeout(NO_LIMIT).initializationTimeout(NO_LIMIT).build();
     }
 
@@ -75,7 +75,7 @@ final class McpTools implements Environment {
     /** Waits for an answer, or for the end of the server's process. */
     private <T> T await(Mono<T> request) throws IOException, InterruptedException {
         CompletableFuture<@Nullable T> answer = request.toFuture();
-        process.ifPresent(own -> own.end().thenAccept(end -> answer.completeExceptionally(new IOException(end))));
+        process.ifPresent(child -> child.end().thenAccept(end -> answer.completeExceptionally(new IOException(end))));
         try {
             return Objects.requireNonNull(answer.get());
         } catch (ExecutionException failed) {
@@ -130,7 +130,7 @@ final class McpTools implements Environment {
 
     /** An episode whose server has crashed is left out. */
     @Override public Optional<Score> reward() throws IOException {
-        Optional<String> end = process.map(own -> own.end().getNow("")).filter(text -> !text.isEmpty());
+        Optional<String> end = process.map(child -> child.end().getNow("")).filter(text -> !text.isEmpty());
         if (end.isPresent()) { throw new IOException(end.get()); }
         return Optional.empty();
     }

@@ -130,10 +130,10 @@ final class PlayedEpisode {
      * @param tools the row's tools, or the environment's if the row has none
      */
     record Start(List<Message> opening, List<Message> messages, List<?> tools, TurnWriter writer, int[] ids) {
-        static Start of(Task task, List<Message> opened, List<ToolSpec> own, Written form) {
+        static Start of(Task task, List<Message> opened, List<ToolSpec> environmentTools, Written form) {
             List<Message> opening = opened.stream().map(form.harmless()::of).toList();
             List<?> tools = task.tools().isEmpty()
-                    ? own.stream().map(tool -> tool.harmless(form.harmless()).json()).toList()
+                    ? environmentTools.stream().map(tool -> tool.harmless(form.harmless()).json()).toList()
                     : task.tools();
             List<Message> messages = Episode.joined(task.messages(), opening);
             UnwrittenTools.check(form.template(), messages, tools);
@@ -214,7 +214,7 @@ final class PlayedEpisode {
             if (replies == 0) { throw full; }
             return Optional.empty();
         } catch (ExecutionException failed) {
-            if (failed.getCause() instanceof RuntimeException own) { throw own; }
+            if (failed.getCause() instanceof RuntimeException unchecked) { throw unchecked; }
             throw new IllegalStateException(failed.getCause());
         }
     }

@@ -61,7 +61,7 @@ record ToolMethod(Method method, ToolSpec spec, List<String> names, List<Boolean
     }
 
     private static ToolMethod of(Method method, Annotation mark) {
-        boolean own = mark instanceof Tool;
+        boolean isHoneTool = mark instanceof Tool;
         Map<String, Object> properties = new LinkedHashMap<>();
         List<String> names = new ArrayList<>();
         List<Boolean> optional = new ArrayList<>();
@@ -89,7 +89,7 @@ record ToolMethod(Method method, ToolSpec spec, List<String> names, List<Boolean
         String name = text(mark, "name");
         method.setAccessible(true);
         return new ToolMethod(method, new ToolSpec(name.isEmpty() ? method.getName() : name,
-                own || text(mark, "description").isEmpty() ? text(mark, "value") : text(mark, "description"),
+                isHoneTool || text(mark, "description").isEmpty() ? text(mark, "value") : text(mark, "description"),
                 ArgType.object(properties, required)), names, optional);
     }
 
@@ -180,7 +180,9 @@ record ToolMethod(Method method, ToolSpec spec, List<String> names, List<Boolean
         Object returned = invoke(method, target, values);
         Object result = awaited(returned);
         boolean nothing = method.getReturnType() == void.class || result == null && returned != null;
-        return result instanceof Observation own ? own : Observation.of(nothing ? "done" : ArgType.text(result));
+        return result instanceof Observation observation
+                ? observation
+                : Observation.of(nothing ? "done" : ArgType.text(result));
     }
 
     /** A missing argument gets its default. Without one it is null, empty, 0 or false. */
@@ -202,7 +204,7 @@ record ToolMethod(Method method, ToolSpec spec, List<String> names, List<Boolean
         try {
             return future.get();
         } catch (ExecutionException thrown) {
-            throw thrown.getCause() instanceof Exception own ? own : thrown;
+            throw thrown.getCause() instanceof Exception cause ? cause : thrown;
         } finally {
             future.cancel(true);
         }
@@ -213,7 +215,7 @@ record ToolMethod(Method method, ToolSpec spec, List<String> names, List<Boolean
         try {
             return method.invoke(target, values);
         } catch (InvocationTargetException thrown) {
-            if (thrown.getCause() instanceof Exception own) { throw own; }
+            if (thrown.getCause() instanceof Exception cause) { throw cause; }
             throw thrown;
         }
     }

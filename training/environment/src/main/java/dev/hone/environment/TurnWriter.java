@@ -131,10 +131,10 @@ public final class TurnWriter {
         NavigableMap<Integer, Integer> owners = new TreeMap<>(Comparator.reverseOrder());
         text.sources().pieces().stream().filter(piece -> piece.span().end() <= begin)
                 .forEach(piece -> owners.put(piece.span().end(), text.sources().message(piece)));
-        int[] own = owners.entrySet().stream().filter(each -> each.getValue() == message - 1)
+        int[] previousEnds = owners.entrySet().stream().filter(each -> each.getValue() == message - 1)
                 .mapToInt(Map.Entry::getKey).toArray();
-        return own.length > 0
-                ? own
+        return previousEnds.length > 0
+                ? previousEnds
                 : new int[]{owners.entrySet().stream().filter(each -> each.getValue() < message)
                         .mapToInt(Map.Entry::getKey).findFirst().orElse(0)};
     }

@@ -81,12 +81,12 @@ record Scripted(Decoder model, Tokenizer tokenizer, ChatTemplate template, int e
             float[] all = model.head().logits(model.hidden(Tape.gradients(), rows)).logSoftmax(-1).toFloats();
             float[] weights = rollout.weights();
             int[] sampled = IntStream.range(0, weights.length).filter(i -> weights[i] != 0).toArray();
-            float[] own = new float[sampled.length];
-            for (int i = 0; i < own.length; i++) {
+            float[] policyLogProbs = new float[sampled.length];
+            for (int i = 0; i < policyLogProbs.length; i++) {
                 int place = prompt.length + sampled[i];
-                own[i] = all[(place - 1) * known + ids[place]];
+                policyLogProbs[i] = all[(place - 1) * known + ids[place]];
             }
-            return own;
+            return policyLogProbs;
         }
     }
 

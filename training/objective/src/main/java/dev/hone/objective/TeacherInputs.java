@@ -44,6 +44,6 @@ public record TeacherInputs(Tensor student, Tensor teacher, Tensor weights, doub
                     + ": expected the same tokens, [R, K]");
         }
         LossInputs.requireLength(student.size(0), "weights", weights);
-        written.ifPresent(own -> LossInputs.requireLength(weights.count(), "log-probs", own.logProbs()));
+        written.ifPresent(sampled -> LossInputs.requireLength(weights.count(), "log-probs", sampled.logProbs()));
     }
 }

@@ -83,8 +83,9 @@ public record RewardScores(Map<String, List<Score>> byName, List<Score> totals) 
         Map<String, Map<String, Integer>> counts = new LinkedHashMap<>();
         byName.forEach((name, scores) -> scores.forEach(score -> {
             if (score instanceof Score.Unusable(String reason)) {
-                Map<String, Integer> own = counts.computeIfAbsent(name, key -> new TreeMap<>());
-                own.merge(own.size() < REASONS || own.containsKey(reason) ? reason : "other reasons", 1, Integer::sum);
+                Map<String, Integer> byReason = counts.computeIfAbsent(name, key -> new TreeMap<>());
+                byReason.merge(byReason.size() < REASONS || byReason.containsKey(reason) ? reason : "other reasons", 1,
+                        Integer::sum);
             }
         }));
         return counts;

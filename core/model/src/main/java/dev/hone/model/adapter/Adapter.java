@@ -253,7 +253,7 @@ public final class Adapter implements ModuleTree.ActiveAdapter {
         requireMergeable(spec());
         Optional<ModuleWeight> tied = modules.tied().map(Linear::held);
         return parameter -> changes()
-                .filter(part -> part.held().parameters().anyMatch(own -> own == parameter)
+                .filter(part -> part.held().parameters().anyMatch(held -> held == parameter)
                         && tied.filter(part.held()::equals).isEmpty())
                 .findFirst().map(part -> part.merged(weights)).orElseGet(() -> weights.apply(parameter));
     }
@@ -263,7 +263,7 @@ public final class Adapter implements ModuleTree.ActiveAdapter {
      * matrix.
      */
     public Optional<Tensor> merged(QuantisedWeight weight, String name, Function<Parameter, Tensor> weights) {
-        return changes().filter(part -> part.held().quantised().anyMatch(own -> own == weight)).findFirst()
+        return changes().filter(part -> part.held().quantised().anyMatch(held -> held == weight)).findFirst()
                 .map(part -> part.merged(weight.slices().stream().map(Parameter.Slice::name).toList().indexOf(name),
                         weights));
     }
@@ -278,7 +278,7 @@ public final class Adapter implements ModuleTree.ActiveAdapter {
         boolean separates = false;
         Supplier<Tensor> values = () -> weights.apply(head.own());
         for (AdapterPart.Change part : changes().toList().reversed()) { // the first change of the head counts
-            separates |= !part.ofBoth() && part.held().parameters().anyMatch(own -> own == head.own());
+            separates |= !part.ofBoth() && part.held().parameters().anyMatch(held -> held == head.own());
             if (part.held() == head) { values = () -> part.merged(weights); }
         }
         return separates

@@ -155,7 +155,7 @@ final class AdapterBuilder {
     private List<ModuleWeight> addShared() {
         Optional<ModuleWeight> head = model.modules().tied().map(Linear::held);
         Optional<ModuleWeight> table = model.modules().embeddings().stream().map(Embedding::held)
-                .filter(each -> head.filter(own -> own.own() == each.own()).isPresent()).findFirst();
+                .filter(each -> head.filter(headWeight -> headWeight.own() == each.own()).isPresent()).findFirst();
         if (table.isEmpty() || Stream.of(table.get(), head.orElseThrow())
                 .noneMatch(held -> matcher.saves(held.modules().getFirst()))) {
             return List.of();
@@ -273,15 +273,15 @@ final class AdapterBuilder {
             throw new ModelException("modules_to_save names some of " + String.join(", ", names) + ", which this model"
                     + " fuses into one matrix: name all of them, or give them adapters (target_modules)");
         }
-        WeightStorage own = held.weight();
+        WeightStorage storage = held.weight();
         List<Part> wanted = IntStream.range(0, names.size()).mapToObj(i -> {
-            long[] shape = own.shape();
-            shape[0] = own.slices().get(i).rows();
+            long[] shape = storage.shape();
+            shape[0] = storage.slices().get(i).rows();
             return new Part(prefix + held.names().get(i), shape);
         }).toList();
         parts.add(new AdapterPart.Copy(held, seed.isPresent()
                 ? ParameterSource.assemble(wanted,
-                        Scope.tidy(() -> own.whole(Parameter::value, model.dtype()).copy()))
+                        Scope.tidy(() -> storage.whole(Parameter::value, model.dtype()).copy()))
                 : make(model.dtype(), wanted, Start.constant(0))));
     }
 }

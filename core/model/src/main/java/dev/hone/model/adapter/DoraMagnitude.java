@@ -50,10 +50,10 @@ record DoraMagnitude(List<Parameter> magnitudes, Tensor squares) implements Auto
             Tensor a = factors.a().value().to(wide);
             Tensor all = squares.copy();
             for (LoraFactors.Part part : factors.parts()) {
-                Tensor own = part.inner(a.t()); // [I, rank]
+                Tensor factorA = part.inner(a.t()); // [I, rank]
                 Tensor b = part.b().value().to(wide).mul(part.scale()); // [outputs, rank]
                 Tensor cross = seen.narrow(0, part.first(), part.rank()).narrow(1, part.start(), part.outputs()).t();
-                Tensor change = cross.mul(2).add(b.matmul(own.t().matmul(own))).mul(b).sum(1, false);
+                Tensor change = cross.mul(2).add(b.matmul(factorA.t().matmul(factorA))).mul(b).sum(1, false);
                 all.narrow(0, part.start(), part.outputs()).addInPlace(change);
             }
             return all.clampMin(0).sqrt();

@@ -127,9 +127,9 @@ record LoraFactors(Parameter a, List<Part> parts) {
      */
     Tensor back(Tensor gradient, Tensor inner) {
         List<Tensor> byInner = parts.stream().map(part -> {
-            Tensor own = part.columns(gradient);
-            if (part.b().trainable()) { part.b().accumulate(own.t().matmul(part.inner(inner))); }
-            return own.matmul(Linear.as(part.b(), gradient.dtype()));
+            Tensor partGradient = part.columns(gradient);
+            if (part.b().trainable()) { part.b().accumulate(partGradient.t().matmul(part.inner(inner))); }
+            return partGradient.matmul(Linear.as(part.b(), gradient.dtype()));
         }).toList();
         Tensor whole = byInner.size() == 1 ? byInner.getFirst() : Tensors.cat(byInner, 1);
         scale(whole);

@@ -159,7 +159,7 @@ public record LoraSpec(Targets targets, Ranks ranks, double dropout, boolean dor
             rankPattern.keySet().forEach(Pattern::new);
             alphaPattern.keySet().forEach(Pattern::new);
             requireAlpha("lora_alpha", alpha);
-            alphaPattern.forEach((name, own) -> requireAlpha("alpha_pattern of " + name, own));
+            alphaPattern.forEach((name, moduleAlpha) -> requireAlpha("alpha_pattern of " + name, moduleAlpha));
         }
 
         private static void requireAlpha(String setting, double alpha) {

@@ -59,8 +59,9 @@ public final class NewTokens {
             Tensor mean = mean(table);
             double usual = Arrays.stream(distances(table.part(0, 0, Math.min(SAMPLE, table.size(0))), mean)).average()
                     .orElseThrow();
-            double[] own = distances(table.indexSelect(0, TokenBatch.index(used, table.device())), mean);
-            return IntStream.range(0, used.length).filter(i -> own[i] < NEAR * usual).mapToObj(i -> used[i]).toList();
+            double[] usedDistances = distances(table.indexSelect(0, TokenBatch.index(used, table.device())), mean);
+            return IntStream.range(0, used.length).filter(i -> usedDistances[i] < NEAR * usual).mapToObj(i -> used[i])
+                    .toList();
         }
     }
 

@@ -72,10 +72,11 @@ record PrefixKeys(Decoder decoder, Optional<Projection> projection,
                     LAYER.formatted(layer, "weight"), Start.normal(1), tokens, 2 * width), Optional.empty())));
         }
         Parameter whole = builder.makeWide(STORED, Start.normal(1), tokens, 2 * width * layers);
-        List<Layer> own = layers(layers, layer -> new Layer(new Parameter(LAYER.formatted(layer, "weight"), Scope.tidy(
-                () -> whole.value().narrow(1, layer * 2 * width, 2 * width).copy())), Optional.empty()));
+        List<Layer> perLayer = layers(layers,
+                layer -> new Layer(new Parameter(LAYER.formatted(layer, "weight"), Scope.tidy(
+                        () -> whole.value().narrow(1, layer * 2 * width, 2 * width).copy())), Optional.empty()));
         whole.close();
-        return new PrefixKeys(decoder, Optional.empty(), own);
+        return new PrefixKeys(decoder, Optional.empty(), perLayer);
     }
 
     private static long width(Decoder decoder) {
@@ -130,15 +131,15 @@ record PrefixKeys(Decoder decoder, Optional<Projection> projection,
         }
 
         @Override public void addGradient(int layer, KeysValues owed) {
-            Layer own = prefix.layers.get(layer);
-            if (!own.weight().trainable()) { return; }
+            Layer prefixLayer = prefix.layers.get(layer);
+            if (!prefixLayer.weight().trainable()) { return; }
             Tensor gradient = Tensors.cat(List.of(byRow(owed.keys(), layer), byRow(owed.values(), layer)), 1)
-                    .to(own.weight().value().dtype()); // [n, 2·Hkv·K]
+                    .to(prefixLayer.weight().value().dtype()); // [n, 2·Hkv·K]
             inner.ifPresentOrElse(rows -> {
-                own.weight().accumulate(gradient.t().matmul(rows));
-                own.bias().ifPresent(bias -> bias.accumulate(gradient.sum(0, false)));
-                tape.addGradient(rows, gradient.matmul(own.weight().value()));
-            }, () -> own.weight().accumulate(gradient));
+                prefixLayer.weight().accumulate(gradient.t().matmul(rows));
+                prefixLayer.bias().ifPresent(bias -> bias.accumulate(gradient.sum(0, false)));
+                tape.addGradient(rows, gradient.matmul(prefixLayer.weight().value()));
+            }, () -> prefixLayer.weight().accumulate(gradient));
         }
 
         private Tensor byRow(Tensor heads, int layer) {
@@ -150,9 +151,10 @@ record PrefixKeys(Decoder decoder, Optional<Projection> projection,
 
     /** Keys and values of one layer, [n, 2·Hkv·K]. */
     private Tensor both(int layer, Optional<Tensor> inner, Function<Parameter, Tensor> values) {
-        Layer own = layers.get(layer);
-        Tensor weight = values.apply(own.weight());
-        return inner.map(rows -> values.apply(own.bias().orElseThrow()).addMatmul(rows, weight.t())).orElse(weight);
+        Layer prefixLayer = layers.get(layer);
+        Tensor weight = values.apply(prefixLayer.weight());
+        return inner.map(rows -> values.apply(prefixLayer.bias().orElseThrow()).addMatmul(rows, weight.t()))
+                .orElse(weight);
     }
 
     /** The computed keys and values of all layers in one tensor, [n, layers·2·Hkv·K]. */

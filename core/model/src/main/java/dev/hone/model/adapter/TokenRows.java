@@ -64,9 +64,9 @@ record TokenRows(ModuleWeight held, Optional<Embedding> input, Optional<Linear> 
         @Override public Linear.Pass pass(Tensor x, Optional<RandomKey> dropout) {
             Tensor y = linear.affine(x);
             Tensor index = index(x);
-            Tensor own = x.matmul(Linear.as(tokens.rows, x.dtype()).t()); // [T, N]
-            linear.bias().ifPresent(bias -> own.addInPlace(Linear.as(bias, x.dtype()).indexSelect(0, index)));
-            y.indexCopyInPlace(1, index, own);
+            Tensor tokenLogits = x.matmul(Linear.as(tokens.rows, x.dtype()).t()); // [T, N]
+            linear.bias().ifPresent(bias -> tokenLogits.addInPlace(Linear.as(bias, x.dtype()).indexSelect(0, index)));
+            y.indexCopyInPlace(1, index, tokenLogits);
             return new Pass(this, x, y);
         }
 

@@ -162,8 +162,8 @@ public abstract sealed class Backbone implements AutoCloseable permits Decoder, 
 
     /** Whether the model has any dropout, apart from that of an adapter. */
     final boolean hasDropout() {
-        ModelSpec.Dropout own = spec.dropout();
-        return own.embedding() + own.attention() + residualDropout.orElse(own.residual()) > 0;
+        ModelSpec.Dropout dropout = spec.dropout();
+        return dropout.embedding() + dropout.attention() + residualDropout.orElse(dropout.residual()) > 0;
     }
 
     /** Hidden states after the last norm, [T, D], in {@link #dtype()}. Sequences do not see each other. */

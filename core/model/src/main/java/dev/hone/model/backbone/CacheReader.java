@@ -37,23 +37,25 @@ record CacheReader(Decoder model) {
         return prefill(prompts, prompts.stream().mapToInt(prompt -> prompt.length).toArray(), cache);
     }
 
-    /** @param own the number of prompt tokens in each sequence; the model wrote the remaining tokens */
-    Tensor prefill(List<int[]> prompts, int[] own, DecodeCache cache) {
+    /** @param promptLengths the number of prompt tokens in each sequence; the model wrote the remaining tokens */
+    Tensor prefill(List<int[]> prompts, int[] promptLengths, DecodeCache cache) {
         List<List<int[]>> parts = parts(prompts);
         if (parts.size() < 2 || prompts.stream().anyMatch(ImageTokens::any)) { // the tower uses all threads
             return Scope.tidy(() -> {
-                TokenBatch rows = rows(prompts, own); // refuses unknown tokens before a slot is taken
-                return read(rows, cache, begin(prompts, own, cache));
+                TokenBatch rows = rows(prompts, promptLengths); // refuses unknown tokens before a slot is taken
+                return read(rows, cache, begin(prompts, promptLengths, cache));
             });
         }
-        int slot = begin(prompts, own, cache);
+        int slot = begin(prompts, promptLengths, cache);
         int[] firsts = new int[parts.size() + 1];
         for (int part = 0; part < parts.size(); part++) { firsts[part + 1] = firsts[part] + parts.get(part).size(); }
         Tensor out = Tensors.empty(model.dtype(), model.device(), prompts.size(), model.width());
         ParallelFor.each(parts.size(), part -> {
             try (Scope scope = Scope.open()) {
                 out.narrow(0, firsts[part], parts.get(part).size())
-                        .copyFrom(read(rows(parts.get(part), Arrays.copyOfRange(own, firsts[part], firsts[part + 1])),
+                        .copyFrom(read(
+                                rows(parts.get(part),
+                                        Arrays.copyOfRange(promptLengths, firsts[part], firsts[part + 1])),
                                 cache, slot + firsts[part]));
             }
         });
@@ -93,12 +95,14 @@ record CacheReader(Decoder model) {
     }
 
     /** Gives completion tokens a loss weight. An encoder-decoder uses it to find its first decoder token. */
-    private TokenBatch rows(List<int[]> prompts, int[] own) {
+    private TokenBatch rows(List<int[]> prompts, int[] promptLengths) {
         int[] starts = new int[prompts.size() + 1];
         for (int n = 0; n < prompts.size(); n++) { starts[n + 1] = starts[n] + prompts.get(n).length; }
         int[] ids = prompts.stream().flatMapToInt(Arrays::stream).toArray();
         float[] weight = new float[ids.length];
-        for (int n = 0; n < own.length; n++) { Arrays.fill(weight, starts[n] + own[n], starts[n + 1], 1); }
+        for (int n = 0; n < promptLengths.length; n++) {
+            Arrays.fill(weight, starts[n] + promptLengths[n], starts[n + 1], 1);
+        }
         Packed packed = new Packed(ids, starts, weight);
         // padding only helps libraries that make a kernel for each shape
         return model.device().isCpu() && model.dtype() == DType.FLOAT32 && !model.quantised().isEmpty()
@@ -107,12 +111,12 @@ record CacheReader(Decoder model) {
     }
 
     /** @return the first of the new slots */
-    private int begin(List<int[]> prompts, int[] own, DecodeCache cache) {
+    private int begin(List<int[]> prompts, int[] promptLengths, DecodeCache cache) {
         requireSame(cache);
         int[] tokens = prompts.stream().mapToInt(prompt -> model.virtualTokens() + prompt.length).toArray();
         int longest = Arrays.stream(tokens).max().orElse(1);
         model.layerStack().reserve(longest);
-        return model.extendsSequences() ? cache.beginPrefill(tokens) : cache.beginPrefill(tokens, own);
+        return model.extendsSequences() ? cache.beginPrefill(tokens) : cache.beginPrefill(tokens, promptLengths);
     }
 
     private Tensor read(TokenBatch prompts, DecodeCache cache, int slot) {

@@ -36,16 +36,16 @@ record ContextParallel(Collective ranks, int tokens) {
     }
 
     /** Gathers all tokens on each rank, [own T, D] → [T, D]. Backward sums the partial gradients of all ranks. */
-    Tensor all(Tape tape, Tensor own) {
-        if (alone()) { return own; }
-        long width = own.size(1);
+    Tensor all(Tape tape, Tensor local) {
+        if (alone()) { return local; }
+        long width = local.size(1);
         long[] counts = IntStream.range(0, ranks.size()).mapToLong(rank -> tokens(rank) * width).toArray();
-        Tensor all = Tensors.empty(own.dtype(), own.device(), tokens, width);
-        ranks.allGather(own.reshape(-1), all.reshape(-1), counts);
-        return tape.record(all, own, gradient -> {
-            Tensor sum = Tensors.zerosLike(own);
+        Tensor all = Tensors.empty(local.dtype(), local.device(), tokens, width);
+        ranks.allGather(local.reshape(-1), all.reshape(-1), counts);
+        return tape.record(all, local, gradient -> {
+            Tensor sum = Tensors.zerosLike(local);
             ranks.beginReduceScatter(gradient.contiguous().reshape(-1), sum.reshape(-1), counts).await();
-            tape.addGradient(own, sum);
+            tape.addGradient(local, sum);
         });
     }
 
@@ -58,9 +58,9 @@ record ContextParallel(Collective ranks, int tokens) {
 
     private int keyHeads(AttentionShape all, int rank) { return firstKeyHead(all, rank + 1) - firstKeyHead(all, rank); }
 
-    /** @param own attention of this rank's heads over all tokens */
-    Attending attending(Attending own, AttentionShape shape) {
-        if (alone()) { return own; }
+    /** @param local attention of this rank's heads over all tokens */
+    Attending attending(Attending local, AttentionShape shape) {
+        if (alone()) { return local; }
         int queries = shape.group() * shape.size();
         List<Integer> blocks = new ArrayList<>(shape.interleaved()
                 ? List.of(queries + 2 * shape.size())
@@ -71,7 +71,7 @@ record ContextParallel(Collective ranks, int tokens) {
         return (tape, qkv, layer) -> {
             Tensor heads = tape.record(projected.toHeads(qkv), qkv,
                     gradient -> tape.addGradient(qkv, projected.toTokens(gradient)));
-            Tensor result = own.attend(tape, heads, layer);
+            Tensor result = local.attend(tape, heads, layer);
             tape.free(heads);
             return tape.record(attended.toTokens(result), result,
                     gradient -> tape.addGradient(result, attended.toHeads(gradient)));
@@ -112,11 +112,11 @@ record ContextParallel(Collective ranks, int tokens) {
         /** [own T, all heads] → [T, own heads]. */
         Tensor toHeads(Tensor rows) {
             return Scope.tidy(() -> {
-                long own = tokens(ranks.rank());
+                long localTokens = tokens(ranks.rank());
                 Tensor given = Tensors.cat(IntStream.range(0, ranks.size())
                         .mapToObj(rank -> Tensors.cat(columns(rows, rank), 1).reshape(-1)).toList(), 0);
                 Tensor heads = Tensors.empty(rows.dtype(), rows.device(), tokens, width(ranks.rank()));
-                ranks.allToAll(given, counts(rank -> own * width(rank)), heads.reshape(-1),
+                ranks.allToAll(given, counts(rank -> localTokens * width(rank)), heads.reshape(-1),
                         counts(rank -> tokens(rank) * width(ranks.rank())));
                 return heads;
             });
@@ -125,15 +125,15 @@ record ContextParallel(Collective ranks, int tokens) {
         /** [T, own heads] → [own T, all heads]. */
         Tensor toTokens(Tensor heads) {
             return Scope.tidy(() -> {
-                long own = tokens(ranks.rank());
-                long[] counts = counts(rank -> own * width(rank));
+                long localTokens = tokens(ranks.rank());
+                long[] counts = counts(rank -> localTokens * width(rank));
                 Tensor got = Tensors.empty(heads.dtype(), heads.device(), LongStream.of(counts).sum());
                 ranks.allToAll(heads.contiguous().reshape(-1), counts(rank -> tokens(rank) * width(ranks.rank())), got,
                         counts);
-                Tensor rows = Tensors.empty(heads.dtype(), heads.device(), own, got.count() / own);
+                Tensor rows = Tensors.empty(heads.dtype(), heads.device(), localTokens, got.count() / localTokens);
                 long from = 0;
                 for (int rank = 0; rank < ranks.size(); rank++) {
-                    Tensor part = got.narrow(0, from, counts[rank]).reshape(own, width(rank));
+                    Tensor part = got.narrow(0, from, counts[rank]).reshape(localTokens, width(rank));
                     long column = 0;
                     for (Tensor columns : columns(rows, rank)) {
                         columns.copyFrom(part.narrow(1, column, columns.size(1)));

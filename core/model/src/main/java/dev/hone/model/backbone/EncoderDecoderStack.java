@@ -81,16 +81,16 @@ final class EncoderDecoderStack implements LayerStack {
     private Side side(int index, TensorNames names, ParameterSource source) {
         TensorNames.Encoder encoder = names.encoder().orElseThrow();
         boolean encodes = index < sides.encoderLayers();
-        int own = encodes ? index : index - sides.encoderLayers();
+        int sideIndex = encodes ? index : index - sides.encoderLayers();
         TensorNames side = encodes ? names.with(encoder.layer()) : names;
-        String prefix = side.layer().prefix().formatted(own);
-        ResidualLayer layer = ResidualLayer.make(own, spec, side, source);
+        String prefix = side.layer().prefix().formatted(sideIndex);
+        ResidualLayer layer = ResidualLayer.make(sideIndex, spec, side, source);
         Optional<CrossAttention> crossAttention = encodes
                 ? Optional.empty()
                 : Optional.of(CrossAttention.make(prefix, spec, encoder.reading(), source));
         ParameterSource.Part table = new ParameterSource.Part(prefix + encoder.distances(), sides.buckets(),
                 spec.attention().heads());
-        Optional<Parameter> positionBias = own > 0
+        Optional<Parameter> positionBias = sideIndex > 0
                 ? Optional.empty()
                 : Optional.of(source.make(List.of(table), Start.normal(spec.initialDeviation())));
         Optional<NormLayer> end = index == sides.encoderLayers() - 1
@@ -167,21 +167,21 @@ final class EncoderDecoderStack implements LayerStack {
 
         @Override public Tensor layer(Tape tape, Tensor x, int index, ForwardOptions options) {
             Side side = layers.get(index);
-            Rows own = side.crossAttention.isPresent() ? written : read;
-            Tensor changed = side.layer.forward(tape, Ops.rows(tape, x, own.index),
-                    qkv -> selfAttention(tape, qkv, side.layer.index(), own),
+            Rows sideRows = side.crossAttention.isPresent() ? written : read;
+            Tensor changed = side.layer.forward(tape, Ops.rows(tape, x, sideRows.index),
+                    qkv -> selfAttention(tape, qkv, side.layer.index(), sideRows),
                     middle -> crossAttention(tape, side, x, middle), options);
             if (side.end.isPresent()) {
                 changed = Ops.dropout(tape, side.end.get().apply(tape, changed), spec.dropout().embedding());
             }
-            return Ops.replaceRows(tape, x, own.index, changed);
+            return Ops.replaceRows(tape, x, sideRows.index, changed);
         }
 
-        private Tensor selfAttention(Tape tape, Tensor qkv, int layer, Rows own) {
-            boolean encoder = own == read;
+        private Tensor selfAttention(Tape tape, Tensor qkv, int layer, Rows sideRows) {
+            boolean encoder = sideRows == read;
             if (!encoder) { places.ifPresent(cache -> cache.fill(layer, cache.written, qkv, spec.attention())); }
-            return own.attention.attend(tape, List.of(qkv),
-                    Optional.of(Ops.embedding(tape, positionBias(encoder), own.buckets)));
+            return sideRows.attention.attend(tape, List.of(qkv),
+                    Optional.of(Ops.embedding(tape, positionBias(encoder), sideRows.buckets)));
         }
 
         /** @param x all rows, of which the encoder's are final */
@@ -253,9 +253,9 @@ final class EncoderDecoderStack implements LayerStack {
     }
 
     @Override public Step step(DecodeCache cache, Tensor ids, Tensor positions, Tensor rotary) {
-        KvCache own = LayerStack.cast(KvCache.class, cache);
+        KvCache keysValues = LayerStack.cast(KvCache.class, cache);
         int rows = cache.batch();
-        int room = own.room();
+        int room = keysValues.room();
         int heads = spec.attention().heads();
         int[] newest = cache.newest();
         float[] written = new float[rows * room];
@@ -269,11 +269,11 @@ final class EncoderDecoderStack implements LayerStack {
             read[i] = at < Math.max(1, start) ? 0 : Float.NEGATIVE_INFINITY; // an idle row needs a key, too
             buckets[i] = bucket(newest[row] - at, false, sides);
         }
-        Tensor places = own.places(IntStream.range(0, rows).toArray(), newest);
+        Tensor places = keysValues.places(IntStream.range(0, rows).toArray(), newest);
         Tensor ofWritten = mask(written, rows, room).add(Ops.embedding(Tape.inference(), positionBias(false),
                 TokenBatch.index(buckets, device)).view(rows, room, heads).transpose(1, 2).unsqueeze(2));
         Tensor ofRead = mask(read, rows, room);
-        Pass pass = new StepPass(layers, own, places, ofWritten, ofRead);
+        Pass pass = new StepPass(layers, keysValues, places, ofWritten, ofRead);
         return (first, count) -> pass;
     }
 

@@ -72,11 +72,11 @@ record GroupedExperts(List<Mlp.Dense> experts) {
         Tensor output = affine(inner, first.activate(inner, hidden), Mlp.Dense::out, route);
         Tensor sum = Scope.tidy(() -> route.unsorted(output, chosen).mul(weights.unsqueeze(2)).sum(1, false));
         return tape.record(sum, gradient -> {
-            Tensor own = gradient.indexSelect(0, route.rows);
+            Tensor routedGradient = gradient.indexSelect(0, route.rows);
             Tensor byWeights = Tensors.empty(weights.dtype(), weights.device(), weights.shape());
-            byWeights.view(-1).indexCopyInPlace(0, route.order, own.mul(output).sum(-1, false));
+            byWeights.view(-1).indexCopyInPlace(0, route.order, routedGradient.mul(output).sum(-1, false));
             tape.addGradient(weights, byWeights);
-            inner.backward(output, own.mul(weights.reshape(-1).indexSelect(0, route.order).unsqueeze(1)));
+            inner.backward(output, routedGradient.mul(weights.reshape(-1).indexSelect(0, route.order).unsqueeze(1)));
             tape.addGradient(x, route.unsorted(inner.gradient(input), chosen).sum(1, false));
         });
     }
@@ -123,8 +123,9 @@ record GroupedExperts(List<Mlp.Dense> experts) {
                 ends.narrow(0, 0, ends.count() - 1)), 0);
         Tensor defined = gradient.maskedFill(ends.eq(before).view(-1, 1, 1), 0);
         for (int expert = 0; expert < linears.size(); expert++) {
-            Tensor own = defined.select(0, expert);
-            linears.get(expert).dense().filter(Parameter::trainable).ifPresent(weight -> weight.accumulate(own));
+            Tensor expertGradient = defined.select(0, expert);
+            linears.get(expert).dense().filter(Parameter::trainable)
+                    .ifPresent(weight -> weight.accumulate(expertGradient));
         }
     }
 }

@@ -39,7 +39,9 @@ record MixtureOfExperts(int layer, ModelSpec.Experts spec, Linear router, Option
     static MixtureOfExperts make(Making making, TensorNames.Experts names, ModelSpec.Experts spec, int layer) {
         int hidden = making.spec().size().hidden();
         int rows = spec.form() instanceof Form.Latent(int size) ? size : hidden;
-        Optional<Form.Clamped> clamp = spec.form() instanceof Form.Clamped own ? Optional.of(own) : Optional.empty();
+        Optional<Form.Clamped> clamp = spec.form() instanceof Form.Clamped clamped
+                ? Optional.of(clamped)
+                : Optional.empty();
         Linear router = making.linear(List.of(names.router()), spec.count(), hidden, clamp.isPresent(), making.start());
         Optional<ModuleWeight> correction = spec.grouped().map(grouped -> new ModuleWeight(making.source().make(
                 making.prefix() + names.router() + ".e_score_correction_bias", ParameterSource.Start.constant(0),
@@ -154,8 +156,8 @@ record MixtureOfExperts(int layer, ModelSpec.Experts spec, Linear router, Option
         Tensor sum = Tensors.zerosLike(x);
         List<Part> parts = new ArrayList<>();
         for (int expert = 0; expert < spec.count(); expert++) {
-            long own = expert;
-            int[] places = IntStream.range(0, chosen.length).filter(place -> chosen[place] == own).toArray();
+            long expertIndex = expert;
+            int[] places = IntStream.range(0, chosen.length).filter(place -> chosen[place] == expertIndex).toArray();
             if (places.length > 0) {
                 Part part = part(tape, experts.get(expert), x, weights, places);
                 try (Tensor weighted = part.output.mul(part.share)) {
@@ -168,9 +170,9 @@ record MixtureOfExperts(int layer, ModelSpec.Experts spec, Linear router, Option
             Tensor byX = Tensors.zerosLike(x);
             Tensor byWeights = Tensors.zerosLike(weights);
             for (Part part : parts) {
-                Tensor own = gradient.indexSelect(0, part.rows);
-                byWeights.view(-1).indexCopyInPlace(0, part.places, own.mul(part.output).sum(-1, false));
-                part.tape.backward(part.output, own.mul(part.share));
+                Tensor routedGradient = gradient.indexSelect(0, part.rows);
+                byWeights.view(-1).indexCopyInPlace(0, part.places, routedGradient.mul(part.output).sum(-1, false));
+                part.tape.backward(part.output, routedGradient.mul(part.share));
                 byX.indexAddInPlace(0, part.rows, part.tape.gradient(part.input));
             }
             tape.addGradient(weights, byWeights);

@@ -80,15 +80,15 @@ public final class RouterLoss {
     /** Adds the loss of the last pass to the sum. */
     private void settle() {
         if (!there.isEmpty()) {
-            Tensor own = Scope.owned(() -> {
+            Tensor loss = Scope.owned(() -> {
                 Tensor mean = meanThere();
                 return mean.select(0, 0).mul(mean.select(0, 1)).sum().mul(share * mean.size(1));
             });
             if (sumThere.isPresent()) {
-                sumThere.get().addInPlace(own);
-                own.close();
+                sumThere.get().addInPlace(loss);
+                loss.close();
             } else {
-                sumThere = Optional.of(own);
+                sumThere = Optional.of(loss);
             }
             there.values().forEach(Tensor::close);
             there.clear();

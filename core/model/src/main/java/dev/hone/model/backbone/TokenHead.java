@@ -92,12 +92,12 @@ public final class TokenHead {
     public void sweep(Tape tape, Tensor hidden, TokenBatch rows, LongBinaryOperator together, ChunkLoss loss) {
         Tensor gradient = tape.isRecording() ? Tensors.zerosLike(hidden) : hidden;
         OptionalLong seed = seed(tape);
-        Part own = Part.of(rows, tape.context());
+        Part local = Part.of(rows, tape.context());
         long next;
         for (long first = 0; first < rows.predicted(); first = next) {
-            long count = together.applyAsLong(first, Math.min(own.most(), count(rows, first)));
+            long count = together.applyAsLong(first, Math.min(local.most(), count(rows, first)));
             next = first + count;
-            if (!own.has(first)) { continue; }
+            if (!local.has(first)) { continue; }
             try (Scope scope = Scope.open()) {
                 Chunk chunk = chunk(hidden, rows, first, count, seed, Reading.PLAIN.only(TokenStatistic.LOGGED));
                 Tensor byScores = loss.of(chunk.scores(), first);
@@ -157,14 +157,14 @@ public final class TokenHead {
         if (rows.predicted() == 0) {
             return FusedCrossEntropy.Readings.none(Tensors.zeros(DType.FLOAT32, hidden.device(), 0));
         }
-        Part own = Part.of(rows, tape.context());
-        boolean keeps = tape.isRecording() && own.count() <= chunkRows();
+        Part local = Part.of(rows, tape.context());
+        boolean keeps = tape.isRecording() && local.count() <= chunkRows();
         OptionalLong seed = seed(tape);
         List<Chunk> kept = new ArrayList<>();
         List<FusedCrossEntropy.Readings> parts = new ArrayList<>();
-        for (long first = own.from(); first < own.end(); first += chunkRows()) {
+        for (long first = local.from(); first < local.end(); first += chunkRows()) {
             try (Scope scope = Scope.open()) {
-                Chunk chunk = chunk(hidden, rows, first, count(own, first), seed, reading);
+                Chunk chunk = chunk(hidden, rows, first, count(local, first), seed, reading);
                 if (keeps) {
                     kept.add(chunk);
                     chunk.owned().forEach(scope::keep);
@@ -184,10 +184,10 @@ public final class TokenHead {
                     ? Optional.of(tape.gradient(all.entropy()))
                     : Optional.empty();
             Tensor byHidden = Tensors.zerosLike(hidden);
-            for (long first = own.from(); first < own.end(); first += chunkRows()) {
+            for (long first = local.from(); first < local.end(); first += chunkRows()) {
                 try (Scope scope = Scope.open()) {
                     long from = first;
-                    long count = count(own, first);
+                    long count = count(local, first);
                     Chunk chunk = kept.isEmpty() ? chunk(hidden, rows, first, count, seed, reading) : kept.getFirst();
                     Tensor byOwn = byLogProbs.narrow(0, first, count);
                     Tensor byScores = chunk.scores().gradient(byOwn, Tensors.zerosLike(byOwn),
@@ -229,12 +229,12 @@ public final class TokenHead {
     }
 
     /** Gathers the results of all ranks, [P]. */
-    private static Tensor everywhere(Tensor own, TokenBatch rows, Collective ranks) {
-        if (ranks.size() == 1) { return own; }
+    private static Tensor everywhere(Tensor local, TokenBatch rows, Collective ranks) {
+        if (ranks.size() == 1) { return local; }
         long[] counts = IntStream.range(0, ranks.size()).mapToLong(rank -> Part.of(rows, rank, ranks.size()).count())
                 .toArray();
-        Tensor all = Tensors.empty(own.dtype(), own.device(), rows.predicted());
-        ranks.allGather(own, all, counts);
+        Tensor all = Tensors.empty(local.dtype(), local.device(), rows.predicted());
+        ranks.allGather(local, all, counts);
         return all;
     }
 
@@ -255,13 +255,13 @@ public final class TokenHead {
     public Tensor compared(Tape tape, Tensor hidden, TokenBatch rows, double temperature, Comparison comparison) {
         Reading reading = new Reading(temperature, false).only(Set.of());
         OptionalLong seed = seed(tape);
-        Part own = Part.of(rows, tape.context());
+        Part local = Part.of(rows, tape.context());
         List<Tensor> parts = new ArrayList<>(List.of(Tensors.zeros(DType.FLOAT32, hidden.device(), 0)));
-        eachPart(own, (first, count) -> parts.add(Scope.tidy(() -> comparison
+        eachPart(local, (first, count) -> parts.add(Scope.tidy(() -> comparison
                 .of(chunk(hidden, rows, first, count, seed, reading).scores().scores().to(DType.FLOAT32), first))));
         return tape.record(everywhere(Tensors.cat(parts, 0), rows, tape.context()), hidden, byAll -> {
             Tensor byHidden = Tensors.zerosLike(hidden);
-            eachPart(own, (first, count) -> {
+            eachPart(local, (first, count) -> {
                 try (Scope scope = Scope.open()) {
                     Chunk chunk = chunk(hidden, rows, first, count, seed, reading);
                     Tensor scores = chunk.scores().scores();
@@ -275,10 +275,10 @@ public final class TokenHead {
     }
 
     /** Uses smaller chunks, because libtorch needs about ten values for each score that it differentiates. */
-    private void eachPart(Part own, BiConsumer<Long, Long> part) {
+    private void eachPart(Part local, BiConsumer<Long, Long> part) {
         long most = Math.max(1, chunkRows() / 10);
-        for (long first = own.from(); first < own.end(); first += most) {
-            part.accept(first, Math.min(most, own.end() - first));
+        for (long first = local.from(); first < local.end(); first += most) {
+            part.accept(first, Math.min(most, local.end() - first));
         }
     }
 
@@ -339,7 +339,7 @@ public final class TokenHead {
 
     private long count(TokenBatch rows, long first) { return Math.min(chunkRows(), rows.predicted() - first); }
 
-    private long count(Part own, long first) { return Math.min(chunkRows(), own.end() - first); }
+    private long count(Part local, long first) { return Math.min(chunkRows(), local.end() - first); }
 
     private long chunkRows() {
         Tensor table = weight().value();

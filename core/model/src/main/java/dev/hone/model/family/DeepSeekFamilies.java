@@ -40,7 +40,7 @@ final class DeepSeekFamilies {
         });
     }
 
-    private static Family latent(HubConfig config, String label, Consumer<SpecBuilder> own) {
+    private static Family latent(HubConfig config, String label, Consumer<SpecBuilder> differences) {
         int queryRank = config.count("q_lora_rank", 0);
         TensorNames names = queryRank == 0 ? TensorNames.DEEPSEEK_PLAIN : TensorNames.DEEPSEEK;
         return Families.decoder(label, withPrediction(names, config), spec -> {
@@ -52,7 +52,7 @@ final class DeepSeekFamilies {
             spec.ropes = spec.everywhere(Optional.of(config.rope(turned, spec.positions, 1)));
             if (config.flag("rope_interleave", true)) { spec.adjacentPairs(); }
             spec.scoreFactor = config.softmaxFactor() / Math.sqrt(spec.headSize);
-            own.accept(spec);
+            differences.accept(spec);
         });
     }
 

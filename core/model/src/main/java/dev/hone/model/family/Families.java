@@ -252,15 +252,15 @@ public final class Families {
     }
 
     private static Map.Entry<String, Function<HubConfig, Family>> decoder(String type, String label, TensorNames names,
-            Consumer<SpecBuilder> own) {
-        Family family = decoder(label, names, own);
+            Consumer<SpecBuilder> differences) {
+        Family family = decoder(label, names, differences);
         return Map.entry(type, config -> family);
     }
 
-    static Family decoder(String label, TensorNames names, Consumer<SpecBuilder> own) {
+    static Family decoder(String label, TensorNames names, Consumer<SpecBuilder> differences) {
         return new Family(config -> {
             SpecBuilder spec = new SpecBuilder(config);
-            own.accept(spec);
+            differences.accept(spec);
             return spec.build();
         }, names, label, config -> HeadPlan.SCORE);
     }
@@ -441,7 +441,7 @@ public final class Families {
     }
 
     private static Map.Entry<String, Function<HubConfig, Family>> recurrent(String type, String label,
-            TensorNames names, ToIntFunction<HubConfig> heads, Consumer<SpecBuilder> own) {
+            TensorNames names, ToIntFunction<HubConfig> heads, Consumer<SpecBuilder> differences) {
         Family family = new Family(config -> {
             SpecBuilder spec = new SpecBuilder(config, heads.applyAsInt(config)).layerNorm();
             int inner = config.count("attention_hidden_size", spec.hidden);
@@ -450,7 +450,7 @@ public final class Families {
             }
             spec.gated = false;
             spec.keyHeads = spec.heads;
-            own.accept(spec);
+            differences.accept(spec);
             return spec.build();
         }, names, label, config -> HeadPlan.SCORE);
         return Map.entry(type, config -> family);

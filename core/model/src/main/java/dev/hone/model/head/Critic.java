@@ -63,7 +63,7 @@ public record Critic(String role, ScalarHead head, Optional<RewardModel> model,
      * @return [T, outputs] float32; row i belongs to the state after token i
      */
     public Tensor values(Tape tape, TokenBatch rows, Tensor hidden, ForwardOptions options) {
-        return model.map(own -> own.tokenScores(tape, rows, options))
+        return model.map(separate -> separate.tokenScores(tape, rows, options))
                 .orElseGet(() -> head.scores(tape, dropped(tape, hidden)));
     }
 
@@ -75,7 +75,7 @@ public record Critic(String role, ScalarHead head, Optional<RewardModel> model,
 
     public List<Parameter> parameters() {
         return model.map(RewardModel::parameters).orElseGet(() -> Stream.concat(branch.stream()
-                .flatMap(own -> own.parameters().stream().filter(each -> !own.borrowed().contains(each))),
+                .flatMap(decoder -> decoder.parameters().stream().filter(each -> !decoder.borrowed().contains(each))),
                 head.parameters()).toList());
     }
 

@@ -186,10 +186,11 @@ public final class RewardModel implements Model {
 
     /** The head's parameters and the adapter's trainable copies of them. */
     @Override public List<Parameter> heads() {
-        List<Parameter> own = head.parameters().toList();
+        List<Parameter> headParameters = head.parameters().toList();
         Stream<Parameter> copies = modules.active().stream().flatMap(adapter -> adapter.parameters().stream())
-                .filter(copy -> own.stream().anyMatch(parameter -> copy.name().endsWith("." + parameter.name())));
-        return Stream.concat(own.stream(), copies).toList();
+                .filter(copy -> headParameters.stream()
+                        .anyMatch(parameter -> copy.name().endsWith("." + parameter.name())));
+        return Stream.concat(headParameters.stream(), copies).toList();
     }
 
     @Override public int vocabularyHeads() { return 0; }

@@ -28,7 +28,9 @@ public record ScalarHead(HeadPlan plan, Optional<Linear> dense, Linear output, L
                         Linear.Shape.of(before.name(), inner, width, before.bias()), start)),
                 Linear.make(source, Linear.Shape.of(plan.output(), labels, inner, plan.bias()), start),
                 plan.dense().flatMap(HeadPlan.Dense::norm).stream()
-                        .flatMap(own -> NormLayer.make(source, own.name(), inner, own.form()).parameters()).toList());
+                        .flatMap(headNorm -> NormLayer.make(source, headNorm.name(), inner, headNorm.form())
+                                .parameters())
+                        .toList());
     }
 
     public int labels() { return (int) output.outputs(); }

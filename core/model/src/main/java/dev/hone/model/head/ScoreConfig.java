@@ -177,9 +177,9 @@ public final class ScoreConfig {
         }
         if (meaning.kind() == ScoreMeaning.Kind.STEPS) { json.put(SEPARATOR, meaning.stepSeparator()); }
         normaliser.ifPresent(kept -> {
-            ObjectNode own = json.putObject(NORMALISER).put("count", kept.count());
-            kept.means().forEach(own.putArray("mean")::add);
-            kept.deviations().forEach(own.putArray("std")::add);
+            ObjectNode moments = json.putObject(NORMALISER).put("count", kept.count());
+            kept.means().forEach(moments.putArray("mean")::add);
+            kept.deviations().forEach(moments.putArray("std")::add);
         });
         return json;
     }

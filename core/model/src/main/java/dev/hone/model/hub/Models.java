@@ -176,13 +176,13 @@ public final class Models {
     }
 
     private static RewardModel reward(Path adapter, Path base, Function<HeadOptions, RewardModel> start) {
-        HubConfig own = AdapterFolder.scoring(adapter, base);
-        int labels = Adapter.labels(adapter).orElseGet(() -> ScoreConfig.labels(own));
-        HeadOptions head = new HeadOptions(labels, ScoreConfig.pooling(own), ScoreConfig.padToken(own),
-                Optional.of(ScoreConfig.meaning(own)), 0, ScoreConfig.roleEmbeddings(own));
+        HubConfig scoring = AdapterFolder.scoring(adapter, base);
+        int labels = Adapter.labels(adapter).orElseGet(() -> ScoreConfig.labels(scoring));
+        HeadOptions head = new HeadOptions(labels, ScoreConfig.pooling(scoring), ScoreConfig.padToken(scoring),
+                Optional.of(ScoreConfig.meaning(scoring)), 0, ScoreConfig.roleEmbeddings(scoring));
         RewardModel model = with(start.apply(head), adapter);
-        if (own.flag(RewardModel.SEES, false)) { model.backbone().vision().load(); }
-        ScoreConfig.normaliser(own, labels).ifPresent(model::normaliser);
+        if (scoring.flag(RewardModel.SEES, false)) { model.backbone().vision().load(); }
+        ScoreConfig.normaliser(scoring, labels).ifPresent(model::normaliser);
         return model;
     }
 

@@ -200,7 +200,8 @@ public record ParameterCount(long tables, long head, List<Projection> projection
         ParameterCount census(TokenCost load, int vocabulary, int positions, long head, long cached, int parts) {
             layers.merge(ABOVE, head, Long::sum);
             return new ParameterCount(tables, head, projections, rest, load, vocabulary, positions, cached, parts,
-                    List.copyOf(layers.values()), format.map(own -> Codes.of(own, projections)).orElse(Codes.NONE));
+                    List.copyOf(layers.values()),
+                    format.map(stored -> Codes.of(stored, projections)).orElse(Codes.NONE));
         }
     }
 }

@@ -412,9 +412,10 @@ public final class CheckpointSource implements ParameterSource, AutoCloseable {
     }
 
     /** Marks a stored tensor as used if it only duplicates one of the model's tensors. */
-    public void skip(String name, Tensor own) {
-        if (stored.contains(name) && Arrays.equals(stored.info(name).shape(), own.shape())
-                && stored.read(name).to(own.dtype()).to(own.device()).sub(own.here()).abs().max().item() == 0) {
+    public void skip(String name, Tensor original) {
+        if (stored.contains(name) && Arrays.equals(stored.info(name).shape(), original.shape())
+                && stored.read(name).to(original.dtype()).to(original.device()).sub(original.here()).abs().max()
+                        .item() == 0) {
             used.add(name);
         }
     }

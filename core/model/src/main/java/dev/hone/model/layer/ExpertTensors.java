@@ -71,9 +71,9 @@ public final class ExpertTensors {
         return projection.equals(ExpertLayout.GATE_UP) ? ExpertLayout.gateFirst(stored.t()) : stored.t();
     }
 
-    private static Tensor inFile(Tensor own, String projection, ExpertLayout layout) {
-        if (layout != ExpertLayout.TRANSPOSED) { return own; }
-        return (projection.equals(ExpertLayout.GATE_UP) ? ExpertLayout.alternating(own) : own).t();
+    private static Tensor inFile(Tensor weight, String projection, ExpertLayout layout) {
+        if (layout != ExpertLayout.TRANSPOSED) { return weight; }
+        return (projection.equals(ExpertLayout.GATE_UP) ? ExpertLayout.alternating(weight) : weight).t();
     }
 
     private static void join(DerivedTensors all, StoredTensors stored, String prefix, String ending) {
@@ -112,10 +112,10 @@ public final class ExpertTensors {
         List<SafetensorsEntry> all = new ArrayList<>();
         Map<String, List<SafetensorsEntry>> stacks = new LinkedHashMap<>();
         for (SafetensorsEntry entry : entries) {
-            Matcher own = OWN.matcher(entry.name());
-            if (own.matches()) {
-                String name = own.group(1) + layout.stacked(own.group(2))
-                        + (own.group(3).equals("bias") ? "_bias" : "");
+            Matcher perExpert = OWN.matcher(entry.name());
+            if (perExpert.matches()) {
+                String name = perExpert.group(1) + layout.stacked(perExpert.group(2))
+                        + (perExpert.group(3).equals("bias") ? "_bias" : "");
                 stacks.computeIfAbsent(name, any -> new ArrayList<>()).add(entry);
             } else {
                 all.add(entry);

@@ -14,7 +14,7 @@ public final class ModuleWeight {
         this(weight, weight.slices().stream().map(Parameter.Slice::name).toList());
     }
 
-    public ModuleWeight(Parameter own) { this(new WeightStorage.Dense(own)); }
+    public ModuleWeight(Parameter parameter) { this(new WeightStorage.Dense(parameter)); }
 
     /** @param names the checkpoint names, for a tensor that this module shares with another one */
     public ModuleWeight(WeightStorage weight, List<String> names) {

@@ -106,7 +106,7 @@ public record QuantisedFormat(Method method, int bits, JsonNode config) {
     int group() {
         List<Integer> sizes = Stream.concat(Stream.of(config),
                 config.path("config_groups").valueStream().map(group -> group.path("weights")))
-                .map(own -> own.path("group_size").asInt(0)).filter(size -> size > 0).distinct().toList();
+                .map(weights -> weights.path("group_size").asInt(0)).filter(size -> size > 0).distinct().toList();
         return sizes.size() == 1 ? sizes.getFirst() : 0;
     }
 

@@ -71,7 +71,7 @@ public record TensorParallel(Collective ranks, DType dtype) {
     private ModuleWeight part(ModuleWeight whole, int axis, Supplier<Tensor> numbers, int units, long... blocks) {
         int first = first(units);
         int count = count(units);
-        Parameter own = new Parameter(whole.names().getFirst(), Scope.owned(() -> {
+        Parameter slice = new Parameter(whole.names().getFirst(), Scope.owned(() -> {
             Tensor all = numbers.get();
             List<Tensor> parts = new ArrayList<>();
             long from = 0;
@@ -81,8 +81,8 @@ public record TensorParallel(Collective ranks, DType dtype) {
             }
             return Tensors.cat(parts, axis).to(dtype);
         }));
-        own.trainable(false);
-        return new ModuleWeight(own);
+        slice.trainable(false);
+        return new ModuleWeight(slice);
     }
 
     /** Sums the results of all ranks, and adds the bias once. */

@@ -38,7 +38,7 @@ public record ProcessorConfig(HubConfig values, HubConfig model, Vocabulary voca
             Map<String, String> changes) {
         Optional<HubConfig> config = namesProcessor(folder) ? seeing(model) : Optional.empty();
         Optional<Path> found = config
-                .flatMap(own -> file(folder).or(() -> own.folder().flatMap(ProcessorConfig::file)));
+                .flatMap(modelConfig -> file(folder).or(() -> modelConfig.folder().flatMap(ProcessorConfig::file)));
         if (config.isEmpty() || found.isEmpty()) {
             if (changes.isEmpty()) { return Optional.empty(); }
             throw new ModelException("image_processor is " + changes + ", but the model reads only text: remove it");

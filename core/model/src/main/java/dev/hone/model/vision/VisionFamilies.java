@@ -240,8 +240,8 @@ public final class VisionFamilies {
 
     /** The number of rotary pairs for time, rows and columns. The text side's configuration no longer has them. */
     private static List<Integer> sections(HubConfig text, List<Integer> usual) {
-        HubConfig own = whole(text).has("text_config") ? whole(text).section("text_config") : whole(text);
-        HubConfig rope = own.section(own.named("rope_parameters", "rope_scaling"));
+        HubConfig textConfig = whole(text).has("text_config") ? whole(text).section("text_config") : whole(text);
+        HubConfig rope = textConfig.section(textConfig.named("rope_parameters", "rope_scaling"));
         List<Integer> sections = listed(rope, "mrope_section", usual);
         if (sections.size() != 3) { throw rope.wrong("mrope_section", sections, "three numbers"); }
         return sections;
@@ -277,10 +277,10 @@ public final class VisionFamilies {
         List<Projector> projectors = new ArrayList<>(List.of(merger(new Step.Normalise(last + "norm", LAYER_NORM),
                 new Step.Concatenate(), last + "linear_fc1", last + "linear_fc2", inner, text)));
         for (int layer : usualDeep.isEmpty() ? usualDeep : listed(vision, "deepstack_visual_indexes", usualDeep)) {
-            String own = VISUAL + "deepstack_merger_list." + (outputs.size() - 1) + ".";
+            String prefix = VISUAL + "deepstack_merger_list." + (outputs.size() - 1) + ".";
             outputs.add(layer + 1);
-            projectors.add(merger(new Step.Concatenate(), new Step.Normalise(own + "norm", LAYER_NORM),
-                    own + "linear_fc1", own + "linear_fc2", inner, text));
+            projectors.add(merger(new Step.Concatenate(), new Step.Normalise(prefix + "norm", LAYER_NORM),
+                    prefix + "linear_fc1", prefix + "linear_fc2", inner, text));
         }
         List<Integer> sections = sections(text, usualSections);
         int pairs = 3 * Math.max(sections.get(1), sections.get(2));

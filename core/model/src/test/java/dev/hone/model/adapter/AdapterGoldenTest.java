@@ -121,7 +121,7 @@ class AdapterGoldenTest {
                     expected.forEach(name -> close(found.get(plain(name.substring(5))), golden.get(name), name));
                 }
                 assertThat(model.trainableParameters()).containsExactlyElementsOf(adapter.parameters());
-                model.modules().own().forEach(own -> assertThat(own.gradient()).as(own.name()).isEmpty());
+                model.modules().own().forEach(weight -> assertThat(weight.gradient()).as(weight.name()).isEmpty());
             }
         }
     }

@@ -51,8 +51,8 @@ class AdapterTest {
         Function<Parameter, Tensor> merged = adapter.merged(Parameter::value);
         try (Scope scope = Scope.open()) {
             Map<Parameter, Tensor> values = new LinkedHashMap<>();
-            model.modules().own().forEach(own -> values.put(own, merged.apply(own)));
-            values.forEach((own, value) -> own.value().copyFrom(value));
+            model.modules().own().forEach(weight -> values.put(weight, merged.apply(weight)));
+            values.forEach((weight, value) -> weight.value().copyFrom(value));
         }
     }
 
@@ -148,7 +148,7 @@ class AdapterTest {
                 Tensor direction = random.div(random.square().sum().sqrt()).mul(1 / Math.sqrt(parameters.size()));
                 before.add(value);
                 directions.add(direction);
-                found += parameter.gradient().map(own -> own.mul(direction).sum().item()).orElse(0.0); // an idle expert
+                found += parameter.gradient().map(gradient -> gradient.mul(direction).sum().item()).orElse(0.0); // an idle expert
             }
             double[] moved = new double[2];
             for (int side = 0; side < 2; side++) {

@@ -105,7 +105,7 @@ class VirtualGoldenTest {
                     expected.forEach(name -> close(found.get(name.substring(5)), golden.get(name), name));
                 }
                 assertThat(model.trainableParameters()).containsExactlyElementsOf(adapter.parameters());
-                model.modules().own().forEach(own -> assertThat(own.gradient()).as(own.name()).isEmpty());
+                model.modules().own().forEach(weight -> assertThat(weight.gradient()).as(weight.name()).isEmpty());
             }
         }
     }

@@ -189,11 +189,11 @@ class VirtualTokensTest {
         }
         Map<List<Integer>, List<Decoded>> byText = new IdentityHashMap<>();
         decoded.forEach(each -> byText.computeIfAbsent(each.text(), text -> new ArrayList<>()).add(each));
-        byText.forEach((text, own) -> {
+        byText.forEach((text, group) -> {
             try (Scope scope = Scope.open()) {
                 Tensor whole = model.head().logits(model.hidden(Tape.inference(),
                         TokenBatch.of(DecoderGoldenTest.pack(List.of(ints(text))), model.vocabulary(), Device.CPU)));
-                own.forEach(each -> assertThat(each.logits())
+                group.forEach(each -> assertThat(each.logits())
                         .containsExactly(whole.narrow(0, each.at(), 1).toFloats(), within(2e-4f)));
             }
         });

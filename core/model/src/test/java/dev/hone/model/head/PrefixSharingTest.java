@@ -250,12 +250,12 @@ public class PrefixSharingTest {
             Outcome apart = scored(model, TokenBatch.of(packed.separate(), 60, TestDevice.HERE), packed.sequences());
             near(scored(model, TokenBatch.of(packed, 60, TestDevice.HERE), packed.sequences()), apart, 3e-5f);
             near(scored(model, TokenBatch.rounded(packed, 60, TestDevice.HERE), packed.sequences()), apart, 3e-5f);
-            float[] own = tokenScores(model, packed);
+            float[] alone = tokenScores(model, packed);
             float[] whole = tokenScores(model, packed.separate());
             for (int n = 0; n < packed.sequences(); n++) {
                 int length = packed.starts()[n + 1] - packed.starts()[n];
                 int end = packed.separate().starts()[n + 1];
-                near(Arrays.copyOfRange(own, packed.starts()[n], packed.starts()[n] + length),
+                near(Arrays.copyOfRange(alone, packed.starts()[n], packed.starts()[n] + length),
                         Arrays.copyOfRange(whole, end - length, end), 3e-5f);
             }
         }

@@ -72,8 +72,8 @@ class QValueHeadsTest {
             tape.addGradient(said.crossEntropies(), byEntropies.copy());
             tape.run();
 
-            List<Parameter> own = heads.heads().getFirst().parameters().toList();
-            List<Tensor> leaves = own.stream().map(parameter -> parameter.value().leaf()).toList();
+            List<Parameter> headParameters = heads.heads().getFirst().parameters().toList();
+            List<Tensor> leaves = headParameters.stream().map(parameter -> parameter.value().leaf()).toList();
             Tensor states = hidden.leaf();
             Tensor inner = states.indexSelect(0, rows.predictors()).matmul(leaves.get(0).t()).add(leaves.get(1))
                     .clampMin(0);
@@ -84,8 +84,10 @@ class QValueHeadsTest {
             assertThat(values).containsExactly(expected.detach().toFloats(), within(1e-4f));
             assertThat(entropies).containsExactly(entropy.detach().toFloats(), within(1e-4f));
             near(tape.gradient(hidden), states.grad());
-            for (int i = 0; i < own.size(); i++) { near(own.get(i).gradient().orElseThrow(), leaves.get(i).grad()); }
-            own.forEach(Parameter::clearGradient);
+            for (int i = 0; i < headParameters.size(); i++) {
+                near(headParameters.get(i).gradient().orElseThrow(), leaves.get(i).grad());
+            }
+            headParameters.forEach(Parameter::clearGradient);
         }
     }
 

@@ -267,10 +267,10 @@ class RewardModelTest {
     void notesOnPadding() {
         try (RewardModel none = model(DECODER, HeadOptions.reward(1));
                 RewardModel end = model(DECODER, padded(39));
-                RewardModel own = model(DECODER, padded(38))) {
+                RewardModel matching = model(DECODER, padded(38))) {
             assertThat(none.notes()).anyMatch(note -> note.contains("no pad_token_id"));
             assertThat(end.notes()).anyMatch(note -> note.contains("end token too"));
-            assertThat(own.notes()).noneMatch(note -> note.contains("pad_token_id"));
+            assertThat(matching.notes()).noneMatch(note -> note.contains("pad_token_id"));
         }
     }
 

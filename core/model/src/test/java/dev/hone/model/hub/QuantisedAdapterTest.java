@@ -79,27 +79,27 @@ class QuantisedAdapterTest {
             try (Model model = open(name, how)) {
                 ModelFolder.saveDequantised(model, temporary, ModelFolder.Format.of(DType.FLOAT32), Parameter::value);
                 try (Model dense = open(temporary, Quantisation.NONE);
-                        Adapter own = Adapter.fresh(model, spec, "base", 3);
+                        Adapter adapter = Adapter.fresh(model, spec, "base", 3);
                         Adapter other = Adapter.fresh(dense, spec, "base", 3);
                         Scope scope = Scope.open()) {
                     assertThat(dense.quantised()).isEmpty();
-                    assertThat(own.parameters().toString()).isEqualTo(other.parameters().toString());
-                    shake(own);
+                    assertThat(adapter.parameters().toString()).isEqualTo(other.parameters().toString());
+                    shake(adapter);
                     shake(other);
                     near(result(model), result(dense), "result");
                     train(model);
                     train(dense);
-                    compareGradients(own, other);
-                    assertThat(model.trainableParameters()).isEqualTo(own.parameters());
+                    compareGradients(adapter, other);
+                    assertThat(model.trainableParameters()).isEqualTo(adapter.parameters());
                     assertThat(model.modules().own()).allMatch(parameter -> parameter.gradient().isEmpty());
                 }
             }
         }
     }
 
-    private static void compareGradients(Adapter own, Adapter other) {
-        for (int i = 0; i < own.parameters().size(); i++) {
-            Parameter parameter = own.parameters().get(i);
+    private static void compareGradients(Adapter adapter, Adapter other) {
+        for (int i = 0; i < adapter.parameters().size(); i++) {
+            Parameter parameter = adapter.parameters().get(i);
             Tensor expected = other.parameters().get(i).gradient().orElseThrow();
             double scale = Math.max(1, expected.abs().max().item());
             near(parameter.gradient().orElseThrow().div(scale), expected.div(scale), "gradient of " + parameter);

@@ -148,14 +148,14 @@ public class LocalModel implements AutoCloseable {
         addAdapter(name, adapter, protocol);
     }
 
-    private void addAdapter(String name, Path adapter, ChatProtocol own) {
+    private void addAdapter(String name, Path adapter, ChatProtocol adapterProtocol) {
         adapters.put(name, engine.call(model -> {
             Optional<Adapter> before = Adapter.of(model);
             Adapter opened = Adapter.load(model, adapter);
             engine.own(opened);
             opened.off();
             before.ifPresent(Adapter::on);
-            return new Added(opened, own);
+            return new Added(opened, adapterProtocol);
         }));
     }
 
@@ -291,8 +291,8 @@ public class LocalModel implements AutoCloseable {
      * key. Further replies use the next samples.
      */
     public Replies complete(int[] prompt, ReplyOptions options, DrawKey key) {
-        ChatProtocol own = protocol(options.adapter());
-        return own.ask(own.plain(prompt, options), options, (request, listener) -> submit(
+        ChatProtocol selected = protocol(options.adapter());
+        return selected.ask(selected.plain(prompt, options), options, (request, listener) -> submit(
                 new Request(request.ids(), request.generation(),
                         new DrawKey(key.prompt(), key.sample() + request.key().sample(), key.drawn()))
                         .reporting(request.reported()),

@@ -16,15 +16,15 @@ final class ReloadedWeights {
         requireDense(model, "the open model");
         try (Decoder other = Decoder.load(folder, model.dtype(), Device.CPU); Scope scope = Scope.open()) {
             requireDense(other, "the model in " + folder);
-            List<Parameter> own = model.modules().own();
+            List<Parameter> current = model.modules().own();
             List<Parameter> read = other.modules().own();
-            for (int i = 0; i < Math.max(own.size(), read.size()); i++) {
-                if (!describe(read, i).equals(describe(own, i))) {
+            for (int i = 0; i < Math.max(current.size(), read.size()); i++) {
+                if (!describe(read, i).equals(describe(current, i))) {
                     throw new ModelException(folder + " contains another model: found " + describe(read, i)
-                            + ", expected " + describe(own, i) + ". Open the model that these weights belong to");
+                            + ", expected " + describe(current, i) + ". Open the model that these weights belong to");
                 }
             }
-            for (int i = 0; i < own.size(); i++) { own.get(i).value().copyFrom(read.get(i).value()); }
+            for (int i = 0; i < current.size(); i++) { current.get(i).value().copyFrom(read.get(i).value()); }
         }
     }
 

@@ -48,9 +48,9 @@ final class Automaton {
         private final boolean[] known;
         private @Nullable TokenSet tokens;
 
-        State(Way way, boolean caches) {
-            this.ways = List.copyOf(way.ways);
-            this.mayEnd = way.mayEnd;
+        State(Way closure, boolean caches) {
+            this.ways = List.copyOf(closure.ways);
+            this.mayEnd = closure.mayEnd;
             this.next = new State[caches ? BYTES : 0];
             this.known = new boolean[caches ? BYTES : 0];
         }
@@ -120,9 +120,11 @@ final class Automaton {
     private @Nullable State step(State from, int value) {
         if (states.size() > MOST_STATES || stacks.size() > MOST_PARTS) { forget(); }
         List<Optional<Stack>> found = new ArrayList<>();
-        for (Stack way : from.ways) {
-            Grammar rest = ((Grammar.Terminal) way.top).after(value);
-            if (rest != null) { found.add(rest == Grammar.EMPTY ? way.below : Optional.of(stack(rest, way.below))); }
+        for (Stack stack : from.ways) {
+            Grammar rest = ((Grammar.Terminal) stack.top).after(value);
+            if (rest != null) {
+                found.add(rest == Grammar.EMPTY ? stack.below : Optional.of(stack(rest, stack.below)));
+            }
         }
         return found.isEmpty() ? null : close(found);
     }
@@ -135,7 +137,7 @@ final class Automaton {
     private State close(Collection<Optional<Stack>> from) {
         Deque<Optional<Stack>> open = new ArrayDeque<>(from);
         Set<Stack> seen = new HashSet<>();
-        Set<Stack> ways = new HashSet<>();
+        Set<Stack> stacks = new HashSet<>();
         boolean mayEnd = false;
         while (!open.isEmpty()) {
             Optional<Stack> next = open.pop();
@@ -154,7 +156,7 @@ final class Automaton {
                 case Grammar.Reference reference -> open.push(Optional.of(stack(reference.target(), stack.below)));
                 case Grammar.Deferred deferred -> open.push(Optional.of(stack(deferred.target(), stack.below)));
                 case Grammar.Choice choice -> choice.ways
-                        .forEach(way -> open.push(Optional.of(stack(way, stack.below))));
+                        .forEach(alternative -> open.push(Optional.of(stack(alternative, stack.below))));
                 case Grammar.Sequence sequence -> open.push(
                         Optional.of(stack(sequence.first, Optional.of(stack(sequence.second, stack.below)))));
                 case Grammar.Repeat repeat -> {
@@ -164,14 +166,14 @@ final class Automaton {
                     }
                 }
                 case Grammar.Terminal terminal -> {
-                    ways.add(stack);
+                    stacks.add(stack);
                     if (terminal.mayEnd()) { open.push(stack.below); }
                 }
             }
         }
-        Way way = new Way(ways, mayEnd);
-        return ways.stream().anyMatch(stack -> stack.top instanceof UniqueList list && list.isOpen())
-                ? new State(way, false) // it depends on the items so far, so it is not reached again
-                : states.computeIfAbsent(way, _ -> new State(way, true));
+        Way closure = new Way(stacks, mayEnd);
+        return stacks.stream().anyMatch(stack -> stack.top instanceof UniqueList list && list.isOpen())
+                ? new State(closure, false) // it depends on the items so far, so it is not reached again
+                : states.computeIfAbsent(closure, _ -> new State(closure, true));
     }
 }

@@ -77,33 +77,33 @@ record Characters(List<Range> ranges) {
 
     /** Matches one of these characters in a plain text. */
     Grammar inText() {
-        List<Grammar> ways = new ArrayList<>();
-        ranges.forEach(range -> add(range, ways));
-        return Grammar.choice(ways);
+        List<Grammar> alternatives = new ArrayList<>();
+        ranges.forEach(range -> add(range, alternatives));
+        return Grammar.choice(alternatives);
     }
 
     /** Matches one of these characters in a JSON string, with an escape if JSON requires it. */
     Grammar inJson() {
         Characters plain = and(of(0, 0x1F).or(of('"', '"')).or(of('\\', '\\')).not());
-        List<Grammar> ways = new ArrayList<>(List.of(plain.inText()));
+        List<Grammar> alternatives = new ArrayList<>(List.of(plain.inText()));
         ESCAPES.forEach((character, escape) -> {
-            if (contains(character)) { ways.add(Grammar.text(escape)); }
+            if (contains(character)) { alternatives.add(Grammar.text(escape)); }
         });
         for (int character = 0; character < 0x20; character++) {
             if (contains(character) && !ESCAPES.containsKey(character)) {
-                ways.add(Grammar.text(String.format(Locale.ROOT, "\\u%04x", character)));
+                alternatives.add(Grammar.text(String.format(Locale.ROOT, "\\u%04x", character)));
             }
         }
-        return Grammar.choice(ways);
+        return Grammar.choice(alternatives);
     }
 
-    private static void add(Range range, List<Grammar> ways) {
+    private static void add(Range range, List<Grammar> alternatives) {
         int[] ends = {0x7F, 0x7FF, BEFORE_SURROGATES, BEHIND_SURROGATES - 1, 0xFFFF, LAST};
         int from = range.from;
         for (int end : ends) {
             int to = Math.min(range.to, end);
             if (from <= to && end != BEHIND_SURROGATES - 1) {
-                utf8(encoded(from), encoded(to), 0, ways, Grammar.EMPTY);
+                utf8(encoded(from), encoded(to), 0, alternatives, Grammar.EMPTY);
             }
             from = Math.max(from, end + 1);
         }
@@ -114,31 +114,32 @@ record Characters(List<Range> ranges) {
     }
 
     /** Adds all UTF-8 encodings between two encodings of the same length. Their bytes before {@code at} are equal. */
-    private static void utf8(byte[] from, byte[] to, int at, List<Grammar> ways, Grammar before) {
+    private static void utf8(byte[] from, byte[] to, int at, List<Grammar> alternatives, Grammar before) {
         int first = Byte.toUnsignedInt(from[at]);
         int last = Byte.toUnsignedInt(to[at]);
         if (at == from.length - 1) {
-            ways.add(Grammar.sequence(before, new Grammar.Bytes(first, last)));
+            alternatives.add(Grammar.sequence(before, new Grammar.Bytes(first, last)));
             return;
         }
         if (first == last) {
-            utf8(from, to, at + 1, ways, Grammar.sequence(before, new Grammar.Bytes(first, first)));
+            utf8(from, to, at + 1, alternatives, Grammar.sequence(before, new Grammar.Bytes(first, first)));
             return;
         }
         byte[] lowest = filled(from, at, 0x80);
         byte[] highest = filled(from, at, 0xBF);
         if (!Arrays.equals(from, lowest)) {
-            utf8(from, highest, at + 1, ways, Grammar.sequence(before, new Grammar.Bytes(first, first)));
+            utf8(from, highest, at + 1, alternatives, Grammar.sequence(before, new Grammar.Bytes(first, first)));
             first++;
         }
         byte[] end = filled(to, at, 0xBF);
         boolean cut = !Arrays.equals(to, end);
         if (first <= last - (cut ? 1 : 0)) {
             Grammar tail = Grammar.repeat(new Grammar.Bytes(0x80, 0xBF), from.length - at - 1, from.length - at - 1);
-            ways.add(Grammar.sequence(before, new Grammar.Bytes(first, last - (cut ? 1 : 0)), tail));
+            alternatives.add(Grammar.sequence(before, new Grammar.Bytes(first, last - (cut ? 1 : 0)), tail));
         }
         if (cut) {
-            utf8(filled(to, at, 0x80), to, at + 1, ways, Grammar.sequence(before, new Grammar.Bytes(last, last)));
+            utf8(filled(to, at, 0x80), to, at + 1, alternatives,
+                    Grammar.sequence(before, new Grammar.Bytes(last, last)));
         }
     }
 

@@ -69,15 +69,15 @@ public final class GbnfGrammar {
     }
 
     private Grammar alternatives() {
-        List<Grammar> ways = new ArrayList<>();
+        List<Grammar> alternatives = new ArrayList<>();
         do {
             List<Grammar> parts = new ArrayList<>();
             while (hasMore() && "|)".indexOf(source.charAt(at)) < 0 && !here(RULE).lookingAt()) {
                 parts.add(repeated(atom()));
             }
-            ways.add(Grammar.sequence(parts.toArray(Grammar[]::new)));
+            alternatives.add(Grammar.sequence(parts.toArray(Grammar[]::new)));
         } while (take('|'));
-        return Grammar.choice(ways);
+        return Grammar.choice(alternatives);
     }
 
     private Grammar atom() {

@@ -88,7 +88,7 @@ public abstract sealed class Grammar {
     static final class Choice extends Grammar {
         final List<Grammar> ways;
 
-        Choice(List<Grammar> ways) { this.ways = ways; }
+        Choice(List<Grammar> alternatives) { this.ways = alternatives; }
 
         @Override List<Grammar> parts() { return ways; }
 
@@ -168,10 +168,10 @@ public abstract sealed class Grammar {
     }
 
     /** Matches one of the grammars. Without arguments, it matches no text. */
-    public static Grammar choice(Grammar... ways) { return choice(List.of(ways)); }
+    public static Grammar choice(Grammar... alternatives) { return choice(List.of(alternatives)); }
 
-    public static Grammar choice(List<Grammar> ways) {
-        return ways.size() == 1 ? ways.getFirst() : new Choice(List.copyOf(ways));
+    public static Grammar choice(List<Grammar> alternatives) {
+        return alternatives.size() == 1 ? alternatives.getFirst() : new Choice(List.copyOf(alternatives));
     }
 
     /** @param most maximum number of repetitions, or {@link #ANY} */

@@ -100,7 +100,7 @@ public final class JsonSchema {
             if (schema.has(keyword)) {
                 ObjectNode rest = without(schema, keyword);
                 return ways(list(schema, keyword, path), path + "/" + keyword,
-                        way -> isPlain(rest) ? way : merged(rest, resolved(way, path), path));
+                        alternative -> isPlain(rest) ? alternative : merged(rest, resolved(alternative, path), path));
             }
         }
         if (schema.has("const")) { return constant(schema.get("const")); }
@@ -117,9 +117,9 @@ public final class JsonSchema {
         return keyword.equals("unevaluatedProperties") && (schema.has("properties") || schema.has("allOf"));
     }
 
-    private Grammar ways(List<JsonNode> ways, String path, UnaryOperator<JsonNode> whole) {
-        return Grammar.choice(IntStream.range(0, ways.size())
-                .mapToObj(i -> read(whole.apply(ways.get(i)), path + "/" + i)).toList());
+    private Grammar ways(List<JsonNode> alternatives, String path, UnaryOperator<JsonNode> whole) {
+        return Grammar.choice(IntStream.range(0, alternatives.size())
+                .mapToObj(i -> read(whole.apply(alternatives.get(i)), path + "/" + i)).toList());
     }
 
     private static List<JsonNode> list(ObjectNode schema, String keyword, String path) {

@@ -65,15 +65,15 @@ public final class RegexGrammar {
             throw new IllegalArgumentException(
                     "the pattern has " + source.length() + " characters, expected at most " + LONGEST);
         }
-        List<Regex> ways = new ArrayList<>();
+        List<Regex> alternatives = new ArrayList<>();
         do {
             begun = false;
             anchored = false;
-            Regex way = sequence().before.apply(around);
-            ways.add(anchored ? way : regexes.sequence(around, way));
+            Regex alternative = sequence().before.apply(around);
+            alternatives.add(anchored ? alternative : regexes.sequence(around, alternative));
         } while (take('|'));
         if (at < source.length()) { throw unknown("'" + source.charAt(at) + "'"); }
-        return regexes.or(ways);
+        return regexes.or(alternatives);
     }
 
     private IllegalArgumentException unknown(String found) {
@@ -106,10 +106,14 @@ public final class RegexGrammar {
         }, parts.stream().anyMatch(Part::asserts));
     }
 
-    private Part either(List<Part> ways) {
-        return ways.stream().anyMatch(Part::asserts)
-                ? new Part(rest -> regexes.or(ways.stream().map(way -> way.before.apply(rest)).toList()), true)
-                : plain(regexes.or(ways.stream().map(way -> way.before.apply(regexes.empty)).toList()));
+    private Part either(List<Part> alternatives) {
+        return alternatives.stream().anyMatch(Part::asserts)
+                ? new Part(
+                        rest -> regexes
+                                .or(alternatives.stream().map(alternative -> alternative.before.apply(rest)).toList()),
+                        true)
+                : plain(regexes.or(
+                        alternatives.stream().map(alternative -> alternative.before.apply(regexes.empty)).toList()));
     }
 
     private Part atom() {
@@ -132,17 +136,17 @@ public final class RegexGrammar {
         if (++depth > DEPTH) { throw unknown("more than " + DEPTH + " nested groups"); }
         boolean before = begun;
         boolean after = begun;
-        List<Part> ways = new ArrayList<>();
+        List<Part> alternatives = new ArrayList<>();
         do {
             begun = before;
-            ways.add(sequence());
+            alternatives.add(sequence());
             after |= begun;
         } while (take('|'));
         depth--;
         if (!take(')')) { throw unknown("an unclosed group"); }
         begun = lookahead ? before : after;
-        if (!lookahead) { return either(ways); }
-        Regex ahead = either(ways).before.apply(regexes.anything);
+        if (!lookahead) { return either(alternatives); }
+        Regex ahead = either(alternatives).before.apply(regexes.anything);
         return new Part(rest -> regexes.and(List.of(negative ? regexes.not(ahead) : ahead, rest)), true);
     }
 

@@ -81,7 +81,7 @@ final class Regexes {
                 : make(new Key(Kind.REPEAT, List.of(item), NO_CHARACTERS, item.matchesEmpty ? 0 : least, most));
     }
 
-    Regex or(List<Regex> ways) { return combined(Kind.OR, ways, nothing, anything); }
+    Regex or(List<Regex> alternatives) { return combined(Kind.OR, alternatives, nothing, anything); }
 
     Regex and(List<Regex> all) { return combined(Kind.AND, all, anything, nothing); }
 
@@ -153,13 +153,13 @@ final class Regexes {
         }
 
         private Grammar expanded(Regex state) {
-            List<Grammar> ways = new ArrayList<>(state.matchesEmpty ? List.of(Grammar.EMPTY) : List.of());
+            List<Grammar> alternatives = new ArrayList<>(state.matchesEmpty ? List.of(Grammar.EMPTY) : List.of());
             successors(state).forEach((next, characters) -> {
                 if (isPossible(next)) {
-                    ways.add(Grammar.sequence(encoded.computeIfAbsent(characters, encoding), grammar(next)));
+                    alternatives.add(Grammar.sequence(encoded.computeIfAbsent(characters, encoding), grammar(next)));
                 }
             });
-            return Grammar.choice(ways);
+            return Grammar.choice(alternatives);
         }
 
         private Map<Regex, Characters> successors(Regex state) {

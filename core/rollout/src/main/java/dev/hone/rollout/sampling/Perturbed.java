@@ -36,10 +36,10 @@ public record Perturbed(QValueHeads heads, double beta, LogitsProcessor inner) i
     @Override public Optional<UnaryOperator<Tensor>> reader() { return Optional.of(heads::advantages); }
 
     @Override public float[] scores(float[] policy, Written written) {
-        float[] own = inner.scores(policy, written);
+        float[] innerScores = inner.scores(policy, written);
         float[] advantages = written.guideScores().orElseThrow();
-        float[] perturbed = new float[own.length];
-        for (int i = 0; i < perturbed.length; i++) { perturbed[i] = (float) (own[i] + beta * advantages[i]); }
+        float[] perturbed = new float[innerScores.length];
+        for (int i = 0; i < perturbed.length; i++) { perturbed[i] = (float) (innerScores[i] + beta * advantages[i]); }
         return perturbed;
     }
 }

@@ -66,13 +66,13 @@ public record Sampler(Sampling sampling, boolean keepsSupport) {
         }
 
         /** The choices of the first rank. Other processors can round nearly equal scores differently. */
-        public static List<Choice> ofFirst(Collective ranks, List<Choice> own) {
-            if (ranks.size() == 1) { return own; }
+        public static List<Choice> ofFirst(Collective ranks, List<Choice> local) {
+            if (ranks.size() == 1) { return local; }
             try (Scope scope = Scope.open()) {
-                long[] sent = own.stream().filter(any -> ranks.isFirst()).flatMapToLong(Choice::numbers).toArray();
+                long[] sent = local.stream().filter(any -> ranks.isFirst()).flatMapToLong(Choice::numbers).toArray();
                 PrimitiveIterator.OfLong all = LongStream.of(ranks.gather(Tensors.of(sent, sent.length)).toLongs())
                         .iterator();
-                return own.stream().map(any -> read(all)).toList();
+                return local.stream().map(any -> read(all)).toList();
             }
         }
     }
@@ -82,15 +82,15 @@ public record Sampler(Sampling sampling, boolean keepsSupport) {
     /** Chooses a token from a row of scores [V], without changing them. */
     public Choice choose(float[] scores, Question question) {
         double temperature = sampling.greedy() ? 1 : sampling.temperature();
-        Weights own = LogitRows.weigh(scores, temperature);
-        requireFinite(own);
-        double normaliser = Math.log(own.total());
+        Weights weights = LogitRows.weigh(scores, temperature);
+        requireFinite(weights);
+        double normaliser = Math.log(weights.total());
         Drawn drawn = sampling.greedy()
                 ? best(shaped(scores, question), question)
                 : penalises() || !question.allowed.isAll()
                         ? drawAmong(among(shaped(scores, question), question), question)
-                        : drawFrom(own, scores, question);
-        float policy = (float) (((double) scores[drawn.token] - own.max()) / temperature - normaliser);
+                        : drawFrom(weights, scores, question);
+        float policy = (float) (((double) scores[drawn.token] - weights.max()) / temperature - normaliser);
         boolean exact = question.isFree(scores.length) && !penalises() && sampling.unfiltered() && !sampling.greedy();
         return new Choice(drawn.token, exact ? policy : drawn.logProb, policy, drawn.support);
     }
@@ -105,8 +105,8 @@ public record Sampler(Sampling sampling, boolean keepsSupport) {
     /** The log-prob of a token at the temperature, without penalty and filters. */
     float policyLogProb(float[] scores, int token) {
         double temperature = sampling.greedy() ? 1 : sampling.temperature();
-        Weights own = LogitRows.weigh(scores, temperature);
-        return (float) (((double) scores[token] - own.max()) / temperature - Math.log(own.total()));
+        Weights weights = LogitRows.weigh(scores, temperature);
+        return (float) (((double) scores[token] - weights.max()) / temperature - Math.log(weights.total()));
     }
 
     /** The distribution [V] from which {@link #choose} draws. The temperature must be above 0. */
@@ -122,9 +122,9 @@ public record Sampler(Sampling sampling, boolean keepsSupport) {
     }
 
     /** Samples from all tokens except banned ones, using weights that are already computed. */
-    private Drawn drawFrom(Weights own, float[] scores, Question question) {
+    private Drawn drawFrom(Weights weights, float[] scores, Question question) {
         boolean bans = question.banned.size(scores.length) > 0;
-        Weights left = bans ? own.without(question.banned.ids()) : own;
+        Weights left = bans ? weights.without(question.banned.ids()) : weights;
         if (left.total() < LEAST) {
             // the remaining weights are too small: compute them again, relative to their maximum
             return drawAmong(among(shaped(scores, question), question), question);

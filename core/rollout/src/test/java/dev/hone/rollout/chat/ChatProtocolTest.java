@@ -69,11 +69,13 @@ class ChatProtocolTest {
                 + "{{ '<think>\n\n</think>\n\n' if m.role == 'assistant' }}{{ m.content }}"
                 + "{% for c in m.tool_calls or [] %}<tool_call>{{ c.function | tojson }}</tool_call>{% endfor %}<|im_end|>"
                 + "{% endfor %}{{ 'assistant:<think>\n' if add_generation_prompt }}");
-        ChatProtocol own = new ChatProtocol(TOKENIZER, Optional.of(thinking),
+        ChatProtocol thinkingProtocol = new ChatProtocol(TOKENIZER, Optional.of(thinking),
                 new GenerationDefaults(Sampling.GREEDY, Set.of(END), Optional.empty()), 500);
         ChatRequest request = ChatRequest.of("Hi").with(List.of(Map.of("type", "function", "function",
                 Map.of("name", "f"))), ChatRequest.ToolChoice.REQUIRED);
-        Reply reply = own.ask(own.prompt(request), request.options(), answering("{\"name\": \"f\", \"arguments\": {}}"))
+        Reply reply = thinkingProtocol
+                .ask(thinkingProtocol.prompt(request), request.options(),
+                        answering("{\"name\": \"f\", \"arguments\": {}}"))
                 .await(event -> {}).getFirst();
         assertThat(TOKENIZER.decode(requests.getFirst().ids()))
                 .endsWith("assistant:<think>\n\n</think>\n\n<tool_call>");

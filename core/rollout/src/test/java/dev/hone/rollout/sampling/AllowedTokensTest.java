@@ -42,9 +42,9 @@ class AllowedTokensTest {
     @Test
     void withoutFiltersBehaviourIsThePolicy() {
         for (Rollout rollout : generate(new GenerationConfig(30, 2, Sampling.of(0.7, 5), ENDS))) {
-            double[][] own = SmallModel.logProbs(model, rollout, 0.7);
-            for (int i = 0; i < own.length; i++) {
-                assertThat((double) rollout.policyLogProbs()[i]).isCloseTo(own[i][rollout.completionIds()[i]],
+            double[][] exact = SmallModel.logProbs(model, rollout, 0.7);
+            for (int i = 0; i < exact.length; i++) {
+                assertThat((double) rollout.policyLogProbs()[i]).isCloseTo(exact[i][rollout.completionIds()[i]],
                         within(2e-4));
             }
             assertThat(rollout.logProbs()).containsExactly(rollout.policyLogProbs());
@@ -59,12 +59,12 @@ class AllowedTokensTest {
         AllowedTokens support = AllowedTokens.WHOLE.withMinNewTokens(12).keeping();
         int shorter = 0;
         for (Rollout rollout : generate(new GenerationConfig(30, 2, sampling, ENDS).with(support))) {
-            double[][] own = SmallModel.logProbs(model, rollout, 1.3);
-            assertThat(rollout.supports()).hasSize(own.length);
-            for (int i = 0; i < own.length; i++) {
+            double[][] exact = SmallModel.logProbs(model, rollout, 1.3);
+            assertThat(rollout.supports()).hasSize(exact.length);
+            for (int i = 0; i < exact.length; i++) {
                 int[] ids = rollout.supports().get(i).ids();
                 int token = rollout.completionIds()[i];
-                double[] at = own[i];
+                double[] at = exact[i];
                 double mass = Math.log(Arrays.stream(ids).mapToDouble(id -> Math.exp(at[id])).sum());
                 assertThat((double) rollout.logProbs()[i]).isCloseTo(at[token] - mass, within(2e-4));
                 assertThat((double) rollout.policyLogProbs()[i]).isCloseTo(at[token], within(2e-4));
@@ -100,9 +100,9 @@ class AllowedTokensTest {
             int[] ids = rollout.completionIds();
             assertThat(rollout.stop()).isEqualTo(StopReason.END_TOKEN);
             found.add(Arrays.toString(Arrays.copyOf(ids, ids.length - 1)));
-            double[][] own = SmallModel.logProbs(model, rollout, 1.5);
-            double first = Math.log(IntStream.of(4, 9, 20).mapToDouble(id -> Math.exp(own[0][id])).sum());
-            assertThat((double) rollout.logProbs()[0]).isCloseTo(own[0][ids[0]] - first, within(2e-4));
+            double[][] exact = SmallModel.logProbs(model, rollout, 1.5);
+            double first = Math.log(IntStream.of(4, 9, 20).mapToDouble(id -> Math.exp(exact[0][id])).sum());
+            assertThat((double) rollout.logProbs()[0]).isCloseTo(exact[0][ids[0]] - first, within(2e-4));
             assertThat(rollout.supports().getFirst()).isEqualTo(TokenSet.of(4, 9, 20));
         }
         assertThat(found).isEqualTo(texts.stream().map(Arrays::toString).collect(Collectors.toSet()));

@@ -43,10 +43,10 @@ class GeometricMixtureTest {
     @Test
     void logProbsAreThoseOfTheNormalisedGeometricMean() {
         for (Rollout rollout : generate(policy, new GeometricMixture(other, 0.3))) {
-            double[][] own = SmallModel.logProbs(policy, rollout, 0.8);
+            double[][] policyLogProbs = SmallModel.logProbs(policy, rollout, 0.8);
             double[][] guide = SmallModel.logProbs(other, rollout, 0.8);
-            for (int i = 0; i < own.length; i++) {
-                double[] p = own[i];
+            for (int i = 0; i < policyLogProbs.length; i++) {
+                double[] p = policyLogProbs[i];
                 double[] q = guide[i];
                 double[] mixed = new double[p.length];
                 Arrays.setAll(mixed, v -> 0.7 * p[v] + 0.3 * q[v]);
@@ -59,15 +59,15 @@ class GeometricMixtureTest {
 
     @Test
     void atItsEndsItIsOneOfBoth() {
-        List<Rollout> own = generate(policy, LogitsProcessor.NONE);
+        List<Rollout> unmixed = generate(policy, LogitsProcessor.NONE);
         List<Rollout> others = generate(other, LogitsProcessor.NONE);
         List<Rollout> none = generate(policy, new GeometricMixture(other, 0));
         List<Rollout> whole = generate(policy, new GeometricMixture(other, 1));
-        for (int i = 0; i < own.size(); i++) {
-            assertThat(none.get(i).completionIds()).isEqualTo(own.get(i).completionIds());
+        for (int i = 0; i < unmixed.size(); i++) {
+            assertThat(none.get(i).completionIds()).isEqualTo(unmixed.get(i).completionIds());
             assertThat(whole.get(i).completionIds()).isEqualTo(others.get(i).completionIds());
         }
-        assertThat(whole.getFirst().completionIds()).isNotEqualTo(own.getFirst().completionIds());
+        assertThat(whole.getFirst().completionIds()).isNotEqualTo(unmixed.getFirst().completionIds());
     }
 
     @Test

@@ -50,16 +50,16 @@ class PerturbedTest {
     void logProbsAreThoseOfScoresPlusAdvantages() {
         double beta = 3;
         for (Rollout rollout : generate(Perturbed.by(heads, beta))) {
-            double[][] own = SmallModel.logProbs(policy, rollout, 1);
+            double[][] policyLogProbs = SmallModel.logProbs(policy, rollout, 1);
             float[][] advantages = advantages(rollout);
-            for (int i = 0; i < own.length; i++) {
+            for (int i = 0; i < policyLogProbs.length; i++) {
                 double sum = 0;
-                for (int v = 0; v < own[i].length; v++) {
-                    sum += Math.exp((own[i][v] + beta * advantages[i][v]) / 0.8);
+                for (int v = 0; v < policyLogProbs[i].length; v++) {
+                    sum += Math.exp((policyLogProbs[i][v] + beta * advantages[i][v]) / 0.8);
                 }
                 int token = rollout.completionIds()[i];
                 assertThat((double) rollout.logProbs()[i]).isCloseTo(
-                        (own[i][token] + beta * advantages[i][token]) / 0.8 - Math.log(sum), within(2e-4));
+                        (policyLogProbs[i][token] + beta * advantages[i][token]) / 0.8 - Math.log(sum), within(2e-4));
             }
         }
     }
@@ -82,14 +82,14 @@ class PerturbedTest {
 
     @Test
     void withoutWeightItIsThePolicy() {
-        List<Rollout> own = generate(LogitsProcessor.NONE);
+        List<Rollout> unperturbed = generate(LogitsProcessor.NONE);
         List<Rollout> none = generate(Perturbed.by(heads, 0));
         List<Rollout> much = generate(Perturbed.by(heads, 5));
-        for (int i = 0; i < own.size(); i++) {
-            assertThat(none.get(i).completionIds()).isEqualTo(own.get(i).completionIds());
-            assertThat(none.get(i).logProbs()).containsExactly(own.get(i).logProbs(), within(1e-4f));
+        for (int i = 0; i < unperturbed.size(); i++) {
+            assertThat(none.get(i).completionIds()).isEqualTo(unperturbed.get(i).completionIds());
+            assertThat(none.get(i).logProbs()).containsExactly(unperturbed.get(i).logProbs(), within(1e-4f));
         }
-        assertThat(much.getFirst().completionIds()).isNotEqualTo(own.getFirst().completionIds());
+        assertThat(much.getFirst().completionIds()).isNotEqualTo(unperturbed.getFirst().completionIds());
     }
 
     @Test

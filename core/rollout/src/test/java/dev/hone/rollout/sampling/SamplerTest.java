@@ -110,8 +110,8 @@ class SamplerTest {
         Choice choice = drawing.choose(scores, new Question(TokenSet.ALL, TokenSet.of(), new int[]{0, 1, 0}, 0.1));
         assertThat(choice.token()).isZero();
         assertThat(choice.logProb()).isCloseTo((float) Math.log(weakened[0]), within(1e-5f));
-        double[] own = normal(Math.exp(4), Math.exp(-1), Math.exp(3), Math.exp(2));
-        assertThat(choice.policyLogProb()).isCloseTo((float) Math.log(own[0]), within(1e-5f));
+        double[] probabilities = normal(Math.exp(4), Math.exp(-1), Math.exp(3), Math.exp(2));
+        assertThat(choice.policyLogProb()).isCloseTo((float) Math.log(probabilities[0]), within(1e-5f));
     }
 
     private static Question seen(int... ids) { return new Question(TokenSet.ALL, TokenSet.of(), ids, 0); }

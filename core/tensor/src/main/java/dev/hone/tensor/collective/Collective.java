@@ -22,14 +22,14 @@ public interface Collective extends AutoCloseable {
 
         @Override public Pending beginAllReduce(Tensor sum) { return () -> {}; }
 
-        @Override public Pending beginReduceScatter(Tensor whole, Tensor own, long... counts) {
-            own.copyFrom(whole);
+        @Override public Pending beginReduceScatter(Tensor whole, Tensor local, long... counts) {
+            local.copyFrom(whole);
             return () -> {};
         }
 
-        @Override public void allGather(Tensor own, Tensor whole) { whole.copyFrom(own); }
+        @Override public void allGather(Tensor local, Tensor whole) { whole.copyFrom(local); }
 
-        @Override public void allGather(Tensor own, Tensor whole, long... counts) { whole.copyFrom(own); }
+        @Override public void allGather(Tensor local, Tensor whole, long... counts) { whole.copyFrom(local); }
 
         @Override
         public void allToAll(Tensor given, long[] givenCounts, Tensor got, long[] gotCounts) { got.copyFrom(given); }
@@ -72,26 +72,26 @@ public interface Collective extends AutoCloseable {
      * Sums a tensor over all ranks, in rank order, and gives each rank one part of the result. Runs in the background.
      *
      * @param whole [Σ counts] the parts in rank order
-     * @param own [counts[rank]] receives this rank's part of the sums; may be a view of that part of {@code whole}
+     * @param local [counts[rank]] receives this rank's part of the sums; may be a view of that part of {@code whole}
      * @param counts size of each rank's part, the same array on all ranks
      */
-    Pending beginReduceScatter(Tensor whole, Tensor own, long... counts);
+    Pending beginReduceScatter(Tensor whole, Tensor local, long... counts);
 
     /**
      * Concatenates the tensors of all ranks.
      *
-     * @param own [n, …]
+     * @param local [n, …]
      * @param whole [R·n, …] receives the result
      */
-    void allGather(Tensor own, Tensor whole);
+    void allGather(Tensor local, Tensor whole);
 
     /**
      * As {@link #allGather(Tensor, Tensor)}, with a different size for each rank.
      *
-     * @param own [counts[rank]]
+     * @param local [counts[rank]]
      * @param whole [Σ counts] receives the result
      */
-    void allGather(Tensor own, Tensor whole, long... counts);
+    void allGather(Tensor local, Tensor whole, long... counts);
 
     /**
      * Sends one part of a tensor to each rank and receives one part from each.
@@ -142,14 +142,14 @@ public interface Collective extends AutoCloseable {
     }
 
     /** Sums each number over all ranks, in rank order. */
-    default double[] sum(double... own) {
-        if (size() == 1) { return own.clone(); }
+    default double[] sum(double... local) {
+        if (size() == 1) { return local.clone(); }
         try (Scope scope = Scope.open()) {
-            Tensor whole = Tensors.zeros(DType.FLOAT64, size(), own.length);
-            allGather(Tensors.of(own, 1, own.length), whole);
+            Tensor whole = Tensors.zeros(DType.FLOAT64, size(), local.length);
+            allGather(Tensors.of(local, 1, local.length), whole);
             double[] all = whole.toDoubles();
-            double[] sums = new double[own.length];
-            for (int i = 0; i < all.length; i++) { sums[i % own.length] += all[i]; }
+            double[] sums = new double[local.length];
+            for (int i = 0; i < all.length; i++) { sums[i % local.length] += all[i]; }
             return sums;
         }
     }
@@ -157,32 +157,34 @@ public interface Collective extends AutoCloseable {
     /**
      * Concatenates tensors whose first axis may differ between ranks, in rank order.
      *
-     * @param own [n, …]; n may be 0
+     * @param local [n, …]; n may be 0
      * @return [Σ n, …], owned by the innermost scope
      */
-    default Tensor gather(Tensor own) { return size() == 1 ? own : Scope.tidy(() -> Tensors.cat(parts(own), 0)); }
+    default Tensor gather(Tensor local) {
+        return size() == 1 ? local : Scope.tidy(() -> Tensors.cat(parts(local), 0));
+    }
 
     /** The byte arrays of all ranks, in rank order. */
-    default List<byte[]> gather(byte[] own) {
-        if (size() == 1) { return List.of(own); }
+    default List<byte[]> gather(byte[] local) {
+        if (size() == 1) { return List.of(local); }
         try (Scope scope = Scope.open()) {
-            return parts(Tensors.copyOf(MemorySegment.ofArray(own), DType.UINT8, own.length)).stream()
+            return parts(Tensors.copyOf(MemorySegment.ofArray(local), DType.UINT8, local.length)).stream()
                     .map(each -> each.memory().toArray(ValueLayout.JAVA_BYTE)).toList();
         }
     }
 
     /** Pads the tensors to the longest for the transfer. */
-    private List<Tensor> parts(Tensor own) {
+    private List<Tensor> parts(Tensor local) {
         Tensor counts = Tensors.zeros(DType.INT64, size());
-        allGather(Tensors.of(new long[]{own.size(0)}, 1), counts);
+        allGather(Tensors.of(new long[]{local.size(0)}, 1), counts);
         long[] each = counts.toLongs();
         long most = Arrays.stream(each).max().orElseThrow();
-        long[] shape = own.shape();
+        long[] shape = local.shape();
         shape[0] = most;
-        Tensor padded = Tensors.zeros(own.dtype(), own.device(), shape);
-        padded.narrow(0, 0, own.size(0)).copyFrom(own);
+        Tensor padded = Tensors.zeros(local.dtype(), local.device(), shape);
+        padded.narrow(0, 0, local.size(0)).copyFrom(local);
         shape[0] = most * size();
-        Tensor whole = Tensors.zeros(own.dtype(), own.device(), shape);
+        Tensor whole = Tensors.zeros(local.dtype(), local.device(), shape);
         allGather(padded, whole);
         return IntStream.range(0, size()).mapToObj(rank -> whole.narrow(0, rank * most, each[rank])).toList();
     }

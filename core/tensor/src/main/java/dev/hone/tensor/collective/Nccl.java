@@ -42,9 +42,9 @@ final class Nccl {
     /** Returns why these ranks cannot use NCCL together, or empty if they can. All ranks get the same answer. */
     static Optional<String> problem(List<Report> ranks) {
         for (int rank = 0; rank < ranks.size(); rank++) {
-            Report own = ranks.get(rank);
-            if (!own.problem.isEmpty()) { return Optional.of("rank " + rank + ": " + own.problem); }
-            int first = ranks.stream().map(Report::gpu).toList().indexOf(own.gpu);
+            Report report = ranks.get(rank);
+            if (!report.problem.isEmpty()) { return Optional.of("rank " + rank + ": " + report.problem); }
+            int first = ranks.stream().map(Report::gpu).toList().indexOf(report.gpu);
             if (first < rank) {
                 return Optional.of("rank " + first + " and rank " + rank + " share a GPU, and NCCL needs one for each."
                         + " Start at most one rank per GPU");
@@ -85,8 +85,8 @@ final class Nccl {
         return "gradients go through main memory, which is slower than NCCL: " + problem;
     }
 
-    private static List<Report> reports(ProcessGroup group, Report own) {
-        return group.gather(own.bytes()).stream().map(Report::of).toList();
+    private static List<Report> reports(ProcessGroup group, Report local) {
+        return group.gather(local.bytes()).stream().map(Report::of).toList();
     }
 
     /** Returns why this process cannot use NCCL; empty if it can. */

@@ -104,8 +104,8 @@ public final class ProcessGroup implements Collective {
 
     /** Allows transfers between pairs of GPUs; empty without NCCL. All ranks call this together. */
     Optional<GpuTransfers> connectPairs(dev.hone.tensor.Device device) {
-        Transport way = way(device);
-        if (way != host) { orderWith(new GpuTransfers(way, device, rank(), this::abort)); }
+        Transport transport = way(device);
+        if (transport != host) { orderWith(new GpuTransfers(transport, device, rank(), this::abort)); }
         return transfers;
     }
 
@@ -165,8 +165,9 @@ public final class ProcessGroup implements Collective {
         String key = "split/" + splits++ + "/" + members.getFirst();
         if (members.size() == 1) { return ALONE; }
         Rank among = rank.among(members);
-        TCPStore own = store(key, among);
-        ProcessGroup group = new ProcessGroup(among, address, own, group(among, address, own, arrival), heartbeat,
+        TCPStore groupStore = store(key, among);
+        ProcessGroup group = new ProcessGroup(among, address, groupStore, group(among, address, groupStore, arrival),
+                heartbeat,
                 arrival, silence, progress.among(key, members));
         group.serves = serves;
         group.transfers = transfers;
@@ -179,9 +180,9 @@ public final class ProcessGroup implements Collective {
     /** Opens another store for some of the ranks; its address is in the common store. */
     TCPStore store(String key, Rank among) {
         if (among.rank() == 0) {
-            TCPStore own = Rendezvous.server(address.getHostAddress(), 0, among.size(), arrival);
-            publish(key, (address.getHostAddress() + " " + own.getPort()).getBytes(StandardCharsets.US_ASCII));
-            return own;
+            TCPStore server = Rendezvous.server(address.getHostAddress(), 0, among.size(), arrival);
+            publish(key, (address.getHostAddress() + " " + server.getPort()).getBytes(StandardCharsets.US_ASCII));
+            return server;
         }
         try (ByteVector place = store.get(key)) {
             String[] found = new String(place.get(), StandardCharsets.US_ASCII).split(" ");
@@ -209,15 +210,15 @@ public final class ProcessGroup implements Collective {
      */
     private static InetAddress address(Rank rank) {
         String named = Objects.requireNonNullElse(System.getenv(INTERFACE), "");
-        try (DatagramSocket way = new DatagramSocket()) {
+        try (DatagramSocket socket = new DatagramSocket()) {
             if (!named.isEmpty()) {
                 return Optional.ofNullable(NetworkInterface.getByName(named.split(",")[0]))
                         .flatMap(found -> found.inetAddresses()
                                 .min(Comparator.comparing(Inet6Address.class::isInstance)))
                         .orElseThrow(() -> new IOException(INTERFACE + " names " + named + ", which this host lacks"));
             }
-            way.connect(InetAddress.getByName(rank.masterAddress()), rank.masterPort()); // sends nothing
-            return way.getLocalAddress();
+            socket.connect(InetAddress.getByName(rank.masterAddress()), rank.masterPort()); // sends nothing
+            return socket.getLocalAddress();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -240,13 +241,13 @@ public final class ProcessGroup implements Collective {
     /** Finds out whether all ranks have a GPU, and how many use the same one. */
     private void compare(int localRank) {
         int devices = Engine.cudaDevices();
-        String own = devices == 0
+        String local = devices == 0
                 ? "none"
                 : Gpu.identifier(dev.hone.tensor.Device.cuda(localRank % devices));
-        List<String> all = gather(own.getBytes(StandardCharsets.US_ASCII)).stream()
+        List<String> all = gather(local.getBytes(StandardCharsets.US_ASCII)).stream()
                 .map(bytes -> new String(bytes, StandardCharsets.US_ASCII)).toList();
         gpus = !all.contains("none");
-        sharers = devices == 0 ? 1 : Collections.frequency(all, own);
+        sharers = devices == 0 ? 1 : Collections.frequency(all, local);
         sent = 0;
         waited = 0;
     }
@@ -260,7 +261,7 @@ public final class ProcessGroup implements Collective {
             gpus = false; // connects once
             Nccl.connect(this, rank, device, BACKEND_TIMEOUT).ifPresent(this::connected);
         }
-        return gpu.filter(way -> way.kind() == kind).orElse(host);
+        return gpu.filter(transport -> transport.kind() == kind).orElse(host);
     }
 
     /** Uses another transport for tensors in the memory that it reads. */
@@ -301,13 +302,14 @@ public final class ProcessGroup implements Collective {
     }
 
     @Override public Pending beginAllReduce(Tensor sum) {
-        Transport way = way(sum);
-        Tensor near = way.near(sum);
+        Transport transport = way(sum);
+        Tensor near = transport.near(sum);
         try (TensorVector tensors = new TensorVector(near.raw())) {
             // ring all-reduce: each rank sends all parts but one, once to sum them and once to distribute the sums
-            Work work = begin(way, () -> way.backend().allreduce(tensors), 2 * bytes(near) * (size() - 1) / size());
+            Work work = begin(transport, () -> transport.backend().allreduce(tensors),
+                    2 * bytes(near) * (size() - 1) / size());
             return () -> {
-                await(way, work);
+                await(transport, work);
                 give(near, sum);
             };
         }
@@ -317,32 +319,32 @@ public final class ProcessGroup implements Collective {
      * Each rank sends every other rank its part, so each element is sent once and the order of summation is fixed.
      * Large parts are sent in several rounds, and this method then blocks.
      */
-    @Override public Pending beginReduceScatter(Tensor whole, Tensor own, long... counts) {
+    @Override public Pending beginReduceScatter(Tensor whole, Tensor local, long... counts) {
         long most = LongStream.of(counts).max().orElseThrow();
         long step = round(size());
-        if (most <= step) { return reduceScatter(whole, own, counts); }
+        if (most <= step) { return reduceScatter(whole, local, counts); }
         for (long done = 0; done < most; done += step) {
             try (Scope scope = Scope.open()) {
                 long[] now = round(counts, done);
                 reduceScatter(Tensors.cat(parts(whole, counts, done), 0),
-                        own.narrow(0, Math.min(done, own.count()), now[rank()]), now).await();
+                        local.narrow(0, Math.min(done, local.count()), now[rank()]), now).await();
             }
         }
         return () -> {};
     }
 
-    private Pending reduceScatter(Tensor whole, Tensor own, long... counts) {
-        Transport way = way(whole);
-        Tensor all = way.near(whole);
+    private Pending reduceScatter(Tensor whole, Tensor local, long... counts) {
+        Transport transport = way(whole);
+        Tensor all = transport.near(whole);
         long part = counts[rank()];
-        Tensor parts = Scope.owned(() -> Tensors.empty(whole.dtype(), way.device(whole), part * size()));
-        Work work = exchange(way, all, counts, parts, evenly(part));
+        Tensor parts = Scope.owned(() -> Tensors.empty(whole.dtype(), transport.device(whole), part * size()));
+        Work work = exchange(transport, all, counts, parts, evenly(part));
         return () -> {
-            await(way, work);
+            await(transport, work);
             try (Scope scope = Scope.open()) {
                 Tensor sum = parts.narrow(0, 0, part);
                 for (int i = 1; i < size(); i++) { sum.addInPlace(parts.narrow(0, i * part, part)); }
-                own.copyFrom(sum);
+                local.copyFrom(sum);
             }
             parts.close();
             if (all != whole) { all.close(); }
@@ -372,27 +374,29 @@ public final class ProcessGroup implements Collective {
         return parts;
     }
 
-    @Override public void allGather(Tensor own, Tensor whole) {
+    @Override public void allGather(Tensor local, Tensor whole) {
         try (Scope scope = Scope.open()) {
-            Transport way = way(whole);
-            Tensor part = own.to(way.device(whole)).contiguous();
-            Tensor near = way.near(whole);
-            await(way, begin(way, () -> way.backend()._allgather_base(near.raw(), part.raw()),
+            Transport transport = way(whole);
+            Tensor part = local.to(transport.device(whole)).contiguous();
+            Tensor near = transport.near(whole);
+            await(transport, begin(transport, () -> transport.backend()._allgather_base(near.raw(), part.raw()),
                     bytes(part) * (size() - 1)));
             give(near, whole);
         }
     }
 
-    @Override public void allGather(Tensor own, Tensor whole, long... counts) {
+    @Override public void allGather(Tensor local, Tensor whole, long... counts) {
         long most = LongStream.of(counts).max().orElseThrow();
-        Transport way = way(whole);
+        Transport transport = way(whole);
         for (long done = 0; done < most; done += round(size())) {
             try (Scope scope = Scope.open()) {
                 long[] now = round(counts, done);
-                Tensor part = own.narrow(0, Math.min(done, own.count()), now[rank()]).to(way.device(whole));
-                Tensor got = Tensors.empty(whole.dtype(), way.device(whole), LongStream.of(now).sum());
-                await(way, exchange(way, Tensors.cat(Collections.nCopies(size(), part), 0), evenly(part.count()), got,
-                        now));
+                Tensor part = local.narrow(0, Math.min(done, local.count()), now[rank()]).to(transport.device(whole));
+                Tensor got = Tensors.empty(whole.dtype(), transport.device(whole), LongStream.of(now).sum());
+                await(transport,
+                        exchange(transport, Tensors.cat(Collections.nCopies(size(), part), 0), evenly(part.count()),
+                                got,
+                                now));
                 List<Tensor> places = parts(whole, counts, done);
                 long from = 0;
                 for (int i = 0; i < now.length; i++) {
@@ -405,9 +409,10 @@ public final class ProcessGroup implements Collective {
 
     @Override public void allToAll(Tensor given, long[] givenCounts, Tensor got, long[] gotCounts) {
         try (Scope scope = Scope.open()) {
-            Transport way = way(got);
-            Tensor near = way.near(got);
-            await(way, exchange(way, given.to(way.device(got)).contiguous(), givenCounts, near, gotCounts));
+            Transport transport = way(got);
+            Tensor near = transport.near(got);
+            await(transport,
+                    exchange(transport, given.to(transport.device(got)).contiguous(), givenCounts, near, gotCounts));
             give(near, got);
         }
     }
@@ -419,9 +424,9 @@ public final class ProcessGroup implements Collective {
     }
 
     /** Sends one part to each rank and receives one from each. */
-    private Work exchange(Transport way, Tensor given, long[] givenCounts, Tensor got, long[] gotCounts) {
+    private Work exchange(Transport transport, Tensor given, long[] givenCounts, Tensor got, long[] gotCounts) {
         try (LongVector out = new LongVector(gotCounts); LongVector in = new LongVector(givenCounts)) {
-            return begin(way, () -> way.backend().alltoall_base(got.raw(), given.raw(), out, in),
+            return begin(transport, () -> transport.backend().alltoall_base(got.raw(), given.raw(), out, in),
                     (given.count() - givenCounts[rank()]) * given.dtype().bytes());
         }
     }
@@ -435,8 +440,8 @@ public final class ProcessGroup implements Collective {
     }
 
     /** Starts an operation in the order that {@link GpuTransfers} needs. */
-    private Work begin(Transport way, Supplier<Work> call, long bytes) {
-        if (way == host || transfers.isEmpty()) { return begin(call, bytes); }
+    private Work begin(Transport transport, Supplier<Work> call, long bytes) {
+        if (transport == host || transfers.isEmpty()) { return begin(call, bytes); }
         sum(0); // no rank still waits for weights
         Work work = transfers.get().exclusively(() -> begin(call, bytes));
         sum(0); // no rank asks for weights before all have started
@@ -470,10 +475,10 @@ public final class ProcessGroup implements Collective {
         }
     }
 
-    private void await(Transport way, Work work) {
+    private void await(Transport transport, Work work) {
         try {
-            if (way == host || serves) { awaitOnHost(way, work); }
-            if (way != host) { way.order().accept(work); }
+            if (transport == host || serves) { awaitOnHost(transport, work); }
+            if (transport != host) { transport.order().accept(work); }
             work.close();
         } catch (LostPeerException e) {
             throw e;
@@ -482,10 +487,10 @@ public final class ProcessGroup implements Collective {
         }
     }
 
-    private void awaitOnHost(Transport way, Work work) {
+    private void awaitOnHost(Transport transport, Work work) {
         long lastReceived = heartbeat.received();
         int silent = 0;
-        for (long checks = 1; !arrived(way, work); checks++) {
+        for (long checks = 1; !arrived(transport, work); checks++) {
             long now = heartbeat.received();
             silent = now == lastReceived ? silent + 1 : 0;
             lastReceived = now;
@@ -501,11 +506,11 @@ public final class ProcessGroup implements Collective {
     }
 
     /** Whether the operation completes within one check interval. */
-    private boolean arrived(Transport way, Work work) {
+    private boolean arrived(Transport transport, Work work) {
         long begun = System.nanoTime();
         Duration interval = silence.dividedBy(CHECKS);
         try (Milliseconds longest = new Milliseconds(interval.toMillis())) {
-            if (way == host) { return work._wait(longest); }
+            if (transport == host) { return work._wait(longest); }
             // NCCL's own wait would block the GPU's stream first.
             while (!work.isCompleted()) {
                 if (System.nanoTime() - begun > interval.toNanos()) { return false; }

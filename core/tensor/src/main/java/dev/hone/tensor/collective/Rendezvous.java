@@ -86,8 +86,8 @@ final class Rendezvous {
      * as long as its timeout.
      */
     private static Optional<TCPStore> reach(String host, int port, int ranks, long left) {
-        try (Socket way = new Socket()) {
-            way.connect(new InetSocketAddress(host, port & 0xFFFF), Math.clamp(left, 1, ATTEMPT));
+        try (Socket socket = new Socket()) {
+            socket.connect(new InetSocketAddress(host, port & 0xFFFF), Math.clamp(left, 1, ATTEMPT));
         } catch (IOException notYet) {
             return Optional.empty();
         }
@@ -108,17 +108,17 @@ final class Rendezvous {
     }
 
     private TCPStore create() {
-        TCPStore own = server(rank.hosted() ? address : rank.masterAddress(), rank.hosted() ? 0 : rank.masterPort(),
+        TCPStore store = server(rank.hosted() ? address : rank.masterAddress(), rank.hosted() ? 0 : rank.masterPort(),
                 rank.size(), Duration.ofMillis(Math.max(1, left(end))));
-        own.add(JOINED + 0, 1);
+        store.add(JOINED + 0, 1);
         if (rank.hosted()) {
             String id = UUID.randomUUID().toString();
-            set(own, ID, id);
+            set(store, ID, id);
             try (TCPStore agent = agent()) {
-                set(agent, PLACE, address + " " + (own.getPort() & 0xFFFF) + " " + id);
+                set(agent, PLACE, address + " " + (store.getPort() & 0xFFFF) + " " + id);
             }
         }
-        return own;
+        return store;
     }
 
     private TCPStore agent() {

@@ -43,9 +43,9 @@ public final class TensorServer implements AutoCloseable {
         try {
             server = ServerSocketChannel.open().bind(new InetSocketAddress(ranks.address(), 0));
             new SecureRandom().nextBytes(secret);
-            String own = ranks.address().getHostAddress() + " " + server.socket().getLocalPort() + " "
+            String endpoint = ranks.address().getHostAddress() + " " + server.socket().getLocalPort() + " "
                     + HexFormat.of().formatHex(secret);
-            peers = ranks.gather(own.getBytes(StandardCharsets.UTF_8)).stream()
+            peers = ranks.gather(endpoint.getBytes(StandardCharsets.UTF_8)).stream()
                     .map(each -> new String(each, StandardCharsets.UTF_8).split(" "))
                     .map(each -> new Peer(new InetSocketAddress(each[0], Integer.parseInt(each[1])),
                             HexFormat.of().parseHex(each[2])))
@@ -166,10 +166,10 @@ public final class TensorServer implements AutoCloseable {
         int move(ByteBuffer buffer) throws IOException;
     }
 
-    private static void move(MemorySegment memory, Way way) throws IOException {
+    private static void move(MemorySegment memory, Way transfer) throws IOException {
         for (long from = 0; from < memory.byteSize(); from += PIECE) {
             ByteBuffer buffer = memory.asSlice(from, Math.min(PIECE, memory.byteSize() - from)).asByteBuffer();
-            while (buffer.hasRemaining()) { if (way.move(buffer) < 0) { throw new EOFException(); } }
+            while (buffer.hasRemaining()) { if (transfer.move(buffer) < 0) { throw new EOFException(); } }
         }
     }
 
@@ -189,22 +189,22 @@ public final class TensorServer implements AutoCloseable {
     public synchronized void read(int rank, String name, Tensor place, int axis, long start, long length) {
         try (Scope scope = Scope.open()) {
             silent.set(0);
-            SocketChannel way = way(rank);
-            reading = Optional.of(way);
+            SocketChannel channel = way(rank);
+            reading = Optional.of(channel);
             Optional<GpuTransfers> direct = gpus
                     .filter(transfers -> rank != ranks.rank() && transfers.canReceive(place));
             byte[] asked = name.getBytes(StandardCharsets.UTF_8);
             ByteBuffer request = ByteBuffer.allocate(Integer.BYTES + asked.length + PART).putInt(asked.length)
                     .put(asked).putInt(axis).putLong(start).putLong(length)
                     .putInt(direct.isPresent() ? ranks.rank() : BY_SOCKET);
-            move(MemorySegment.ofArray(request.array()), way::write);
+            move(MemorySegment.ofArray(request.array()), channel::write);
             Tensor whole = place.raw().is_contiguous()
                     ? place
                     : Tensors.empty(place.dtype(), place.device(), place.shape());
             if (direct.isPresent()) {
-                direct.get().receive(whole, rank, way);
+                direct.get().receive(whole, rank, channel);
             } else {
-                receive(whole, way);
+                receive(whole, channel);
             }
             if (whole != place) { place.copyFrom(whole); }
         } catch (IOException e) {
@@ -233,11 +233,11 @@ public final class TensorServer implements AutoCloseable {
     private SocketChannel way(int rank) throws IOException {
         SocketChannel known = ways.get(rank);
         if (known != null) { return known; }
-        SocketChannel way = SocketChannel.open(peers.get(rank).place());
-        way.setOption(StandardSocketOptions.TCP_NODELAY, true);
-        move(MemorySegment.ofArray(peers.get(rank).secret()), way::write);
-        ways.put(rank, way);
-        return way;
+        SocketChannel channel = SocketChannel.open(peers.get(rank).place());
+        channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
+        move(MemorySegment.ofArray(peers.get(rank).secret()), channel::write);
+        ways.put(rank, channel);
+        return channel;
     }
 
     /** Stops serving. All ranks must have finished reading. */

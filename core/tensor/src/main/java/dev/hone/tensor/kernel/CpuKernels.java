@@ -53,8 +53,9 @@ final class CpuKernels extends ReferenceKernels {
     public DecodeAttention decodeAttention(KvCache cache, int first, int rows, Optional<Rotation> rotation,
             Tensor newest) {
         if (!cache.separate()) { return super.decodeAttention(cache, first, rows, rotation, newest); }
-        StepRows own = StepRows.of(cache, first, rows);
-        return (qkv, layer) -> VectorStepAttention.apply(qkv.contiguous(), cache.kept(layer, first, own), cache.shape(),
+        StepRows stepRows = StepRows.of(cache, first, rows);
+        return (qkv, layer) -> VectorStepAttention.apply(qkv.contiguous(), cache.kept(layer, first, stepRows),
+                cache.shape(),
                 rotation, NativeKernels.isLoaded());
     }
 
@@ -116,7 +117,8 @@ final class CpuKernels extends ReferenceKernels {
 
     private static boolean onePass(AdamPart part) {
         return part.largest().isEmpty() && reads(part.weight(), part.gradient(), part.first(), part.second())
-                && Stream.of(part.weight(), part.first(), part.second()).allMatch(own -> own.dtype() == DType.FLOAT32)
+                && Stream.of(part.weight(), part.first(), part.second())
+                        .allMatch(tensor -> tensor.dtype() == DType.FLOAT32)
                 && part.rounded().stream().allMatch(narrow -> reads(narrow) && narrow.dtype() == DType.BFLOAT16);
     }
 

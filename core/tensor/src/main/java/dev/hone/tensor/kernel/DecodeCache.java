@@ -247,14 +247,14 @@ public abstract class DecodeCache implements AutoCloseable {
     /**
      * As {@link #beginPrefill(int[])}, for sequences that already contain a part of the completion.
      *
-     * @param own number of prompt tokens in each sequence, virtual tokens included
+     * @param promptLengths number of prompt tokens in each sequence, virtual tokens included
      */
-    public int beginPrefill(int[] tokens, int[] own) {
+    public int beginPrefill(int[] tokens, int[] promptLengths) {
         requireFree(tokens.length);
         int first = live;
         for (int n = 0; n < tokens.length; n++) {
             lengths[first + n] = tokens[n];
-            prompts[first + n] = own[n];
+            prompts[first + n] = promptLengths[n];
             origins[first + n] = new Origin(new Object(), tokens[n]);
             shifts.remove(first + n);
             requireCapacity(tokens[n]);

@@ -173,15 +173,15 @@ class Lines {
 
     /** Writes e^((score − max)·factor) and returns the sum; both arrays may be the same. */
     float exponentials(float[] scores, float[] weights, int from, int end, float max, float factor) {
-        Buffers own = BUFFERS.get();
+        Buffers buffers = BUFFERS.get();
         float sum = 0;
         for (int at = from; at < end; at += CHUNK) {
             int count = Math.min(CHUNK, end - at);
-            System.arraycopy(scores, at, own.x, 0, count);
-            shift(own.x, max, factor, count);
-            own.exponentials(count);
-            sum += sum(own.y, count);
-            System.arraycopy(own.y, 0, weights, at, count);
+            System.arraycopy(scores, at, buffers.x, 0, count);
+            shift(buffers.x, max, factor, count);
+            buffers.exponentials(count);
+            sum += sum(buffers.y, count);
+            System.arraycopy(buffers.y, 0, weights, at, count);
         }
         return sum;
     }
@@ -226,23 +226,23 @@ class Lines {
     record Sums(float mass, float product, float total, float squares) {}
 
     Sums sums(float[] scores, float max) {
-        Buffers own = BUFFERS.get();
-        float[] z = own.power;
+        Buffers buffers = BUFFERS.get();
+        float[] z = buffers.power;
         double mass = 0;
         double product = 0;
         double total = 0;
         double squares = 0;
         for (int at = 0; at < scores.length; at += CHUNK) {
             int count = Math.min(CHUNK, scores.length - at);
-            System.arraycopy(scores, at, own.x, 0, count);
-            shift(own.x, max, 1, count);
-            own.exponentials(count);
+            System.arraycopy(scores, at, buffers.x, 0, count);
+            shift(buffers.x, max, 1, count);
+            buffers.exponentials(count);
             System.arraycopy(scores, at, z, 0, count);
             shift(z, max, 1, count);
-            mass += sum(own.y, count);
-            product += product(own.y, z, count);
+            mass += sum(buffers.y, count);
+            product += product(buffers.y, z, count);
             total += sum(z, count);
-            squares += product(own.y, own.y, count);
+            squares += product(buffers.y, buffers.y, count);
         }
         return new Sums((float) mass, (float) product, (float) total, (float) squares);
     }
@@ -252,23 +252,23 @@ class Lines {
 
     /** Replaces each logit with the value of {@link Shape}. */
     void spread(float[] scores, Shape by) {
-        Buffers own = BUFFERS.get();
-        float[] logs = own.power;
+        Buffers buffers = BUFFERS.get();
+        float[] logs = buffers.power;
         for (int at = 0; at < scores.length; at += CHUNK) {
             int count = Math.min(CHUNK, scores.length - at);
-            System.arraycopy(scores, at, own.x, 0, count);
-            shift(own.x, by.normaliser, 1, count);
-            own.exponentials(count);
+            System.arraycopy(scores, at, buffers.x, 0, count);
+            shift(buffers.x, by.normaliser, 1, count);
+            buffers.exponentials(count);
             if (by.slope == 0) {
-                scale(own.y, by.factor, by.offset, count);
+                scale(buffers.y, by.factor, by.offset, count);
             } else {
                 System.arraycopy(scores, at, logs, 0, count);
                 for (int i = 0; i < count; i++) {
                     float log = logs[i] - by.normaliser + by.entropy;
-                    own.y[i] = own.y[i] * (log * -by.slope + by.factor) + by.offset;
+                    buffers.y[i] = buffers.y[i] * (log * -by.slope + by.factor) + by.offset;
                 }
             }
-            System.arraycopy(own.y, 0, scores, at, count);
+            System.arraycopy(buffers.y, 0, scores, at, count);
         }
     }
 
@@ -293,14 +293,14 @@ class Lines {
 
     /** Reads bfloat16 numbers; {@code start} is the index of the first one in memory. */
     void widen(MemorySegment memory, long start, float[] into, int offset, int width) {
-        Buffers own = BUFFERS.get();
+        Buffers buffers = BUFFERS.get();
         MemorySegment to = MemorySegment.ofArray(into);
         for (int at = 0; at < width; at += CHUNK) {
             int count = Math.min(CHUNK, width - at);
-            MemorySegment.copy(memory, ValueLayout.JAVA_SHORT_UNALIGNED, (start + at) * Short.BYTES, own.halves, 0,
+            MemorySegment.copy(memory, ValueLayout.JAVA_SHORT_UNALIGNED, (start + at) * Short.BYTES, buffers.halves, 0,
                     count);
-            widen(own.halves, own.bits, count);
-            MemorySegment.copy(own.allBits, 0, to, (long) (offset + at) * Float.BYTES, (long) count * Float.BYTES);
+            widen(buffers.halves, buffers.bits, count);
+            MemorySegment.copy(buffers.allBits, 0, to, (long) (offset + at) * Float.BYTES, (long) count * Float.BYTES);
         }
     }
 
@@ -310,13 +310,13 @@ class Lines {
 
     /** Writes numbers as bfloat16, rounded to nearest, ties to even. */
     void narrow(float[] from, int offset, MemorySegment memory, long start, int width) {
-        Buffers own = BUFFERS.get();
+        Buffers buffers = BUFFERS.get();
         MemorySegment all = MemorySegment.ofArray(from);
         for (int at = 0; at < width; at += CHUNK) {
             int count = Math.min(CHUNK, width - at);
-            MemorySegment.copy(all, (long) (offset + at) * Float.BYTES, own.allBits, 0, (long) count * Float.BYTES);
-            narrow(own.bits, own.halves, count);
-            MemorySegment.copy(own.halves, 0, memory, ValueLayout.JAVA_SHORT_UNALIGNED, (start + at) * Short.BYTES,
+            MemorySegment.copy(all, (long) (offset + at) * Float.BYTES, buffers.allBits, 0, (long) count * Float.BYTES);
+            narrow(buffers.bits, buffers.halves, count);
+            MemorySegment.copy(buffers.halves, 0, memory, ValueLayout.JAVA_SHORT_UNALIGNED, (start + at) * Short.BYTES,
                     count);
         }
     }

@@ -44,7 +44,8 @@ final class ReferenceAttention implements Attention {
                     .toArray(int[][]::new);
             int[] slot = IntStream.range(0, keys.length).flatMap(n -> IntStream.generate(() -> slots.first() + n)
                     .limit(keys[n].length)).toArray();
-            int[] position = Arrays.stream(keys).flatMapToInt(own -> IntStream.range(0, own.length)).toArray();
+            int[] position = Arrays.stream(keys).flatMapToInt(sequenceKeys -> IntStream.range(0, sequenceKeys.length))
+                    .toArray();
             KvCache cache = slots.cache();
             int[] rows = Arrays.stream(keys).flatMapToInt(Arrays::stream).toArray();
             return new Filling(cache, indices(rows, cache.device()), cache.places(slot, position));
@@ -95,8 +96,8 @@ final class ReferenceAttention implements Attention {
         return mix.of(heads.queries, keys, values, call);
     }
 
-    private static Tensor joined(Tensor learned, Tensor own) {
-        return Tensors.cat(List.of(learned.transpose(0, 1), own), 0);
+    private static Tensor joined(Tensor learned, Tensor computed) {
+        return Tensors.cat(List.of(learned.transpose(0, 1), computed), 0);
     }
 
     /** Queries [T, H, K], keys and values [T, Hkv, K]. */
@@ -134,10 +135,10 @@ final class ReferenceAttention implements Attention {
     static DecodeAttention decode(KvCache cache, int first, int rows, Optional<Rotation> rotation,
             Optional<FusedOps.Rotary> rotary, Tensor newest) {
         AttentionShape shape = cache.shape();
-        Tensor own = newest.narrow(0, first, rows);
-        Tensor back = Scope.tidy(() -> own.view(rows, 1, 1).sub(Tensors.range(cache.room(), cache.device())));
+        Tensor positions = newest.narrow(0, first, rows);
+        Tensor back = Scope.tidy(() -> positions.view(rows, 1, 1).sub(Tensors.range(cache.room(), cache.device())));
         Map<Integer, Tensor> masks = masks(back, shape, cache.dtype()); // [B, 1, room]
-        return decode(cache, first, rotation, rotary, own, (queries, layer) -> {
+        return decode(cache, first, rotation, rotary, positions, (queries, layer) -> {
             KeysValues kept = cache.heads(layer, first, rows);
             Tensor mask = Objects.requireNonNull(masks.get(shape.windows().get(layer)));
             if (shape.scores().fuses()) { return fused(queries, kept, mask, shape); }
@@ -290,7 +291,7 @@ final class ReferenceAttention implements Attention {
             int count = sequences.size();
             int[] queryRows = new int[count * size.queries];
             int[] last = new int[queryRows.length]; // the last key that a query attends to
-            int[] own = new int[queryRows.length]; // the position of a query among the keys
+            int[] queryPositions = new int[queryRows.length]; // the position of a query among the keys
             int[] keyRows = new int[count * size.keys];
             int[] position = new int[keyRows.length];
             Arrays.fill(position, Integer.MAX_VALUE);
@@ -303,8 +304,8 @@ final class ReferenceAttention implements Attention {
                 for (int i = 0; i < keys.length; i++) { position[s * size.keys + i] = i; }
                 for (int i = 0; i < size.queries; i++) {
                     int place = s * size.queries + i;
-                    own[place] = plan.ahead(n) + Math.min(i, length - 1);
-                    last[place] = plan.causal() ? own[place] : keys.length - 1;
+                    queryPositions[place] = plan.ahead(n) + Math.min(i, length - 1);
+                    last[place] = plan.causal() ? queryPositions[place] : keys.length - 1;
                     if (i < length) {
                         last[place] += plan.later().length == 0 ? 0 : plan.later()[plan.starts()[n] + i];
                         queryRows[place] = plan.starts()[n] + i;
@@ -318,7 +319,7 @@ final class ReferenceAttention implements Attention {
             // without causality, a window reaches equally far to both sides
             Tensor back = Scope.tidy(() -> {
                 if (plan.isStrictlyCausal()) { return backFrom.apply(last); }
-                Tensor apart = backFrom.apply(own);
+                Tensor apart = backFrom.apply(queryPositions);
                 return (plan.causal() ? apart.maskedFill(apart.lt(0), 0) : apart.abs())
                         .maskedFill(backFrom.apply(last).lt(0), -1);
             });
@@ -335,18 +336,18 @@ final class ReferenceAttention implements Attention {
 
         /** Returns the attention output of the block's tokens, [R, H·K], in the order of its rows. */
         private Tensor attend(Block block, Tensor queries, Tensor keys, Tensor values, Call call) {
-            Tensor own = byHead(queries, block.queryRows, block.sequences);
+            Tensor blockQueries = byHead(queries, block.queryRows, block.sequences);
             Tensor seen = byHead(keys, block.keyRows, block.sequences);
             Tensor used = byHead(values, block.keyRows, block.sequences);
             Tensor mask = Objects.requireNonNull(block.masks.get(plan.shape().windows().get(call.layer())));
             AttentionShape.Scores scores = plan.shape().scores();
             Tensor mixed;
             if (plan.dropout() == 0 && scores.fuses()) {
-                mixed = Native.maskedAttention(own, seen, used, mask, scores.factor());
+                mixed = Native.maskedAttention(blockQueries, seen, used, mask, scores.factor());
             } else {
-                Tensor products = own.narrow(3, 0, plan.shape().size()).matmul(seen.transpose(2, 3));
+                Tensor products = blockQueries.narrow(3, 0, plan.shape().size()).matmul(seen.transpose(2, 3));
                 Tensor masked = scores.capped(products.mul(scores.factor())).add(mask);
-                mixed = dropped(softmax(masked, own, plan.shape()), block, call).matmul(used);
+                mixed = dropped(softmax(masked, blockQueries, plan.shape()), block, call).matmul(used);
             }
             return mixed.transpose(1, 2).reshape((long) block.sequences * block.queries, -1).indexSelect(0, block.real);
         }

@@ -74,9 +74,9 @@ final class SequenceAttention implements AutoCloseable {
         this.parent = parent;
         parent.ifPresent(other -> other.branches.add(this));
         for (int first = 0; first < length; first += BLOCK) {
-            int own = before + first;
-            int from = window == 0 ? 0 : Math.max(0, own - window + 1);
-            blocks.add(new Block(first, Math.min(length - first, BLOCK), from, own));
+            int diagonal = before + first;
+            int from = window == 0 ? 0 : Math.max(0, diagonal - window + 1);
+            blocks.add(new Block(first, Math.min(length - first, BLOCK), from, diagonal));
         }
     }
 
@@ -129,11 +129,12 @@ final class SequenceAttention implements AutoCloseable {
     void forward(Tensor qkv, Tensor out, boolean keepsWeights) {
         int size = roundUp(length);
         Tensor queries = VectorHeads.split(qkv, shape.queries(), shape.size(), size, rotation, shape.scale());
-        KeysValues own = new KeysValues(VectorHeads.split(qkv, shape.keys(), shape.size(), size, rotation, 1),
+        KeysValues computed = new KeysValues(VectorHeads.split(qkv, shape.keys(), shape.size(), size, rotation, 1),
                 VectorHeads.split(qkv, shape.values(), shape.size(), size, Optional.empty(), 1));
         Optional<KeysValues> others = parent.map(other -> other.seen(ahead)).or(call::learned);
-        heads = new Heads(Scope.release(queries), others.map(given -> new KeysValues(after(given.keys(), own.keys()),
-                after(given.values(), own.values()))).orElse(own).each(Scope::release));
+        heads = new Heads(Scope.release(queries),
+                others.map(given -> new KeysValues(after(given.keys(), computed.keys()),
+                        after(given.values(), computed.values()))).orElse(computed).each(Scope::release));
         for (Block block : blocks) {
             try (Scope scope = Scope.open()) {
                 Tensor weights = weights(block);
@@ -153,9 +154,10 @@ final class SequenceAttention implements AutoCloseable {
         kept.forEach(Scope::adopt);
     }
 
-    private Tensor after(Tensor others, Tensor own) {
-        Tensor filling = Tensors.zeros(own.dtype(), own.device(), own.size(0), (long) before - ahead, own.size(2));
-        return Tensors.cat(List.of(filling, others, own), 1);
+    private Tensor after(Tensor others, Tensor computed) {
+        Tensor filling = Tensors.zeros(computed.dtype(), computed.device(), computed.size(0), (long) before - ahead,
+                computed.size(2));
+        return Tensors.cat(List.of(filling, others, computed), 1);
     }
 
     /**
@@ -177,10 +179,10 @@ final class SequenceAttention implements AutoCloseable {
             addShared(by.seen.keys(), branches.stream().map(branch -> branch.owed().keys()).toList());
             addShared(by.seen.values(), branches.stream().map(branch -> branch.owed().values()).toList());
         }
-        KeysValues own = before == 0 ? by.seen : by.seen.part(before, roundUp(length)).each(Tensor::contiguous);
+        KeysValues computed = before == 0 ? by.seen : by.seen.part(before, roundUp(length)).each(Tensor::contiguous);
         VectorHeads.join(by.queries, byQkv, shape.queries(), rotation, shape.scale());
-        VectorHeads.join(own.keys(), byQkv, shape.keys(), rotation, 1);
-        VectorHeads.join(own.values(), byQkv, shape.values(), Optional.empty(), 1);
+        VectorHeads.join(computed.keys(), byQkv, shape.keys(), rotation, 1);
+        VectorHeads.join(computed.values(), byQkv, shape.values(), Optional.empty(), 1);
         if (ahead > 0) {
             owed = by.seen.each(all -> Scope.owned(() -> all.narrow(1, (long) before - ahead, ahead).copy()));
         }

@@ -45,12 +45,12 @@ final class VectorSoftmax {
         eachBlock(scores, sight, (from, to) -> {
             float[] line = new float[sight.columns()];
             for (long row = from; row < to; row++) {
-                int own = (int) (row % sight.size());
+                int query = (int) (row % sight.size());
                 long start = row * sight.columns();
                 Arrays.fill(line, 0);
-                if (own < sight.rows()) {
-                    int begin = sight.begin(own);
-                    int count = sight.end(own) - begin;
+                if (query < sight.rows()) {
+                    int begin = sight.begin(query);
+                    int count = sight.end(query) - begin;
                     in.row(start + begin, line, begin, count);
                     softmax(line, begin, begin + count);
                 }
@@ -85,12 +85,12 @@ final class VectorSoftmax {
             float[] line = new float[sight.columns()];
             float[] share = new float[sight.columns()];
             for (long row = from; row < to; row++) {
-                int own = (int) (row % sight.size());
+                int query = (int) (row % sight.size());
                 long start = row * sight.columns();
                 Arrays.fill(line, 0);
-                if (own < sight.rows()) {
-                    int begin = sight.begin(own);
-                    int end = sight.end(own);
+                if (query < sight.rows()) {
+                    int begin = sight.begin(query);
+                    int end = sight.end(query);
                     byWeights.row(start + begin, line, begin, end - begin);
                     shares.row(start + begin, share, begin, end - begin);
                     Lines.here().softmaxGradient(line, share, begin, end);

@@ -104,9 +104,9 @@ final class VectorStepAttention {
         int[] order = kept.rows().order();
         Reader in = Reader.of(qkv);
         ParallelFor.each(parts, part -> {
-            VectorStepAttention own = new VectorStepAttention(kept, shape, turn, out, inC);
+            VectorStepAttention attention = new VectorStepAttention(kept, shape, turn, out, inC);
             for (int i = part * rows / parts; i < (part + 1) * rows / parts; i++) {
-                own.row(i < order.length ? order[i] : i, in, rows == 1);
+                attention.row(i < order.length ? order[i] : i, in, rows == 1);
             }
         });
         return out;

@@ -77,9 +77,9 @@ public record GroupedMatrix(Levels levels, Tensor codes, int group, Tensor scale
     /** A copy with its own memory on a device. The caller owns it. */
     public GroupedMatrix copy(Device device) {
         UnaryOperator<Tensor> copy = tensor -> Scope.owned(() -> {
-            Tensor own = Tensors.empty(tensor.dtype(), device, tensor.shape());
-            own.copyFrom(tensor);
-            return own;
+            Tensor copied = Tensors.empty(tensor.dtype(), device, tensor.shape());
+            copied.copyFrom(tensor);
+            return copied;
         });
         return new GroupedMatrix(levels, copy.apply(codes), group, copy.apply(scales), zeros.map(copy),
                 groups.map(copy));
@@ -93,7 +93,7 @@ public record GroupedMatrix(Levels levels, Tensor codes, int group, Tensor scale
         }
         BinaryOperator<Tensor> join = (first, second) -> Scope.owned(() -> Tensors.cat(List.of(first, second), 0));
         return Optional.of(new GroupedMatrix(levels, join.apply(codes, other.codes), group,
-                join.apply(scales, other.scales), zeros.map(own -> join.apply(own, other.zeros.orElseThrow())),
+                join.apply(scales, other.scales), zeros.map(points -> join.apply(points, other.zeros.orElseThrow())),
                 groups));
     }
 
@@ -118,7 +118,7 @@ public record GroupedMatrix(Levels levels, Tensor codes, int group, Tensor scale
 
     @Override public Tensor dense(long first, long count) {
         Tensor values = levels.decode(codes.narrow(0, first, count));
-        zeros.ifPresent(own -> values.addInPlace(byColumn(own.narrow(0, first, count)), -1));
+        zeros.ifPresent(points -> values.addInPlace(byColumn(points.narrow(0, first, count)), -1));
         values.mulInPlace(byColumn(scales.narrow(0, first, count)));
         return values;
     }
@@ -126,7 +126,7 @@ public record GroupedMatrix(Levels levels, Tensor codes, int group, Tensor scale
     /** [rows, groups] → float32 [rows, columns]. */
     private Tensor byColumn(Tensor byGroup) {
         Tensor wide = byGroup.to(DType.FLOAT32);
-        return groups.map(own -> wide.indexSelect(1, own)).orElseGet(() -> wide.unsqueeze(2)
+        return groups.map(indices -> wide.indexSelect(1, indices)).orElseGet(() -> wide.unsqueeze(2)
                 .expand(wide.size(0), wide.size(1), group).reshape(wide.size(0), -1).narrow(1, 0, columns()));
     }
 

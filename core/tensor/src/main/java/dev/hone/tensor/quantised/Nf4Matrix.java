@@ -160,15 +160,15 @@ public record Nf4Matrix(long rows, long columns, int block, Tensor codes, Tensor
 
     /** As {@link #scaleReader}, in tensor ops for any device: float32 [count]. */
     Tensor scales(long first, long count) {
-        Tensor own = scales.narrow(0, first, count);
+        Tensor blockScales = scales.narrow(0, first, count);
         return nesting.map(nest -> Scope.tidy(() -> {
             Tensor levels = DeviceTables.of("signed levels", device(), CodeBook.SIGNED::levels).indexSelect(0,
-                    own.to(DType.INT32));
+                    blockScales.to(DType.INT32));
             long start = first / GROUP;
             Tensor groups = nest.largest.narrow(0, start, Math.ceilDiv(first + count, GROUP) - start).unsqueeze(1);
             Tensor each = groups.expand(groups.size(0), GROUP).reshape(-1).narrow(0, first - start * GROUP, count);
             return levels.mul(each).add(nest.mean);
-        })).orElse(own);
+        })).orElse(blockScales);
     }
 
     @Override public Optional<CodeReader> codeReader() {

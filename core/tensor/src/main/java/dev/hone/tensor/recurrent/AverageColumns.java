@@ -53,14 +53,14 @@ final class AverageColumns extends VectorColumns {
             FloatVector now = k.add(at(token[0], j));
             FloatVector top = Vectors.larger(most, now);
             FloatVector old = Vectors.exp(most.sub(top));
-            FloatVector own = Vectors.exp(now.sub(top));
-            old.mul(sum).add(own.mul(v)).div(old.mul(weight).add(own)).intoArray(out, j);
+            FloatVector current = Vectors.exp(now.sub(top));
+            old.mul(sum).add(current.mul(v)).div(old.mul(weight).add(current)).intoArray(out, j);
             FloatVector kept = most.sub(at(rate, j));
             FloatVector next = Vectors.larger(kept, k);
             old = Vectors.exp(kept.sub(next));
-            own = Vectors.exp(k.sub(next));
-            old.mul(sum).add(own.mul(v)).intoArray(states, to + j);
-            old.mul(weight).add(own).intoArray(states, to + padded + j);
+            current = Vectors.exp(k.sub(next));
+            old.mul(sum).add(current.mul(v)).intoArray(states, to + j);
+            old.mul(weight).add(current).intoArray(states, to + padded + j);
             next.intoArray(states, to + 2 * padded + j);
         }
     }
@@ -86,14 +86,14 @@ final class AverageColumns extends VectorColumns {
             FloatVector now = k.add(at(token[0], j));
             FloatVector top = Vectors.larger(most, now);
             FloatVector old = Vectors.exp(most.sub(top));
-            FloatVector own = Vectors.exp(now.sub(top));
-            FloatVector all = old.mul(weight).add(own);
-            FloatVector given = old.mul(sum).add(own.mul(v)).div(all);
+            FloatVector current = Vectors.exp(now.sub(top));
+            FloatVector all = old.mul(weight).add(current);
+            FloatVector given = old.mul(sum).add(current.mul(v)).div(all);
             FloatVector share = at(byOut, j).div(all);
-            FloatVector byNow = own.mul(share).mul(v.sub(given));
+            FloatVector byNow = current.mul(share).mul(v.sub(given));
             byNow.intoArray(by[0], j);
             byK.add(byNow).intoArray(by[2], j);
-            byV.add(own.mul(share)).intoArray(by[3], j);
+            byV.add(current.mul(share)).intoArray(by[3], j);
             FloatVector before = height.sub(speed);
             FloatVector next = Vectors.larger(before, top.neg());
             FloatVector later = Vectors.exp(before.sub(next));

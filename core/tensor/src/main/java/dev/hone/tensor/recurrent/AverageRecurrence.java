@@ -42,8 +42,8 @@ public record AverageRecurrence() implements Recurrence {
         Averaged(Tensor states, Tensor kept, Tensor added, Tensor value) {
             Tensor most = kept.maximum(added).detach(); // a constant for the gradient: the result does not depend on it
             Tensor old = kept.sub(most).exp();
-            Tensor own = added.sub(most).exp();
-            this(old.mul(states.select(1, 0)).add(own.mul(value)), old.mul(states.select(1, 1)).add(own), most);
+            Tensor current = added.sub(most).exp();
+            this(old.mul(states.select(1, 0)).add(current.mul(value)), old.mul(states.select(1, 1)).add(current), most);
         }
     }
 

@@ -121,14 +121,14 @@ final class MatrixColumns extends VectorColumns {
             for (int j = 0; j < padded; j += LANES) {
                 int place = i * padded + j;
                 FloatVector gradient = at(byOut, j);
-                FloatVector own = at(owed, place).add(gradient.mul(late[i]));
+                FloatVector byState = at(owed, place).add(gradient.mul(late[i]));
                 byR = byR.add(at(states, read + place).mul(gradient));
-                byW = byW.add(at(states, from + place).mul(own));
-                byK = byK.add(at(v, j).mul(own));
-                byB = byB.add(at(seen, j).mul(own));
-                at(byValue, j).add(own.mul(k[i])).intoArray(byValue, j);
-                at(bySeen, j).add(own.mul(b[i])).intoArray(bySeen, j);
-                own.mul(decay[i]).add(gradient.mul(early[i])).intoArray(owed, place);
+                byW = byW.add(at(states, from + place).mul(byState));
+                byK = byK.add(at(v, j).mul(byState));
+                byB = byB.add(at(seen, j).mul(byState));
+                at(byValue, j).add(byState.mul(k[i])).intoArray(byValue, j);
+                at(bySeen, j).add(byState.mul(b[i])).intoArray(bySeen, j);
+                byState.mul(decay[i]).add(gradient.mul(early[i])).intoArray(owed, place);
             }
             byR.intoArray(sums[0], i * LANES);
             byW.intoArray(sums[1], i * LANES);

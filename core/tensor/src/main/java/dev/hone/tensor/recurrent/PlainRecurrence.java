@@ -32,9 +32,9 @@ record PlainRecurrence(Recurrence recurrence, int[] starts) {
             Tensor byStates = Tensors.zeros(last.dtype(), last.device(), shape);
             for (int n = pieces.size() - 1; n >= 0; n--) {
                 Piece piece = pieces.get(n);
-                Tensor own = gradient.indexSelect(0, piece.places).to(last.dtype());
+                Tensor pieceGradient = gradient.indexSelect(0, piece.places).to(last.dtype());
                 List<Tensor> parts = results.get(n).gradient()
-                        .apply(Tensors.cat(List.of(own.reshape(-1), byStates.reshape(-1)), 0));
+                        .apply(Tensors.cat(List.of(pieceGradient.reshape(-1), byStates.reshape(-1)), 0));
                 by.indexCopyInPlace(1, piece.places, parts.get(0));
                 byStates = parts.get(1);
             }
@@ -72,15 +72,15 @@ record PlainRecurrence(Recurrence recurrence, int[] starts) {
             List<Tensor> parts = new ArrayList<>();
             long at = 0;
             for (int[] sequences : reading) {
-                Tensor own = rows.narrow(1, at, sequences.length);
+                Tensor stepRows = rows.narrow(1, at, sequences.length);
                 at += sequences.length;
                 if (sequences.length == shape[0]) {
-                    Recurrence.Step step = recurrence.step(own, states);
+                    Recurrence.Step step = recurrence.step(stepRows, states);
                     parts.add(step.output().reshape(-1));
                     states = step.states();
                 } else {
                     Tensor index = Tensors.indices(sequences, rows.device());
-                    Recurrence.Step step = recurrence.step(own, states.indexSelect(0, index));
+                    Recurrence.Step step = recurrence.step(stepRows, states.indexSelect(0, index));
                     parts.add(step.output().reshape(-1));
                     Tensor all = states;
                     states = Tensor.wrap(all.raw().index_copy(0, index.raw(), step.states().raw()));

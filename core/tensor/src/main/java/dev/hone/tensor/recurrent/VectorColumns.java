@@ -110,7 +110,7 @@ abstract class VectorColumns {
                 step(kept, (piece + 1) * size, (piece + 1) * size, line);
             }
         }
-        float[][] own = new float[rows.quantities][padded];
+        float[][] tokenGradients = new float[rows.quantities][padded];
         for (int piece = pieces - 1; piece >= 0; piece--) {
             int from = start + piece * Recurrence.PIECE;
             int tokens = Math.min(Recurrence.PIECE, end - from);
@@ -122,8 +122,8 @@ abstract class VectorColumns {
             for (int n = tokens - 1; n >= 0; n--) {
                 read(from + n);
                 gradient.row(at(0, from + n), line, count);
-                back(kept, trail + n * size, trail + (n + 1) * size, line, own);
-                for (int q = 0; q < rows.quantities; q++) { by.row(at(q, from + n), own[q], count); }
+                back(kept, trail + n * size, trail + (n + 1) * size, line, tokenGradients);
+                for (int q = 0; q < rows.quantities; q++) { by.row(at(q, from + n), tokenGradients[q], count); }
             }
         }
     }
@@ -155,7 +155,8 @@ abstract class VectorColumns {
             Queue<float[]> spare = new ConcurrentLinkedQueue<>(); // one buffer per thread, not per head
             each(starts, parts, (sequence, part) -> {
                 VectorColumns columns = recurrence.columns(again, part);
-                float[] work = Optional.ofNullable(spare.poll()).filter(own -> own.length >= columns.work(longest))
+                float[] work = Optional.ofNullable(spare.poll())
+                        .filter(buffer -> buffer.length >= columns.work(longest))
                         .orElseGet(() -> new float[columns.work(longest)]);
                 columns.backward(starts[sequence], starts[sequence + 1], columns.begun(initial, sequence), work,
                         Reader.of(plain), Writer.of(by));

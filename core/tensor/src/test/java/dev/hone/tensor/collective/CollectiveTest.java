@@ -20,9 +20,9 @@ class CollectiveTest {
     void everyRankGetsTheSameSums(int size) throws Exception {
         List<float[]> sums = RankThreads.run(size, ranks -> {
             try (Scope scope = Scope.open()) {
-                float[] own = new float[1001];
-                for (int i = 0; i < own.length; i++) { own[i] = (float) Math.sin(i + 1000 * ranks.rank()); }
-                Tensor sum = Tensors.of(own, 7, 143);
+                float[] local = new float[1001];
+                for (int i = 0; i < local.length; i++) { local[i] = (float) Math.sin(i + 1000 * ranks.rank()); }
+                Tensor sum = Tensors.of(local, 7, 143);
                 ranks.allReduce(sum);
                 return sum.toFloats();
             }
@@ -44,17 +44,17 @@ class CollectiveTest {
         int all = (int) LongStream.of(counts).sum();
         List<double[]> wholes = RankThreads.run(size, ranks -> {
             try (Scope scope = Scope.open()) {
-                Tensor own = Tensors.zeros(DType.FLOAT32, counts[ranks.rank()]);
+                Tensor local = Tensors.zeros(DType.FLOAT32, counts[ranks.rank()]);
                 Tensor whole = Tensors.of(IntStream.range(0, all).mapToDouble(i -> i + ranks.rank()).toArray(), all)
                         .to(DType.FLOAT32);
-                Collective.Pending first = ranks.beginReduceScatter(whole, own, counts);
+                Collective.Pending first = ranks.beginReduceScatter(whole, local, counts);
                 Tensor other = Tensors.full(1, DType.FLOAT32, 5);
                 Collective.Pending second = ranks.beginAllReduce(other); // two are under way
                 first.await();
                 second.await();
                 assertThat(other.toDoubles()).containsOnly(size);
                 Tensor joined = Tensors.zeros(DType.BFLOAT16, all);
-                ranks.allGather(own.to(DType.BFLOAT16), joined, counts);
+                ranks.allGather(local.to(DType.BFLOAT16), joined, counts);
                 return joined.toDoubles();
             }
         });
@@ -70,10 +70,10 @@ class CollectiveTest {
         assertThat(RankThreads.run(2, ranks -> {
             try (Scope scope = Scope.open()) {
                 Tensor numbers = Tensors.range(counts[0] + counts[1]).to(DType.FLOAT32); // exact below 2^24
-                Tensor own = Tensors.zeros(DType.FLOAT32, counts[ranks.rank()]);
-                ranks.beginReduceScatter(numbers.copy(), own, counts).await();
+                Tensor local = Tensors.zeros(DType.FLOAT32, counts[ranks.rank()]);
+                ranks.beginReduceScatter(numbers.copy(), local, counts).await();
                 Tensor whole = Tensors.zerosLike(numbers);
-                ranks.allGather(own, whole, counts);
+                ranks.allGather(local, whole, counts);
                 return whole.sub(numbers.mul(2)).abs().max().item();
             }
         })).containsOnly(0.0);
@@ -83,8 +83,8 @@ class CollectiveTest {
     void aRankReadsWhatAnotherOneLendsWhileThatOneIsBusy() throws Exception {
         List<double[]> read = RankThreads.run(2, ranks -> {
             try (Scope scope = Scope.open(); TensorServer server = new TensorServer(ranks)) {
-                Tensor own = Tensors.full(ranks.rank() + 0.5, DType.FLOAT32, 3, 2);
-                server.lend("own", () -> own.t()); // of any strides
+                Tensor local = Tensors.full(ranks.rank() + 0.5, DType.FLOAT32, 3, 2);
+                server.lend("own", () -> local.t()); // of any strides
                 ranks.sum(0);
                 Tensor place = Tensors.zeros(DType.FLOAT32, 2, 3);
                 for (int i = 0; ranks.isFirst() && i < 3; i++) { server.read(1, "own", place); }

@@ -39,9 +39,9 @@ class NcclTest {
         List<List<float[]>> all = RankThreads.run(3, ranks -> {
             List<float[]> first = results(ranks, counts);
             ProcessGroup group = (ProcessGroup) ranks;
-            Rank own = Rank.local(ranks.rank(), ranks.size(), 1);
-            TCPStore store = group.store("direct", own);
-            group.connected(ProcessGroup.group(own, ranks.address(), store, Duration.ofMinutes(1)));
+            Rank localRank = Rank.local(ranks.rank(), ranks.size(), 1);
+            TCPStore store = group.store("direct", localRank);
+            group.connected(ProcessGroup.group(localRank, ranks.address(), store, Duration.ofMinutes(1)));
             List<float[]> second = results(ranks, counts);
             for (int i = 0; i < first.size(); i++) { assertThat(second.get(i)).isEqualTo(first.get(i)); }
             return second;
@@ -54,11 +54,11 @@ class NcclTest {
         try (Scope scope = Scope.open()) {
             Tensor sum = Tensors.of(new float[]{1.5f + ranks.rank(), 2, 3, 4}, 2, 2).t(); // not contiguous
             ranks.allReduce(sum);
-            Tensor own = Tensors.zeros(DType.FLOAT32, counts[ranks.rank()]);
-            ranks.beginReduceScatter(Tensors.range(7).to(DType.FLOAT32).mul(ranks.rank() + 0.5), own, counts).await();
+            Tensor local = Tensors.zeros(DType.FLOAT32, counts[ranks.rank()]);
+            ranks.beginReduceScatter(Tensors.range(7).to(DType.FLOAT32).mul(ranks.rank() + 0.5), local, counts).await();
             Tensor whole = Tensors.zeros(DType.FLOAT32, 7);
-            ranks.allGather(own, whole, counts);
-            return List.of(sum.toFloats(), own.toFloats(), whole.toFloats(),
+            ranks.allGather(local, whole, counts);
+            return List.of(sum.toFloats(), local.toFloats(), whole.toFloats(),
                     ranks.gather(Tensors.full(ranks.rank(), DType.FLOAT32, 1L + ranks.rank())).toFloats());
         }
     }

@@ -64,7 +64,7 @@ class AttentionTest {
             Attention.Call call = new Attention.Call(0, 7, prefix, true);
             Attention.Plan exact = plan(shape, DType.FLOAT64, learned, Optional.empty());
             Kernels.Result expected = PLAIN.attention(exact).attend(qkv.to(DType.FLOAT64), new Attention.Call(0, 7,
-                    prefix.map(own -> own.each(values -> values.to(DType.FLOAT64))), true));
+                    prefix.map(prefixKeys -> prefixKeys.each(values -> values.to(DType.FLOAT64))), true));
             Kernels.Result found = HERE.attention(plan(shape, dtype, learned, Optional.empty())).attend(qkv, call);
             near(found.value(), expected.value(), tolerance);
             List<Tensor> gradients = found.gradient().apply(by);
@@ -88,10 +88,10 @@ class AttentionTest {
                     0, causal, 0, Optional.empty(), Optional.empty());
             Tensor found = PLAIN.attention(plan).attend(qkv, new Attention.Call(0, 0, Optional.empty(), false)).value();
             for (int row = 0; row < 14; row++) {
-                int own = row;
+                int queryRow = row;
                 int sequence = row < 9 ? 0 : 1;
                 int[] all = IntStream.concat(IntStream.range(0, shared[sequence]),
-                        IntStream.range(starts[sequence], causal ? own + 1 : starts[sequence + 1])).toArray();
+                        IntStream.range(starts[sequence], causal ? queryRow + 1 : starts[sequence + 1])).toArray();
                 int[] seen = window == 0 ? all : Arrays.copyOfRange(all, Math.max(0, all.length - window), all.length);
                 Tensor keys = qkv.indexSelect(0, Tensors.indices(seen));
                 Tensor weights = keys.narrow(1, 4, 4).matmul(qkv.narrow(0, row, 1).narrow(1, 0, 4).t()).mul(0.5)

@@ -62,12 +62,12 @@ class FusedCrossEntropyTest {
             Tensor logs = leaf.maskedFill(outside(width), Double.NEGATIVE_INFINITY).logSoftmax(1);
             Tensor finite = logs.maskedFill(outside(width), 0);
             Tensor entropy = logs.exp().mul(finite).sum(1, false).neg();
-            Tensor own = logs.gather(1, targets().unsqueeze(1)).squeeze(1);
-            own.mul(by.to(DType.FLOAT64)).add(entropy.mul(byEntropy.to(DType.FLOAT64))).sum().backward();
+            Tensor targetLogProbs = logs.gather(1, targets().unsqueeze(1)).squeeze(1);
+            targetLogProbs.mul(by.to(DType.FLOAT64)).add(entropy.mul(byEntropy.to(DType.FLOAT64))).sum().backward();
 
             FusedCrossEntropy read = FusedCrossEntropy.within(scores(width).to(dtype), targets(),
                     FusedCrossEntropyTest::mark);
-            near(read.readings().logProbs(), own.detach(), tolerance);
+            near(read.readings().logProbs(), targetLogProbs.detach(), tolerance);
             near(read.readings().entropy(), entropy.detach(), tolerance);
             near(read.readings().wholeLogProbs().orElseThrow(),
                     new FusedCrossEntropy(scores(width), targets()).readings().logProbs(), tolerance);

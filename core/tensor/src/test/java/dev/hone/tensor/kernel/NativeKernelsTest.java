@@ -90,10 +90,12 @@ class NativeKernelsTest {
                     cache.advance();
                     Tensor qkv = normal(random, cache.batch(), shape.width());
                     StepRows rows = StepRows.of(cache, 0, cache.batch());
-                    int[] own = IntStream.range(0, cache.live()).toArray();
-                    sharing += (int) IntStream.of(own).filter(row -> rows.holder(row, KvCache.TILE) != row).count();
+                    int[] liveRows = IntStream.range(0, cache.live()).toArray();
+                    sharing += (int) IntStream.of(liveRows).filter(row -> rows.holder(row, KvCache.TILE) != row)
+                            .count();
                     assertThat(attend(cache, qkv, rows, NativeKernels.isLoaded())).isEqualTo(
-                            attend(cache, qkv, new StepRows(rows.lengths(), own, new int[own.length], own),
+                            attend(cache, qkv,
+                                    new StepRows(rows.lengths(), liveRows, new int[liveRows.length], liveRows),
                                     !Lines.VECTORS));
                 }
             }

@@ -114,9 +114,9 @@ class RecurrenceTest {
     private static Tensor averages(Tensor rows) {
         List<Tensor> outputs = new ArrayList<>();
         for (int t = 0; t < 40; t++) {
-            Tensor own = row(rows, 0, t).add(row(rows, 2, t)).exp();
-            Tensor sum = own.mul(row(rows, 3, t));
-            Tensor weight = own;
+            Tensor current = row(rows, 0, t).add(row(rows, 2, t)).exp();
+            Tensor sum = current.mul(row(rows, 3, t));
+            Tensor weight = current;
             Tensor lost = Tensors.zeros(DType.FLOAT64, 1, 8);
             for (int s = t - 1; s >= 0; s--) {
                 Tensor share = row(rows, 2, s).sub(lost).exp();

@@ -176,17 +176,17 @@ final class DatasetReader {
         boolean found = known.shape() != Shape.PROMPT && options.dialogueFormat() == DialogueFormat.AUTO
                 && known.dialogues() != DialogueFormat.NONE;
         try {
-            Schema own = anyKind && !hasParts(row, known) ? alone(row, known) : own(row, known);
-            RowImages.read(row, own, images, tagged -> samples(tagged, own)).forEach(samples::add);
+            Schema rowSchema = anyKind && !hasParts(row, known) ? alone(row, known) : own(row, known);
+            RowImages.read(row, rowSchema, images, tagged -> samples(tagged, rowSchema)).forEach(samples::add);
         } catch (BadRowException e) {
             skip(e, options.skipBadRows() || found);
         }
     }
 
-    private List<Sample> samples(Row row, Schema own) {
-        boolean prompts = own.shape() == Shape.PROMPT;
+    private List<Sample> samples(Row row, Schema rowSchema) {
+        boolean prompts = rowSchema.shape() == Shape.PROMPT;
         Map<String, String> fields = row.typedTexts(anyKind ? row.fields().propertyNames() : options.fields());
-        return SampleReader.read(row, own).stream().map(read -> {
+        return SampleReader.read(row, rowSchema).stream().map(read -> {
             Sample sample = prompts && !anyKind ? read : read.at(row.origin(), fields);
             if (anyKind) { return prompts ? sample.withAnswers(unordered(row)) : sample; }
             return options.kind() == DataKind.DEMONSTRATIONS ? sample.best() : sample;

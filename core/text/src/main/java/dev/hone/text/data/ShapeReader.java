@@ -227,8 +227,8 @@ final class ShapeReader {
 
     /** Finds an answer in a separate column or at the end of a dialogue. */
     private boolean answer(List<String> names) {
-        boolean own = take("completion", names, SampledColumns::isSpeech);
-        return own && (kind != DataKind.JUDGED || !prompt.isEmpty())
+        boolean hasCompletion = take("completion", names, SampledColumns::isSpeech);
+        return hasCompletion && (kind != DataKind.JUDGED || !prompt.isEmpty())
                 || !named.containsKey("completion")
                         && take("completion", Part.MESSAGES.names(), TurnReader::isDialogue);
     }

@@ -118,13 +118,13 @@ public record Packed(int[] ids, int[] starts, float[] weight, int[] parents, int
         if (sequences() == 1) { return new Encoded(ids, weight); }
         int[] whole = new int[length(sequence)];
         float[] factors = new float[whole.length];
-        int own = starts[sequence + 1] - starts[sequence];
+        int stored = starts[sequence + 1] - starts[sequence];
         for (int n = sequence; isBranch(n); n = parents[n]) {
             int from = shared[parents[n]];
             System.arraycopy(ids, starts[parents[n]], whole, from, shared[n] - from);
         }
-        System.arraycopy(ids, starts[sequence], whole, shared[sequence], own);
-        System.arraycopy(weight, starts[sequence], factors, shared[sequence], own);
+        System.arraycopy(ids, starts[sequence], whole, shared[sequence], stored);
+        System.arraycopy(weight, starts[sequence], factors, shared[sequence], stored);
         return new Encoded(whole, factors);
     }
 

@@ -168,9 +168,9 @@ public final class Packer {
             shared[n] = Math.min(promptLength, shareable(filled.get(n)));
         }
         int[] parents = IntStream.of(shared).map(tokens -> tokens > 0 ? 0 : -1).toArray();
-        List<Piece> own = IntStream.range(0, shared.length)
+        List<Piece> suffixes = IntStream.range(0, shared.length)
                 .mapToObj(n -> new Piece(n, shared[n], filled.get(n).length())).toList();
-        Packed packed = lay(own, filled);
+        Packed packed = lay(suffixes, filled);
         return new Packed(packed.ids(), packed.starts(), packed.weight(), parents, shared);
     }
 

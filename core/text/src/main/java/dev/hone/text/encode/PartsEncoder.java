@@ -71,12 +71,12 @@ record PartsEncoder(Tokenizer tokenizer, @Nullable ConversationRenderer renderer
         String rest = whole.substring(from);
         List<Span> replies = texts.replies().get(index).stream()
                 .map(span -> new Span(span.start() - from, span.end() - from)).toList();
-        TokenSpans own = tokenizer.encodeWithSpans(rest);
-        float[] weight = new SpanWeights(rest, own, tokenizer.vocabulary()).of(replies, texts.marked());
-        if (weight.length > 0 && !replies.isEmpty() && replies.getFirst().start() < own.ends()[0]) {
+        TokenSpans restTokens = tokenizer.encodeWithSpans(rest);
+        float[] weight = new SpanWeights(rest, restTokens, tokenizer.vocabulary()).of(replies, texts.marked());
+        if (weight.length > 0 && !replies.isEmpty() && replies.getFirst().start() < restTokens.ends()[0]) {
             weight[0] = 1; // it follows the prompt's last token
         }
-        return new Parts.Answer(own.ids(), weight);
+        return new Parts.Answer(restTokens.ids(), weight);
     }
 
     /** Plain text with the tokenizer's begin token. */

@@ -26,20 +26,20 @@ public record TokenMap(int[] from, int[] to, float[] weight) {
      * @param others the same for the other vocabulary
      */
     public static TokenMap of(Tokenizer one, int ones, Tokenizer other, int others) {
-        Words own = new Words(one, ones);
+        Words firstWords = new Words(one, ones);
         Words otherWords = new Words(other, others);
         List<Map<Integer, Double>> rows = new ArrayList<>();
         BitSet same = new BitSet();
-        for (int id = 0; id < own.count(); id++) {
-            int[] pieces = own.text(id).map(otherWords::pieces).orElse(new int[0]);
+        for (int id = 0; id < firstWords.count(); id++) {
+            int[] pieces = firstWords.text(id).map(otherWords::pieces).orElse(new int[0]);
             Map<Integer, Double> row = new TreeMap<>();
             add(pieces, (piece, share) -> row.merge(piece, share, Double::sum));
             rows.add(row);
-            same.set(id, pieces.length == 1 && otherWords.text(pieces[0]).equals(own.text(id)));
+            same.set(id, pieces.length == 1 && otherWords.text(pieces[0]).equals(firstWords.text(id)));
         }
         for (int id = 0; id < otherWords.count(); id++) {
             int theirId = id;
-            add(otherWords.text(id).map(own::pieces).orElse(new int[0]), (piece, share) -> {
+            add(otherWords.text(id).map(firstWords::pieces).orElse(new int[0]), (piece, share) -> {
                 if (!same.get(piece)) { rows.get(piece).merge(theirId, share, Double::sum); }
             });
         }

@@ -108,8 +108,9 @@ public final class ImageTokens {
         if (!isImage(ids[start]) || continues(ids[start])) { return Optional.empty(); }
         long key = key(ids, start);
         return LASTING.get(key).or(() -> TEMPORARY.get(key)).flatMap(ImageTokens::tile).filter(tile -> {
-            int[] own = tile.ids();
-            return Arrays.equals(ids, start, Math.min(ids.length, start + own.length), own, 0, own.length);
+            int[] expected = tile.ids();
+            return Arrays.equals(ids, start, Math.min(ids.length, start + expected.length), expected, 0,
+                    expected.length);
         });
     }
 

@@ -62,10 +62,10 @@ record ChatTemplateFolder(Path folder) {
 
     /** The template for conversations with tools, if there is a separate one. */
     Optional<String> toolSource() {
-        Optional<String> own = file(OTHERS + TOOLS + JINJA);
+        Optional<String> toolTemplate = file(OTHERS + TOOLS + JINJA);
         // this file replaces all entries in the JSON files
-        return own.isPresent() || file("chat_template.jinja").isPresent()
-                ? own
+        return toolTemplate.isPresent() || file("chat_template.jinja").isPresent()
+                ? toolTemplate
                 : source("chat_template.json", TOOLS).or(() -> source(CONFIG, TOOLS));
     }
 

@@ -188,8 +188,9 @@ final class ReplyFinder {
     /** The index after the last character of another rendering's piece, in this text. */
     private static OptionalInt behind(List<Piece> pieces, Piece other) {
         int last = other.from() + other.span().length() - 1;
-        return pieces.stream().filter(own -> own.field() == other.field() && own.from() <= last
-                && last < own.from() + own.span().length()).mapToInt(own -> own.span().start() + last + 1 - own.from())
+        return pieces.stream().filter(piece -> piece.field() == other.field() && piece.from() <= last
+                && last < piece.from() + piece.span().length())
+                .mapToInt(piece -> piece.span().start() + last + 1 - piece.from())
                 .findFirst();
     }
 

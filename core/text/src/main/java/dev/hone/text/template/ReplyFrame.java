@@ -58,14 +58,14 @@ public record ReplyFrame(String header, String end) {
 
     /** Some templates begin another reply at the end of every conversation, which is not part of the previous one. */
     private static String withoutHeader(String before, String end) {
-        List<String> own = units(end.stripTrailing());
+        List<String> endUnits = units(end.stripTrailing());
         List<String> others = units(before.stripTrailing());
         int same = 0;
-        while (same < Math.min(own.size(), others.size())
-                && own.get(own.size() - 1 - same).equals(others.get(others.size() - 1 - same))) {
+        while (same < Math.min(endUnits.size(), others.size())
+                && endUnits.get(endUnits.size() - 1 - same).equals(others.get(others.size() - 1 - same))) {
             same++;
         }
-        String header = String.join("", own.subList(own.size() - same, own.size()));
+        String header = String.join("", endUnits.subList(endUnits.size() - same, endUnits.size()));
         if (header.isBlank()) { return end; }
         String rest = end.substring(0, end.stripTrailing().length() - header.length());
         Matcher first = FIRST.matcher(end);

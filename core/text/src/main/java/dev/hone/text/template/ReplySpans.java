@@ -25,8 +25,8 @@ public record ReplySpans(ConversationRenderer renderer, List<Message> messages, 
         if (!renderer.marksGeneration()) { return found(message -> message == last); }
         List<Span> marked = rendered.generated();
         int before = rendered.sources().fields().isEmpty() ? lengthBefore(last) : finder().wordsBefore(last);
-        List<Span> own = marked.stream().filter(span -> span.start() >= before).toList();
-        return own.isEmpty() ? marked.subList(Math.max(0, marked.size() - 1), marked.size()) : own;
+        List<Span> later = marked.stream().filter(span -> span.start() >= before).toList();
+        return later.isEmpty() ? marked.subList(Math.max(0, marked.size() - 1), marked.size()) : later;
     }
 
     /** The length of the text before a message, for renderers that do not record sources. */

@@ -69,8 +69,8 @@ final class TemplateProbe {
     private List<CallFormat> calls(ReasoningMarks reasoning) {
         UnaryOperator<Message> asText = reply -> reply.withArgumentsAsText(JsonMapper.shared()::writeValueAsString);
         for (UnaryOperator<Message> form : List.of(UnaryOperator.<Message>identity(), asText)) {
-            Optional<CallFormat> own = CallFormats.derive(answer(1, form, reasoning), answer(2, form, reasoning));
-            if (own.isPresent()) { return withRelated(own.get()); }
+            Optional<CallFormat> derived = CallFormats.derive(answer(1, form, reasoning), answer(2, form, reasoning));
+            if (derived.isPresent()) { return withRelated(derived.get()); }
         }
         // some templates only describe the form of calls, next to the tools
         List<CallFormat> mentioned = CallFormats.KNOWN.stream()
@@ -78,11 +78,11 @@ final class TemplateProbe {
         return mentioned.isEmpty() || !template.writesTools() ? CallFormats.KNOWN : mentioned;
     }
 
-    private static List<CallFormat> withRelated(CallFormat own) {
-        List<CallFormat> formats = new ArrayList<>(List.of(own));
-        boolean bareJson = own.isBare() && own.body() instanceof CallBody.Wrapped;
+    private static List<CallFormat> withRelated(CallFormat derived) {
+        List<CallFormat> formats = new ArrayList<>(List.of(derived));
+        boolean bareJson = derived.isBare() && derived.body() instanceof CallBody.Wrapped;
         if (bareJson) { formats.add(CallFormats.BARE); }
-        if (bareJson || own.begin().equals(CallFormats.PYTHON_TAG.getFirst().begin())) {
+        if (bareJson || derived.begin().equals(CallFormats.PYTHON_TAG.getFirst().begin())) {
             formats.addAll(CallFormats.PYTHON_TAG);
         }
         return List.copyOf(formats);

@@ -197,11 +197,11 @@ final class PatternCheck {
 
     private Part position(int start, int end) {
         if (follow.size() >= MOST_POSITIONS) { throw new DataException(TOO_LARGE); }
-        BitSet own = new BitSet();
-        own.set(follow.size());
+        BitSet position = new BitSet();
+        position.set(follow.size());
         follow.add(new BitSet());
         characters.add(known.computeIfAbsent(pattern.substring(start, end), this::matched));
-        return new Part(false, own, own);
+        return new Part(false, position, position);
     }
 
     private BitSet matched(String one) {

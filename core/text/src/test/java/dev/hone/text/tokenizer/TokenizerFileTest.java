@@ -18,12 +18,12 @@ class TokenizerFileTest {
 
     /** A tokenizer that splits at blanks, with one special token. */
     private Path tokenizer(String name, String model, String special, int id) throws IOException {
-        Path own = Files.createDirectory(folder.resolve(name));
-        Files.writeString(own.resolve("tokenizer.json"), """
+        Path directory = Files.createDirectory(folder.resolve(name));
+        Files.writeString(directory.resolve("tokenizer.json"), """
                 {"version": "1.0", "pre_tokenizer": {"type": "WhitespaceSplit"}, "model": {%s}, "added_tokens": [
                  {"id": %d, "content": "%s", "special": true, "single_word": false, "lstrip": false, "rstrip": false,
                   "normalized": false}]}""".formatted(model.replace('\'', '"'), id, special));
-        return own;
+        return directory;
     }
 
     private static Tokenizer merged(Path base, Path other, int expected) {

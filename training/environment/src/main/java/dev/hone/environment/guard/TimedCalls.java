@@ -42,7 +42,7 @@ public final class TimedCalls {
             throw stopped;
         } catch (ExecutionException thrown) {
             switch (thrown.getCause()) {
-                case Exception own -> throw own;
+                case Exception exception -> throw exception;
                 case StackOverflowError deep -> throw new IllegalStateException("the stack overflowed", deep);
                 case null, default -> throw thrown;
             }

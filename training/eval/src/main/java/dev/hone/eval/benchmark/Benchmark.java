@@ -179,13 +179,13 @@ public final class Benchmark {
         int fromAlone = 0;
         for (Item item : items) {
             Choice question = (Choice) item;
-            List<Found> own = found.subList(from, from + question.count());
+            List<Found> foundHere = found.subList(from, from + question.count());
             from += question.count();
             int more = mutualInfo && ChoiceScores.comparesTexts(suite, question) ? question.count() : 0;
-            ChoiceScores.add(suite, question, own, foundAlone.subList(fromAlone, fromAlone + more), marks::add,
+            ChoiceScores.add(suite, question, foundHere, foundAlone.subList(fromAlone, fromAlone + more), marks::add,
                     marks::count);
             fromAlone += more;
-            answers.add(question.choice(ChoiceScores.best(own, each -> 1)));
+            answers.add(question.choice(ChoiceScores.best(foundHere, each -> 1)));
         }
         return answers;
     }

@@ -162,15 +162,16 @@ public final class Likelihood {
             int width = Math.toIntExact(logits.size(1));
             int[] places = IntStream.range(0, rows.length).flatMap(row -> byRow.get(row).stream()
                     .mapToInt(target -> row * width + id(requests, target, width))).toArray();
-            double[] own = logits.reshape(logits.count()).indexSelect(0, TokenBatch.index(places, model.device()))
+            double[] targetLogits = logits.reshape(logits.count())
+                    .indexSelect(0, TokenBatch.index(places, model.device()))
                     .toDoubles();
             double[] sums = logits.logSumExp(1, true).toDoubles();
             double[] highest = logits.max(1, true).toDoubles();
             int place = 0;
             for (int row = 0; row < rows.length; row++) {
                 for (Target target : byRow.get(row)) {
-                    logProbs[target.request()][target.index()] = own[place] - sums[row];
-                    if (!(own[place++] >= highest[row])) { notGreedy.set(target.request()); }
+                    logProbs[target.request()][target.index()] = targetLogits[place] - sums[row];
+                    if (!(targetLogits[place++] >= highest[row])) { notGreedy.set(target.request()); }
                 }
             }
         }

@@ -105,8 +105,8 @@ record Questions(Suite suite, List<Item> items, List<Item> seconds, List<String>
                 "at least " + settings.shots() + " questions with answers").done();
         return IntStream.range(0, items.size()).mapToObj(i -> {
             Item item = items.get(i);
-            List<Item> own = all.stream().filter(shot -> shot.group().equals(item.group())).toList();
-            List<String> pool = new ArrayList<>((own.size() >= settings.shots() ? own : all).stream()
+            List<Item> sameGroup = all.stream().filter(shot -> shot.group().equals(item.group())).toList();
+            List<String> pool = new ArrayList<>((sameGroup.size() >= settings.shots() ? sameGroup : all).stream()
                     .map(shot -> shot.shot().orElseThrow()).filter(shot -> !Optional.of(shot).equals(item.shot()))
                     .toList());
             if (!suite.firstShots()) { Collections.shuffle(pool, new Random(settings.seed() + i)); }

@@ -70,8 +70,8 @@ public record Ratings(Map<String, Double> ratings, Map<String, Interval> interva
 
     /** Returns the rank: 1 plus the number of significantly better models. */
     public int rank(String model) {
-        Interval own = Objects.requireNonNull(intervals.get(model), () -> "no games of " + model);
-        return 1 + (int) intervals.values().stream().filter(other -> other.low() > own.high()).count();
+        Interval interval = Objects.requireNonNull(intervals.get(model), () -> "no games of " + model);
+        return 1 + (int) intervals.values().stream().filter(other -> other.low() > interval.high()).count();
     }
 
     /** Elo ratings, updated after each game, for live tables. They depend on the order of the games. */

@@ -63,12 +63,12 @@ public record Gkd(
         if (beta == 0) { return kl(teacher, student); }
         if (beta == 1) { return kl(student, teacher); }
         Tensor logs = student.detach();
-        Tensor own = logs.exp();
+        Tensor probabilities = logs.exp();
         Tensor others = teacher.exp();
-        Tensor mixture = others.mul(beta).add(own.mul(1 - beta)).clampMin(IMPROBABLE).log();
+        Tensor mixture = others.mul(beta).add(probabilities.mul(1 - beta)).clampMin(IMPROBABLE).log();
         // ∂D/∂log p_S = (1 − β)·p_S·(log p_S − log m), which is also the student's part of D: libtorch would
         // need twice the time to compute both
-        Tensor gradient = logs.sub(mixture).mul(own).mul(1 - beta);
+        Tensor gradient = logs.sub(mixture).mul(probabilities).mul(1 - beta);
         Tensor value = others.mul(teacher.sub(mixture)).sum(-1, false).mul(beta).add(gradient.sum(-1, false));
         Tensor carrier = student.mul(gradient).sum(-1, false);
         return value.add(carrier.sub(carrier.detach()));

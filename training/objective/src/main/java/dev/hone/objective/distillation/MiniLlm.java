@@ -38,7 +38,8 @@ public record MiniLlm() implements AnswerObjective {
     @Override public Tensor compute(TeacherInputs s) {
         Tensor single = Gkd.divergence(1, s.student(), s.teacher());
         Tensor all = s.written()
-                .flatMap(own -> own.returns().map(returns -> single.sub(returns.mul(own.logProbs())))).orElse(single);
+                .flatMap(sampled -> sampled.returns().map(returns -> single.sub(returns.mul(sampled.logProbs()))))
+                .orElse(single);
         return all.mul(s.weights()).sum().div(s.tokensInStep());
     }
 }

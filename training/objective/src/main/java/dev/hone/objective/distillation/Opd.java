@@ -47,9 +47,9 @@ public record Opd(
     }
 
     @Override public Tensor compute(TeacherInputs s) {
-        TeacherInputs.Written own = s.written().orElseThrow(() -> new IllegalArgumentException(
+        TeacherInputs.Written sampled = s.written().orElseThrow(() -> new IllegalArgumentException(
                 "inputs without sampled tokens, which on-policy distillation requires"));
-        Tensor returns = own.returns().orElseGet(() -> s.weights().mul(0));
-        return returns.mul(own.logProbs()).mul(s.weights()).sum().div(-s.tokensInStep());
+        Tensor returns = sampled.returns().orElseGet(() -> s.weights().mul(0));
+        return returns.mul(sampled.logProbs()).mul(s.weights()).sum().div(-s.tokensInStep());
     }
 }

@@ -57,18 +57,18 @@ public record Sdft(
     @Override public Set<Need> needs() { return Set.of(Need.ROW_LENGTHS); }
 
     @Override public Tensor compute(TeacherInputs s) {
-        TeacherInputs.Written own = s.written().orElseThrow(() -> new IllegalArgumentException(
+        TeacherInputs.Written sampled = s.written().orElseThrow(() -> new IllegalArgumentException(
                 "inputs without the tokens of the text, which self-distillation requires"));
-        Tensor known = own.behaviour()
-                .map(old -> own.logProbs().detach().sub(old).clamp(-MOST, MOST).exp().clampMax(distillationIsClip)
-                        .mul(own.shares()))
-                .orElse(own.shares());
-        return perToken(s, own).mul(known).mul(s.weights()).sum();
+        Tensor known = sampled.behaviour()
+                .map(old -> sampled.logProbs().detach().sub(old).clamp(-MOST, MOST).exp().clampMax(distillationIsClip)
+                        .mul(sampled.shares()))
+                .orElse(sampled.shares());
+        return perToken(s, sampled).mul(known).mul(s.weights()).sum();
     }
 
-    private Tensor perToken(TeacherInputs s, TeacherInputs.Written own) {
+    private Tensor perToken(TeacherInputs s, TeacherInputs.Written sampled) {
         return distillationMode == Mode.SAMPLED_TOKEN
-                ? own.logProbs().sub(own.teacher()).detach().mul(own.logProbs())
+                ? sampled.logProbs().sub(sampled.teacher()).detach().mul(sampled.logProbs())
                 : new Support(s.student(), s.teacher()).distance(distillationMode, distillationAlpha, distillationTopk,
                         distillationAddTail);
     }

@@ -56,8 +56,8 @@ public record Gmpo(
     /** [n] */
     private Tensor perCompletion(RolloutInputs s) {
         Tensor logRatios = s.logRatios();
-        Tensor way = s.advantages().lt(0).to(logRatios.dtype()).mul(-2).add(1);
-        Tensor kept = logRatios.mul(way).minimum(logRatios.clamp(-epsilon, high()).mul(way)).mul(way);
+        Tensor sign = s.advantages().lt(0).to(logRatios.dtype()).mul(-2).add(1);
+        Tensor kept = logRatios.mul(sign).minimum(logRatios.clamp(-epsilon, high()).mul(sign)).mul(sign);
         return Logistic.boundedExp(s.rowMeans(kept)).mul(s.rowMeans(s.advantages())).neg();
     }
 

@@ -99,8 +99,8 @@ public record Sdpo(
     /** [P] */
     private Tensor distance(RolloutInputs s) {
         RolloutInputs.Taught teacher = Need.TEACHER.in(s.taught());
-        Tensor own = s.completions().logProbs();
+        Tensor student = s.completions().logProbs();
         Tensor weight = Logistic.boundedExp(s.logRatios().detach()).clampMax(distillationIsClip).mul(teacher.known());
-        return teacher.distances().orElseGet(() -> own.sub(teacher.logProbs()).detach().mul(own)).mul(weight);
+        return teacher.distances().orElseGet(() -> student.sub(teacher.logProbs()).detach().mul(student)).mul(weight);
     }
 }

@@ -36,14 +36,14 @@ public record TargetPo(
 
     @Override public Tensor compute(RolloutInputs s) {
         Tensor left = s.counted().eq(0);
-        Tensor own = s.rowMeans(s.completions().logProbs()).maskedFill(left, ABSENT);
+        Tensor meanLogProbs = s.rowMeans(s.completions().logProbs()).maskedFill(left, ABSENT);
         Tensor target = s.rowMeans(s.behaviour()).add(s.rowMeans(s.advantages()).div(tpoTargetTemperature))
                 .maskedFill(left, ABSENT);
         List<Tensor> losses = new ArrayList<>();
         int from = 0;
         for (int size : s.groups()) {
             Tensor wanted = target.narrow(0, from, size).logSoftmax(0).exp();
-            losses.add(wanted.mul(own.narrow(0, from, size).logSoftmax(0)).sum().mul(-size));
+            losses.add(wanted.mul(meanLogProbs.narrow(0, from, size).logSoftmax(0)).sum().mul(-size));
             from += size;
         }
         return Tensors.stack(losses, 0).sum().div(s.totals().rows());

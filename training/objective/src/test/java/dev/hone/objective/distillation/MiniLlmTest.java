@@ -26,11 +26,11 @@ class MiniLlmTest {
             Tensor expected = Tensors.zeros(DType.FLOAT64, 3, 2);
             for (int first = 0; first < 2; first++) {
                 for (int second = 0; second < 2; second++) {
-                    Tensor own = path(student, first, second);
-                    whole = whole.add(own.exp().mul(own.sub(path(teacher, first, second))));
+                    Tensor studentPath = path(student, first, second);
+                    whole = whole.add(studentPath.exp().mul(studentPath.sub(path(teacher, first, second))));
                     Tensor leaf = exact.leaf();
                     loss(leaf.logSoftmax(-1), teacher, first, second).backward();
-                    expected = expected.add(leaf.grad().mul(own.detach().exp()));
+                    expected = expected.add(leaf.grad().mul(studentPath.detach().exp()));
                 }
             }
             whole.backward();

@@ -67,8 +67,9 @@ class SdftGoldenTest {
 
     /** Log-probs of completions of this length at the end of the rows; each token is predicted one place before. */
     private static Tensor answers(Tensor logits, int length, int[] read, double temperature) {
-        Tensor own = logits.narrow(1, logits.size(1) - length - 1, length).contiguous();
-        return own.view(-1, own.size(2)).indexSelect(0, Tensors.indices(read)).div(temperature).logSoftmax(-1);
+        Tensor completion = logits.narrow(1, logits.size(1) - length - 1, length).contiguous();
+        return completion.view(-1, completion.size(2)).indexSelect(0, Tensors.indices(read)).div(temperature)
+                .logSoftmax(-1);
     }
 
     private static Tensor picked(Tensor perToken, int[] read) {

@@ -73,11 +73,11 @@ class SupportGoldenTest {
     private static Tensor rewarded(Fixture golden, JsonNode options, int[] read, Tensor student, Tensor teacher,
             Tensor tokens) {
         Opd opd = new Opd(options.get("gamma").asDouble());
-        Tensor own = student.gather(1, tokens).squeeze(1);
+        Tensor studentLogProbs = student.gather(1, tokens).squeeze(1);
         Tensor others = teacher.gather(1, tokens).squeeze(1);
         Tensor before = options.get("rollout_logps").asBoolean()
                 ? picked(golden.get("rollout_logps").unsqueeze(2), read).squeeze(1)
-                : own.detach();
+                : studentLogProbs.detach();
         double[] gaps = others.sub(before).toDoubles();
         int width = (int) golden.get("labels").size(1);
         double[] returns = IntStream.range(0, (int) golden.get("labels").size(0)).mapToObj(
@@ -85,7 +85,7 @@ class SupportGoldenTest {
                         .toArray())
                 .flatMapToDouble(row -> Arrays.stream(opd.returns(row))).toArray();
         return opd.compute(new TeacherInputs(student, teacher, ones(read), read.length,
-                Optional.of(new TeacherInputs.Written(own, others, ones(read),
+                Optional.of(new TeacherInputs.Written(studentLogProbs, others, ones(read),
                         Optional.of(Tensors.of(returns).to(DType.FLOAT32)), Optional.empty()))));
     }
 

@@ -76,9 +76,9 @@ class RewardFormulasTest {
             double[] scores = {-1 + 1.2 / 0.5, -2 - 0.4 / 0.5, -1 - 0.8 / 0.5};
             double all = Arrays.stream(scores).map(Math::exp).sum();
             double expected = 0;
-            double[] own = {-1.1, -1.9, -1};
-            double sum = Arrays.stream(own).map(Math::exp).sum();
-            for (int i = 0; i < 3; i++) { expected -= Math.exp(scores[i]) / all * (own[i] - Math.log(sum)); }
+            double[] policyLogProbs = {-1.1, -1.9, -1};
+            double sum = Arrays.stream(policyLogProbs).map(Math::exp).sum();
+            for (int i = 0; i < 3; i++) { expected -= Math.exp(scores[i]) / all * (policyLogProbs[i] - Math.log(sum)); }
             TargetPo objective = new TargetPo(0.5);
             assertThat(
                     objective.compute(answers(Tensors.of(new double[]{-1.1, -1.9, -0.7, -1.3}), old, 1.2, -0.4, -0.8))

@@ -49,11 +49,11 @@ class SdpoGoldenTest {
             Tensor leaf = golden.get("student_logits").leaf();
             Tensor student = answers(leaf, length, read);
             Tensor teacher = answers(golden.get("teacher_logits"), length, read);
-            Tensor own = written(student, tokens);
+            Tensor studentLogProbs = written(student, tokens);
             Tensor known = options.get("self_distillation_mask").asBoolean()
                     ? golden.get("self_distillation_mask").to(DType.FLOAT32).indexSelect(0, rows)
-                    : own.detach().mul(0).add(1);
-            Tensor ones = own.detach().mul(0).add(1);
+                    : studentLogProbs.detach().mul(0).add(1);
+            Tensor ones = studentLogProbs.detach().mul(0).add(1);
             Sdpo objective = new Sdpo(options.get("distillation_weight").asDouble(),
                     Sdft.Mode.valueOf(options.get("distillation_mode").asString().toUpperCase(Locale.ROOT)),
                     options.get("distillation_alpha").asDouble(), options.get("distillation_topk").asInt(1),
@@ -62,7 +62,7 @@ class SdpoGoldenTest {
                     GrpoLoss.valueOf(options.get("loss_type").asString().toUpperCase(Locale.ROOT)),
                     options.get("epsilon").asDouble(), Optional.of(options.get("epsilon_high").asDouble()));
             Tensor loss = objective.compute(new RolloutInputs(
-                    new CompletionInputs(own, Optional.empty(), ones, rows, count, Optional.empty()),
+                    new CompletionInputs(studentLogProbs, Optional.empty(), ones, rows, count, Optional.empty()),
                     picked(golden.get("old_logps"), read), golden.get("advantages").indexSelect(0, rows), ones,
                     Optional.empty(), List.of(), new LossDivisors(count, read.length), length, List.of(count),
                     Optional.of(
@@ -77,8 +77,8 @@ class SdpoGoldenTest {
 
     /** [R, V] log-probs of completions of this length at the end of the rows; each token is predicted one place before. */
     private static Tensor answers(Tensor logits, int length, int[] read) {
-        Tensor own = logits.narrow(1, logits.size(1) - length - 1, length).contiguous();
-        return own.view(-1, own.size(2)).indexSelect(0, Tensors.indices(read)).logSoftmax(-1);
+        Tensor completion = logits.narrow(1, logits.size(1) - length - 1, length).contiguous();
+        return completion.view(-1, completion.size(2)).indexSelect(0, Tensors.indices(read)).logSoftmax(-1);
     }
 
     private static Tensor written(Tensor logProbs, Tensor tokens) {

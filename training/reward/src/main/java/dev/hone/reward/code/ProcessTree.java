@@ -48,9 +48,9 @@ final class ProcessTree implements AutoCloseable {
     record Load(int processes, long bytes, Duration time) {}
 
     Load load() {
-        List<Entry> own = own();
-        return new Load(own.size(), own.stream().mapToLong(Entry::bytes).sum(), LINUX
-                ? own.stream().map(Entry::time).reduce(Duration.ZERO, Duration::plus)
+        List<Entry> processes = own();
+        return new Load(processes.size(), processes.stream().mapToLong(Entry::bytes).sum(), LINUX
+                ? processes.stream().map(Entry::time).reduce(Duration.ZERO, Duration::plus)
                 : root.info().totalCpuDuration().orElse(Duration.ZERO));
     }
 

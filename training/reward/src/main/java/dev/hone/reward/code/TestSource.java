@@ -40,11 +40,13 @@ final class TestSource {
 
     /** @param entry name of the method that runs the tests; it replaces their main method */
     static String java(String answer, String tests, String entry) {
-        String own = PACKAGE.matcher(tests).replaceFirst("");
-        if (!MAIN.matcher(own).find() && JAVA_CLASS.matcher(IMPORT.matcher(own).replaceAll("")).matches()) {
+        String source = PACKAGE.matcher(tests).replaceFirst("");
+        if (!MAIN.matcher(source).find() && JAVA_CLASS.matcher(IMPORT.matcher(source).replaceAll("")).matches()) {
             throw new UnusableTestsException("they are a class without a main method");
         }
-        String program = MAIN.matcher(own).find() ? own : withMain(own, IMPORT, "void main() throws Throwable");
+        String program = MAIN.matcher(source).find()
+                ? source
+                : withMain(source, IMPORT, "void main() throws Throwable");
         program = MAIN.matcher(program).replaceFirst(main -> Matcher.quoteReplacement(
                 main.group().replaceFirst("main", entry)));
         // the imports stay in the first line, so that errors have the line numbers of the answer

@@ -61,10 +61,10 @@ public final class ImplicitReward implements BatchReward, AutoCloseable {
         Example row = Example.of(
                 encoder.encode(new Sample(prompt, List.of(), Map.of()), DataKind.PROMPTS).packed().ids(),
                 List.of(input.completionIds()));
-        float[] own = logProbs(model, row);
+        float[] policy = logProbs(model, row);
         float[] other = logProbs(reference, row);
-        for (int t = 0; t < own.length; t++) { own[t] = (float) (settings.beta() * (own[t] - other[t])); }
-        return Score.dense(own);
+        for (int t = 0; t < policy.length; t++) { policy[t] = (float) (settings.beta() * (policy[t] - other[t])); }
+        return Score.dense(policy);
     }
 
     private static float[] logProbs(Decoder decoder, Example row) {

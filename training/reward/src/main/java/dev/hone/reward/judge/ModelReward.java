@@ -114,11 +114,11 @@ public final class ModelReward implements BatchReward, AutoCloseable {
 
     @Override public List<Score> scoreAll(List<RewardInput> inputs) {
         boolean relative = !settings.relativeTo().isEmpty();
-        List<Score> own = read(inputs.stream().map(Optional::of).toList());
-        List<Score> references = relative ? read(inputs.stream().map(this::reference).toList()) : own;
+        List<Score> answerScores = read(inputs.stream().map(Optional::of).toList());
+        List<Score> references = relative ? read(inputs.stream().map(this::reference).toList()) : answerScores;
         List<Score> scores = new ArrayList<>();
         for (int i = 0; i < inputs.size(); i++) {
-            scores.add(shaped(own.get(i), relative ? references.get(i) : Score.of(0)));
+            scores.add(shaped(answerScores.get(i), relative ? references.get(i) : Score.of(0)));
         }
         return List.copyOf(scores);
     }
@@ -127,10 +127,10 @@ public final class ModelReward implements BatchReward, AutoCloseable {
         return References.of(input, settings.relativeTo()).stream().findFirst().map(input::answered);
     }
 
-    private Score shaped(Score own, Score reference) {
-        if (!own.usable() || !reference.usable()) { return own.usable() ? reference : own; }
+    private Score shaped(Score score, Score reference) {
+        if (!score.usable() || !reference.usable()) { return score.usable() ? reference : score; }
         double clip = settings.clip().orElse(Double.POSITIVE_INFINITY);
-        return Score.of(settings.scale() * Math.clamp(own.total() - reference.total(), -clip, clip));
+        return Score.of(settings.scale() * Math.clamp(score.total() - reference.total(), -clip, clip));
     }
 
     private List<Score> read(List<Optional<RewardInput>> inputs) {

@@ -65,7 +65,7 @@ public record Bleu(BleuTokens tokens, boolean lowerCase, Smoothing smoothing) im
      * reference.
      */
     @Override public double[] counts(String answer, List<String> references) {
-        List<String> own = split(answer);
+        List<String> candidate = split(answer);
         List<List<String>> others = references.stream().map(this::split).toList();
         double[] counts = new double[REFERENCE + 1];
         for (int n = 1; n <= ORDER; n++) {
@@ -73,12 +73,12 @@ public record Bleu(BleuTokens tokens, boolean lowerCase, Smoothing smoothing) im
             for (List<String> other : others) {
                 NGrams.count(other, n).forEach((gram, count) -> most.merge(gram, count, Math::max));
             }
-            Map<List<String>, Integer> found = NGrams.count(own, n);
+            Map<List<String>, Integer> found = NGrams.count(candidate, n);
             counts[n - 1] = NGrams.shared(found, most);
             counts[ORDER + n - 1] = NGrams.total(found);
         }
-        counts[OWN] = own.size();
-        counts[REFERENCE] = nearest(own.size(), others);
+        counts[OWN] = candidate.size();
+        counts[REFERENCE] = nearest(candidate.size(), others);
         return counts;
     }
 
@@ -126,8 +126,10 @@ public record Bleu(BleuTokens tokens, boolean lowerCase, Smoothing smoothing) im
             }
             precisions.add(100 * matches / total);
         }
-        double own = sums[OWN];
-        double brevity = own >= sums[REFERENCE] ? 1 : own == 0 ? 0 : Math.exp(1 - sums[REFERENCE] / own);
+        double candidateLength = sums[OWN];
+        double brevity = candidateLength >= sums[REFERENCE]
+                ? 1
+                : candidateLength == 0 ? 0 : Math.exp(1 - sums[REFERENCE] / candidateLength);
         boolean none = Arrays.stream(sums, 0, ORDER).sum() == 0;
         double score = none || !shortened && precisions.size() < ORDER
                 ? 0

@@ -44,11 +44,12 @@ public final class Bleurt implements BatchReward, AutoCloseable {
         List<double[]> ratings = model.logits(pairs.stream().flatMap(List::stream).toList());
         List<Score> scores = new ArrayList<>();
         int first = 0;
-        for (List<List<String>> own : pairs) {
-            OptionalDouble best = ratings.subList(first, first + own.size()).stream().mapToDouble(each -> each[0])
+        for (List<List<String>> answerPairs : pairs) {
+            OptionalDouble best = ratings.subList(first, first + answerPairs.size()).stream()
+                    .mapToDouble(each -> each[0])
                     .max();
             scores.add(best.isPresent() ? Score.of(best.getAsDouble()) : References.missing(fact));
-            first += own.size();
+            first += answerPairs.size();
         }
         return scores;
     }

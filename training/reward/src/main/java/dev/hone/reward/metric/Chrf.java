@@ -15,11 +15,11 @@ public record Chrf(int words) implements SetMetric {
 
     /** For each order: the n-grams of the answer, of the best reference, and the shared ones. */
     @Override public double[] counts(String answer, List<String> references) {
-        List<Map<List<String>, Integer>> own = grams(answer);
-        double[] best = new double[3 * own.size()];
+        List<Map<List<String>, Integer>> candidate = grams(answer);
+        double[] best = new double[3 * candidate.size()];
         double highest = -1;
         for (String reference : references) {
-            double[] counts = counts(own, grams(reference));
+            double[] counts = counts(candidate, grams(reference));
             if (score(counts) > highest) {
                 highest = score(counts);
                 best = counts;
@@ -28,12 +28,12 @@ public record Chrf(int words) implements SetMetric {
         return best;
     }
 
-    private static double[] counts(List<Map<List<String>, Integer>> own, List<Map<List<String>, Integer>> other) {
-        double[] counts = new double[3 * own.size()];
-        for (int n = 0; n < own.size(); n++) {
-            counts[3 * n] = other.get(n).isEmpty() ? 0 : NGrams.total(own.get(n));
+    private static double[] counts(List<Map<List<String>, Integer>> candidate, List<Map<List<String>, Integer>> other) {
+        double[] counts = new double[3 * candidate.size()];
+        for (int n = 0; n < candidate.size(); n++) {
+            counts[3 * n] = other.get(n).isEmpty() ? 0 : NGrams.total(candidate.get(n));
             counts[3 * n + 1] = NGrams.total(other.get(n));
-            counts[3 * n + 2] = NGrams.shared(own.get(n), other.get(n));
+            counts[3 * n + 2] = NGrams.shared(candidate.get(n), other.get(n));
         }
         return counts;
     }

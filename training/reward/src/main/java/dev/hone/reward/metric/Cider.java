@@ -50,8 +50,10 @@ public final class Cider {
                     "CIDEr weights words by their inverse document frequency.").done();
             Cider cider = Cider.of(references);
             return input -> {
-                List<String> own = References.of(input, fact);
-                return own.isEmpty() ? References.missing(fact) : Score.of(cider.score(input.answer(), own));
+                List<String> rowReferences = References.of(input, fact);
+                return rowReferences.isEmpty()
+                        ? References.missing(fact)
+                        : Score.of(cider.score(input.answer(), rowReferences));
             };
         }
     }
@@ -89,8 +91,9 @@ public final class Cider {
     }
 
     double scoreWords(List<String> text, List<List<String>> references) {
-        Vector own = vector(text);
-        return references.stream().mapToDouble(reference -> similarity(own, vector(reference))).average().orElse(0);
+        Vector candidate = vector(text);
+        return references.stream().mapToDouble(reference -> similarity(candidate, vector(reference))).average()
+                .orElse(0);
     }
 
     /** The metric for a set of answers: the mean of their scores. */
@@ -109,17 +112,17 @@ public final class Cider {
         return new Vector(weights, Math.max(0, words.size() - 1));
     }
 
-    private static double similarity(Vector own, Vector reference) {
-        double difference = own.pairs() - reference.pairs();
+    private static double similarity(Vector candidate, Vector reference) {
+        double difference = candidate.pairs() - reference.pairs();
         double sum = 0;
         for (int n = 0; n < ORDER; n++) {
             Map<List<String>, Double> other = reference.weights().get(n);
             double product = 0;
-            for (Map.Entry<List<String>, Double> gram : own.weights().get(n).entrySet()) {
+            for (Map.Entry<List<String>, Double> gram : candidate.weights().get(n).entrySet()) {
                 double weight = other.getOrDefault(gram.getKey(), 0.0);
                 product += Math.min(gram.getValue(), weight) * weight;
             }
-            double norms = norm(own.weights().get(n)) * norm(other);
+            double norms = norm(candidate.weights().get(n)) * norm(other);
             sum += norms == 0 ? 0 : product / norms;
         }
         return 10 * sum / ORDER * Math.exp(-difference * difference / (2 * SIGMA * SIGMA));

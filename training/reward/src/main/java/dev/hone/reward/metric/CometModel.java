@@ -104,13 +104,14 @@ final class CometModel implements AutoCloseable {
         List<Dense> layers = new ArrayList<>();
         long inputs = features;
         for (boolean last = false; !last;) {
-            String own = name.apply(layers.size());
+            String layerName = name.apply(layers.size());
             last = source.shape(name.apply(layers.size() + 1) + ".weight").isEmpty();
             long outputs = last
                     ? 1
-                    : source.shape(own + ".bias").filter(shape -> shape.length == 1).map(shape -> shape[0]).orElse(1L);
-            layers.add(new Dense(parameter(source, own + ".weight", outputs, inputs),
-                    parameter(source, own + ".bias", outputs)));
+                    : source.shape(layerName + ".bias").filter(shape -> shape.length == 1).map(shape -> shape[0])
+                            .orElse(1L);
+            layers.add(new Dense(parameter(source, layerName + ".weight", outputs, inputs),
+                    parameter(source, layerName + ".bias", outputs)));
             inputs = outputs;
         }
         return List.copyOf(layers);

@@ -45,8 +45,8 @@ public record Meteor(Words words, Optional<Function<String, Set<String>>> synony
 
     /** The best score against any reference. */
     public double score(String text, List<String> references) {
-        List<String> own = split(text);
-        return references.stream().mapToDouble(reference -> score(own, split(reference))).max().orElse(0);
+        List<String> candidate = split(text);
+        return references.stream().mapToDouble(reference -> score(candidate, split(reference))).max().orElse(0);
     }
 
     List<String> split(String text) {
@@ -54,20 +54,20 @@ public record Meteor(Words words, Optional<Function<String, Set<String>>> synony
                 .map(word -> word.toLowerCase(Locale.ROOT)).toList();
     }
 
-    private double score(List<String> own, List<String> other) {
-        List<Match> matches = matches(own, other);
+    private double score(List<String> candidate, List<String> other) {
+        List<Match> matches = matches(candidate, other);
         if (matches.isEmpty()) { return 0; }
-        double precision = (double) matches.size() / own.size();
+        double precision = (double) matches.size() / candidate.size();
         double recall = (double) matches.size() / other.size();
         double mean = precision * recall / (ALPHA * precision + (1 - ALPHA) * recall);
         return (1 - GAMMA * Math.pow((double) chunks(matches) / matches.size(), BETA)) * mean;
     }
 
     /** Aligns the words, in the order of the text. */
-    List<Match> matches(List<String> own, List<String> other) {
+    List<Match> matches(List<String> candidate, List<String> other) {
         List<Match> matches = new ArrayList<>();
-        match(own, other, Object::equals, matches);
-        List<String> stems = own.stream().map(PorterStemmer::stem).toList();
+        match(candidate, other, Object::equals, matches);
+        List<String> stems = candidate.stream().map(PorterStemmer::stem).toList();
         List<String> otherStems = other.stream().map(PorterStemmer::stem).toList();
         match(stems, otherStems, Object::equals, matches);
         synonyms.ifPresent(dictionary -> match(stems, otherStems, meaning(dictionary), matches));
@@ -81,17 +81,17 @@ public record Meteor(Words words, Optional<Function<String, Set<String>>> synony
     }
 
     /** Adds matches between unmatched words, starting at the end of the text. */
-    private static void match(List<String> own, List<String> other, BiPredicate<String, String> same,
+    private static void match(List<String> candidate, List<String> other, BiPredicate<String, String> same,
             List<Match> matches) {
-        boolean[] takenOwn = new boolean[own.size()];
+        boolean[] takenOwn = new boolean[candidate.size()];
         boolean[] taken = new boolean[other.size()];
         matches.forEach(match -> {
             takenOwn[match.own()] = true;
             taken[match.other()] = true;
         });
-        for (int i = own.size() - 1; i >= 0; i--) {
+        for (int i = candidate.size() - 1; i >= 0; i--) {
             for (int j = other.size() - 1; j >= 0 && !takenOwn[i]; j--) {
-                if (!taken[j] && same.test(own.get(i), other.get(j))) {
+                if (!taken[j] && same.test(candidate.get(i), other.get(j))) {
                     matches.add(new Match(i, j));
                     takenOwn[i] = true;
                     taken[j] = true;

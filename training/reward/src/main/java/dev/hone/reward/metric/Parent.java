@@ -23,10 +23,10 @@ public record Parent(double precision, double recall) {
      */
     public static Parent best(String text, List<String> references, List<String> table, List<String> chosen,
             double tableWeight) {
-        List<String> own = words(text.isBlank() ? "<null>" : text);
+        List<String> candidate = words(text.isBlank() ? "<null>" : text);
         List<List<String>> values = chosen.stream().map(Parent::words).toList();
         Set<String> known = table.stream().map(Parent::words).flatMap(List::stream).collect(Collectors.toSet());
-        return references.stream().map(reference -> of(own, words(reference), known, values, tableWeight))
+        return references.stream().map(reference -> of(candidate, words(reference), known, values, tableWeight))
                 .reduce((one, other) -> other.f() > one.f() ? other : one).orElse(new Parent(0, 0));
     }
 
@@ -35,41 +35,42 @@ public record Parent(double precision, double recall) {
 
     private static List<String> words(String text) { return Bleu.words(Scripts.spaced(text).toLowerCase(Locale.ROOT)); }
 
-    private static Parent of(List<String> own, List<String> reference, Set<String> known, List<List<String>> values,
+    private static Parent of(List<String> candidate, List<String> reference, Set<String> known,
+            List<List<String>> values,
             double tableWeight) {
         double weight = Double.isNaN(tableWeight) ? 1 - covered(values, reference) : tableWeight;
         double precision = 0;
         double recall = 0;
         for (int n = 1; n <= ORDER; n++) {
-            double p = precision(NGrams.count(own, n), NGrams.count(reference, n), known);
-            double r = recall(NGrams.count(own, n), NGrams.count(reference, n), known);
+            double p = precision(NGrams.count(candidate, n), NGrams.count(reference, n), known);
+            double r = recall(NGrams.count(candidate, n), NGrams.count(reference, n), known);
             if (n == 1 && p == 0) { precision = Double.NEGATIVE_INFINITY; }
             if (n == 1 && r == 0) { recall = ORDER * Math.log(SMALL); }
             precision += Math.log(p == 0 ? SMALL : p) / ORDER;
             recall += Math.log(r == 0 ? SMALL : r) / ORDER;
         }
         double fromReference = Math.max(SMALL, Math.exp(recall));
-        double fromTable = Math.max(SMALL, covered(values, own));
+        double fromTable = Math.max(SMALL, covered(values, candidate));
         return new Parent(Math.exp(precision), Math.pow(fromReference, 1 - weight) * Math.pow(fromTable, weight));
     }
 
-    private static double precision(Map<List<String>, Integer> own, Map<List<String>, Integer> reference,
+    private static double precision(Map<List<String>, Integer> candidate, Map<List<String>, Integer> reference,
             Set<String> known) {
         double sum = 0;
-        for (Map.Entry<List<String>, Integer> gram : own.entrySet()) {
+        for (Map.Entry<List<String>, Integer> gram : candidate.entrySet()) {
             double shared = Math.min(1.0, (double) reference.getOrDefault(gram.getKey(), 0) / gram.getValue());
             sum += gram.getValue() * (shared + (1 - shared) * weight(gram.getKey(), known));
         }
-        return own.isEmpty() ? 0 : sum / NGrams.total(own);
+        return candidate.isEmpty() ? 0 : sum / NGrams.total(candidate);
     }
 
-    private static double recall(Map<List<String>, Integer> own, Map<List<String>, Integer> reference,
+    private static double recall(Map<List<String>, Integer> candidate, Map<List<String>, Integer> reference,
             Set<String> known) {
         double found = 0;
         double all = 0;
         for (Map.Entry<List<String>, Integer> gram : reference.entrySet()) {
             double weight = gram.getValue() * weight(gram.getKey(), known);
-            found += weight * Math.min(1.0, (double) own.getOrDefault(gram.getKey(), 0) / gram.getValue());
+            found += weight * Math.min(1.0, (double) candidate.getOrDefault(gram.getKey(), 0) / gram.getValue());
             all += weight;
         }
         return all == 0 ? 1 : found / all;

@@ -54,12 +54,12 @@ public final class Ter {
     private static double rate(double[] sums) { return sums[1] > 0 ? 100 * sums[0] / sums[1] : sums[0] > 0 ? 100 : 0; }
 
     private static double[] counts(String text, List<String> references, TerWords words) {
-        List<String> own = words.split(text);
-        double fewest = references.isEmpty() ? own.size() : Double.POSITIVE_INFINITY;
+        List<String> candidate = words.split(text);
+        double fewest = references.isEmpty() ? candidate.size() : Double.POSITIVE_INFINITY;
         double length = 0;
         for (String reference : references) {
             List<String> other = words.split(reference);
-            fewest = Math.min(fewest, new Ter(other).count(own));
+            fewest = Math.min(fewest, new Ter(other).count(candidate));
             length += (double) other.size() / references.size();
         }
         return new double[]{fewest, length};
@@ -164,16 +164,16 @@ public final class Ter {
     private Alignment align(List<Edit> edits, int words) {
         Alignment alignment = new Alignment(new int[reference.size()], new boolean[reference.size()],
                 new boolean[words]);
-        int own = -1;
+        int position = -1;
         int other = -1;
         for (Edit edit : edits) {
-            own += edit == Edit.INSERT ? 0 : 1;
+            position += edit == Edit.INSERT ? 0 : 1;
             other += edit == Edit.DELETE ? 0 : 1;
             if (edit != Edit.DELETE) {
-                alignment.places()[other] = own;
+                alignment.places()[other] = position;
                 alignment.wrongReference()[other] = edit != Edit.KEEP;
             }
-            if (edit != Edit.INSERT) { alignment.wrongText()[own] = edit != Edit.KEEP; }
+            if (edit != Edit.INSERT) { alignment.wrongText()[position] = edit != Edit.KEEP; }
         }
         return alignment;
     }

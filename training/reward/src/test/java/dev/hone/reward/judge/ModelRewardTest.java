@@ -110,10 +110,10 @@ class ModelRewardTest {
 
     @Test
     void aReferenceAnswersScoreIsTakenOff() {
-        List<Score> own = score("", chat("One?", "Two."), chat("One?", "Five."));
+        List<Score> absolute = score("", chat("One?", "Two."), chat("One?", "Five."));
         List<Score> relative = score(", relative_to=answer", chat("One?", "Two."), chat("One?", "Five."),
                 RewardInput.text("One?", "Two.", Map.of()));
-        assertThat(relative.get(0).total()).isCloseTo(own.get(0).total() - own.get(1).total(), within(1e-6));
+        assertThat(relative.get(0).total()).isCloseTo(absolute.get(0).total() - absolute.get(1).total(), within(1e-6));
         assertThat(relative.get(1).total()).isCloseTo(0, within(1e-6));
         assertThat(relative.get(2)).isEqualTo(Score.unusable("the row has no answer to compare with"));
     }
@@ -121,34 +121,34 @@ class ModelRewardTest {
     /** As PEFT saves one: without a tokenizer. */
     @Test
     void anAdapterReadsWithTheTokenizerOfItsBase() {
-        double own = score("", chat("One?", "Two.")).getFirst().total();
+        double raw = score("", chat("One?", "Two.")).getFirst().total();
         Path adapter = folder.resolve("adapter");
         try (RewardModel base = Models.reward(model, DType.FLOAT32, Device.CPU)) {
             Adapter.fresh(base, LoraSpec.allLinear(2, 2), model.toString(), 1).save(adapter, DType.FLOAT32);
         }
         model = adapter;
-        assertThat(score("", chat("One?", "Two.")).getFirst().total()).isCloseTo(own, within(1e-6));
+        assertThat(score("", chat("One?", "Two.")).getFirst().total()).isCloseTo(raw, within(1e-6));
     }
 
     @Test
     void clippedAndScaled() {
-        double own = score("", chat("One?", "Two.")).getFirst().total();
-        double clip = Math.abs(own) / 2;
-        assertThat(score(", scale=3", chat("One?", "Two.")).getFirst().total()).isCloseTo(3 * own, within(1e-5));
+        double raw = score("", chat("One?", "Two.")).getFirst().total();
+        double clip = Math.abs(raw) / 2;
+        assertThat(score(", scale=3", chat("One?", "Two.")).getFirst().total()).isCloseTo(3 * raw, within(1e-5));
         assertThat(score(", clip=" + clip + ", scale=2", chat("One?", "Two.")).getFirst().total())
-                .isCloseTo(2 * Math.copySign(clip, own), within(1e-6));
+                .isCloseTo(2 * Math.copySign(clip, raw), within(1e-6));
     }
 
     @Test
     void theSavedNormaliserIsUsedUnlessRefused() {
-        double own = score("", chat("One?", "Two.")).getFirst().total();
+        double raw = score("", chat("One?", "Two.")).getFirst().total();
         try (RewardModel reward = Models.reward(model, DType.FLOAT32, Device.CPU)) {
             reward.normaliser(new ScoreNormaliser(10, List.of(2.0), List.of(4.0)));
             ModelFolder.save(reward, model, ModelFolder.Format.of(DType.FLOAT32));
         }
-        assertThat(score("", chat("One?", "Two.")).getFirst().total()).isCloseTo((own - 2) / 4, within(1e-6));
-        assertThat(score(", normalise=false", chat("One?", "Two.")).getFirst().total()).isCloseTo(own, within(1e-6));
-        assertThat(score(", output=log_odds", chat("One?", "Two.")).getFirst().total()).isCloseTo(own, within(1e-6));
+        assertThat(score("", chat("One?", "Two.")).getFirst().total()).isCloseTo((raw - 2) / 4, within(1e-6));
+        assertThat(score(", normalise=false", chat("One?", "Two.")).getFirst().total()).isCloseTo(raw, within(1e-6));
+        assertThat(score(", output=log_odds", chat("One?", "Two.")).getFirst().total()).isCloseTo(raw, within(1e-6));
     }
 
     @Test

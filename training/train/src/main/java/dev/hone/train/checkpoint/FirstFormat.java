@@ -111,8 +111,9 @@ final class FirstFormat {
         for (int c = 0; c < critics.getFirst().size(); c++) {
             int critic = c;
             example = example
-                    .with(values.get(c), critics.stream().map(own -> floats(own.get(critic), "values")).toList())
-                    .with(returns.get(c), critics.stream().map(own -> floats(own.get(critic), "returns")).toList());
+                    .with(values.get(c), critics.stream().map(states -> floats(states.get(critic), "values")).toList())
+                    .with(returns.get(c),
+                            critics.stream().map(states -> floats(states.get(critic), "returns")).toList());
         }
         return example.withAllowed(answers.stream().filter(answer -> answer.has("supports"))
                 .flatMap(answer -> supports(answer.text("supports")).stream()).toList());

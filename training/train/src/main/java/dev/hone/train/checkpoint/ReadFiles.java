@@ -72,14 +72,14 @@ public final class ReadFiles {
     /** Returns a model folder and its files, and also the base model if the folder contains an adapter. */
     private static Stream<Path> model(Path given) {
         if (!Files.isDirectory(given)) { return Stream.of(given); }
-        Stream<Path> own = Stream.concat(Stream.of(given), RunFiles.names(given).stream()
+        Stream<Path> files = Stream.concat(Stream.of(given), RunFiles.names(given).stream()
                 .filter(ModelFolder::isPart).map(given::resolve));
         try {
             return AdapterFolder.isAdapter(given)
-                    ? Stream.concat(own, Stream.of(AdapterFolder.baseFolder(given)))
-                    : own;
+                    ? Stream.concat(files, Stream.of(AdapterFolder.baseFolder(given)))
+                    : files;
         } catch (ModelException unreadable) {
-            return own; // reported when the adapter is opened
+            return files; // reported when the adapter is opened
         }
     }
 

@@ -47,11 +47,11 @@ public record RunFolder(Path root) {
     /** @throws CheckpointException on every rank if any rank does not see files that the first rank writes here */
     public void requireShared(Collective ranks) {
         try {
-            Path own = Files.createTempFile(root, ".probe", "");
-            byte[] name = String.valueOf(own.getFileName()).getBytes(StandardCharsets.UTF_8);
+            Path probe = Files.createTempFile(root, ".probe", "");
+            byte[] name = String.valueOf(probe.getFileName()).getBytes(StandardCharsets.UTF_8);
             Path first = root.resolve(new String(ranks.gather(name).getFirst(), StandardCharsets.UTF_8));
             double blind = ranks.sum(Files.exists(first) ? 0 : 1)[0];
-            Files.deleteIfExists(own);
+            Files.deleteIfExists(probe);
             if (blind > 0) {
                 throw CheckpointException.of(Math.round(blind) + " of " + ranks.size()
                         + " ranks that cannot see the folder",
@@ -188,9 +188,9 @@ public record RunFolder(Path root) {
         }
     }
 
-    private static void remove(Path folder, Predicate<String> own) throws IOException {
+    private static void remove(Path folder, Predicate<String> selected) throws IOException {
         if (!Files.isDirectory(folder, LinkOption.NOFOLLOW_LINKS)) { return; }
-        for (String name : RunFiles.names(folder).stream().filter(own).sorted().toList()) {
+        for (String name : RunFiles.names(folder).stream().filter(selected).sorted().toList()) {
             Files.deleteIfExists(folder.resolve(name));
         }
         try {

@@ -57,15 +57,15 @@ public record StateDict(Map<String, Object> values, Map<String, Tensor> tensors)
 
     /** Returns the state that {@link #with} added under this name, or an empty state. */
     public StateDict part(String name) {
-        Map<String, Object> own = new LinkedHashMap<>();
+        Map<String, Object> copy = new LinkedHashMap<>();
         if (values.get(name) instanceof Map<?, ?> map) {
-            map.forEach((key, value) -> own.put(String.valueOf(key), value));
+            map.forEach((key, value) -> copy.put(String.valueOf(key), value));
         }
-        Map<String, Tensor> ownTensors = new LinkedHashMap<>();
+        Map<String, Tensor> partTensors = new LinkedHashMap<>();
         tensors.forEach((key, tensor) -> {
-            if (key.startsWith(name + "/")) { ownTensors.put(key.substring(name.length() + 1), tensor); }
+            if (key.startsWith(name + "/")) { partTensors.put(key.substring(name.length() + 1), tensor); }
         });
-        return new StateDict(own, ownTensors);
+        return new StateDict(copy, partTensors);
     }
 
     /** Adds records, bit for bit; see {@link RecordBytes} for the supported types. */
@@ -134,7 +134,9 @@ public record StateDict(Map<String, Object> values, Map<String, Tensor> tensors)
     }
 
     /** Copies the tensors of this state into the given tensors with the same names. */
-    public void copyTo(Map<String, Tensor> own) { own.forEach((name, tensor) -> tensor.copyFrom(tensor(name))); }
+    public void copyTo(Map<String, Tensor> targets) {
+        targets.forEach((name, tensor) -> tensor.copyFrom(tensor(name)));
+    }
 
     private Tensor tensor(String name) {
         Tensor tensor = tensors.get(name);

@@ -96,11 +96,12 @@ public record Batch(List<List<Example>> microbatches, double epoch, List<String>
      * @param pass processes the micro-batch with the given index
      */
     public void learn(IntConsumer pass) {
-        List<Integer> own = own();
+        List<Integer> local = own();
         int rounds = rounds();
         for (int i = 0; i < rounds; i++) {
             int round = i;
-            gradients.round(round == rounds - 1, () -> { if (round < own.size()) { pass.accept(own.get(round)); } });
+            gradients.round(round == rounds - 1,
+                    () -> { if (round < local.size()) { pass.accept(local.get(round)); } });
         }
     }
 

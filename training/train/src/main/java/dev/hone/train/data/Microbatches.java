@@ -24,9 +24,9 @@ public record Microbatches(int tokens, Collective ranks) {
     public <R> List<R> read(List<Example> rows, Class<R> type, Function<List<Example>, List<R>> read) {
         List<List<Example>> parts = EpochBatches.inOrder(rows, share(rows));
         if (ranks.size() == 1) { return parts.stream().flatMap(part -> read.apply(part).stream()).toList(); }
-        List<R> own = new ArrayList<>();
-        for (int i = ranks.rank(); i < parts.size(); i += ranks.size()) { own.addAll(read.apply(parts.get(i))); }
-        List<Iterator<R>> results = gather(ranks, own, type).stream().map(List::iterator).toList();
+        List<R> local = new ArrayList<>();
+        for (int i = ranks.rank(); i < parts.size(); i += ranks.size()) { local.addAll(read.apply(parts.get(i))); }
+        List<Iterator<R>> results = gather(ranks, local, type).stream().map(List::iterator).toList();
         List<R> all = new ArrayList<>();
         for (int i = 0; i < parts.size(); i++) {
             for (int row = 0; row < parts.get(i).size(); row++) { all.add(results.get(i % ranks.size()).next()); }
@@ -40,14 +40,14 @@ public record Microbatches(int tokens, Collective ranks) {
     }
 
     /** The records of all ranks in one list, in the order of ranks. */
-    public static <R> List<R> joined(Collective ranks, List<R> own, Class<R> type) {
-        return gather(ranks, own, type).stream().flatMap(List::stream).toList();
+    public static <R> List<R> joined(Collective ranks, List<R> local, Class<R> type) {
+        return gather(ranks, local, type).stream().flatMap(List::stream).toList();
     }
 
     /** The records of each rank, in the order of ranks. */
-    public static <R> List<List<R>> gather(Collective ranks, List<R> own, Class<R> type) {
+    public static <R> List<List<R>> gather(Collective ranks, List<R> local, Class<R> type) {
         return ranks.size() == 1
-                ? List.of(own)
-                : ranks.gather(RecordBytes.of(own)).stream().map(bytes -> RecordBytes.read(bytes, type)).toList();
+                ? List.of(local)
+                : ranks.gather(RecordBytes.of(local)).stream().map(bytes -> RecordBytes.read(bytes, type)).toList();
     }
 }

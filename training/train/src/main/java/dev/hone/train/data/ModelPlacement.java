@@ -57,34 +57,34 @@ public record ModelPlacement(List<Set<ModelRole>> models, Collective neighbours,
      * Computes results on the ranks that have a model. To let the ranks work in parallel, start several computations
      * before you read a result, in the same order on all ranks.
      *
-     * @param own computes the results of all rows on this rank and its {@link #peers}
+     * @param local computes the results of all rows on this rank and its {@link #peers}
      * @return the results, on every rank
      */
-    public <R> Supplier<List<R>> reads(ModelRole role, Class<R> type, Supplier<List<R>> own) {
-        List<R> read = has(role) ? own.get() : List.of();
+    public <R> Supplier<List<R>> reads(ModelRole role, Class<R> type, Supplier<List<R>> local) {
+        List<R> read = has(role) ? local.get() : List.of();
         return isApart() ? () -> Microbatches.gather(neighbours, read, type).get(at(role)) : () -> read;
     }
 
     /**
      * Sends tensors from the neighbour that has a model to the other neighbours.
      *
-     * @param own [n, …] on the rank that has the model, which receives them back unchanged; ignored on other ranks
+     * @param local [n, …] on the rank that has the model, which receives them back unchanged; ignored on other ranks
      * @param count number of tensors
      * @param dtype of all tensors
      * @param rest their shape after the first axis
      */
-    public List<Tensor> broadcast(ModelRole role, List<Tensor> own, int count, DType dtype, long... rest) {
-        if (!isApart()) { return own; }
+    public List<Tensor> broadcast(ModelRole role, List<Tensor> local, int count, DType dtype, long... rest) {
+        if (!isApart()) { return local; }
         long[] none = LongStream.concat(LongStream.of(0), LongStream.of(rest)).toArray();
         return IntStream.range(0, count).mapToObj(i -> {
-            Tensor gathered = neighbours.gather(has(role) ? own.get(i).detach() : Tensors.zeros(dtype, device, none));
-            return has(role) ? own.get(i) : gathered;
+            Tensor gathered = neighbours.gather(has(role) ? local.get(i).detach() : Tensors.zeros(dtype, device, none));
+            return has(role) ? local.get(i) : gathered;
         }).toList();
     }
 
     /** @deprecated Use {@link #broadcast}. */
     @Deprecated
-    public List<Tensor> tell(ModelRole role, List<Tensor> own, int count, DType dtype, long... rest) {
-        return broadcast(role, own, count, dtype, rest);
+    public List<Tensor> tell(ModelRole role, List<Tensor> local, int count, DType dtype, long... rest) {
+        return broadcast(role, local, count, dtype, rest);
     }
 }

@@ -143,8 +143,8 @@ record AlignedTeacher(ReferenceModel model, CommonTokens common, Function<int[],
         float[] shares = new float[Math.toIntExact(stretches.size() * perPlace.size(0))];
         for (int g = 0; g < stretches.size(); g++) {
             int row = g * Math.toIntExact(perPlace.size(0));
-            Places own = stretches.get(g);
-            Arrays.fill(shares, row + own.from(), row + own.to(), 1f / (own.to() - own.from()));
+            Places stretch = stretches.get(g);
+            Arrays.fill(shares, row + stretch.from(), row + stretch.to(), 1f / (stretch.to() - stretch.from()));
         }
         return Tensors.of(shares, stretches.size(), perPlace.size(0)).to(perPlace.device()).matmul(perPlace);
     }
@@ -170,7 +170,8 @@ record AlignedTeacher(ReferenceModel model, CommonTokens common, Function<int[],
         /** Keeps each span in one chunk. */
         @Override public long together(long first, long most) {
             long end = first + most;
-            return stretches.stream().map(Stretch::own).filter(own -> own.from() < end && own.to() > end).findFirst()
+            return stretches.stream().map(Stretch::own).filter(places -> places.from() < end && places.to() > end)
+                    .findFirst()
                     .map(cut -> cut.from() > first ? cut.from() - first : cut.to() - first).orElse(most);
         }
 
@@ -191,10 +192,10 @@ record AlignedTeacher(ReferenceModel model, CommonTokens common, Function<int[],
                     .gather(1, rows.targets().narrow(0, first, scores.size(0)).unsqueeze(1)).squeeze(1)
                     .mul(rows.weights().narrow(0, first, scores.size(0)));
             Optional<Projection> map = teacher.common().projection();
-            List<Places> own = moved(here, Stretch::own, first);
+            List<Places> studentPlaces = moved(here, Stretch::own, first);
             return new AlignedInputs(
-                    map.map(each -> each.of(mean(logProbs.exp(), own))).orElseGet(() -> joined(logProbs,
-                            tokens.narrow(0, first, scores.size(0)), own, teacher.joining())),
+                    map.map(each -> each.of(mean(logProbs.exp(), studentPlaces))).orElseGet(() -> joined(logProbs,
+                            tokens.narrow(0, first, scores.size(0)), studentPlaces, teacher.joining())),
                     joined(map.map(each -> each.reached(others)).orElse(others).logSoftmax(-1),
                             otherTokens.narrow(0, from, count), moved(here, Stretch::other, from), teacher.joining()),
                     common, weights.to(scores.device()), likelihoods.sum().div(tokensInStep));
@@ -243,13 +244,13 @@ record AlignedTeacher(ReferenceModel model, CommonTokens common, Function<int[],
         static CommonTokens of(Vocabulary student, int students, Vocabulary teacher, int teachers) {
             Map<String, Integer> ids = new HashMap<>();
             for (int id = 0; id < Math.min(student.size(), students); id++) {
-                int own = id;
-                student.token(id).ifPresent(token -> ids.put(token, own));
+                int studentId = id;
+                student.token(id).ifPresent(token -> ids.put(token, studentId));
             }
             int[] common = IntStream.range(0, Math.min(teacher.size(), teachers))
                     .filter(id -> teacher.token(id).filter(ids::containsKey).isPresent()).toArray();
-            int[] own = IntStream.of(common).map(id -> ids.get(teacher.token(id).orElseThrow())).toArray();
-            return new CommonTokens(own, common, rest(own, students), rest(common, teachers),
+            int[] studentIds = IntStream.of(common).map(id -> ids.get(teacher.token(id).orElseThrow())).toArray();
+            return new CommonTokens(studentIds, common, rest(studentIds, students), rest(common, teachers),
                     IntStream.range(0, student.size()).filter(student::isSpecial).boxed()
                             .collect(Collectors.toUnmodifiableSet()));
         }

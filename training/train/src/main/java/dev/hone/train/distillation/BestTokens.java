@@ -75,10 +75,10 @@ record BestTokens(int count, int vocabulary,
         Tensor both = Tensors.of(filled, rows.predicted(), 2L * count).to(rows.weights().device());
         WrittenTokens written = WrittenTokens.of(microbatch, rows, step);
         return (scores, first) -> {
-            Tensor own = both.narrow(0, first, scores.size(0));
+            Tensor chunk = both.narrow(0, first, scores.size(0));
             Tensor student = scores.narrow(1, 0, vocabulary).logSoftmax(-1).gather(1,
-                    own.narrow(1, 0, count).to(DType.INT64));
-            Tensor teacher = own.narrow(1, count, count);
+                    chunk.narrow(1, 0, count).to(DType.INT64));
+            Tensor teacher = chunk.narrow(1, count, count);
             Support known = standing
                     ? new Support(student, teacher).without(teacher.lt(LEAST))
                     : new Support(student, teacher);

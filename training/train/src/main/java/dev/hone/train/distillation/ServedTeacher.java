@@ -49,8 +49,8 @@ record ServedTeacher(TeacherServer settings, int best, Tokenizer tokenizer, Http
     List<Example> of(List<Example> rows, Collective ranks, Consumer<String> log) {
         List<Callable<float[]>> requests = ranks.share(rows).stream()
                 .<Callable<float[]>>map(row -> () -> value(row, log)).toList();
-        List<float[]> own = HttpService.together(requests, settings.teacherConcurrency());
-        return Example.with(rows, Column.TEACHER, Microbatches.joined(ranks, own, float[].class));
+        List<float[]> local = HttpService.together(requests, settings.teacherConcurrency());
+        return Example.with(rows, Column.TEACHER, Microbatches.joined(ranks, local, float[].class));
     }
 
     private float[] value(Example row, Consumer<String> log) throws InterruptedException {
@@ -108,8 +108,8 @@ record ServedTeacher(TeacherServer settings, int best, Tokenizer tokenizer, Http
         } else {
             echoed.path("top_logprobs").path(at)
                     .forEachEntry((text, value) -> id(text).ifPresent(id -> known.put(id, value.floatValue())));
-            JsonNode own = echoed.path("token_logprobs").path(at);
-            if (own.isNumber()) { known.put(token, own.floatValue()); }
+            JsonNode logProb = echoed.path("token_logprobs").path(at);
+            if (logProb.isNumber()) { known.put(token, logProb.floatValue()); }
         }
         Float standing = known.remove(token);
         if (standing == null) { throw unreadable("no log-prob of token " + token + " at position " + at); }
@@ -129,11 +129,11 @@ record ServedTeacher(TeacherServer settings, int best, Tokenizer tokenizer, Http
     /** Detects a different vocabulary if the server returns the text of the token. */
     private void requireSameToken(JsonNode value, int token) {
         String theirs = value.path("decoded_token").asString("").strip();
-        String own = tokenizer.decode(new int[]{token}).strip();
-        if (theirs.matches("\\w+") && own.matches("\\w+") && !theirs.equals(own)) {
+        String decoded = tokenizer.decode(new int[]{token}).strip();
+        if (theirs.matches("\\w+") && decoded.matches("\\w+") && !theirs.equals(decoded)) {
             throw new DataException(
                     "the teacher at " + settings.teacherUrl() + " has a different vocabulary than the student:"
-                            + " token " + token + " is \"" + theirs + "\", expected \"" + own
+                            + " token " + token + " is \"" + theirs + "\", expected \"" + decoded
                             + "\". Serve a model of the student's family, or use hone gold with the teacher's folder");
         }
     }

@@ -35,10 +35,10 @@ record TeacherImages(ImageTokenizer student, Tokenizer teacher) implements Unary
                 throw new DataException("the teacher encodes images differently, so their marks cannot be trained:"
                         + " train only on the replies");
             }
-            int[] own = teacher.encode(piece.text());
-            IntStream.concat(Arrays.stream(row.ids(), from, piece.from()), IntStream.of(own)).forEach(ids);
+            int[] teacherIds = teacher.encode(piece.text());
+            IntStream.concat(Arrays.stream(row.ids(), from, piece.from()), IntStream.of(teacherIds)).forEach(ids);
             weights.add(Arrays.copyOfRange(row.weight(), from, piece.from()));
-            weights.add(new float[own.length]);
+            weights.add(new float[teacherIds.length]);
             from = piece.to();
         }
         Arrays.stream(row.ids(), from, row.length()).forEach(ids);

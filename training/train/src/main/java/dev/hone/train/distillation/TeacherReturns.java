@@ -24,21 +24,21 @@ record TeacherReturns(ReferenceModel student, Optional<ReferenceModel> teacher, 
         List<Example> rows = served.map(each -> each.of(written, microbatches.ranks(), listener::message))
                 .orElse(written);
         if (objective.isEmpty() && !again) { return rows; }
-        List<float[]> own = logProbs(student, rows);
-        List<Example> known = again ? Example.with(rows, Column.BEHAVIOUR, own) : rows;
+        List<float[]> studentLogProbs = logProbs(student, rows);
+        List<Example> known = again ? Example.with(rows, Column.BEHAVIOUR, studentLogProbs) : rows;
         if (objective.isEmpty()) { return known; }
         List<float[]> others = served.map(each -> rows.stream().map(row -> standing(row, each.events())).toList())
                 .orElseGet(() -> logProbs(teacher.orElseThrow(), rows));
         return Example.with(known, Column.ADVANTAGE, IntStream.range(0, rows.size())
-                .mapToObj(i -> returns(own.get(i), others.get(i), objective.get())).toList());
+                .mapToObj(i -> returns(studentLogProbs.get(i), others.get(i), objective.get())).toList());
     }
 
     /** The log-probs of the trained tokens, which are the first known events. */
     private static float[] standing(Example row, int events) {
         float[] known = row.column(Column.TEACHER);
-        float[] own = new float[known.length / 2 / events];
-        for (int t = 0; t < own.length; t++) { own[t] = known[(2 * t + 1) * events]; }
-        return own;
+        float[] values = new float[known.length / 2 / events];
+        for (int t = 0; t < values.length; t++) { values[t] = known[(2 * t + 1) * events]; }
+        return values;
     }
 
     private List<float[]> logProbs(ReferenceModel model, List<Example> rows) {

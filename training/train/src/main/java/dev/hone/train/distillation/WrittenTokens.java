@@ -54,9 +54,9 @@ record WrittenTokens(TokenBatch rows, Tensor shares, Optional<Tensor> returns, O
             WrittenTokens written = of(microbatch, rows, step);
             return (scores, first) -> {
                 Tensor student = written.chosen(first, scores.logSoftmax(-1));
-                TeacherInputs.Written own = written.at(first, student, student.detach());
-                return new TeacherInputs(student.unsqueeze(1), own.teacher().unsqueeze(1),
-                        rows.weights().narrow(0, first, scores.size(0)), step.tokens(), Optional.of(own));
+                TeacherInputs.Written sampled = written.at(first, student, student.detach());
+                return new TeacherInputs(student.unsqueeze(1), sampled.teacher().unsqueeze(1),
+                        rows.weights().narrow(0, first, scores.size(0)), step.tokens(), Optional.of(sampled));
             };
         };
     }

@@ -47,9 +47,9 @@ public final class Checkpointing implements AutoCloseable {
         this.store = store;
         this.companions = Map.copyOf(companions);
         this.others = new TreeMap<>(others); // the same order in every process
-        Set<Parameter> own = Set.copyOf(this.policy.parameters());
+        Set<Parameter> policyParameters = Set.copyOf(this.policy.parameters());
         Set<Parameter> followers = Set.copyOf(whole.followers());
-        whole.parameters().stream().filter(parameter -> !own.contains(parameter)).filter(
+        whole.parameters().stream().filter(parameter -> !policyParameters.contains(parameter)).filter(
                 parameter -> parameter.trainable() || whole.adapter().isEmpty() || followers.contains(parameter))
                 .forEach(parameter -> extraTensors.put(parameter.name(), parameter.value()));
     }
@@ -152,9 +152,9 @@ public final class Checkpointing implements AutoCloseable {
             Map<String, Tensor> tensors = checkpoint.tensors(name -> !name.startsWith(OPTIMIZER + "/")
                     || optimizer.reads(name.substring(OPTIMIZER.length() + 1)));
             StateDict all = new StateDict(checkpoint.state().values(), tensors);
-            Map<String, Tensor> own = new LinkedHashMap<>(extraTensors);
-            own.values().removeIf(Tensor::isSharded);
-            all.part(EXTRA_TENSORS).copyTo(own);
+            Map<String, Tensor> unsharded = new LinkedHashMap<>(extraTensors);
+            unsharded.values().removeIf(Tensor::isSharded);
+            all.part(EXTRA_TENSORS).copyTo(unsharded);
             others.forEach((name, other) -> other.loadStateDict(all.part(name)));
             optimizer.loadStateDict(withMasters(all, stored));
         }

@@ -28,11 +28,11 @@ public record Evaluations(Optional<ModelEvaluation> heldOut, List<ModelEvaluatio
             metrics.putAll(result.metrics());
             if (loss.isEmpty()) { loss = OptionalDouble.of(result.loss()); }
         }
-        double own = ranks.isFirst()
+        double local = ranks.isFirst()
                 ? settings.metricForBestModel().map(name -> named(name, metrics))
                         .orElse(loss.orElse(Double.NaN))
                 : 0;
-        return new Result(ranks.size() == 1 ? own : ranks.sum(own)[0], metrics);
+        return new Result(ranks.size() == 1 ? local : ranks.sum(local)[0], metrics);
     }
 
     @Override public String data() { return heldOut.map(ModelEvaluation::data).orElse(""); }

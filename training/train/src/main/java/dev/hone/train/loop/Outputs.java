@@ -94,11 +94,11 @@ public record Outputs(Map<Signal, Part> parts) {
      * @return offsets of the next outputs
      */
     Place give(Tape tape, Outputs leaf, Place place) {
-        List<Part> own = recorded();
+        List<Part> recorded = recorded();
         List<Part> leaves = leaf.recorded();
-        long[] next = new long[own.size()];
+        long[] next = new long[recorded.size()];
         for (int i = 0; i < next.length; i++) {
-            Part part = own.get(i);
+            Part part = recorded.get(i);
             Tensor gradient = leaves.get(i).tensor().gradOrZeros(); // a loss may not use all outputs
             boolean whole = gradient.size(0) == part.count();
             tape.addGradient(part.tensor(),
@@ -114,8 +114,8 @@ public record Outputs(Map<Signal, Part> parts) {
      */
     Outputs over(Batch batch) {
         if (batch.ranks().size() == 1) { return this; }
-        Outputs own = batch.context().isFirst() ? this : none();
-        Map<Signal, Part> all = new TreeMap<>(own.parts); // all ranks gather in the same order
+        Outputs local = batch.context().isFirst() ? this : none();
+        Map<Signal, Part> all = new TreeMap<>(local.parts); // all ranks gather in the same order
         all.replaceAll((name, part) -> part.map(batch.ranks()::gather));
         return new Outputs(all);
     }
@@ -127,12 +127,12 @@ public record Outputs(Map<Signal, Part> parts) {
     Place place(Batch batch) {
         Collective ranks = batch.ranks();
         if (ranks.size() == 1) { return Place.START; }
-        List<Part> own = recorded();
+        List<Part> recorded = recorded();
         int first = ranks.rank() - batch.context().rank();
-        double[] before = new double[own.size()];
-        double[] counts = new double[own.size() * ranks.size()];
+        double[] before = new double[recorded.size()];
+        double[] counts = new double[recorded.size() * ranks.size()];
         for (int i = 0; i < before.length && batch.context().isFirst(); i++) {
-            counts[first * before.length + i] = own.get(i).count();
+            counts[first * before.length + i] = recorded.get(i).count();
         }
         double[] all = ranks.sum(counts);
         for (int i = 0; i < first * before.length; i++) { before[i % before.length] += all[i]; }

@@ -41,9 +41,9 @@ final class RankPace {
     Map<String, Double> lap() {
         if (ranks.size() == 1) { return Map.of(); }
         double seconds = (nanoTime.getAsLong() - begun) / 1e9;
-        double[] own = new double[ranks.size()];
-        own[ranks.rank()] = Math.max(0, seconds - (secondsWaited.getAsDouble() - waited));
-        double[] work = ranks.sum(own);
+        double[] perRank = new double[ranks.size()];
+        perRank[ranks.rank()] = Math.max(0, seconds - (secondsWaited.getAsDouble() - waited));
+        double[] work = ranks.sum(perRank);
         begun = nanoTime.getAsLong();
         waited = secondsWaited.getAsDouble();
         laps++;

@@ -95,7 +95,7 @@ public final class ReadTokens {
 
     /** Like {@link #side(int, Outputs)}, with another output instead of the log-probs. */
     public CompletionInputs side(int sequence, Outputs outputs, Signal numbers) {
-        boolean own = numbers == Signal.LOG_PROBS;
+        boolean isLogProbs = numbers == Signal.LOG_PROBS;
         Tensor all = outputs.get(numbers);
         int count = Arrays.stream(firsts).mapToInt(first -> first[sequence + 1] - first[sequence]).sum();
         int[] index = new int[count];
@@ -117,9 +117,9 @@ public final class ReadTokens {
         }
         Device device = all.device();
         Tensor places = Tensors.indices(index).to(device);
-        Optional<Tensor> reference = outputs.find(Signal.REFERENCE).filter(known -> own).or(() -> kept(device));
+        Optional<Tensor> reference = outputs.find(Signal.REFERENCE).filter(known -> isLogProbs).or(() -> kept(device));
         return new CompletionInputs(all.indexSelect(0, places), reference.map(known -> known.indexSelect(0, places)),
                 Tensors.of(completion).to(device), Tensors.indices(owner).to(device), firsts.length,
-                outputs.find(Signal.COLLISIONS).filter(known -> own).map(known -> known.indexSelect(0, places)));
+                outputs.find(Signal.COLLISIONS).filter(known -> isLogProbs).map(known -> known.indexSelect(0, places)));
     }
 }

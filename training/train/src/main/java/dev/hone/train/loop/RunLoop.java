@@ -74,15 +74,15 @@ public final class RunLoop {
     public void resume(CheckpointState state) {
         trainer.resumeAt(state);
         savedAt = state.step();
-        StateDict own = state.dict();
+        StateDict stored = state.dict();
         Optional<String> changed = best.resume(state);
         changed.ifPresent(this::warn);
-        evaluationDue = changed.isPresent() || own.has(EVALUATION_DUE);
+        evaluationDue = changed.isPresent() || stored.has(EVALUATION_DUE);
         epoch = state.epoch();
-        begun = System.nanoTime() - Math.round(1e9 * own.number(SECONDS));
-        window.loadStateDict(own.part(MetricWindow.KEY));
-        phases.loadStateDict(own.part(PHASES));
-        updates.loadStateDict(own);
+        begun = System.nanoTime() - Math.round(1e9 * stored.number(SECONDS));
+        window.loadStateDict(stored.part(MetricWindow.KEY));
+        phases.loadStateDict(stored.part(PHASES));
+        updates.loadStateDict(stored);
     }
 
     /** Returns the warnings of the run. */
@@ -343,12 +343,12 @@ public final class RunLoop {
 
     private void save(long step, OptionalDouble evaluated, boolean last) {
         source.beforeCheckpoint();
-        StateDict own = StateDict.ofValues(Map.of(SECONDS, time().toMillis() / 1e3)).and(best.stateDict())
+        StateDict loopState = StateDict.ofValues(Map.of(SECONDS, time().toMillis() / 1e3)).and(best.stateDict())
                 .and(evaluationDue ? StateDict.ofValues(Map.of(EVALUATION_DUE, true)) : StateDict.NONE)
                 .with(PHASES, phases.stateDict()).with(MetricWindow.KEY, window.stateDict()).and(updates.stateDict())
                 .and(trainer.stateDict());
         CheckpointState state = new CheckpointState(step, trainer.tokensSeen(), epoch, evaluated, best.value(),
-                own.values());
+                loopState.values());
         try {
             watch.checkpointing().save(state, last);
         } catch (CheckpointException lastOneFailed) {

@@ -71,9 +71,9 @@ public final class SequenceStep<S extends LossInputs> implements TrainStep {
 
     private Result trainWhole(Batch batch, IntFunction<RandomKey> randomness) {
         try (Scope whole = Scope.open()) {
-            Outputs own = own(batch, i -> Tape.rehearsal(randomness.apply(i)));
-            Differentiated loss = differentiate(own.over(batch), batch.rows(), totals(batch));
-            Outputs.Place[] place = {own.place(batch)};
+            Outputs local = own(batch, i -> Tape.rehearsal(randomness.apply(i)));
+            Differentiated loss = differentiate(local.over(batch), batch.rows(), totals(batch));
+            Outputs.Place[] place = {local.place(batch)};
             batch.learn(i -> {
                 try (Scope scope = Scope.open()) {
                     Tape tape = Tape.training(randomness.apply(i)).across(batch.context());
@@ -90,10 +90,10 @@ public final class SequenceStep<S extends LossInputs> implements TrainStep {
      * Computes the outputs of this rank. A rank without rows runs another rank's micro-batch and discards the result.
      */
     private Outputs own(Batch batch, IntFunction<Tape> tapes) {
-        List<Integer> own = batch.own();
-        return own.isEmpty()
+        List<Integer> local = batch.own();
+        return local.isEmpty()
                 ? kept(Tape.inference(), batch.microbatches().getFirst()).none()
-                : Outputs.joined(own.stream()
+                : Outputs.joined(local.stream()
                         .map(i -> kept(tapes.apply(i).across(batch.context()), batch.microbatches().get(i))).toList());
     }
 
@@ -154,8 +154,8 @@ public final class SequenceStep<S extends LossInputs> implements TrainStep {
     }
 
     /** Sums the results of all ranks with a single message. */
-    private static Result together(Result own, Batch batch) {
-        MetricTotals all = own.metrics().plus(MetricTotals.mean(LOSS, own.loss(), 1)).over(batch.ranks());
+    private static Result together(Result local, Batch batch) {
+        MetricTotals all = local.metrics().plus(MetricTotals.mean(LOSS, local.loss(), 1)).over(batch.ranks());
         return new Result(Objects.requireNonNull(all.totals().get(LOSS)).value(), all.without(LOSS));
     }
 

@@ -273,7 +273,8 @@ public record ModelOpening(ModelSettings model, AdapterSettings adapter, long se
     }
 
     private static void requireAdapted(Model model, Vision.Part part, String key) {
-        List<String> modules = model.backbone().vision().parameters(part).stream().flatMap(own -> own.slices().stream())
+        List<String> modules = model.backbone().vision().parameters(part).stream()
+                .flatMap(parameter -> parameter.slices().stream())
                 .map(slice -> slice.name().replaceFirst("(weight|bias)$", "")).toList();
         if (model.trainableParameters().stream().noneMatch(each -> modules.stream().anyMatch(each.name()::contains))) {
             throw new ModelException(key + " is false, but the adapter changes no module of this part: name its modules"

@@ -20,10 +20,10 @@ import dev.hone.train.loop.Signal;
 /** Computes the loss inputs of single completions with labels. Mismatched completions are read without a gradient. */
 record UnpairedInputBuilder(CompletionReader reader) implements LossInputBuilder<UnpairedInputs> {
     @Override public Outputs outputs(Tape tape, List<Example> microbatch) {
-        Outputs own = reader.outputs(tape, microbatch);
+        Outputs outputs = reader.outputs(tape, microbatch);
         List<Example> others = mismatched(microbatch);
-        if (others.isEmpty()) { return own; }
-        return own.observed(Signal.MISMATCHED,
+        if (others.isEmpty()) { return outputs; }
+        return outputs.observed(Signal.MISMATCHED,
                 Scope.tidy(() -> reader.outputs(Tape.inference(), others).get(Signal.LOG_PROBS)),
                 new ReadTokens(others).total());
     }

@@ -114,14 +114,14 @@ public final class GradientSum implements Consumer<List<Parameter>> {
         if (shards.split()) {
             long[] counts = shards.counts(bucket);
             long count = counts[peers().rank()];
-            Tensor own = count == flat.count()
+            Tensor local = count == flat.count()
                     ? flat
                     : Scope.owned(() -> Tensors.empty(flat.dtype(), flat.device(), count));
-            Collective.Pending work = peers().beginReduceScatter(flat, own, counts);
+            Collective.Pending work = peers().beginReduceScatter(flat, local, counts);
             underWay.add(() -> {
                 work.await();
-                if (own != flat) { flat.close(); }
-                take(bucket.stream().filter(shards::owns).toList(), own);
+                if (local != flat) { flat.close(); }
+                take(bucket.stream().filter(shards::owns).toList(), local);
             });
         } else {
             Collective.Pending work = peers().beginAllReduce(flat);

@@ -57,7 +57,7 @@ public final class Optimizer implements Stateful, AutoCloseable {
             slots.computeIfAbsent(parameter, fresh -> {
                 OptimizerSlot slot = new OptimizerSlot(fresh, trainees, rule.apart());
                 rule.addState(slot);
-                average.ifPresent(own -> addAverage(own, slot));
+                average.ifPresent(weightAverage -> addAverage(weightAverage, slot));
                 trainees.shards().lend(fresh.name() + MASTER, slot::weights);
                 return slot;
             }).state().forEach((name, tensor) -> {
@@ -69,12 +69,12 @@ public final class Optimizer implements Stateful, AutoCloseable {
         }
     }
 
-    private void addAverage(WeightAverage own, OptimizerSlot slot) {
-        for (String name : own.moments()) {
+    private void addAverage(WeightAverage weightAverage, OptimizerSlot slot) {
+        for (String name : weightAverage.moments()) {
             slot.addMoment(name);
             trainees.shards().lend(slot.parameter().name() + "." + name, () -> slot.moment(name));
         }
-        own.restart(slot);
+        weightAverage.restart(slot);
     }
 
     private List<Parameter> training() { return trainees.parameters().stream().filter(Parameter::trainable).toList(); }
@@ -183,7 +183,7 @@ public final class Optimizer implements Stateful, AutoCloseable {
         }
         slot.weights().copyFrom(weights);
         rule.assigned(slot);
-        average.ifPresent(own -> own.restart(slot));
+        average.ifPresent(weightAverage -> weightAverage.restart(slot));
     }
 
     private OptimizerSlot slot(Parameter parameter) {
@@ -217,9 +217,9 @@ public final class Optimizer implements Stateful, AutoCloseable {
     /** Whether this rank loads a tensor of a saved state: it owns the parameter, or the parameter is unknown. */
     public boolean reads(String name) {
         String ownerName = name.substring(0, Math.max(0, name.lastIndexOf('.')));
-        List<Predicate<Parameter>> ways = List.of(parameter -> parameter.name().equals(ownerName),
+        List<Predicate<Parameter>> matchers = List.of(parameter -> parameter.name().equals(ownerName),
                 parameter -> parameter.slices().stream().anyMatch(slice -> slice.name().equals(ownerName)));
-        return ways.stream().flatMap(way -> training().stream().filter(way)).findFirst()
+        return matchers.stream().flatMap(matcher -> training().stream().filter(matcher)).findFirst()
                 .map(trainees.shards()::owns).orElse(true);
     }
 
@@ -249,16 +249,17 @@ public final class Optimizer implements Stateful, AutoCloseable {
                     + some(unknown) + ", expected the state of this optimizer ("
                     + rule.getClass().getSimpleName() + "). Resume with the optim and model of the run that wrote it.");
         }
-        state.forEach((name, own) -> requireLike(name, own, saved.getOrDefault(name, own)));
-        state.forEach((name, own) -> own.copyFrom(saved.getOrDefault(name, own)));
+        state.forEach((name, tensor) -> requireLike(name, tensor, saved.getOrDefault(name, tensor)));
+        state.forEach((name, tensor) -> tensor.copyFrom(saved.getOrDefault(name, tensor)));
         slots.values().forEach(OptimizerSlot::reload);
         slots.values().forEach(rule::show);
     }
 
-    private static void requireLike(String name, Tensor own, Tensor saved) {
-        if (saved.dtype() != own.dtype() || !Arrays.equals(saved.shape(), own.shape())) {
+    private static void requireLike(String name, Tensor current, Tensor saved) {
+        if (saved.dtype() != current.dtype() || !Arrays.equals(saved.shape(), current.shape())) {
             throw new CheckpointException("the optimizer state " + name + " in the checkpoint is " + saved.describe()
-                    + ", expected " + own.describe() + ". Resume with the optim and model of the run that wrote it.");
+                    + ", expected " + current.describe()
+                    + ". Resume with the optim and model of the run that wrote it.");
         }
     }
 

@@ -63,11 +63,11 @@ public final class Shards implements AutoCloseable {
         int neighbours = ranks.size() / peers.size();
         for (boolean trains : List.of(true, false)) {
             for (int i = 0; i < neighbours; i++) {
-                int own = i;
+                int neighbour = i;
                 List<Parameter> dealt = parameters.stream()
-                        .filter(each -> each.trainable() == trains && place.applyAsInt(each) == own).toList();
+                        .filter(each -> each.trainable() == trains && place.applyAsInt(each) == neighbour).toList();
                 int[] owner = deal(dealt.stream().mapToLong(each -> bytes(each.value())).toArray(), peers.size());
-                for (int p = 0; p < owner.length; p++) { owners.put(dealt.get(p), owner[p] * neighbours + own); }
+                for (int p = 0; p < owner.length; p++) { owners.put(dealt.get(p), owner[p] * neighbours + neighbour); }
             }
         }
         return new Shards(ranks, peers, place, owners);

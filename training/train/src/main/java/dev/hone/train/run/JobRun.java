@@ -89,22 +89,22 @@ final class JobRun implements Run, AutoCloseable {
         if (identity.isPresent()) { throw new IllegalStateException("Run.plan was called twice, expected once"); }
         MemoryPlan memory = memory(size);
         FolderDigests weights = new FolderDigests();
-        RunIdentity own = RunIdentity.of(settings, RunIdentity.content(settings, size.content(), weights),
+        RunIdentity runIdentity = RunIdentity.of(settings, RunIdentity.content(settings, size.content(), weights),
                 settings.training().totalSteps(size.stepsPerEpoch()), memory.microbatchTokens());
-        own = resumption.continued(own, size, listener::message);
-        settings.learning().requireAveraging(own.totalSteps());
-        resumption.requireSame(own, settings.learning()::schedule, listener::message);
+        runIdentity = resumption.continued(runIdentity, size, listener::message);
+        settings.learning().requireAveraging(runIdentity.totalSteps());
+        resumption.requireSame(runIdentity, settings.learning()::schedule, listener::message);
         if (ranks.size() > 1) {
-            int tokens = RankStart.of(settings, own, learner.length(), resumption.step()).agreed(ranks);
+            int tokens = RankStart.of(settings, runIdentity, learner.length(), resumption.step()).agreed(ranks);
             memory = memory.with(tokens);
-            own = own.with(tokens);
+            runIdentity = runIdentity.with(tokens);
         }
-        identity = Optional.of(own);
+        identity = Optional.of(runIdentity);
         planned.run();
         listener.message(memory.describe(learner.policy().backbone().load().layers()));
         return new StepPlan(new Microbatches(memory.microbatchTokens(), ranks), options(memory), resumption.step(),
-                own.totalSteps(), weights, size.epochs().isPresent() ? own.start() : DataPosition.START,
-                own.sharesPrefixes().orElse(false));
+                runIdentity.totalSteps(), weights, size.epochs().isPresent() ? runIdentity.start() : DataPosition.START,
+                runIdentity.sharesPrefixes().orElse(false));
     }
 
     /** Plans the memory of this rank. A resumed run keeps its micro-batch size. */

@@ -52,7 +52,7 @@ record RankStart(RunIdentity identity, Map<String, Object> more) {
         more.putAll(ConfigWriter.toMap(settings.training(), settings.learning(), settings.run()));
         settings.find(RolloutSettings.class)
                 .ifPresent(rollouts -> more.put("tensor_parallel_size", rollouts.tensorParallelSize()));
-        settings.find(SamplerSettings.class).ifPresent(own -> more.put("samplers", own.samplers()));
+        settings.find(SamplerSettings.class).ifPresent(sampling -> more.put("samplers", sampling.samplers()));
         more.put("steps of the run", identity.totalSteps());
         more.put("checkpoint to resume from", from == 0 ? "none" : "step " + from);
         more.put("length of the weights", length);
@@ -79,10 +79,10 @@ record RankStart(RunIdentity identity, Map<String, Object> more) {
 
     private List<Problem> differences(int rank, RankStart first) {
         Map<String, Problem> problems = new LinkedHashMap<>();
-        List<Map<String, Object>> own = parts();
+        List<Map<String, Object>> actual = parts();
         List<Map<String, Object>> expected = first.parts();
-        for (int i = 0; i < own.size(); i++) {
-            Map<String, Object> found = own.get(i);
+        for (int i = 0; i < actual.size(); i++) {
+            Map<String, Object> found = actual.get(i);
             Map<String, Object> wanted = expected.get(i);
             Stream.concat(found.keySet().stream(), wanted.keySet().stream())
                     .filter(key -> !Objects.equals(found.get(key), wanted.get(key)))

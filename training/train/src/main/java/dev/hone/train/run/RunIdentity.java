@@ -110,11 +110,12 @@ record RunIdentity(Map<String, Object> settings, Map<String, Object> data, Map<S
             return this; // the comparison reports the differences
         }
         RunIdentity same = of(then, content, totalSteps, microbatchTokens);
-        Map<String, Object> own = new LinkedHashMap<>(same.settings);
+        Map<String, Object> merged = new LinkedHashMap<>(same.settings);
         for (String key : List.of(ROWS_PER_STEP, ORDER)) {
-            Optional.ofNullable(settings.get(key)).ifPresent(value -> own.put(key, value));
+            Optional.ofNullable(settings.get(key)).ifPresent(value -> merged.put(key, value));
         }
-        return new RunIdentity(own, same.data, content, arithmetic, totalSteps, microbatchTokens, date, sharesPrefixes,
+        return new RunIdentity(merged, same.data, content, arithmetic, totalSteps, microbatchTokens, date,
+                sharesPrefixes,
                 position);
     }
 

@@ -51,10 +51,10 @@ final class RunModels {
     /** Assigns each parameter of the trained model to the rank that updates it. */
     Shards deal(Model policy) {
         if (sharding == Sharding.NONE) { return Shards.whole(ranks); }
-        Set<Parameter> own = Collections.newSetFromMap(new IdentityHashMap<>());
-        own.addAll(policy.parts().getFirst().model().parameters());
+        Set<Parameter> policyParameters = Collections.newSetFromMap(new IdentityHashMap<>());
+        policyParameters.addAll(policy.parts().getFirst().model().parameters());
         return Shards.of(ranks, placement.peers(),
-                parameter -> placement.at(own.contains(parameter) ? ModelRole.POLICY : ModelRole.CRITIC),
+                parameter -> placement.at(policyParameters.contains(parameter) ? ModelRole.POLICY : ModelRole.CRITIC),
                 policy.parameters());
     }
 

@@ -69,8 +69,8 @@ final class RunStart {
     static void requireTogether(RunPlan plan, Collective ranks) {
         TrainingSettings training = plan.settings().training();
         int writers = writers(plan);
-        String own = training.sharding().name().toLowerCase(Locale.ROOT);
-        Set<String> all = ranks.gather(own.getBytes(StandardCharsets.UTF_8)).stream()
+        String local = training.sharding().name().toLowerCase(Locale.ROOT);
+        Set<String> all = ranks.gather(local.getBytes(StandardCharsets.UTF_8)).stream()
                 .map(each -> new String(each, StandardCharsets.UTF_8)).collect(Collectors.toCollection(TreeSet::new));
         int placed = Math.max(1, training.placed().size());
         new Checks().require(all.size() == 1, "sharding", all, "the same on all ranks")

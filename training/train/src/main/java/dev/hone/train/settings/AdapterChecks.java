@@ -31,27 +31,27 @@ final class AdapterChecks {
 
     /** @throws dev.hone.config.ConfigException for each invalid setting, with the expected value and the reason */
     static void require(AdapterSettings adapter, ModelSettings model, LearningSettings learning) {
-        AdapterChecks own = new AdapterChecks(adapter);
+        AdapterChecks rules = new AdapterChecks(adapter);
         boolean saved = AdapterFolder.isAdapter(model.model());
         if (adapter.trainMode().adapts()) {
-            own.meaning();
+            rules.meaning();
             // An adapter on a hub, or from an earlier stage of a pipeline, is checked when its folder exists.
-            adapter.former(model).filter(AdapterFolder::isAdapter).ifPresent(own::requireSame);
-            own.values();
-            own.requireFitsRun(learning);
-            own.checks.require(!(saved && adapter.adapter().isPresent()), "adapter",
+            adapter.former(model).filter(AdapterFolder::isAdapter).ifPresent(rules::requireSame);
+            rules.values();
+            rules.requireFitsRun(learning);
+            rules.checks.require(!(saved && adapter.adapter().isPresent()), "adapter",
                     adapter.adapter().map(Object::toString).orElse(""), "no value if model is an adapter",
                     "The model " + model.model() + " is already an adapter, and the run continues to train it.");
         } else {
-            full(own, saved, model);
+            full(rules, saved, model);
         }
-        own.checks.done();
+        rules.checks.done();
     }
 
-    private static void full(AdapterChecks own, boolean saved, ModelSettings model) {
-        own.refuse(List.copyOf(own.given.keySet()), "its default with train_mode full",
+    private static void full(AdapterChecks rules, boolean saved, ModelSettings model) {
+        rules.refuse(List.copyOf(rules.given.keySet()), "its default with train_mode full",
                 "This setting needs an adapter: set train_mode lora, qlora, prompt_tuning or prefix_tuning.");
-        own.checks.require(!saved, "train_mode", "full", "the adapter's train_mode, because model is an adapter",
+        rules.checks.require(!saved, "train_mode", "full", "the adapter's train_mode, because model is an adapter",
                 "To train all weights, merge the adapter first: hone merge --model " + model.model()
                         + " --out DIR.");
     }

@@ -28,15 +28,15 @@ public record JobSettings(ModelSettings model, DataSettings data, TrainingSettin
     }
 
     public JobSettings(ModelSettings model, DataSettings data, TrainingSettings training, LearningSettings learning,
-            AdapterSettings adapter, RunSettings run, List<Record> own) {
-        this(model, data, training, learning, adapter, run, own, Map.of());
+            AdapterSettings adapter, RunSettings run, List<Record> methodSettings) {
+        this(model, data, training, learning, adapter, run, methodSettings, Map.of());
     }
 
     /** All records, for readers, help and schema. The method's records precede the record of the run. */
-    public static List<Class<? extends Record>> types(List<Class<? extends Record>> own) {
+    public static List<Class<? extends Record>> types(List<Class<? extends Record>> methodTypes) {
         List<Class<? extends Record>> types = new ArrayList<>(List.of(ModelSettings.class, DataSettings.class,
                 TrainingSettings.class, LearningSettings.class, AdapterSettings.class));
-        types.addAll(own);
+        types.addAll(methodTypes);
         types.add(RunSettings.class);
         return types;
     }
@@ -44,13 +44,13 @@ public record JobSettings(ModelSettings model, DataSettings data, TrainingSettin
     /**
      * The settings from a reader of {@link #types}.
      *
-     * @param own the method's records, as passed to {@link #types}
+     * @param methodTypes the method's records, as passed to {@link #types}
      */
-    public static JobSettings of(Config config, List<Class<? extends Record>> own) {
+    public static JobSettings of(Config config, List<Class<? extends Record>> methodTypes) {
         return new JobSettings(config.get(ModelSettings.class), config.get(DataSettings.class),
                 config.get(TrainingSettings.class), config.get(LearningSettings.class),
                 config.get(AdapterSettings.class), config.get(RunSettings.class),
-                own.stream().<Record>map(config::get).toList(), config.origins());
+                methodTypes.stream().<Record>map(config::get).toList(), config.origins());
     }
 
     /** The adapter to continue from: the {@code adapter} setting, or the model folder if it contains an adapter. */

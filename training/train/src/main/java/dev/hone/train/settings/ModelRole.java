@@ -20,13 +20,13 @@ public enum ModelRole {
         List<Set<ModelRole>> placed = new ArrayList<>();
         Set<ModelRole> left = EnumSet.allOf(ModelRole.class);
         for (String rank : ranks) {
-            Set<ModelRole> own = EnumSet.noneOf(ModelRole.class);
+            Set<ModelRole> roles = EnumSet.noneOf(ModelRole.class);
             for (String name : rank.split("\\+")) {
                 Optional<ModelRole> role = left.stream().filter(each -> each.text().equals(name.strip())).findFirst();
-                own.add(role.orElseThrow(() -> refused(name, left)));
+                roles.add(role.orElseThrow(() -> refused(name, left)));
                 left.remove(role.get());
             }
-            placed.add(own);
+            placed.add(roles);
         }
         if (!placed.isEmpty()) {
             if (!placed.getFirst().contains(POLICY)) { throw refused(ranks.getFirst(), EnumSet.of(POLICY)); }
@@ -68,9 +68,9 @@ public enum ModelRole {
         for (ModelRole role : others) {
             all = all.stream().flatMap(placed -> IntStream.rangeClosed(0, placed.size()).mapToObj(at -> {
                 List<Set<ModelRole>> more = new ArrayList<>(placed);
-                Set<ModelRole> own = EnumSet.of(role);
-                if (at < placed.size()) { own.addAll(more.remove(at)); }
-                more.add(at, own);
+                Set<ModelRole> roles = EnumSet.of(role);
+                if (at < placed.size()) { roles.addAll(more.remove(at)); }
+                more.add(at, roles);
                 return more;
             })).toList();
         }

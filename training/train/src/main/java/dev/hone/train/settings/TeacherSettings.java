@@ -89,12 +89,12 @@ public record TeacherSettings(
     /**
      * The teacher's prompt.
      *
-     * @param own the student's prompt
+     * @param original the student's prompt
      * @param context the privileged context
      */
-    public String prompt(String own, String context) {
+    public String prompt(String original, String context) {
         return PLACE.matcher(teacherPromptTemplate.replace("\\n", "\n"))
-                .replaceAll(place -> Matcher.quoteReplacement(place.group().equals("{prompt}") ? own : context));
+                .replaceAll(place -> Matcher.quoteReplacement(place.group().equals("{prompt}") ? original : context));
     }
 
     /**

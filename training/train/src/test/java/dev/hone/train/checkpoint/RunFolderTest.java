@@ -78,11 +78,12 @@ class RunFolderTest {
         try (CheckpointStore store = CheckpointStore.open(folder, 5, CheckpointSamples.NO_WARNING)) {
             CheckpointSamples.save(store, 1, 2);
         }
-        List<String> own = List.of("data.jsonl", "model/notes.txt", "reference/paper.pdf", "tensorboard/logo.png");
-        for (String name : own) { write(name); }
+        List<String> usersFiles = List.of("data.jsonl", "model/notes.txt", "reference/paper.pdf",
+                "tensorboard/logo.png");
+        for (String name : usersFiles) { write(name); }
         new RunFolder(folder).clear();
         assertThat(files()).containsExactlyElementsOf(
-                Stream.concat(Stream.of(CheckpointLock.FILE), own.stream()).sorted().toList());
+                Stream.concat(Stream.of(CheckpointLock.FILE), usersFiles.stream()).sorted().toList());
         assertThat(folder.resolve("critic")).doesNotExist();
     }
 

@@ -21,20 +21,20 @@ class ModelPlacementTest {
 
         @Override public Pending beginAllReduce(Tensor sum) { throw new UnsupportedOperationException(); }
 
-        @Override public Pending beginReduceScatter(Tensor whole, Tensor own, long... counts) {
+        @Override public Pending beginReduceScatter(Tensor whole, Tensor local, long... counts) {
             throw new UnsupportedOperationException();
         }
 
-        @Override public void allGather(Tensor own, Tensor whole) {
+        @Override public void allGather(Tensor local, Tensor whole) {
             if (whole.dtype() == DType.INT64) {
                 whole.copyFrom(Tensors.of(new long[]{3, 0}));
             } else {
-                assertThat(own.device()).isEqualTo(whole.device()).isEqualTo(Device.META);
+                assertThat(local.device()).isEqualTo(whole.device()).isEqualTo(Device.META);
             }
         }
 
         @Override
-        public void allGather(Tensor own, Tensor whole, long... counts) { throw new UnsupportedOperationException(); }
+        public void allGather(Tensor local, Tensor whole, long... counts) { throw new UnsupportedOperationException(); }
 
         @Override public void allToAll(Tensor given, long[] givenCounts, Tensor got, long[] gotCounts) {
             throw new UnsupportedOperationException();

@@ -120,9 +120,10 @@ class GoldGoldenTest {
             Tensor teacher = said(golden.get("teacher_logits"), prompt);
             Tensor tokens = Tensors.indices(Arrays.stream(golden.ints("student_labels")).skip(prompt).toArray())
                     .unsqueeze(1);
-            Tensor own = common.projection().map(each -> each.of(AlignedTeacher.mean(student.exp(), sides.get(0))))
+            Tensor studentSide = common.projection()
+                    .map(each -> each.of(AlignedTeacher.mean(student.exp(), sides.get(0))))
                     .orElseGet(() -> AlignedTeacher.joined(student, tokens, sides.get(0), gold.joining()));
-            Tensor loss = gold.compute(new AlignedInputs(own,
+            Tensor loss = gold.compute(new AlignedInputs(studentSide,
                     AlignedTeacher.joined(teacher, tokens, sides.get(1), gold.joining()), common.on(TestDevice.HERE),
                     Tensors.full(1.0 / sides.get(0).size(), DType.FLOAT32, sides.get(0).size()),
                     student.gather(1, tokens).mean()));
@@ -148,16 +149,17 @@ class GoldGoldenTest {
     void replaysStepByStep(String name) {
         Path run = Golden.path("distill", "runs").resolve(name);
         JsonNode options = Golden.json(run.resolve("golden.json")).get("options");
-        Path own = Golden.path(options.get("student").asString());
+        Path studentFolder = Golden.path(options.get("student").asString());
         Path other = Golden.path(options.get("teacher").asString());
         Gold gold = new Gold(options.path("uld_use_hybrid_loss").asBoolean(false), Gold.Merge.OBSERVED, 1,
                 options.path("uld_crossentropy_weight").asDouble(0), 0.5, Optional.empty(), Optional.empty(),
                 Gold.XToken.NONE, 0);
         Map<IntBuffer, TokenAlignment> aligned = new HashMap<>();
-        try (Decoder student = Models.decoder(own, DType.FLOAT32, TestDevice.HERE);
+        try (Decoder student = Models.decoder(studentFolder, DType.FLOAT32, TestDevice.HERE);
                 ReferenceModel teacher = ReferenceModel.of(Models.decoder(other, DType.FLOAT32, TestDevice.HERE));
                 Fixture batches = Fixture.open(run.resolve("batches.safetensors"))) {
-            CommonTokens all = CommonTokens.of(Vocabulary.read(own), student.vocabulary(), Vocabulary.read(other),
+            CommonTokens all = CommonTokens.of(Vocabulary.read(studentFolder), student.vocabulary(),
+                    Vocabulary.read(other),
                     teacher.decoder().vocabulary());
             CommonTokens common = new CommonTokens(all.student(), all.teacher(), all.studentRest(), all.teacherRest(),
                     Set.of());
@@ -269,10 +271,10 @@ class GoldGoldenTest {
         }
 
         TokenAlignment alignment(Side teacher) {
-            int own = answer();
+            int studentStart = answer();
             int other = teacher.answer();
             return new TokenAlignment(teacher.ids(), groups(answered(), teacher.answered()).stream()
-                    .map(pair -> new TokenAlignment.Span(own + pair[0].from(), own + pair[0].to(),
+                    .map(pair -> new TokenAlignment.Span(studentStart + pair[0].from(), studentStart + pair[0].to(),
                             other + pair[1].from(), other + pair[1].to()))
                     .toList());
         }
@@ -282,8 +284,9 @@ class GoldGoldenTest {
             int count = groups.getLast().to();
             Tensor targets = Tensors
                     .indices(IntStream.range(0, count).map(i -> ids[row * width() + start + i]).toArray());
-            Tensor own = logits.select(0, row);
-            return AlignedTeacher.joined(own.narrow(0, bayesian ? start - 1 : start, count).logSoftmax(-1), targets,
+            Tensor rowLogits = logits.select(0, row);
+            return AlignedTeacher.joined(rowLogits.narrow(0, bayesian ? start - 1 : start, count).logSoftmax(-1),
+                    targets,
                     groups, bayesian ? Joining.LAST : Joining.FIRST_LATE);
         }
     }

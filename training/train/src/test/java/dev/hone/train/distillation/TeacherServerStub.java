@@ -73,7 +73,7 @@ public final class TeacherServerStub implements AutoCloseable {
         ObjectNode choice = answer.putArray("choices").addObject();
         var exact = choice.putArray("prompt_logprobs").addNull();
         var echoed = choice.putObject("logprobs");
-        var own = echoed.putArray("token_logprobs").addNull();
+        var tokenLogProbs = echoed.putArray("token_logprobs").addNull();
         var top = echoed.putArray("top_logprobs").addNull();
         for (int i = 1; i < ids.length; i++) {
             ObjectNode place = exact.addObject();
@@ -84,7 +84,7 @@ public final class TeacherServerStub implements AutoCloseable {
                 float logProb = known[from + all.count() + k];
                 if (k < best || id == ids[i]) { place.putObject("" + id).put("logprob", logProb).put("rank", k + 1); }
                 if (k < best) { texts.put("token_id:" + id, logProb); }
-                if (id == ids[i]) { own.add(logProb); }
+                if (id == ids[i]) { tokenLogProbs.add(logProb); }
             }
         }
         choice.remove(echoes ? "prompt_logprobs" : "logprobs");

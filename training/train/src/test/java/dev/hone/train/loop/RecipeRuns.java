@@ -94,9 +94,9 @@ public record RecipeRuns(Path folder, ByteArrayOutputStream told) {
     }
 
     public static JobSettings settings(String command, List<String> words) {
-        List<Class<? extends Record>> own = Methods.settings(Objectives.find(command).orElseThrow());
-        Config config = ConfigReader.of(JobSettings.types(own)).parse(words);
-        return JobSettings.of(config, own);
+        List<Class<? extends Record>> methodTypes = Methods.settings(Objectives.find(command).orElseThrow());
+        Config config = ConfigReader.of(JobSettings.types(methodTypes)).parse(words);
+        return JobSettings.of(config, methodTypes);
     }
 
     public RunSummary run(String command, String out, Path model, Path data, String... settings) {

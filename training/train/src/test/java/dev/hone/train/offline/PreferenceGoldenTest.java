@@ -167,14 +167,14 @@ class PreferenceGoldenTest {
     }
 
     private static List<Example> judged(Fixture batches, String prefix, Decoder reference) {
-        List<Encoded> own = rows(batches, prefix, "");
+        List<Encoded> encoded = rows(batches, prefix, "");
         int[] labels = batches.ints(prefix + "label");
         CompletionReader references = new CompletionReader(reference, 1);
         List<Example> others = references.withReference(
                 rows(batches, prefix, "KL_").stream().map(row -> answer(row, Map.of())).toList(),
                 new Microbatches(100));
-        List<Example> rows = references.withReference(IntStream.range(0, own.size())
-                .mapToObj(i -> answer(own.get(i), Map.of(Label.DESIRABLE, List.of((double) labels[i])))).toList(),
+        List<Example> rows = references.withReference(IntStream.range(0, encoded.size())
+                .mapToObj(i -> answer(encoded.get(i), Map.of(Label.DESIRABLE, List.of((double) labels[i])))).toList(),
                 new Microbatches(100));
         return IntStream.range(0, rows.size()).mapToObj(i -> rows.get(i).withMismatched(others.get(i))).toList();
     }

@@ -77,11 +77,11 @@ class SharedReferenceTest {
             ParameterPlan.of(policy, settings.learning());
             float[] expected = said(whole);
             try (Decoder reference = opening.reference(RecipeRuns.POLICY, policy)) {
-                List<Parameter> own = reference.parameters().stream()
+                List<Parameter> unshared = reference.parameters().stream()
                         .filter(parameter -> !reference.borrowed().contains(parameter)).toList();
-                assertThat(own).hasSize((int) policy.parameters().stream().filter(Parameter::trainable).count())
+                assertThat(unshared).hasSize((int) policy.parameters().stream().filter(Parameter::trainable).count())
                         .doesNotContainAnyElementsOf(policy.parameters());
-                assertThat(count(own.stream())).isEqualTo(policy.parameterCount())
+                assertThat(count(unshared.stream())).isEqualTo(policy.parameterCount())
                         .isLessThan(count(whole.parameters().stream()) / 2);
                 assertThat(reference.borrowed()).allMatch(policy.parameters()::contains);
                 policy.trainableParameters().forEach(parameter -> {

@@ -59,25 +59,28 @@ record GoldenRewards(List<RolloutGroup> groups, RewardScores scores) {
         List<Example> referred = new CompletionReader(models.reference, 1).withReference(rows, new Microbatches(1000));
         double[] prices = new double[groups.size() * SIZE];
         for (int i = 0; i < prices.length; i++) {
-            float[] own = rows.get(i / SIZE).packed().split(said.get(i / SIZE).column(Column.BEHAVIOUR)).get(i % SIZE);
+            float[] behaviour = rows.get(i / SIZE).packed().split(said.get(i / SIZE).column(Column.BEHAVIOUR))
+                    .get(i % SIZE);
             Example row = referred.get(i / SIZE);
             float[] reference = row.packed().split(row.column(Column.REFERENCE)).get(i % SIZE);
-            for (int t = 0; t < own.length; t++) { prices[i] += method.kl().beta() * (own[t] - reference[t]); }
+            for (int t = 0; t < behaviour.length; t++) {
+                prices[i] += method.kl().beta() * (behaviour[t] - reference[t]);
+            }
         }
         int[] places = places(step, table, prices, method);
         List<RewardInput> inputs = new ArrayList<>();
         List<List<Rollout>> rollouts = new ArrayList<>();
         for (int g = 0; g < groups.size(); g++) {
-            List<Rollout> own = new ArrayList<>();
+            List<Rollout> group = new ArrayList<>();
             for (int i = 0; i < SIZE; i++) {
                 float[] logProbs = rows.get(g).packed().split(said.get(g).column(Column.BEHAVIOUR)).get(i);
                 int answer = groups.get(g).get(i);
-                own.add(new Rollout(g, i, step.prompts()[answer], step.completions()[answer], logProbs,
+                group.add(new Rollout(g, i, step.prompts()[answer], step.completions()[answer], logProbs,
                         logProbs, List.of(), StopReason.LENGTH, Optional.of("")));
-                inputs.add(RewardInput.of(List.of(), own.getLast(),
+                inputs.add(RewardInput.of(List.of(), group.getLast(),
                         Map.of("place", String.valueOf(places[g * SIZE + i]))));
             }
-            rollouts.add(own);
+            rollouts.add(group);
         }
         RewardScores scores = rewards(table).score(inputs);
         List<RolloutGroup> judged = new ArrayList<>();

@@ -100,14 +100,17 @@ class RolloutLawsTest {
             int[] prompt = random.ints(3 + answers, 0, 500).toArray();
             List<int[]> completions = IntStream.range(0, answers)
                     .mapToObj(i -> random.ints(1 + random.nextInt(LIMIT), 0, 500).toArray()).toList();
-            List<Map<Column, float[]>> own = completions.stream().map(ids -> answer(random, ids.length, critic))
+            List<Map<Column, float[]>> answerColumns = completions.stream()
+                    .map(ids -> answer(random, ids.length, critic))
                     .toList();
-            if (answers == 1) { own.getFirst().replace(Column.ADVANTAGE, new float[completions.getFirst().length]); }
+            if (answers == 1) {
+                answerColumns.getFirst().replace(Column.ADVANTAGE, new float[completions.getFirst().length]);
+            }
             if (sharesPrompt) {
-                rows.add(row(prompt, completions, own));
+                rows.add(row(prompt, completions, answerColumns));
             } else {
                 for (int i = 0; i < answers; i++) {
-                    rows.add(row(prompt, completions.subList(i, i + 1), own.subList(i, i + 1)));
+                    rows.add(row(prompt, completions.subList(i, i + 1), answerColumns.subList(i, i + 1)));
                 }
             }
         }
@@ -313,8 +316,8 @@ class RolloutLawsTest {
             Tensor logProbs = states.indexSelect(0, rows.predictors()).matmul(table.transpose(0, 1)).mul(1 / COLD)
                     .logSoftmax(-1);
             Tensor expected = logProbs.exp().mul(logProbs).sum(-1, false).neg();
-            Tensor own = logProbs.gather(1, rows.targets().reshape(-1, 1)).reshape(-1);
-            expected.mul(byEntropy).sum().add(own.mul(byLogProbs).sum()).backward();
+            Tensor targetLogProbs = logProbs.gather(1, rows.targets().reshape(-1, 1)).reshape(-1);
+            expected.mul(byEntropy).sum().add(targetLogProbs.mul(byLogProbs).sum()).backward();
             assertThat(entropy.toFloats()).containsExactly(expected.detach().toFloats(), within(1e-4f));
             assertThat(tape.gradient(hidden).reshape(-1).toFloats())
                     .containsExactly(states.grad().reshape(-1).toFloats(), within(1e-5f));

@@ -197,9 +197,9 @@ class ShardsTest {
             whole.stateDict().tensors().values().forEach(each -> each.fill(3));
             StateDict state = whole.stateDict();
             List<Integer> read = RankThreads.run(2, ranks -> {
-                List<Parameter> own = parameters(DType.FLOAT32);
-                try (Optimizer part = settings.optimizer(new ParameterGroups(own, each -> 1, each -> true,
-                        OptimizerMemory.RESIDENT, Shards.of(ranks, own)))) {
+                List<Parameter> local = parameters(DType.FLOAT32);
+                try (Optimizer part = settings.optimizer(new ParameterGroups(local, each -> 1, each -> true,
+                        OptimizerMemory.RESIDENT, Shards.of(ranks, local)))) {
                     Map<String, Tensor> given = new HashMap<>(state.tensors());
                     given.keySet().removeIf(name -> !part.reads(name));
                     part.loadStateDict(StateDict.ofTensors(given));
@@ -207,7 +207,7 @@ class ShardsTest {
                             .forEach((name, tensor) -> assertThat(tensor.toDoubles()).as(name).containsOnly(3));
                     return part.stateDict().tensors().size();
                 } finally {
-                    own.forEach(Parameter::close);
+                    local.forEach(Parameter::close);
                 }
             });
             assertThat(read).doesNotContain(0);

@@ -210,7 +210,8 @@ class AdapterRunTest {
                 + " --learning_rate 1e-2 --normalise_scores true " + TARGETS);
         try (RewardModel model = Models.reward(summary.model(), DType.FLOAT32, Device.CPU)) {
             assertThat(model.normaliser()).isPresent();
-            assertThat(model.adapter().orElseThrow().parameters()).anyMatch(own -> own.name().endsWith("score.weight"));
+            assertThat(model.adapter().orElseThrow().parameters())
+                    .anyMatch(parameter -> parameter.name().endsWith("score.weight"));
         }
     }
 

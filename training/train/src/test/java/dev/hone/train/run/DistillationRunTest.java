@@ -186,8 +186,9 @@ class DistillationRunTest {
     private static synchronized Path foreignTeacher() {
         Path model = shared.resolve("teacher/model");
         if (!Files.exists(model)) {
-            RecipeRuns own = RecipeRuns.in(shared);
-            own.run("sft", "teacher", FOREIGN, own.data("gkd"), "--max_steps", "40", "--learning_rate", "1e-2",
+            RecipeRuns teacherRuns = RecipeRuns.in(shared);
+            teacherRuns.run("sft", "teacher", FOREIGN, teacherRuns.data("gkd"), "--max_steps", "40", "--learning_rate",
+                    "1e-2",
                     "--per_device_train_batch_size", "12");
         }
         return model;

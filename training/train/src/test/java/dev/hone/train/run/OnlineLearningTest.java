@@ -37,12 +37,12 @@ class OnlineLearningTest {
             "nlpo --num_iterations 2 --min_tokens_to_keep 1 --target_update_iterations 3"})
     void theRewardRises(String line) {
         OnlineRuns runs = OnlineRuns.in(folder);
-        Stream<String> own = Arrays.stream(line.split(" ")).skip(1);
+        Stream<String> flags = Arrays.stream(line.split(" ")).skip(1);
         int steps = line.contains("--num_mini_batches 2") ? 60 : 30; // at least 15 generations
         Stream<String> all = Stream.of("--max_steps", String.valueOf(steps), "--learning_rate", "1e-2",
                 "--lr_scheduler_type",
                 "constant", "--per_device_train_batch_size", "16", "--save_steps", "0");
-        RunSummary summary = runs.run(line.split(" ")[0], "run", Stream.concat(own, all).toArray(String[]::new));
+        RunSummary summary = runs.run(line.split(" ")[0], "run", Stream.concat(flags, all).toArray(String[]::new));
         double[] rewards = runs.history("run").curve("reward").ys();
         assertThat(mean(rewards, steps - 5, steps)).as("%s: %s", line, Arrays.toString(rewards))
                 .isGreaterThan(mean(rewards, 0, 3) + 0.15);

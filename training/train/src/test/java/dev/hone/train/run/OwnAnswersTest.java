@@ -145,10 +145,10 @@ class OwnAnswersTest {
         assertThat(rivals.get(true)).hasSize(8).isNotEqualTo(rivals.get(false));
         assertThat(rivals.get(false)).hasSize(8).noneMatch(row -> row.has("by"));
         for (int i = 0; i < 8; i++) {
-            JsonNode own = rivals.get(false).get(i);
+            JsonNode policyRow = rivals.get(false).get(i);
             JsonNode other = rivals.get(true).get(i);
-            assertThat(other.get("prompt")).isEqualTo(own.get("prompt"));
-            assertThat(other.get("reward").asDouble()).isEqualTo(own.get("rival_reward").asDouble());
+            assertThat(other.get("prompt")).isEqualTo(policyRow.get("prompt"));
+            assertThat(other.get("reward").asDouble()).isEqualTo(policyRow.get("rival_reward").asDouble());
         }
         RolloutPicks picks = RolloutPicks.read(folder.resolve("run/rollouts.jsonl")).orElseThrow();
         assertThat(picks.best().getFirst().reward().orElseThrow()).isEqualTo(rivals.get(false).stream()

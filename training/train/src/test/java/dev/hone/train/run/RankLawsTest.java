@@ -83,7 +83,7 @@ class RankLawsTest {
                 assertThat(RankStart.length(model.parameters())).isEqualTo(RankStart.length(whole.parameters()));
                 assertThat(matrices).noneMatch(Tensor::isPlain);
                 shards.spread(model.parameters(), List.of(model));
-                List<Tensor> own = matrices.stream().filter(Tensor::isPlain).toList();
+                List<Tensor> local = matrices.stream().filter(Tensor::isPlain).toList();
                 shards.meet();
                 for (int i = 0; i < whole.parameters().size(); i++) {
                     Tensor value = model.parameters().get(i).value();
@@ -92,7 +92,7 @@ class RankLawsTest {
                     value.reshard();
                 }
                 shards.meet();
-                return Stream.of(own, matrices).map(each -> each.stream().mapToLong(Tensor::count).sum()).toList();
+                return Stream.of(local, matrices).map(each -> each.stream().mapToLong(Tensor::count).sum()).toList();
             }
         });
         assertThat(here.getFirst().getFirst() + here.getLast().getFirst()).isEqualTo(here.getFirst().getLast());

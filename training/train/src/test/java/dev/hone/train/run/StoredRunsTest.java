@@ -80,8 +80,8 @@ class StoredRunsTest {
                 SafetensorsFile wanted = SafetensorsFile.open(expected)) {
             assertThat(found.names()).containsExactlyInAnyOrderElementsOf(wanted.names());
             for (String name : wanted.names()) {
-                float[] own = found.data(name).toArray(ValueLayout.JAVA_FLOAT_UNALIGNED);
-                assertThat(own).as(name).containsExactly(wanted.data(name).toArray(ValueLayout.JAVA_FLOAT_UNALIGNED),
+                float[] values = found.data(name).toArray(ValueLayout.JAVA_FLOAT_UNALIGNED);
+                assertThat(values).as(name).containsExactly(wanted.data(name).toArray(ValueLayout.JAVA_FLOAT_UNALIGNED),
                         within(1e-6f));
             }
         }

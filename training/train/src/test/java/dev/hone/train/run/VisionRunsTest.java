@@ -264,7 +264,8 @@ class VisionRunsTest {
                     try (Scope scope = Scope.open()) {
                         model.hidden(Tape.inference(), TokenBatch.of(Packer.batch(ImageTokens.runs(ids).stream()
                                 .map(run -> Arrays.copyOfRange(ids, run.start(), run.end()))
-                                .map(own -> new Encoded(own, new float[own.length])).toList()), model.vocabulary(),
+                                .map(sequence -> new Encoded(sequence, new float[sequence.length])).toList()),
+                                model.vocabulary(),
                                 Device.CPU));
                     }
                     if (done + 50 == count / 10 || done + 50 == count) { System.out.println(liveHeap()); }

@@ -102,8 +102,8 @@ final class QuoteDetector {
 
     /** The rows but empty ones, and but the last one if its quote may be closed after these lines. */
     private List<Cells> rows(Quotes quotes) {
-        return rows.computeIfAbsent(quotes, way -> {
-            CellReader reader = new CellReader(form.separator(), way, form.spaced());
+        return rows.computeIfAbsent(quotes, style -> {
+            CellReader reader = new CellReader(form.separator(), style, form.spaced());
             List<Cells> found = new ArrayList<>();
             for (Iterator<String> left = lines.iterator(); left.hasNext();) {
                 Cells row = reader.read(left.next(), () -> left.hasNext() ? left.next() : null);

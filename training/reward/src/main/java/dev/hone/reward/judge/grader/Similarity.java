@@ -57,16 +57,16 @@ enum Similarity {
     /** Google's BLEU for single sentences: the smaller of precision and recall of all 1- to 4-grams. */
     private static double gleu(List<String> text, List<String> reference) {
         int shared = 0;
-        int own = 0;
+        int candidates = 0;
         int others = 0;
         for (int order = 1; order <= ORDER; order++) {
             Map<List<String>, Integer> one = NGrams.count(text, order);
             Map<List<String>, Integer> other = NGrams.count(reference, order);
             shared += one.entrySet().stream().mapToInt(gram -> Math.min(gram.getValue(),
                     other.getOrDefault(gram.getKey(), 0))).sum();
-            own += one.values().stream().mapToInt(Integer::intValue).sum();
+            candidates += one.values().stream().mapToInt(Integer::intValue).sum();
             others += other.values().stream().mapToInt(Integer::intValue).sum();
         }
-        return Math.max(own, others) == 0 ? 0 : (double) shared / Math.max(own, others);
+        return Math.max(candidates, others) == 0 ? 0 : (double) shared / Math.max(candidates, others);
     }
 }

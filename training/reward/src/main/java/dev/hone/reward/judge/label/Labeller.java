@@ -43,16 +43,16 @@ public final class Labeller {
                         .flatMap(row -> Collections.nCopies(batch.get(row).answers().size(), row).stream()).toList());
         int at = 0;
         for (AnsweredRow row : batch) {
-            List<Score> own = scores.subList(at, at + row.answers().size());
+            List<Score> rowScores = scores.subList(at, at + row.answers().size());
             at += row.answers().size();
-            Optional<Score> unusable = own.stream().filter(score -> !score.usable()).findFirst();
+            Optional<Score> unusable = rowScores.stream().filter(score -> !score.usable()).findFirst();
             if (unusable.isPresent()) {
                 left.merge(unusable.get() instanceof Score.Unusable(String reason) ? reason : "", 1, Integer::sum);
                 continue;
             }
             scored = true;
-            compare(row, own);
-            Map<String, Object> labelled = labelled(row, own.stream().map(Score::total).toList());
+            compare(row, rowScores);
+            Map<String, Object> labelled = labelled(row, rowScores.stream().map(Score::total).toList());
             if (labelled.isEmpty()) {
                 left.merge("the judge found a tie", 1, Integer::sum);
             } else {

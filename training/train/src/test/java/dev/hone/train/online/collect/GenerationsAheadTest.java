@@ -14,10 +14,10 @@ class GenerationsAheadTest {
     /** Returns the weights from the start of a generation. */
     private final class Sampler implements GenerationsAhead.Place<String> {
         @Override public Callable<Supplier<String>> start(long generation, long version) {
-            int own = weights.get();
+            int seenVersion = weights.get();
             return () -> {
                 if (generation == 6) { throw new IllegalArgumentException("six"); }
-                return () -> generation + " by " + own;
+                return () -> generation + " by " + seenVersion;
             };
         }
     }
