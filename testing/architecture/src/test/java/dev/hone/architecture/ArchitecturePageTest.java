@@ -1,0 +1,60 @@
+package dev.hone.architecture;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import module java.base;
+import com.tngtech.archunit.core.domain.Dependency;
+import com.tngtech.archunit.core.domain.JavaClass;
+import dev.hone.testkit.Clone;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** The code agrees with docs/architecture.md. */
+class ArchitecturePageTest {
+    private static final String PAGE = Project.read(Clone.path("docs/architecture.md"));
+
+    /** The rows of the table of packages: a module, and its packages from left to right. */
+    static Stream<List<String>> packageRows() {
+        return section("Modules").lines().filter(line -> line.startsWith("| `"))
+                .map(line -> Pattern.compile("[a-z.]+").matcher(line).results().map(MatchResult::group).toList());
+    }
+
+    @ParameterizedTest
+    @MethodSource("packageRows")
+    void aPackageUsesOnlyThoseToItsLeft(List<String> row) {
+        String root = "dev.hone." + row.getFirst();
+        List<String> packages = row.stream().skip(1).map(name -> name.equals("root") ? root : root + "." + name)
+                .toList();
+        List<JavaClass> classes = ArrowsTest.CLASSES.stream()
+                .filter(type -> (type.getPackageName() + ".").startsWith(root + "."))
+                .filter(type -> !type.getSimpleName().equals("package-info")).toList();
+        assertThat(classes.stream().map(JavaClass::getPackageName).distinct())
+                .containsExactlyInAnyOrderElementsOf(packages);
+        assertThat(classes.stream().flatMap(type -> type.getDirectDependenciesFromSelf().stream())
+                .filter(use -> packages.indexOf(use.getTargetClass().getPackageName()) > packages
+                        .indexOf(use.getOriginClass().getPackageName()))
+                .map(Dependency::getDescription)).isEmpty();
+    }
+
+    /** The path begins at the batch source and at the step, which the trainer calls in turn. */
+    @Test
+    void atMostTenClassesLeadFromAPromptToTheGradient() {
+        List<String> names = Pattern.compile("`([A-Z]\\w+)`").matcher(section("From a prompt to the gradient"))
+                .results().map(name -> name.group(1)).distinct().toList();
+        assertThat(names).hasSizeBetween(2, 10);
+        Set<String> reached = new HashSet<>(Set.of("RolloutBatches", "SequenceStep"));
+        for (String name : names) {
+            List<JavaClass> types = ArrowsTest.CLASSES.stream().filter(type -> type.getSimpleName().equals(name))
+                    .toList();
+            assertThat(types.stream().flatMap(type -> Stream.concat(Stream.of(type),
+                    type.getRawInterfaces().stream().filter(each -> each.getName().startsWith("dev.hone."))))
+                    .map(JavaClass::getSimpleName)).as("an earlier class uses %s or its interface", name)
+                    .anyMatch(reached::contains);
+            types.stream().flatMap(type -> type.getDirectDependenciesFromSelf().stream())
+                    .forEach(use -> reached.add(use.getTargetClass().getSimpleName()));
+        }
+    }
+
+    private static String section(String title) { return PAGE.split("\n## " + title + "\n")[1].split("\n## ")[0]; }
+}
