@@ -22,6 +22,8 @@ import dev.hone.model.hub.ParameterCount;
 import dev.hone.model.layer.Quantisation;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
+import dev.hone.tensor.Scope;
+import dev.hone.tensor.Tensors;
 import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.collective.Collective;
 import dev.hone.tensor.collective.RankThreads;
@@ -30,6 +32,9 @@ import dev.hone.testkit.Golden;
 import dev.hone.train.memory.Forecast.Part;
 import dev.hone.train.optim.GradientSum;
 import dev.hone.train.optim.LearningSettings;
+import dev.hone.train.optim.Optimizer;
+import dev.hone.train.optim.OptimizerKind;
+import dev.hone.train.optim.ParameterGroups;
 import dev.hone.train.optim.ParameterPlan;
 import dev.hone.train.optim.Shards;
 import dev.hone.train.settings.ForecastSettings;
@@ -37,6 +42,7 @@ import dev.hone.train.settings.TrainingSettings;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a forecast is made of; how near it comes is measured by {@code ForecastStudy} in bench. */
@@ -93,6 +99,21 @@ class ForecastTest {
         Forecast full = Forecast.of(settings("gkd"), SPEED, path -> awq);
         assertThat(part(full, "policy: weights")).isEqualTo(dense);
         assertThat(part(full, "teacher: weights")).isCloseTo(dense - saved, within(1e-6));
+    }
+
+    /** Only the moments and the master copy grow with a matrix. The rest, such as Adafactor's rows, is rounded up. */
+    @ParameterizedTest
+    @EnumSource(OptimizerKind.class)
+    void theStateOfEachOptimizerIsAsForecast(OptimizerKind kind) {
+        LearningSettings learning = ConfigReader.record(LearningSettings.class,
+                Map.of("optim", kind.names().getFirst()));
+        for (DType dtype : List.of(DType.FLOAT32, DType.BFLOAT16)) {
+            try (Parameter matrix = new Parameter("matrix", Scope.owned(() -> Tensors.zeros(dtype, 256, 256)));
+                    Optimizer optimizer = learning.optimizer(ParameterGroups.of(List.of(matrix)))) {
+                assertThat(optimizer.bytes() / (256.0 * 256)).as("%s", dtype)
+                        .isCloseTo(Forecast.stateBytes(kind, dtype.bytes()), within(0.11));
+            }
+        }
     }
 
     private static double part(Forecast forecast, String name) { return part(forecast.peak().parts(), name); }
