@@ -22,7 +22,6 @@ import tools.jackson.databind.node.ObjectNode;
 public final class GgufTokenizer {
     private static final JsonMapper JSON = new JsonMapper();
     private static final String KEYS = "tokenizer.ggml.";
-    private static final String SPACE = "\u2581";
     private static final Pattern BYTE = Pattern.compile("<0x[0-9A-F]{2}>");
     /** Special tokens by their key in {@code tokenizer_config.json}, with their GGUF names. */
     private static final Map<String, String> ROLES = Map.of("bos_token", "bos", "eos_token", "eos", "unk_token",

@@ -107,8 +107,6 @@ final class RunCurves {
 
     private Column column(String name) { return columns.computeIfAbsent(name, _ -> new Column()); }
 
-    synchronized long step() { return step; }
-
     /** The curve of a metric; empty if the run does not report it. */
     synchronized Curve curve(String name) {
         return Optional.ofNullable(columns.get(name)).map(Column::curve)

@@ -69,9 +69,6 @@ public final class PrefixTree {
         return new Node(sequence, parent, shared);
     }
 
-    /** The number of tokens that a model computes. */
-    public int tokens() { return tokens; }
-
     /** The number of added tokens that need no computation. */
     public int saved() { return saved; }
 

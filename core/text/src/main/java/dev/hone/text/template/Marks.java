@@ -9,7 +9,6 @@ import module java.base;
 final class Marks {
     /** A tag such as {@code <tool_call>} or {@code [ARGS]}. */
     static final String TAG = "<[^<>\\n]+>|\\[/?[A-Z_]+]";
-    static final Marks NONE = of("");
     private static final String ANY = "\\E[\\p{L}\\p{N}_.:/-]*+\\Q";
 
     private final List<String> tokens;
