@@ -23,7 +23,7 @@ import java.lang.management.ManagementFactory;
  * 49,152.
  */
 public final class KernelBench {
-    private static final Map<String, List<String>> WAYS = ways();
+    private static final Map<String, List<String>> VARIANTS = variants();
     private static final int ROWS = 2048;
     private static final int WIDTH = 576;
     private static final int HEADS = 9;
@@ -37,7 +37,7 @@ public final class KernelBench {
 
     private KernelBench(DType dtype) { this.dtype = dtype; }
 
-    private static Map<String, List<String>> ways() {
+    private static Map<String, List<String>> variants() {
         Map<String, List<String>> variants = new LinkedHashMap<>();
         variants.put("libtorch", List.of());
         for (int bits : new int[]{128, 256, 512}) {
@@ -56,14 +56,14 @@ public final class KernelBench {
         }
         Map<String, Map<String, List<Double>>> all = new LinkedHashMap<>();
         for (int round = 0; round < Integer.parseInt(args[0]); round++) {
-            for (Map.Entry<String, List<String>> variant : WAYS.entrySet()) {
+            for (Map.Entry<String, List<String>> variant : VARIANTS.entrySet()) {
                 measured(variant.getValue(), name).forEach((kernel, time) -> all
                         .computeIfAbsent(kernel, none -> new LinkedHashMap<>())
                         .computeIfAbsent(variant.getKey(), none -> new ArrayList<>()).add(time));
             }
         }
-        System.out.println("| " + name + ", ms | " + String.join(" | ", WAYS.keySet()) + " |");
-        System.out.println("|---|" + "---:|".repeat(WAYS.size()));
+        System.out.println("| " + name + ", ms | " + String.join(" | ", VARIANTS.keySet()) + " |");
+        System.out.println("|---|" + "---:|".repeat(VARIANTS.size()));
         all.forEach((kernel, times) -> System.out.println("| " + kernel + " | " + String.join(" | ", times.values()
                 .stream().map(each -> String.format(Locale.ROOT, "%.2f", median(each))).toList()) + " |"));
     }

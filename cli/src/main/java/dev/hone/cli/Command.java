@@ -51,7 +51,7 @@ public abstract class Command {
     }
 
     /** The arguments of this command; others belong to a nested command. */
-    public List<String> own(List<String> words) { return words; }
+    public List<String> arguments(List<String> words) { return words; }
 
     /**
      * The command that runs: this one, or the command that it selects.

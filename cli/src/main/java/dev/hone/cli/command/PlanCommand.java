@@ -21,7 +21,7 @@ public final class PlanCommand extends Command {
     public PlanCommand() { super("plan", List.of(ForecastSettings.class)); }
 
     /** {@code --devices 8…1024} is {@code --devices 8 --max_devices 1024}. */
-    @Override public List<String> own(List<String> words) {
+    @Override public List<String> arguments(List<String> words) {
         List<String> kept = new ArrayList<>();
         for (String word : words) {
             Matcher range = RANGE.matcher(word.replaceFirst("^--devices=", ""));

@@ -34,7 +34,7 @@ public final class LaunchCommand extends Command {
     }
 
     /** The flags before the first other word. */
-    @Override public List<String> own(List<String> words) {
+    @Override public List<String> arguments(List<String> words) {
         int end = 0;
         while (end < words.size() && words.get(end).startsWith("--")) { end += words.get(end).contains("=") ? 1 : 2; }
         return words.subList(0, Math.min(end, words.size()));
@@ -44,7 +44,7 @@ public final class LaunchCommand extends Command {
         Settings settings = call.get(Settings.class);
         RankProcess.requireTransport(settings.devices());
         List<String> rest = call.words().subList(1, call.words().size());
-        List<String> method = named(rest.subList(own(rest).size(), rest.size()), call.commands(), terminal);
+        List<String> method = named(rest.subList(arguments(rest).size(), rest.size()), call.commands(), terminal);
         Config config = config(method, call.commands());
         Path out = config.get(RunSettings.class).out();
         List<String> gpus = RankProcesses.gpus(settings.devices(),

@@ -127,7 +127,8 @@ public final class Main {
                 if (!rest.contains("--help") && !rest.contains("-h")) {
                     Command.Invocation invocation = named.resolve(rest, commands, terminal::note);
                     Command command = invocation.command();
-                    Config config = command.reader().parse(command.own(invocation.arguments()), command.bare(rest));
+                    Config config = command.reader().parse(command.arguments(invocation.arguments()),
+                            command.bare(rest));
                     config.notes().forEach(terminal::note);
                     ReadFiles.requireApart(config.toMap());
                     if (command instanceof StageCommand stage) { stage.require(config); }

@@ -47,7 +47,8 @@ public final class PipelineCommand extends Command {
 
     @Override public List<String> bare(List<String> words) { return List.of("file"); }
 
-    @Override public List<String> own(List<String> words) { return Overrides.select(words, reader(), true); }
+    @Override
+    public List<String> arguments(List<String> words) { return Overrides.select(words, reader(), true); }
 
     /** @param words the arguments of this command, with the flags for the stages */
     PipelinePlan plan(Settings settings, List<String> words, Commands commands) {

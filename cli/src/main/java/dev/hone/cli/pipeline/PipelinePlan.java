@@ -182,7 +182,7 @@ final class PipelinePlan {
         private final String name;
         private final StageCommand command;
         private final ConfigReader reader;
-        private final List<Problem> own = new ArrayList<>();
+        private final List<Problem> stageProblems = new ArrayList<>();
         private final Set<String> uses = new LinkedHashSet<>();
         /** Models and data that will exist when the stage runs. */
         private final Set<Path> there = new HashSet<>();
@@ -196,7 +196,7 @@ final class PipelinePlan {
             this.shared = overrides.shared(common, reader);
             Section given = overrides.stage(name, written, reader);
             PipelineStage.DECIDED.stream().filter(given.keys()::contains)
-                    .forEach(key -> own.add(given.problem(key, "nothing", "The pipeline sets this value.")));
+                    .forEach(key -> stageProblems.add(given.problem(key, "nothing", "The pipeline sets this value.")));
             this.section = given.without("command", "name", "out", "resume", "overwrite");
         }
 
@@ -214,10 +214,11 @@ final class PipelinePlan {
             made.put(name, new Made(command.makes(), folder.resolve("model"), config
                     .filter(settings -> command.makes() == Makes.POLICY)
                     .map(settings -> settings.get(ModelSettings.class).model())));
-            own.forEach(problem -> problems.add(new Problem(STAGE + name + ": " + problem.key(), problem.found(),
-                    problem.expected(), overrides.place(name, problem.key())
-                            .orElse(problem.where().isEmpty() ? section.place() : problem.where()),
-                    problem.advice())));
+            stageProblems
+                    .forEach(problem -> problems.add(new Problem(STAGE + name + ": " + problem.key(), problem.found(),
+                            problem.expected(), overrides.place(name, problem.key())
+                                    .orElse(problem.where().isEmpty() ? section.place() : problem.where()),
+                            problem.advice())));
         }
 
         /** Only training commands run on several devices. */
@@ -225,7 +226,7 @@ final class PipelinePlan {
             Section in = section.keys().contains(PipelineStage.DEVICES) ? section : shared;
             String count = in.text(PipelineStage.DEVICES).orElse("1");
             if (!count.matches("[1-9]\\d{0,3}")) {
-                own.add(in.problem(PipelineStage.DEVICES, "a whole number of at least 1", ""));
+                stageProblems.add(in.problem(PipelineStage.DEVICES, "a whole number of at least 1", ""));
             } else if (command.settings().contains(RunSettings.class)) { devices.put(name, Integer.parseInt(count)); }
             section = section.without(PipelineStage.DEVICES);
         }
@@ -234,10 +235,10 @@ final class PipelinePlan {
             try {
                 Config config = reader.bind(section, shared);
                 command.require(config);
-                own.addAll(ReadFiles.writtenOver(config.toMap()));
+                stageProblems.addAll(ReadFiles.writtenOver(config.toMap()));
                 return Optional.of(config);
             } catch (ConfigException refused) {
-                own.addAll(refused.problems());
+                stageProblems.addAll(refused.problems());
                 return Optional.empty();
             }
         }
@@ -271,7 +272,7 @@ final class PipelinePlan {
                 use(key, stage);
                 return;
             }
-            own.add(section.problem(key, previous
+            stageProblems.add(section.problem(key, previous
                     ? "a folder, because no earlier stage creates a "
                             + (wanted == Makes.POLICY ? "policy" : "reward model")
                     : "an earlier stage with a model: " + String.join(", ", makers),
@@ -291,7 +292,7 @@ final class PipelinePlan {
             String stage = reference.substring(STAGE.length()).strip();
             List<String> makers = makers(each -> each.makes() == Makes.DATA);
             if (!makers.contains(stage)) {
-                own.add(section.problem(key, "files, or an earlier stage that writes data"
+                stageProblems.add(section.problem(key, "files, or an earlier stage that writes data"
                         + (makers.isEmpty() ? "" : ": " + String.join(", ", makers)),
                         "Only the command generate writes data."));
             }
@@ -315,11 +316,12 @@ final class PipelinePlan {
                     .filter(text -> !PipelineStage.GLOB.matcher(text).find()
                             && !Files.exists(DataFiles.onDisk(Path.of(text)))
                             && !there.contains(Path.of(text)) && !Hub.isName(text))
-                    .forEach(text -> own.add(in.problem(key, "existing files", "There is no " + text + "."))));
+                    .forEach(
+                            text -> stageProblems.add(in.problem(key, "existing files", "There is no " + text + "."))));
             MODELS.forEach(key -> in.texts(key).stream().map(Path::of)
                     .filter(folder -> !there.contains(folder) && !Files.isDirectory(folder)
                             && !Hub.isName(folder.toString()))
-                    .forEach(folder -> own.add(in.problem(key,
+                    .forEach(folder -> stageProblems.add(in.problem(key,
                             "a model folder in Hugging Face format, previous, or stage NAME",
                             "There is no folder " + folder + "."))));
         }

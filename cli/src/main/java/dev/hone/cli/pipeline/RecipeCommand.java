@@ -41,7 +41,8 @@ public final class RecipeCommand extends Command {
 
     @Override public List<String> bare(List<String> words) { return List.of("name"); }
 
-    @Override public List<String> own(List<String> words) { return Overrides.select(words, reader(), true); }
+    @Override
+    public List<String> arguments(List<String> words) { return Overrides.select(words, reader(), true); }
 
     @Override public int run(Call call, Terminal terminal) {
         Settings settings = call.get(Settings.class);
@@ -64,7 +65,7 @@ public final class RecipeCommand extends Command {
 
         PipelineCommand command = new PipelineCommand();
         List<String> words = Stream.concat(Stream.of("--file=" + file), flags.stream()).toList();
-        PipelineCommand.Settings stages = command.reader().parse(command.own(words))
+        PipelineCommand.Settings stages = command.reader().parse(command.arguments(words))
                 .get(PipelineCommand.Settings.class);
         PipelinePlan plan = command.plan(stages, words, call.commands());
         if (settings.plan().isPresent()) { return plan(plan, settings.plan().get(), terminal); }

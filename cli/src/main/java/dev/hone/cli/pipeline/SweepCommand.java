@@ -40,7 +40,7 @@ public final class SweepCommand extends Command {
     public SweepCommand() { super("sweep", List.of(Settings.class)); }
 
     /** All arguments belong to the method as well; {@link SweepPlan} reads them. */
-    @Override public List<String> own(List<String> words) { return List.of(); }
+    @Override public List<String> arguments(List<String> words) { return List.of(); }
 
     @Override public int run(Call call, Terminal terminal) {
         SweepPlan plan = SweepPlan.read(call, terminal);

@@ -174,7 +174,7 @@ class DocCommandsTest {
         List<String> all = words(line);
         List<String> rest = all.subList(1, all.size());
         int before = switch (all.getFirst()) {
-            case "launch" -> 1 + Main.COMMANDS.require("launch").own(rest).size();
+            case "launch" -> 1 + Main.COMMANDS.require("launch").arguments(rest).size();
             case "sweep" -> 1;
             default -> 0;
         };
@@ -214,7 +214,9 @@ class DocCommandsTest {
         if (NOT_RUN.containsKey(command.manual().name()) || words.contains("--teacher_url") // where nobody answers
                 || line.contains("language=python")) { // which this machine may lack
             List<String> arguments = words.subList(1, words.size());
-            return reader.parse(command.own(arguments), command.bare(arguments)).toMap().isEmpty() ? "no settings" : "";
+            return reader.parse(command.arguments(arguments), command.bare(arguments)).toMap().isEmpty()
+                    ? "no settings"
+                    : "";
         }
         if (all.getFirst().equals("launch") && given.getFirst().equals("sft")) { // LaunchCommandTest starts its ranks
             ConfigReader.of(Main.COMMANDS.require("launch").settings()).parse(all.subList(1, before));

@@ -60,7 +60,7 @@ class MainTest {
         for (String example : command.manual().examples()) {
             List<String> words = words(example.replaceAll(" > .*", ""));
             assertThat(words.subList(0, 2)).containsExactly("hone", command.manual().name());
-            List<String> rest = command.own(words.subList(2, words.size()));
+            List<String> rest = command.arguments(words.subList(2, words.size()));
             Command runs = rest.contains("--url") ? command.meant(rest, Main.COMMANDS, note -> {}) : command;
             assertThat(ConfigReader.of(runs.settings()).parse(rest, runs.bare(rest))).isNotNull();
         }

@@ -144,7 +144,7 @@ public final class ConfigReader {
     }
 
     /** Translates values from the words of another tool. */
-    Dialect.Translation own(List<Raw> raws) { return dialect.interpret(raws, keys, Map.of()); }
+    Dialect.Translation translate(List<Raw> raws) { return dialect.interpret(raws, keys, Map.of()); }
 
     /** All mistakes in these keys, except missing keys. */
     List<Problem> mistakes(List<Raw> raws) {

@@ -105,7 +105,7 @@ public final class ForeignFile {
     public Converted convert(ConfigReader reader) {
         Keys keys = reader.described();
         Dialect.Translation translated = tool.dialect().translate(withDefaults(), keys);
-        Dialect.Translation translation = reader.own(translated.raws());
+        Dialect.Translation translation = reader.translate(translated.raws());
         List<Problem> missing = new ArrayList<>(translated.refused());
         missing.addAll(translation.refused());
         StringBuilder yaml = new StringBuilder();

@@ -22,7 +22,7 @@ import tools.jackson.databind.JsonNode;
 public final class RunStarter {
     private static final Pattern NAME = Pattern.compile("[\\p{L}\\p{N}_][\\p{L}\\p{N}_.+-]{0,99}");
     private static final String OUT = "out";
-    private static final Set<String> OWN = Set.of(OUT, "output_dir", "resume", "resume_from_checkpoint",
+    private static final Set<String> RESERVED = Set.of(OUT, "output_dir", "resume", "resume_from_checkpoint",
             "overwrite", "overwrite_output_dir");
     /** The form of a run that the board started, for resuming it. */
     static final String FORM = "run-form.json";
@@ -116,8 +116,8 @@ public final class RunStarter {
         List<String> words = new ArrayList<>();
         Fields settings = form.requiredObject("settings");
         for (String key : settings.names()) {
-            if (!reader.knows(key) || OWN.contains(key)) {
-                throw ApiException.badField(key, OWN.contains(key)
+            if (!reader.knows(key) || RESERVED.contains(key)) {
+                throw ApiException.badField(key, RESERVED.contains(key)
                         ? key + " is set by the board"
                         : "hone " + entry.name() + " has no setting " + key);
             }

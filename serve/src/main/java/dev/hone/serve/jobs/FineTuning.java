@@ -55,7 +55,7 @@ public final class FineTuning implements AutoCloseable {
         this.launcher = launcher;
         this.judges = judges;
         this.graders = judges.open(Optional.empty());
-        RunPlan.require(settings);
+        JobPlan.require(settings);
         this.settings = settings;
         this.folder = settings.jobs().toAbsolutePath().resolve("runs");
         this.files = files;
@@ -101,8 +101,8 @@ public final class FineTuning implements AutoCloseable {
             Path aside = folder.resolve(ASIDE + id);
             try {
                 AtomicFiles.createFolder(aside);
-                files.copy(training, aside.resolve(RunPlan.source(RunPlan.TRAINING)));
-                validation.ifPresent(file -> files.copy(file, aside.resolve(RunPlan.source(RunPlan.VALIDATION))));
+                files.copy(training, aside.resolve(JobPlan.source(JobPlan.TRAINING)));
+                validation.ifPresent(file -> files.copy(file, aside.resolve(JobPlan.source(JobPlan.VALIDATION))));
                 Job.write(aside, id, body, request, displayName(base), clock.instant().getEpochSecond());
                 AtomicFiles.rename(aside, folder.resolve(id));
             } catch (IOException | UncheckedIOException failure) {
@@ -167,13 +167,13 @@ public final class FineTuning implements AutoCloseable {
     private void prepare(Job job) {
         try {
             job.events().info("Validating training file: " + job.request().trainingFile());
-            TrainingFile training = convert(job, RunPlan.TRAINING, "training_file", job.request().trainingFile());
+            TrainingFile training = convert(job, JobPlan.TRAINING, "training_file", job.request().trainingFile());
             Optional<String> validation = job.request().validationFile();
-            if (validation.isPresent()) { convert(job, RunPlan.VALIDATION, "validation_file", validation.get()); }
-            Map<String, Double> numbers = RunPlan.hyperparameters(job.request(), training.rows());
+            if (validation.isPresent()) { convert(job, JobPlan.VALIDATION, "validation_file", validation.get()); }
+            Map<String, Double> numbers = JobPlan.hyperparameters(job.request(), training.rows());
             String named = base(job.request().model());
             String base = Optional.ofNullable(models().get(named)).map(Path::toString).orElse(named);
-            RunPlan.of(job.request(), settings, judges, job.folder(), base, numbers, training.completions())
+            JobPlan.of(job.request(), settings, judges, job.folder(), base, numbers, training.completions())
                     .write(job.folder());
             job.choose(numbers);
             if (job.become(Job.Status.QUEUED, Job.Status.VALIDATING_FILES)) {
@@ -202,7 +202,7 @@ public final class FineTuning implements AutoCloseable {
 
     private TrainingFile convert(Job job, String name, String field, String id) throws IOException {
         String label = files.find(id).map(StoredFile::filename).orElse("the file") + " (" + id + ")";
-        TrainingFile file = TrainingFile.convert(job.folder().resolve(RunPlan.source(name)), job.folder().resolve(name),
+        TrainingFile file = TrainingFile.convert(job.folder().resolve(JobPlan.source(name)), job.folder().resolve(name),
                 job.request().method());
         if (file.wrong() > 0) { throw new UnusableFileException(field, "invalid_" + field, file.summary(label)); }
         if (file.rows() == 0) { throw new UnusableFileException(field, "invalid_n_examples", label + " has no rows"); }
@@ -296,7 +296,7 @@ public final class FineTuning implements AutoCloseable {
 
     /** Removes local paths from a message of the run, and names its settings as clients know them. */
     private static String forClients(Job job, String message) {
-        return RunPlan.inClientTerms(job.request().method(),
+        return JobPlan.inClientTerms(job.request().method(),
                 message.replace(job.folder() + File.separator, "").replace(job.folder().toString(), job.id()));
     }
 

@@ -23,7 +23,8 @@ public record FineTuningSettings(
         @Setting(value = "false", doc = "Send result files as plain CSV. OpenAI sends them in Base64.")
         boolean plainResults) {
     /** Settings that only the request or the job's folder determines. */
-    private static final Set<String> OWN = Set.of("model", "data", "eval_data", "out", "resume", "overwrite", "seed",
+    private static final Set<String> RESERVED = Set.of("model", "data", "eval_data", "out", "resume", "overwrite",
+            "seed",
             "num_train_epochs", "reward", "save_strategy");
 
     public FineTuningSettings {
@@ -32,7 +33,7 @@ public record FineTuningSettings(
         Checks checks = new Checks();
         baseModels.forEach((name, model) -> checks.require(!name.isBlank() && !model.isBlank(), "base_models",
                 name + ": " + model, "a client-facing name and a model"));
-        jobSettings.keySet().stream().filter(OWN::contains).sorted().forEach(key -> checks.require(false,
+        jobSettings.keySet().stream().filter(RESERVED::contains).sorted().forEach(key -> checks.require(false,
                 "job_settings", key, "settings that a job does not set itself"));
         checks.done();
     }

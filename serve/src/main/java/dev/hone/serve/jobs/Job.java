@@ -97,7 +97,7 @@ final class Job {
 
     Path folder() { return folder; }
 
-    Path run() { return folder.resolve(RunPlan.RUN); }
+    Path run() { return folder.resolve(JobPlan.RUN); }
 
     JobRequest request() { return request; }
 

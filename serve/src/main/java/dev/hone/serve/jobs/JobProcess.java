@@ -74,7 +74,7 @@ public final class JobProcess {
     /** Starts or resumes the run in {@code run.json}. */
     static End run(Path folder, BooleanSupplier stop) {
         try {
-            return run(RunPlan.read(folder), folder, stop);
+            return run(JobPlan.read(folder), folder, stop);
         } catch (Throwable failure) { // also report an Error
             Throwable cause = failure;
             while (cause instanceof ExecutionException && cause.getCause() != null) { cause = cause.getCause(); }
@@ -90,7 +90,7 @@ public final class JobProcess {
         }
     }
 
-    private static End run(RunPlan plan, Path folder, BooleanSupplier stop) {
+    private static End run(JobPlan plan, Path folder, BooleanSupplier stop) {
         try (JudgeSettings.Opened judges = plan.judges().open(Optional.of(folder.resolve("judge-replies.jsonl")))) {
             TrainingJob.RunContext context = new TrainingJob.RunContext(
                     List.of("fine-tuning job", String.valueOf(folder.getFileName())), System.err, stop);

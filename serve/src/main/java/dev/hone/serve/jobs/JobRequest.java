@@ -32,7 +32,7 @@ record JobRequest(String model, String trainingFile, Optional<String> validation
 
     private static final Map<String, Range> ALL = Map.of("n_epochs", new Range(1, 50, true), "batch_size",
             new Range(1, 256, true), "learning_rate_multiplier", new Range(Double.MIN_VALUE, 1e6, false));
-    private static final Map<Method, Map<String, Range>> OWN = Map.of(Method.SUPERVISED, Map.of(), Method.DPO,
+    private static final Map<Method, Map<String, Range>> BY_METHOD = Map.of(Method.SUPERVISED, Map.of(), Method.DPO,
             Map.of("beta", new Range(Double.MIN_VALUE, 2, false)), Method.REINFORCEMENT,
             Map.of("compute_multiplier", new Range(0.00001, 10, false), "eval_interval", new Range(1, 1e9, true),
                     "eval_samples", new Range(1, 1e6, true)));
@@ -106,7 +106,7 @@ record JobRequest(String model, String trainingFile, Optional<String> validation
 
     private static Map<String, Double> numbers(Fields given, Method method) {
         Map<String, Range> ranges = new HashMap<>(ALL);
-        ranges.putAll(OWN.getOrDefault(method, Map.of()));
+        ranges.putAll(BY_METHOD.getOrDefault(method, Map.of()));
         Map<String, Double> numbers = new LinkedHashMap<>();
         ranges.forEach((key, range) -> {
             if (given.node(key).filter(value -> !value.asString("").equals("auto")).isEmpty()) { return; }

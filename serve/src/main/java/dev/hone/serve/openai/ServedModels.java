@@ -26,7 +26,7 @@ public final class ServedModels implements AutoCloseable {
     private final Set<LocalModel> opened = ConcurrentHashMap.newKeySet();
     private final Map<String, ScoringModel> scoring = new ConcurrentHashMap<>();
     /** The names from the start of the server, in their order. */
-    private final List<String> own = new CopyOnWriteArrayList<>();
+    private final List<String> initialNames = new CopyOnWriteArrayList<>();
     /** The time of the last request to each offered model. */
     private final Map<LocalModel, Instant> used = new ConcurrentHashMap<>();
 
@@ -83,18 +83,19 @@ public final class ServedModels implements AutoCloseable {
         model.addAdapterWeights(name, folder);
         Served served = new Served(name, model, Optional.of(name), folder, Instant.now().getEpochSecond());
         models.put(name, served);
-        own.add(name);
+        initialNames.add(name);
         return served;
     }
 
     synchronized void removeAdapter(String name) {
-        own.remove(name);
+        initialNames.remove(name);
         Objects.requireNonNull(models.remove(name)).model().removeAdapter(name);
     }
 
     private void reserve(String name) {
-        new Checks().require(!own.contains(name), "served_model_name", name, "a name that no other model has").done();
-        own.add(name);
+        new Checks().require(!initialNames.contains(name), "served_model_name", name, "a name that no other model has")
+                .done();
+        initialNames.add(name);
     }
 
     /** Whether an adapter would open this base with the values that it already has. */
@@ -130,8 +131,9 @@ public final class ServedModels implements AutoCloseable {
 
     /** The first model that writes text. */
     Served first() {
-        return require(names().stream().filter(name -> !scores(name)).findFirst().or(() -> own.stream().findFirst())
-                .orElse("for text"));
+        return require(
+                names().stream().filter(name -> !scores(name)).findFirst().or(() -> initialNames.stream().findFirst())
+                        .orElse("for text"));
     }
 
     /** Whether a model scores texts instead of writing them. */
@@ -139,7 +141,7 @@ public final class ServedModels implements AutoCloseable {
 
     /** A model that scores texts, with its name. A request without a name gets the only one. */
     Map.Entry<String, ScoringModel> scoring(Optional<String> name) {
-        List<String> all = own.stream().filter(this::scores).toList();
+        List<String> all = initialNames.stream().filter(this::scores).toList();
         String chosen = name.orElse(all.size() == 1 ? all.getFirst() : "");
         ScoringModel model = scoring.get(chosen);
         if (model != null) { return Map.entry(chosen, model); }
@@ -210,7 +212,7 @@ public final class ServedModels implements AutoCloseable {
 
     /** The names of all models. The server's own models come first, in their order. */
     public SequencedSet<String> names() {
-        SequencedSet<String> names = new LinkedHashSet<>(own);
+        SequencedSet<String> names = new LinkedHashSet<>(initialNames);
         names.addAll(new TreeSet<>(offered.models().keySet()));
         return names;
     }

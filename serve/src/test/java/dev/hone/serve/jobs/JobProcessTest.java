@@ -37,12 +37,12 @@ class JobProcessTest {
                         + "\":{\"hyperparameters\":{\"n_epochs\":2,"
                         + "\"batch_size\":2" + extraFields + "}}}}").getBytes(StandardCharsets.UTF_8)));
         Path uploaded = Files.write(folder.resolve("uploaded"), Collections.nCopies(4, ROWS.get(method)));
-        TrainingFile file = TrainingFile.convert(uploaded, folder.resolve(RunPlan.TRAINING), request.method());
-        TrainingFile.convert(uploaded, folder.resolve(RunPlan.VALIDATION), request.method());
+        TrainingFile file = TrainingFile.convert(uploaded, folder.resolve(JobPlan.TRAINING), request.method());
+        TrainingFile.convert(uploaded, folder.resolve(JobPlan.VALIDATION), request.method());
         FineTuningSettings settings = new FineTuningSettings(folder, Map.of(), 1, Map.of("chat_template", "chatml",
                 "max_length", "64", "dtype", "fp32", "tensorboard", "false", "max_completion_length", "4"), false);
-        RunPlan.of(request, settings, JudgeSettings.none(), folder, Golden.path("runs", "init").toString(),
-                RunPlan.hyperparameters(request, file.rows()), file.completions()).write(folder);
+        JobPlan.of(request, settings, JudgeSettings.none(), folder, Golden.path("runs", "init").toString(),
+                JobPlan.hyperparameters(request, file.rows()), file.completions()).write(folder);
     }
 
     @ParameterizedTest
@@ -99,7 +99,7 @@ class JobProcessTest {
 
     @Test
     void messagesNameTheFieldsOfRequests() {
-        assertThat(RunPlan.inClientTerms(Method.SUPERVISED, "raise num_train_epochs or --max_length for my_rows.jsonl"))
+        assertThat(JobPlan.inClientTerms(Method.SUPERVISED, "raise num_train_epochs or --max_length for my_rows.jsonl"))
                 .isEqualTo(
                         "raise n_epochs or max_length for my_rows.jsonl (Only the server's operator can set max_length,"
                                 + " in job_settings.)");

@@ -116,7 +116,7 @@ public final class Adapter implements ModuleTree.ActiveAdapter {
             List<AdapterPart> parts) {
         for (ModuleWeight table : tables(modules)) {
             String module = AdapterBuilder.prefix(spec) + table.modules().getFirst();
-            for (String ending : BASE_TABLE) { tensors.skip(module + ending, table.own().value()); }
+            for (String ending : BASE_TABLE) { tensors.skip(module + ending, table.parameter().value()); }
         }
         for (AdapterPart.Stored stored : parts.stream().flatMap(AdapterPart::stored).toList()) {
             Tensor value = stored.value().apply(Parameter::value);
@@ -143,7 +143,7 @@ public final class Adapter implements ModuleTree.ActiveAdapter {
         try (StoredTensors stored = matcher.layout().open(folder, List.of()); Scope scope = Scope.open()) {
             for (ModuleWeight table : tables(model.modules())) {
                 String module = table.modules().getFirst();
-                Tensor value = table.own().value();
+                Tensor value = table.parameter().value();
                 // the plain name of a table that trains in full holds the trained copy
                 for (String ending : matcher.saves(module) ? List.of(REPLACED_TABLE) : BASE_TABLE) {
                     String name = AdapterBuilder.prefix(spec) + module + ending;
@@ -276,13 +276,13 @@ public final class Adapter implements ModuleTree.ActiveAdapter {
         if (modules.tied().isEmpty()) { return Optional.empty(); }
         ModuleWeight head = modules.tied().get().held();
         boolean separates = false;
-        Supplier<Tensor> values = () -> weights.apply(head.own());
+        Supplier<Tensor> values = () -> weights.apply(head.parameter());
         for (AdapterPart.Change part : changes().toList().reversed()) { // the first change of the head counts
-            separates |= !part.ofBoth() && part.held().parameters().anyMatch(held -> held == head.own());
+            separates |= !part.ofBoth() && part.held().parameters().anyMatch(held -> held == head.parameter());
             if (part.held() == head) { values = () -> part.merged(weights); }
         }
         return separates
-                ? Optional.of(HubFolder.entry(head.names().getFirst(), dtype, head.own().value().shape(), values))
+                ? Optional.of(HubFolder.entry(head.names().getFirst(), dtype, head.parameter().value().shape(), values))
                 : Optional.empty();
     }
 

@@ -104,7 +104,7 @@ final class AdapterBuilder {
                     + " expected projections only. Leave the embedding out of target_modules, or train it fully"
                     + " (modules_to_save)");
         }
-        Tensor table = embedding.held().own().value();
+        Tensor table = embedding.held().parameter().value();
         int rank = rank(spec, module, Math.max(table.size(0), table.size(1)));
         parts.add(new LoraEmbedding(embedding,
                 make(prefix + module + ".lora_embedding_A", Start.constant(0), rank, table.size(0)),
@@ -119,7 +119,7 @@ final class AdapterBuilder {
             Embedding table = tables.get(i);
             String module = table.held().modules().getFirst();
             addTokens(table.held(), Optional.of(table),
-                    tied.filter(head -> head.held().own() == table.held().own()),
+                    tied.filter(head -> head.held().parameter() == table.held().parameter()),
                     tokens.of(module, matcher.layout().path(module), i == 0));
         }
         model.modules().output().filter(head -> tied.isEmpty() && model instanceof Decoder).ifPresent(
@@ -130,7 +130,7 @@ final class AdapterBuilder {
     private void addTokens(ModuleWeight held, Optional<Embedding> input, Optional<Linear> output, int[] ids) {
         if (ids.length == 0) { return; }
         String module = held.modules().getFirst();
-        Tensor table = held.own().value();
+        Tensor table = held.parameter().value();
         if (matcher.saves(module) || matcher.targets(module)) {
             throw new ModelException(
                     "trainable_token_indices cannot be combined with target_modules or modules_to_save for " + module
@@ -155,15 +155,16 @@ final class AdapterBuilder {
     private List<ModuleWeight> addShared() {
         Optional<ModuleWeight> head = model.modules().tied().map(Linear::held);
         Optional<ModuleWeight> table = model.modules().embeddings().stream().map(Embedding::held)
-                .filter(each -> head.filter(headWeight -> headWeight.own() == each.own()).isPresent()).findFirst();
+                .filter(each -> head.filter(headWeight -> headWeight.parameter() == each.parameter()).isPresent())
+                .findFirst();
         if (table.isEmpty() || Stream.of(table.get(), head.orElseThrow())
                 .noneMatch(held -> matcher.saves(held.modules().getFirst()))) {
             return List.of();
         }
         ModuleWeight held = table.get();
-        Part part = new Part(prefix + held.names().getFirst(), held.own().value().shape());
+        Part part = new Part(prefix + held.names().getFirst(), held.parameter().value().shape());
         parts.add(new AdapterPart.SharedCopy(held, head.get(), prefix + head.get().names().getFirst(), seed.isPresent()
-                ? ParameterSource.assemble(List.of(part), Scope.tidy(() -> held.own().value().here().copy()))
+                ? ParameterSource.assemble(List.of(part), Scope.tidy(() -> held.parameter().value().here().copy()))
                 : make(model.dtype(), List.of(part), Start.constant(0))));
         return List.of(held, head.get());
     }

@@ -19,7 +19,7 @@ import dev.hone.tensor.autograd.Tape;
 record LoraEmbedding(Embedding embedding, Parameter a, Parameter b,
         double scale) implements AdapterPart.Change, Embedding.Adapter {
     @Override public Tensor rows(Tape tape, Tensor ids) {
-        Tensor rows = embedding.held().own().value().indexSelect(0, ids);
+        Tensor rows = embedding.held().parameter().value().indexSelect(0, ids);
         Tensor inner = a.value().indexSelect(1, ids).t().mul(scale); // [T, r]
         rows.addMatmulInPlace(inner, b.value().t());
         return tape.record(rows, gradient -> {
@@ -41,6 +41,6 @@ record LoraEmbedding(Embedding embedding, Parameter a, Parameter b,
 
     @Override public Tensor merged(Function<Parameter, Tensor> weights) {
         Function<Parameter, Tensor> wide = LoraFactors.wide(weights);
-        return wide.apply(embedding.held().own()).add(wide.apply(b).matmul(wide.apply(a)).t().mul(scale)); // [V, D]
+        return wide.apply(embedding.held().parameter()).add(wide.apply(b).matmul(wide.apply(a)).t().mul(scale)); // [V, D]
     }
 }

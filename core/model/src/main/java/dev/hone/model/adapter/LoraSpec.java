@@ -176,17 +176,17 @@ public record LoraSpec(Targets targets, Ranks ranks, double dropout, boolean dor
 
         /** Whether a pattern gives the module its own rank or alpha. */
         boolean names(String module) {
-            return own(rankPattern, module).isPresent() || own(alphaPattern, module).isPresent();
+            return matching(rankPattern, module).isPresent() || matching(alphaPattern, module).isPresent();
         }
 
-        int rank(String module) { return own(rankPattern, module).orElse(r); }
+        int rank(String module) { return matching(rankPattern, module).orElse(r); }
 
         double scale(String module) {
-            return own(alphaPattern, module).orElse(alpha) / (rslora ? Math.sqrt(rank(module)) : rank(module));
+            return matching(alphaPattern, module).orElse(alpha) / (rslora ? Math.sqrt(rank(module)) : rank(module));
         }
 
         /** The value whose pattern matches the full name or the part after one of its dots. */
-        private static <V> Optional<V> own(Map<String, V> byPattern, String module) {
+        private static <V> Optional<V> matching(Map<String, V> byPattern, String module) {
             return byPattern.entrySet().stream()
                     .filter(entry -> new Pattern("(.*\\.)?(" + entry.getKey() + ")").fits(module))
                     .map(Map.Entry::getValue).findFirst();

@@ -37,7 +37,7 @@ public final class NewTokens {
         Embedding words = model.modules().embeddings().getFirst();
         BitSet seen = new BitSet(); // a Set<Integer> would box every token of the data
         used.filter(id -> !ImageTokens.isImage(id)).forEach(seen::set);
-        List<Integer> untrained = untrained(words.held().own().value(), seen.stream().toArray());
+        List<Integer> untrained = untrained(words.held().parameter().value(), seen.stream().toArray());
         if (untrained.isEmpty() || !spec.tokens().equals(LoraSpec.Tokens.NONE)) { return spec; }
         TargetMatcher matcher = TargetMatcher.of(spec, model);
         Predicate<ModuleWeight> free = table -> !matcher.saves(table.modules().getFirst())

@@ -34,14 +34,14 @@ record TokenRows(ModuleWeight held, Optional<Embedding> input, Optional<Linear> 
     @Override public boolean ofBoth() { return input.isPresent() && output.isPresent(); }
 
     @Override public Tensor merged(Function<Parameter, Tensor> weights) {
-        Tensor whole = LoraFactors.wide(weights.apply(held.own())).copy();
+        Tensor whole = LoraFactors.wide(weights.apply(held.parameter())).copy();
         whole.indexCopyInPlace(0, TokenBatch.index(ids, Device.CPU),
                 LoraFactors.wide(weights.apply(rows)).to(whole.dtype()));
         return whole;
     }
 
     private Tensor embedded(Tape tape, Tensor tokens) {
-        Tensor plain = Ops.embedding(tape, held.own(), tokens);
+        Tensor plain = Ops.embedding(tape, held.parameter(), tokens);
         long[] all = tokens.toLongs();
         int[] slots = LongStream.of(all).mapToInt(this::slot).toArray();
         int[] places = IntStream.range(0, slots.length).filter(i -> slots[i] >= 0).toArray();
@@ -85,7 +85,7 @@ record TokenRows(ModuleWeight held, Optional<Embedding> input, Optional<Linear> 
             if (rows.trainable()) { rows.accumulate(byOwn.t().matmul(x)); }
             if (!wanted) { return Optional.empty(); }
             Tensor byX = head.linear.inputGradient(gradient);
-            Tensor replaced = Linear.as(head.tokens.held.own(), gradient.dtype()).indexSelect(0, index);
+            Tensor replaced = Linear.as(head.tokens.held.parameter(), gradient.dtype()).indexSelect(0, index);
             byX.addMatmulInPlace(byOwn, Linear.as(rows, gradient.dtype()).sub(replaced));
             return Optional.of(byX);
         }

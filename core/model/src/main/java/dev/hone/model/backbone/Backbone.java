@@ -204,7 +204,7 @@ public abstract sealed class Backbone implements AutoCloseable permits Decoder, 
 
     /** All dense parameters in the order of the forward pass, each once. */
     public List<Parameter> parameters() {
-        return Stream.of(tables().map(table -> table.held().own()),
+        return Stream.of(tables().map(table -> table.held().parameter()),
                 inputNorms().flatMap(NormLayer::parameters),
                 layerInputs.stream().flatMap(inputs -> inputs.projection().parameters()),
                 inOrder(stack().stream().flatMap(Layer::parameters), finalParameters()))

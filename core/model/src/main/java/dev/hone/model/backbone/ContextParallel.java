@@ -23,8 +23,8 @@ record ContextParallel(Collective ranks, int tokens) {
 
     private boolean alone() { return ranks.size() == 1; }
 
-    /** This rank's tokens, [T, D] → [own T, D]. */
-    Tensor own(Tape tape, Tensor all) {
+    /** This rank's tokens, [T, D] → [local T, D]. */
+    Tensor local(Tape tape, Tensor all) {
         if (alone()) { return all; }
         long from = first(ranks.rank());
         long count = tokens(ranks.rank());
@@ -35,7 +35,7 @@ record ContextParallel(Collective ranks, int tokens) {
         });
     }
 
-    /** Gathers all tokens on each rank, [own T, D] → [T, D]. Backward sums the partial gradients of all ranks. */
+    /** Gathers all tokens on each rank, [local T, D] → [T, D]. Backward sums the partial gradients of all ranks. */
     Tensor all(Tape tape, Tensor local) {
         if (alone()) { return local; }
         long width = local.size(1);
@@ -109,7 +109,7 @@ record ContextParallel(Collective ranks, int tokens) {
             return columns;
         }
 
-        /** [own T, all heads] → [T, own heads]. */
+        /** [local T, all heads] → [T, local heads]. */
         Tensor toHeads(Tensor rows) {
             return Scope.tidy(() -> {
                 long localTokens = tokens(ranks.rank());
@@ -122,7 +122,7 @@ record ContextParallel(Collective ranks, int tokens) {
             });
         }
 
-        /** [T, own heads] → [own T, all heads]. */
+        /** [T, local heads] → [local T, all heads]. */
         Tensor toTokens(Tensor heads) {
             return Scope.tidy(() -> {
                 long localTokens = tokens(ranks.rank());

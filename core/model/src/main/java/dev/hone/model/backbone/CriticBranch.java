@@ -40,7 +40,7 @@ final class CriticBranch extends Decoder {
                 policy.quantised().stream());
         return new ParameterSource() {
             @Override public Parameter make(List<Part> parts, Start start) {
-                return new ModuleWeight(weight(parts, start, false)).own();
+                return new ModuleWeight(weight(parts, start, false)).parameter();
             }
 
             @Override public WeightStorage weight(List<Part> parts, Start start, boolean inOut) {

@@ -201,7 +201,7 @@ public sealed class Decoder extends Backbone implements Model permits CriticBran
         options.routerLoss().ifPresent(loss -> loss.pass(rows, tape.isRecording(), context));
         // virtual rows and ranks number the rows differently, and the masks of dropout depend on their number
         boolean allRows = entry.wide.isPresent() || context.ranks().size() > 1 || tape.drops() && hasDropout();
-        Tensor entered = context.own(tape, entry.x());
+        Tensor entered = context.local(tape, entry.x());
         List<Tensor> all = new ArrayList<>(Collections.nCopies(branches.size(), entered));
         Tensor x = through(tape, entered, pass(tape, entry, context), allRows ? options.reading() : options, 0,
                 (input, layer) -> {
@@ -268,7 +268,7 @@ public sealed class Decoder extends Backbone implements Model permits CriticBran
         /** The batch, including virtual tokens. */
         TokenBatch rows() { return images.rows(); }
 
-        Tensor given(Tape tape, Tensor hidden) { return wide.map(all -> all.own(tape, hidden)).orElse(hidden); }
+        Tensor given(Tape tape, Tensor hidden) { return wide.map(all -> all.givenRows(tape, hidden)).orElse(hidden); }
     }
 
     LayerInput enter(Tape tape, TokenBatch rows, ForwardOptions.EmbeddingChange embedded) {

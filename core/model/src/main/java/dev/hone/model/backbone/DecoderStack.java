@@ -222,7 +222,7 @@ final class DecoderStack implements LayerStack {
         return pass(group -> groups.get(group).packed(tape, rows, keys.apply(group), prefix),
                 () -> new PackedHistory(rows.packed(), states, initialStates,
                         filled.map(all -> slots(all.cache(), all.first(), all.count())), device),
-                new Rows(rows.ids(), new ContextParallel(tape.context(), rows.tokens()).own(tape, rows.positions()),
+                new Rows(rows.ids(), new ContextParallel(tape.context(), rows.tokens()).local(tape, rows.positions()),
                         () -> SparseAttention.Span.of(rows.packed(), filled), filled.map(Filled::cache)));
     }
 

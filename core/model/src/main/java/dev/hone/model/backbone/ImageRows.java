@@ -125,7 +125,8 @@ final class ImageRows {
                 if (layer + 1 >= features.size()) { return x; }
                 Tensor zeros = Tensors.zeros(x.dtype(), x.device(), rows.tokens(), x.size(1));
                 return tape.add(x,
-                        context.own(tape, Ops.replaceRows(tape, zeros, index.orElseThrow(), features.get(layer + 1))));
+                        context.local(tape,
+                                Ops.replaceRows(tape, zeros, index.orElseThrow(), features.get(layer + 1))));
             }
         };
     }

@@ -109,7 +109,7 @@ record MixtureOfExperts(int layer, ModelSpec.Experts spec, Linear router, Option
         ContextParallel context = loss.context();
         Tensor all = context.all(tape, logits);
         loss.see(layer, all, all == logits ? chosen : Scope.tidy(() -> choice(all).topK(spec.chosen()).indices()));
-        return context.own(tape, loss.passing(tape, all));
+        return context.local(tape, loss.passing(tape, all));
     }
 
     /** The weighted sum of the routed experts. */
@@ -126,7 +126,7 @@ record MixtureOfExperts(int layer, ModelSpec.Experts spec, Linear router, Option
         if (spec.grouped().isEmpty()) { return logits; }
         ModelSpec.Grouped grouped = spec.grouped().get();
         long rows = logits.size(0);
-        Tensor scores = logits.to(DType.FLOAT32).sigmoid().add(correction.orElseThrow().own().value());
+        Tensor scores = logits.to(DType.FLOAT32).sigmoid().add(correction.orElseThrow().parameter().value());
         Tensor byGroup = scores.reshape(rows, grouped.groups(), -1).topK(2).values().sum(-1, false); // [T, G]
         Tensor best = byGroup.topK(grouped.chosen()).indices();
         Tensor taken = Tensors.zerosLike(byGroup);
@@ -195,7 +195,7 @@ record MixtureOfExperts(int layer, ModelSpec.Experts spec, Linear router, Option
                 given -> given.getFirst().mul(given.getLast().sigmoid()))).orElse(made);
     }
 
-    @Override public Stream<Parameter> others() { return correction.stream().map(ModuleWeight::own); }
+    @Override public Stream<Parameter> others() { return correction.stream().map(ModuleWeight::parameter); }
 
     @Override public Stream<Linear> routers() {
         return Stream.concat(Stream.of(router), shared.stream().flatMap(all -> all.gate.stream()));

@@ -48,5 +48,5 @@ public record VirtualRows(TokenBatch rows, Tensor sources, Tensor given, Tensor 
     }
 
     /** Selects the given rows, [T', D] → [T, D]. */
-    Tensor own(Tape tape, Tensor hidden) { return Ops.rows(tape, hidden, given); }
+    Tensor givenRows(Tape tape, Tensor hidden) { return Ops.rows(tape, hidden, given); }
 }

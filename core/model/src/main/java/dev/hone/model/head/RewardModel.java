@@ -73,7 +73,7 @@ public final class RewardModel implements Model {
 
     /** The parameters of the head and the role embeddings. */
     private Stream<Parameter> added() {
-        return Stream.concat(head.parameters(), roles.stream().map(table -> table.held().own()));
+        return Stream.concat(head.parameters(), roles.stream().map(table -> table.held().parameter()));
     }
 
     /**

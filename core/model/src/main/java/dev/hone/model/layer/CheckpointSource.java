@@ -386,7 +386,7 @@ public final class CheckpointSource implements ParameterSource, AutoCloseable {
                 .byNames(others.stream().filter(parameter -> !parameter.trainable()), codes.stream());
         return new ParameterSource() {
             @Override public Parameter make(List<Part> parts, Start start) {
-                return known(parts).map(ModuleWeight::new).map(ModuleWeight::own)
+                return known(parts).map(ModuleWeight::new).map(ModuleWeight::parameter)
                         .orElseGet(() -> CheckpointSource.this.make(parts, start));
             }
 

@@ -19,7 +19,7 @@ public final class ExpertTensors {
     private static final Pattern STACKED = Pattern.compile(
             "(.*\\.)(?:experts\\.(gate_up_proj|up_proj|down_proj)(_bias)?|(?<=moe\\.)(input|output)_linear\\.weight)");
     private static final Pattern GATE = Pattern.compile("(.*\\.experts\\.\\d+\\.)gate_proj(\\.weight|\\.bias)");
-    private static final Pattern OWN = Pattern
+    private static final Pattern PER_EXPERT = Pattern
             .compile("(.*\\.)experts\\.\\d+\\.(gate_up_proj|down_proj)\\.(weight|bias)");
 
     private ExpertTensors() {}
@@ -112,7 +112,7 @@ public final class ExpertTensors {
         List<SafetensorsEntry> all = new ArrayList<>();
         Map<String, List<SafetensorsEntry>> stacks = new LinkedHashMap<>();
         for (SafetensorsEntry entry : entries) {
-            Matcher perExpert = OWN.matcher(entry.name());
+            Matcher perExpert = PER_EXPERT.matcher(entry.name());
             if (perExpert.matches()) {
                 String name = perExpert.group(1) + layout.stacked(perExpert.group(2))
                         + (perExpert.group(3).equals("bias") ? "_bias" : "");

@@ -52,7 +52,8 @@ public final class ModuleTree {
     /** The language-model head, if it shares the embedding table. */
     public Optional<Linear> tied() {
         return output()
-                .filter(head -> body.embeddings.stream().anyMatch(table -> table.held().own() == head.held().own()));
+                .filter(head -> body.embeddings.stream()
+                        .anyMatch(table -> table.held().parameter() == head.held().parameter()));
     }
 
     /** Every weight of every module. */

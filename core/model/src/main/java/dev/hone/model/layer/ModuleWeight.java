@@ -26,7 +26,7 @@ public final class ModuleWeight {
     public WeightStorage weight() { return weight; }
 
     /** The model's own weight, for embeddings, norms, biases and heads, which are always dense. */
-    public Parameter own() {
+    public Parameter parameter() {
         if (weight instanceof WeightStorage.Dense(Parameter parameter)) { return parameter; }
         throw new IllegalStateException(names + " is quantised, so it is not a parameter");
     }
@@ -48,7 +48,7 @@ public final class ModuleWeight {
     }
 
     /** The dense weight that the module currently uses. For quantised weights, use {@link #codes}. */
-    Parameter now() { return copy.orElseGet(this::own); }
+    Parameter now() { return copy.orElseGet(this::parameter); }
 
     Stream<Parameter> current() { return copy.map(Stream::of).orElseGet(this::parameters); }
 

@@ -25,7 +25,7 @@ public record ProcessorConfig(HubConfig values, HubConfig model, Vocabulary voca
     static final List<Double> CLIP_DEVIATION = List.of(0.26862954, 0.26130258, 0.27577711);
     private static final String NESTED = "image_processor";
     private static final String OUTER_FILE = "processor_config.json";
-    private static final String OWN_FILE = "preprocessor_config.json";
+    private static final String FILE = "preprocessor_config.json";
 
     /**
      * The image processor of a model; empty if the model reads only text, or if the folder has no settings for one.
@@ -86,7 +86,7 @@ public record ProcessorConfig(HubConfig values, HubConfig model, Vocabulary voca
     private static Optional<Path> file(Path folder) {
         return Optional.of(folder.resolve(OUTER_FILE))
                 .filter(file -> Files.isRegularFile(file) && HubConfig.readFile(file).has(NESTED))
-                .or(() -> Optional.of(folder.resolve(OWN_FILE)).filter(Files::isRegularFile));
+                .or(() -> Optional.of(folder.resolve(FILE)).filter(Files::isRegularFile));
     }
 
     private static ObjectNode settings(ObjectNode file) {

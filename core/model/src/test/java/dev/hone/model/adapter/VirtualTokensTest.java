@@ -303,7 +303,7 @@ class VirtualTokensTest {
     }
 
     private static float[] row(Decoder model, int id) {
-        return model.modules().embeddings().getFirst().held().own().value().narrow(0, id, 1).toFloats();
+        return model.modules().embeddings().getFirst().held().parameter().value().narrow(0, id, 1).toFloats();
     }
 
     @Test

@@ -16,14 +16,14 @@ final class Automaton {
     private static final int BYTES = 256;
 
     private final Map<Key, Stack> stacks = new HashMap<>();
-    private final Map<Way, State> states = new HashMap<>();
+    private final Map<Closure, State> states = new HashMap<>();
     private final Set<Grammar> impossible;
     private final State start;
     private int sets;
 
     private record Key(Grammar top, Optional<Stack> below) {}
 
-    private record Way(Set<Stack> ways, boolean mayEnd) {}
+    private record Closure(Set<Stack> stacks, boolean mayEnd) {}
 
     /**
      * The grammars that still have to be matched: the next one, and the stack below it. Equal stacks are the same
@@ -41,15 +41,15 @@ final class Automaton {
 
     /** A position in a text. */
     final class State {
-        private final List<Stack> ways;
+        private final List<Stack> stacks;
         private final boolean mayEnd;
         /** Both are empty if the state does not cache its successors. */
         private final @Nullable State[] next;
         private final boolean[] known;
         private @Nullable TokenSet tokens;
 
-        State(Way closure, boolean caches) {
-            this.ways = List.copyOf(closure.ways);
+        State(Closure closure, boolean caches) {
+            this.stacks = List.copyOf(closure.stacks);
             this.mayEnd = closure.mayEnd;
             this.next = new State[caches ? BYTES : 0];
             this.known = new boolean[caches ? BYTES : 0];
@@ -59,7 +59,7 @@ final class Automaton {
         boolean mayEnd() { return mayEnd; }
 
         /** Whether more text can follow. */
-        boolean mayContinue() { return !ways.isEmpty(); }
+        boolean mayContinue() { return !stacks.isEmpty(); }
 
         /** The state after one more byte; null if the byte is not allowed. */
         @Nullable
@@ -120,7 +120,7 @@ final class Automaton {
     private @Nullable State step(State from, int value) {
         if (states.size() > MOST_STATES || stacks.size() > MOST_PARTS) { forget(); }
         List<Optional<Stack>> found = new ArrayList<>();
-        for (Stack stack : from.ways) {
+        for (Stack stack : from.stacks) {
             Grammar rest = ((Grammar.Terminal) stack.top).after(value);
             if (rest != null) {
                 found.add(rest == Grammar.EMPTY ? stack.below : Optional.of(stack(rest, stack.below)));
@@ -155,7 +155,7 @@ final class Automaton {
                 case Grammar.Empty _ -> open.push(stack.below);
                 case Grammar.Reference reference -> open.push(Optional.of(stack(reference.target(), stack.below)));
                 case Grammar.Deferred deferred -> open.push(Optional.of(stack(deferred.target(), stack.below)));
-                case Grammar.Choice choice -> choice.ways
+                case Grammar.Choice choice -> choice.alternatives
                         .forEach(alternative -> open.push(Optional.of(stack(alternative, stack.below))));
                 case Grammar.Sequence sequence -> open.push(
                         Optional.of(stack(sequence.first, Optional.of(stack(sequence.second, stack.below)))));
@@ -171,7 +171,7 @@ final class Automaton {
                 }
             }
         }
-        Way closure = new Way(stacks, mayEnd);
+        Closure closure = new Closure(stacks, mayEnd);
         return stacks.stream().anyMatch(stack -> stack.top instanceof UniqueList list && list.isOpen())
                 ? new State(closure, false) // it depends on the items so far, so it is not reached again
                 : states.computeIfAbsent(closure, _ -> new State(closure, true));

@@ -86,13 +86,13 @@ public abstract sealed class Grammar {
     }
 
     static final class Choice extends Grammar {
-        final List<Grammar> ways;
+        final List<Grammar> alternatives;
 
-        Choice(List<Grammar> alternatives) { this.ways = alternatives; }
+        Choice(List<Grammar> alternatives) { this.alternatives = alternatives; }
 
-        @Override List<Grammar> parts() { return ways; }
+        @Override List<Grammar> parts() { return alternatives; }
 
-        @Override boolean isPossible(Predicate<Grammar> part) { return ways.stream().anyMatch(part); }
+        @Override boolean isPossible(Predicate<Grammar> part) { return alternatives.stream().anyMatch(part); }
     }
 
     static final class Repeat extends Grammar {

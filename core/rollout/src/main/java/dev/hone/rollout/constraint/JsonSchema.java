@@ -99,7 +99,7 @@ public final class JsonSchema {
         for (String keyword : List.of("anyOf", "oneOf")) {
             if (schema.has(keyword)) {
                 ObjectNode rest = without(schema, keyword);
-                return ways(list(schema, keyword, path), path + "/" + keyword,
+                return choice(list(schema, keyword, path), path + "/" + keyword,
                         alternative -> isPlain(rest) ? alternative : merged(rest, resolved(alternative, path), path));
             }
         }
@@ -117,7 +117,7 @@ public final class JsonSchema {
         return keyword.equals("unevaluatedProperties") && (schema.has("properties") || schema.has("allOf"));
     }
 
-    private Grammar ways(List<JsonNode> alternatives, String path, UnaryOperator<JsonNode> whole) {
+    private Grammar choice(List<JsonNode> alternatives, String path, UnaryOperator<JsonNode> whole) {
         return Grammar.choice(IntStream.range(0, alternatives.size())
                 .mapToObj(i -> read(whole.apply(alternatives.get(i)), path + "/" + i)).toList());
     }

@@ -10,7 +10,7 @@ import org.bytedeco.pytorch.Store;
  */
 final class Heartbeat implements AutoCloseable {
     private final Store store;
-    private final String own;
+    private final String localKey;
     private final String next;
     private final Duration interval;
     private final int watched;
@@ -21,7 +21,7 @@ final class Heartbeat implements AutoCloseable {
     /** @param interval between two beats */
     Heartbeat(Store store, Rank rank, Duration interval) {
         this.store = store;
-        this.own = "heartbeat/" + rank.rank();
+        this.localKey = "heartbeat/" + rank.rank();
         this.watched = (rank.rank() + 1) % rank.size();
         this.next = "heartbeat/" + watched;
         this.interval = interval;
@@ -32,7 +32,7 @@ final class Heartbeat implements AutoCloseable {
         long last = -1;
         try {
             while (!Thread.currentThread().isInterrupted()) {
-                store.add(own, 1);
+                store.add(localKey, 1);
                 long beats = store.add(next, 0);
                 if (beats != last) { received = beats; }
                 last = beats;

@@ -62,7 +62,7 @@ final class Nccl {
      * @return empty, with a warning, if a rank cannot use NCCL
      */
     static Optional<Transport> connect(ProcessGroup group, Rank rank, Device device, Duration patience) {
-        List<Report> reports = reports(group, new Report(Gpu.identifier(device), own()));
+        List<Report> reports = reports(group, new Report(Gpu.identifier(device), localProblem()));
         Optional<String> problem = problem(reports);
         Optional<Transport> transport = Optional.empty();
         if (problem.isEmpty()) {
@@ -90,7 +90,7 @@ final class Nccl {
     }
 
     /** Returns why this process cannot use NCCL; empty if it can. */
-    static String own() {
+    static String localProblem() {
         if (System.getProperty("hone.nccl", "true").equals("false")) { return "it is disabled by -Dhone.nccl=false"; }
         try {
             Class.forName(ProcessGroupNCCL.class.getName()); // loads the native library

@@ -104,7 +104,7 @@ public final class ProcessGroup implements Collective {
 
     /** Allows transfers between pairs of GPUs; empty without NCCL. All ranks call this together. */
     Optional<GpuTransfers> connectPairs(dev.hone.tensor.Device device) {
-        Transport transport = way(device);
+        Transport transport = transport(device);
         if (transport != host) { orderWith(new GpuTransfers(transport, device, rank(), this::abort)); }
         return transfers;
     }
@@ -253,9 +253,9 @@ public final class ProcessGroup implements Collective {
     }
 
     /** Selects the transport for a tensor. All ranks call this with tensors on the same kind of device. */
-    private Transport way(Tensor tensor) { return way(tensor.device()); }
+    private Transport transport(Tensor tensor) { return transport(tensor.device()); }
 
-    private Transport way(dev.hone.tensor.Device device) {
+    private Transport transport(dev.hone.tensor.Device device) {
         dev.hone.tensor.Device.Kind kind = device.kind();
         if (gpus && kind == dev.hone.tensor.Device.Kind.CUDA) {
             gpus = false; // connects once
@@ -302,7 +302,7 @@ public final class ProcessGroup implements Collective {
     }
 
     @Override public Pending beginAllReduce(Tensor sum) {
-        Transport transport = way(sum);
+        Transport transport = transport(sum);
         Tensor near = transport.near(sum);
         try (TensorVector tensors = new TensorVector(near.raw())) {
             // ring all-reduce: each rank sends all parts but one, once to sum them and once to distribute the sums
@@ -334,7 +334,7 @@ public final class ProcessGroup implements Collective {
     }
 
     private Pending reduceScatter(Tensor whole, Tensor local, long... counts) {
-        Transport transport = way(whole);
+        Transport transport = transport(whole);
         Tensor all = transport.near(whole);
         long part = counts[rank()];
         Tensor parts = Scope.owned(() -> Tensors.empty(whole.dtype(), transport.device(whole), part * size()));
@@ -376,7 +376,7 @@ public final class ProcessGroup implements Collective {
 
     @Override public void allGather(Tensor local, Tensor whole) {
         try (Scope scope = Scope.open()) {
-            Transport transport = way(whole);
+            Transport transport = transport(whole);
             Tensor part = local.to(transport.device(whole)).contiguous();
             Tensor near = transport.near(whole);
             await(transport, begin(transport, () -> transport.backend()._allgather_base(near.raw(), part.raw()),
@@ -387,7 +387,7 @@ public final class ProcessGroup implements Collective {
 
     @Override public void allGather(Tensor local, Tensor whole, long... counts) {
         long most = LongStream.of(counts).max().orElseThrow();
-        Transport transport = way(whole);
+        Transport transport = transport(whole);
         for (long done = 0; done < most; done += round(size())) {
             try (Scope scope = Scope.open()) {
                 long[] now = round(counts, done);
@@ -409,7 +409,7 @@ public final class ProcessGroup implements Collective {
 
     @Override public void allToAll(Tensor given, long[] givenCounts, Tensor got, long[] gotCounts) {
         try (Scope scope = Scope.open()) {
-            Transport transport = way(got);
+            Transport transport = transport(got);
             Tensor near = transport.near(got);
             await(transport,
                     exchange(transport, given.to(transport.device(got)).contiguous(), givenCounts, near, gotCounts));
@@ -549,7 +549,7 @@ public final class ProcessGroup implements Collective {
 
     /** Returns why this process cannot use NCCL between GPUs, or empty if it can. */
     public static Optional<String> ncclProblem() {
-        return Optional.of(Nccl.own()).filter(found -> !found.isEmpty());
+        return Optional.of(Nccl.localProblem()).filter(found -> !found.isEmpty());
     }
 
     private boolean isLost() { return lost || parts.stream().anyMatch(ProcessGroup::isLost); }

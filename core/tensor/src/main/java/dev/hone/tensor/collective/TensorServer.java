@@ -24,7 +24,7 @@ public final class TensorServer implements AutoCloseable {
     private final byte[] secret = new byte[SECRET];
     private final List<Peer> peers;
     private final Map<String, Supplier<Tensor>> lent = new ConcurrentHashMap<>();
-    private final Map<Integer, SocketChannel> ways = new HashMap<>();
+    private final Map<Integer, SocketChannel> channels = new HashMap<>();
     private final Set<SocketChannel> clients = ConcurrentHashMap.newKeySet();
     private final AtomicLong sent = new AtomicLong();
     private final Duration patience = ProcessGroup.patience();
@@ -162,14 +162,14 @@ public final class TensorServer implements AutoCloseable {
     }
 
     @FunctionalInterface
-    private interface Way {
+    private interface ByteMover {
         int move(ByteBuffer buffer) throws IOException;
     }
 
-    private static void move(MemorySegment memory, Way transfer) throws IOException {
+    private static void move(MemorySegment memory, ByteMover mover) throws IOException {
         for (long from = 0; from < memory.byteSize(); from += PIECE) {
             ByteBuffer buffer = memory.asSlice(from, Math.min(PIECE, memory.byteSize() - from)).asByteBuffer();
-            while (buffer.hasRemaining()) { if (transfer.move(buffer) < 0) { throw new EOFException(); } }
+            while (buffer.hasRemaining()) { if (mover.move(buffer) < 0) { throw new EOFException(); } }
         }
     }
 
@@ -189,7 +189,7 @@ public final class TensorServer implements AutoCloseable {
     public synchronized void read(int rank, String name, Tensor place, int axis, long start, long length) {
         try (Scope scope = Scope.open()) {
             silent.set(0);
-            SocketChannel channel = way(rank);
+            SocketChannel channel = channel(rank);
             reading = Optional.of(channel);
             Optional<GpuTransfers> direct = gpus
                     .filter(transfers -> rank != ranks.rank() && transfers.canReceive(place));
@@ -230,13 +230,13 @@ public final class TensorServer implements AutoCloseable {
         });
     }
 
-    private SocketChannel way(int rank) throws IOException {
-        SocketChannel known = ways.get(rank);
+    private SocketChannel channel(int rank) throws IOException {
+        SocketChannel known = channels.get(rank);
         if (known != null) { return known; }
         SocketChannel channel = SocketChannel.open(peers.get(rank).place());
         channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
         move(MemorySegment.ofArray(peers.get(rank).secret()), channel::write);
-        ways.put(rank, channel);
+        channels.put(rank, channel);
         return channel;
     }
 
@@ -244,7 +244,7 @@ public final class TensorServer implements AutoCloseable {
     @Override public void close() {
         try {
             server.close();
-            for (SocketChannel each : ways.values()) { each.close(); }
+            for (SocketChannel each : channels.values()) { each.close(); }
             for (SocketChannel each : clients) { each.close(); }
         } catch (IOException ended) {
             // the connections are being closed anyway

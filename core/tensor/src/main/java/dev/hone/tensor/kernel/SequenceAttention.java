@@ -53,12 +53,12 @@ final class SequenceAttention implements AutoCloseable {
     /**
      * Query rows {@code first} to {@code first + rows - 1}, which attend to the keys from {@code from} on.
      *
-     * @param own index of the first row's own key
+     * @param diagonal index of the first row's own key
      */
-    private record Block(int first, int rows, int from, int own) {
+    private record Block(int first, int rows, int from, int diagonal) {
         int size() { return roundUp(rows); }
 
-        int columns() { return own - from + size(); }
+        int columns() { return diagonal - from + size(); }
     }
 
     SequenceAttention(Attention.Plan plan, Attention.Call call, int index, Optional<SequenceAttention> parent) {
@@ -226,7 +226,7 @@ final class SequenceAttention implements AutoCloseable {
 
     private Sight sight(Block block) {
         int hidden = Math.max(0, before - ahead - block.from());
-        return new Sight(block.rows(), block.size(), block.columns(), hidden, block.own() - block.from(), window);
+        return new Sight(block.rows(), block.size(), block.columns(), hidden, block.diagonal() - block.from(), window);
     }
 
     private Tensor grouped(Block block) { return grouped(heads().queries.narrow(1, block.first(), block.size())); }

@@ -29,7 +29,7 @@ class NcclTest {
     @Test
     void nativesWithoutNcclNameTheDependency() {
         assumeTrue(Engine.cudaDevices() == 0, "a GPU is here");
-        assertThat(Nccl.own()).contains("NCCL", "hone-natives-cuda", "cuSOLVER");
+        assertThat(Nccl.localProblem()).contains("NCCL", "hone-natives-cuda", "cuSOLVER");
     }
 
     /** A second transport that reads the tensors where they are, as NCCL does on GPUs. */

@@ -176,7 +176,7 @@ final class DatasetReader {
         boolean found = known.shape() != Shape.PROMPT && options.dialogueFormat() == DialogueFormat.AUTO
                 && known.dialogues() != DialogueFormat.NONE;
         try {
-            Schema rowSchema = anyKind && !hasParts(row, known) ? alone(row, known) : own(row, known);
+            Schema rowSchema = anyKind && !hasParts(row, known) ? alone(row, known) : schemaOf(row, known);
             RowImages.read(row, rowSchema, images, tagged -> samples(tagged, rowSchema)).forEach(samples::add);
         } catch (BadRowException e) {
             skip(e, options.skipBadRows() || found);
@@ -209,7 +209,7 @@ final class DatasetReader {
      * The schema for a single row. Prompts of several files can have different markers and columns, so a row without
      * the expected column is analysed separately.
      */
-    private Schema own(Row row, Schema first) {
+    private Schema schemaOf(Row row, Schema first) {
         if (first.shape() != Shape.PROMPT) { return first; }
         Schema known = options.dialogueFormat() == DialogueFormat.AUTO
                 ? first.withDialogues(DialogueFormat.in(List.of(row), first.texts()))

@@ -75,13 +75,13 @@ public final class WrittenTurns {
         List<String> ends = new ArrayList<>(ENDS);
         String end = renderer.replyFrame().end().strip();
         if (end.startsWith("<") || end.startsWith("[")) { ends.addFirst(end); }
-        own(renderer).ifPresent(known::add);
+        templateMarks(renderer).ifPresent(known::add);
         known.addAll(FAMILIES);
         return new WrittenTurns(known, ends);
     }
 
     /** The markers of a template: its text between the words of two questions and their answers. */
-    private static Optional<Marks> own(ConversationRenderer renderer) {
+    private static Optional<Marks> templateMarks(ConversationRenderer renderer) {
         List<String> words = List.of("Question", "Answer", "Another", "Last");
         List<Message> turns = IntStream.range(0, words.size())
                 .mapToObj(i -> new Message(i % 2 == 0 ? Role.USER : Role.ASSISTANT, words.get(i))).toList();

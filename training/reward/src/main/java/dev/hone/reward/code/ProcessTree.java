@@ -48,14 +48,14 @@ final class ProcessTree implements AutoCloseable {
     record Load(int processes, long bytes, Duration time) {}
 
     Load load() {
-        List<Entry> processes = own();
+        List<Entry> processes = descendants();
         return new Load(processes.size(), processes.stream().mapToLong(Entry::bytes).sum(), LINUX
                 ? processes.stream().map(Entry::time).reduce(Duration.ZERO, Duration::plus)
                 : root.info().totalCpuDuration().orElse(Duration.ZERO));
     }
 
     /** The processes that belong to the program, without those found by their environment. */
-    private List<Entry> own() {
+    private List<Entry> descendants() {
         List<Entry> all = LINUX ? ofProc() : ofCommand();
         Set<Long> ids = new HashSet<>(Set.of(root.pid()));
         boolean grows = true;
@@ -119,7 +119,7 @@ final class ProcessTree implements AutoCloseable {
 
     private List<Long> left() {
         Stream<Long> others = LINUX ? marked() : root.descendants().map(ProcessHandle::pid);
-        return Stream.concat(own().stream().map(Entry::id), others).distinct()
+        return Stream.concat(descendants().stream().map(Entry::id), others).distinct()
                 .filter(id -> id != ProcessHandle.current().pid()).toList();
     }
 

@@ -13,8 +13,8 @@ import module java.base;
  */
 public record Bleu(BleuTokens tokens, boolean lowerCase, Smoothing smoothing) implements SetMetric {
     private static final int ORDER = 4;
-    private static final int OWN = 2 * ORDER;
-    private static final int REFERENCE = OWN + 1;
+    private static final int CANDIDATE = 2 * ORDER;
+    private static final int REFERENCE = CANDIDATE + 1;
     private static final Bleu DEFAULT = new Bleu(BleuTokens.V13A, false, Smoothing.EXP);
 
     /** The precision of an order without matches (Chen and Cherry 2014). */
@@ -77,7 +77,7 @@ public record Bleu(BleuTokens tokens, boolean lowerCase, Smoothing smoothing) im
             counts[n - 1] = NGrams.shared(found, most);
             counts[ORDER + n - 1] = NGrams.total(found);
         }
-        counts[OWN] = candidate.size();
+        counts[CANDIDATE] = candidate.size();
         counts[REFERENCE] = nearest(candidate.size(), others);
         return counts;
     }
@@ -126,7 +126,7 @@ public record Bleu(BleuTokens tokens, boolean lowerCase, Smoothing smoothing) im
             }
             precisions.add(100 * matches / total);
         }
-        double candidateLength = sums[OWN];
+        double candidateLength = sums[CANDIDATE];
         double brevity = candidateLength >= sums[REFERENCE]
                 ? 1
                 : candidateLength == 0 ? 0 : Math.exp(1 - sums[REFERENCE] / candidateLength);

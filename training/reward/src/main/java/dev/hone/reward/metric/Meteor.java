@@ -27,7 +27,7 @@ public record Meteor(Words words, Optional<Function<String, Set<String>>> synony
     }
 
     /** Positions of equal words in the text and in the reference. */
-    record Match(int own, int other) {}
+    record Match(int candidate, int other) {}
 
     /** METEOR as RL4LMs and the {@code evaluate} library compute it: punctuation marks are words, synonyms match. */
     public static Meteor withWordNet() { return new Meteor(Words.TREEBANK, Optional.of(WordNet::synonyms)); }
@@ -71,7 +71,7 @@ public record Meteor(Words words, Optional<Function<String, Set<String>>> synony
         List<String> otherStems = other.stream().map(PorterStemmer::stem).toList();
         match(stems, otherStems, Object::equals, matches);
         synonyms.ifPresent(dictionary -> match(stems, otherStems, meaning(dictionary), matches));
-        matches.sort(Comparator.comparingInt(Match::own));
+        matches.sort(Comparator.comparingInt(Match::candidate));
         return matches;
     }
 
@@ -86,7 +86,7 @@ public record Meteor(Words words, Optional<Function<String, Set<String>>> synony
         boolean[] takenOwn = new boolean[candidate.size()];
         boolean[] taken = new boolean[other.size()];
         matches.forEach(match -> {
-            takenOwn[match.own()] = true;
+            takenOwn[match.candidate()] = true;
             taken[match.other()] = true;
         });
         for (int i = candidate.size() - 1; i >= 0; i--) {
@@ -106,7 +106,7 @@ public record Meteor(Words words, Optional<Function<String, Set<String>>> synony
         for (int i = 1; i < matches.size(); i++) {
             Match before = matches.get(i - 1);
             Match here = matches.get(i);
-            chunks += here.own() == before.own() + 1 && here.other() == before.other() + 1 ? 0 : 1;
+            chunks += here.candidate() == before.candidate() + 1 && here.other() == before.other() + 1 ? 0 : 1;
         }
         return chunks;
     }

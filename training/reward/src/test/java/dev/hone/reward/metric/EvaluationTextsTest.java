@@ -223,7 +223,7 @@ class EvaluationTextsTest {
                             .isEqualTo(lower(expected.get("reference_tokens").get(i)));
                 }
                 List<Meteor.Match> matches = full.matches(full.split(answer), full.split(references.getFirst()));
-                assertThat(matches.stream().map(match -> List.of(match.own(), match.other()))).as(what)
+                assertThat(matches.stream().map(match -> List.of(match.candidate(), match.other()))).as(what)
                         .isEqualTo(expected.get("first_reference_alignment").valueStream()
                                 .map(pair -> List.of(pair.get(0).intValue(), pair.get(1).intValue())).toList());
                 assertThat(Meteor.chunks(matches)).isEqualTo(expected.get("first_reference_chunks").intValue());

@@ -28,7 +28,7 @@ public record Checkpoint(Path folder, CheckpointState state, SafetensorsFile mod
     private static final Pattern OPTIMIZERS = Pattern.compile("optimizer(-rank-\\d+)?\\.safetensors");
     private static final String MODEL = "model.safetensors";
     /** Reserved names, not allowed for extra files. */
-    static final List<String> OWN = List.of(MODEL, AdapterFolder.WEIGHTS, OPTIMIZER, STATE, MANIFEST);
+    static final List<String> RESERVED = List.of(MODEL, AdapterFolder.WEIGHTS, OPTIMIZER, STATE, MANIFEST);
     private static final String ADVICE = "The checkpoint is damaged or was edited: use another one.";
 
     /** Creates a checkpoint in the current format. */

@@ -198,9 +198,9 @@ public final class CheckpointStore implements AutoCloseable {
     private static Map<String, byte[]> checked(Map<String, byte[]> extras) {
         Map<String, byte[]> copies = new LinkedHashMap<>();
         extras.forEach((name, bytes) -> {
-            if (!Checkpoint.plain(name) || Checkpoint.OWN.contains(name)) {
+            if (!Checkpoint.plain(name) || Checkpoint.RESERVED.contains(name)) {
                 throw new IllegalArgumentException("extra file '" + name + "' of a checkpoint: expected a plain name"
-                        + " other than " + Checkpoint.OWN);
+                        + " other than " + Checkpoint.RESERVED);
             }
             copies.put(name, bytes.clone());
         });

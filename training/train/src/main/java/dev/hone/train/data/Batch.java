@@ -73,7 +73,7 @@ public record Batch(List<List<Example>> microbatches, double epoch, List<String>
     }
 
     /** The indexes of the micro-batches of this rank; empty if there are fewer rows than ranks. */
-    public List<Integer> own() {
+    public List<Integer> local() {
         int share = ranks.rank() / context.size();
         return IntStream.range(share * rounds(), (share + 1) * rounds())
                 .filter(i -> !microbatches.get(i).isEmpty()).boxed().toList();
@@ -96,7 +96,7 @@ public record Batch(List<List<Example>> microbatches, double epoch, List<String>
      * @param pass processes the micro-batch with the given index
      */
     public void learn(IntConsumer pass) {
-        List<Integer> local = own();
+        List<Integer> local = local();
         int rounds = rounds();
         for (int i = 0; i < rounds; i++) {
             int round = i;

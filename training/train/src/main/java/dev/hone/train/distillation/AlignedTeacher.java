@@ -36,11 +36,11 @@ record AlignedTeacher(ReferenceModel model, CommonTokens common, Function<int[],
     /**
      * A span of text, with its positions among the trained tokens.
      *
-     * @param own positions of the student
+     * @param student positions of the student
      * @param other positions of the teacher
      * @param weight share in the loss of the step
      */
-    private record Stretch(Places own, Places other, double weight) {}
+    private record Stretch(Places student, Places other, double weight) {}
 
     /** @param to exclusive */
     record Places(int from, int to) {}
@@ -170,14 +170,15 @@ record AlignedTeacher(ReferenceModel model, CommonTokens common, Function<int[],
         /** Keeps each span in one chunk. */
         @Override public long together(long first, long most) {
             long end = first + most;
-            return stretches.stream().map(Stretch::own).filter(places -> places.from() < end && places.to() > end)
+            return stretches.stream().map(Stretch::student).filter(places -> places.from() < end && places.to() > end)
                     .findFirst()
                     .map(cut -> cut.from() > first ? cut.from() - first : cut.to() - first).orElse(most);
         }
 
         @Override public AlignedInputs inputs(Tensor scores, long first) {
             List<Stretch> here = stretches.stream()
-                    .filter(each -> each.own().from() >= first && each.own().to() <= first + scores.size(0)).toList();
+                    .filter(each -> each.student().from() >= first && each.student().to() <= first + scores.size(0))
+                    .toList();
             int from = here.isEmpty() ? 0 : here.getFirst().other().from();
             int count = here.isEmpty() ? 0 : here.getLast().other().to() - from;
             ReferenceModel model = teacher.model();
@@ -192,7 +193,7 @@ record AlignedTeacher(ReferenceModel model, CommonTokens common, Function<int[],
                     .gather(1, rows.targets().narrow(0, first, scores.size(0)).unsqueeze(1)).squeeze(1)
                     .mul(rows.weights().narrow(0, first, scores.size(0)));
             Optional<Projection> map = teacher.common().projection();
-            List<Places> studentPlaces = moved(here, Stretch::own, first);
+            List<Places> studentPlaces = moved(here, Stretch::student, first);
             return new AlignedInputs(
                     map.map(each -> each.of(mean(logProbs.exp(), studentPlaces))).orElseGet(() -> joined(logProbs,
                             tokens.narrow(0, first, scores.size(0)), studentPlaces, teacher.joining())),

@@ -19,9 +19,10 @@ import dev.hone.train.offline.ReferenceModel;
  * A teacher with the tokenizer of the student. If one embedding has more rows than the other, the additional rows are
  * ignored.
  *
- * @param own converts a row for the teacher, if it has separate prompts or encodes images differently
+ * @param conversion converts a row for the teacher, if it has separate prompts or encodes images differently
  */
-record TeacherModel(ReferenceModel model, Optional<UnaryOperator<Example>> own) implements Teacher<TeacherInputs> {
+record TeacherModel(ReferenceModel model,
+        Optional<UnaryOperator<Example>> conversion) implements Teacher<TeacherInputs> {
     @Override public Opinion<TeacherInputs> read(List<Example> microbatch, TokenBatch rows, LossDivisors step) {
         Decoder decoder = model.decoder();
         int largest = Arrays.stream(rows.packed().ids()).max().orElse(0);
@@ -31,10 +32,10 @@ record TeacherModel(ReferenceModel model, Optional<UnaryOperator<Example>> own) 
                     + " rows: expected one for each token. Remove the tokens that were added to the student's"
                     + " vocabulary from the data");
         }
-        List<Example> read = own.map(each -> microbatch.stream().map(each).toList()).orElse(microbatch);
-        TokenBatch input = own.isEmpty() ? rows : Batch.input(read, decoder);
+        List<Example> read = conversion.map(each -> microbatch.stream().map(each).toList()).orElse(microbatch);
+        TokenBatch input = conversion.isEmpty() ? rows : Batch.input(read, decoder);
         Tensor hidden = model.reading(() -> decoder.hidden(Tape.inference(), input, ForwardOptions.PLAIN));
-        Tensor places = own.isEmpty()
+        Tensor places = conversion.isEmpty()
                 ? rows.predictors()
                 : TokenBatch.index(Arrays.copyOf(new ReadTokens(read).predictors(), (int) rows.predicted()),
                         decoder.device()); // padding has no weight

@@ -59,7 +59,7 @@ public final class SequenceStep<S extends LossInputs> implements TrainStep {
                 List<Example> rows = batch.microbatches().get(i);
                 Outputs outputs = builder.outputs(tape, rows);
                 Differentiated loss = differentiate(outputs, rows, totals);
-                if (i == batch.own().getFirst() || loss.leaf().hasGradient()) {
+                if (i == batch.local().getFirst() || loss.leaf().hasGradient()) {
                     outputs.give(tape, loss.leaf(), Outputs.Place.START);
                 } // otherwise backward is skipped; the first leaves zero gradients, so the optimizer can step
                 tape.run();
@@ -71,7 +71,7 @@ public final class SequenceStep<S extends LossInputs> implements TrainStep {
 
     private Result trainWhole(Batch batch, IntFunction<RandomKey> randomness) {
         try (Scope whole = Scope.open()) {
-            Outputs local = own(batch, i -> Tape.rehearsal(randomness.apply(i)));
+            Outputs local = localOutputs(batch, i -> Tape.rehearsal(randomness.apply(i)));
             Differentiated loss = differentiate(local.over(batch), batch.rows(), totals(batch));
             Outputs.Place[] place = {local.place(batch)};
             batch.learn(i -> {
@@ -89,8 +89,8 @@ public final class SequenceStep<S extends LossInputs> implements TrainStep {
     /**
      * Computes the outputs of this rank. A rank without rows runs another rank's micro-batch and discards the result.
      */
-    private Outputs own(Batch batch, IntFunction<Tape> tapes) {
-        List<Integer> local = batch.own();
+    private Outputs localOutputs(Batch batch, IntFunction<Tape> tapes) {
+        List<Integer> local = batch.local();
         return local.isEmpty()
                 ? kept(Tape.inference(), batch.microbatches().getFirst()).none()
                 : Outputs.joined(local.stream()
@@ -128,7 +128,7 @@ public final class SequenceStep<S extends LossInputs> implements TrainStep {
         if (!objective.needs().contains(Need.WHOLE_STEP)) {
             Result sum = Result.NONE;
             LossDivisors totals = totals(batch);
-            for (int i : batch.own()) {
+            for (int i : batch.local()) {
                 List<Example> rows = batch.microbatches().get(i);
                 try (Scope scope = Scope.open()) {
                     Result result = evaluate(builder.outputs(Tape.inference().across(batch.context()), rows), rows,
@@ -139,7 +139,7 @@ public final class SequenceStep<S extends LossInputs> implements TrainStep {
             return together(sum, batch);
         }
         try (Scope whole = Scope.open()) {
-            return evaluate(own(batch, i -> Tape.inference()).over(batch), batch.rows(), totals(batch));
+            return evaluate(localOutputs(batch, i -> Tape.inference()).over(batch), batch.rows(), totals(batch));
         }
     }
 

@@ -46,7 +46,7 @@ public record TokenStep(Decoder policy, TokenLoss loss, ForwardOptions options) 
         if (learns) {
             batch.learn(pass);
         } else {
-            batch.own().forEach(pass::accept);
+            batch.local().forEach(pass::accept);
         }
         double[] all = batch.ranks().sum(sums);
         return new Result(all[0], MetricTotals.mean("entropy", all[1], step.tokens())

@@ -139,12 +139,12 @@ final class JobRun implements Run, AutoCloseable {
     private ActivationMemory activationMemory() {
         if (!settings.training().activationOffloading()) { return ActivationMemory.RESIDENT; }
         return learner.policy().backbone().device().isCpu()
-                ? MappedMemory.ofActivations(own(new RunFolder(settings.run().out()).activations(), ranks))
+                ? MappedMemory.ofActivations(rankFile(new RunFolder(settings.run().out()).activations(), ranks))
                 : ActivationMemory.HOST;
     }
 
     /** Returns a separate file name for each rank. */
-    static Path own(Path file, Collective ranks) {
+    static Path rankFile(Path file, Collective ranks) {
         return ranks.isFirst() ? file : file.resolveSibling(file.getFileName() + "." + ranks.rank());
     }
 

@@ -326,7 +326,7 @@ public final class TrainingJob<M extends Model> {
     private OptimizerMemory optimizerMemory() {
         if (!settings.learning().optimOffload()) { return OptimizerMemory.RESIDENT; }
         return settings.model().place().isCpu()
-                ? MappedMemory.ofState(JobRun.own(folder.optimizerState(), context.ranks()))
+                ? MappedMemory.ofState(JobRun.rankFile(folder.optimizerState(), context.ranks()))
                 : OptimizerMemory.HOST;
     }
 

@@ -21,7 +21,7 @@ final class JinjaFilters {
                         : call.it());
         table.add(FILTER, "length count", "", call -> JinjaOperators.length(call.it()));
         table.add(FILTER, "attr", "name", call -> {
-            Object found = JinjaOperators.own(call.it(), call.text("name"));
+            Object found = JinjaOperators.builtInAttribute(call.it(), call.text("name"));
             return found != null
                     ? found
                     : new Undefined(

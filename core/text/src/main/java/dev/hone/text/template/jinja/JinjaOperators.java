@@ -260,7 +260,7 @@ final class JinjaOperators {
      */
     static Object lookup(JinjaRun run, Object target, Object key, boolean dotted) {
         requireDefined(target);
-        Object found = dotted ? own(target, key.toString()) : null;
+        Object found = dotted ? builtInAttribute(target, key.toString()) : null;
         if (found == null && target instanceof Map<?, ?> dict) {
             found = key instanceof List || key instanceof Map ? null : get(run, dict, key);
         } else if (JinjaNumbers.isInteger(key) && (target instanceof CharSequence || JinjaValue.isIndexed(target))) {
@@ -269,7 +269,9 @@ final class JinjaOperators {
             long place = index < 0 ? index + length : index;
             found = place < 0 || place >= length ? null : at(target, (int) place);
         }
-        if (found == null && !dotted && key instanceof CharSequence name) { found = own(target, name.toString()); }
+        if (found == null && !dotted && key instanceof CharSequence name) {
+            found = builtInAttribute(target, name.toString());
+        }
         return found == null ? missing(target, key) : found;
     }
 
@@ -281,7 +283,7 @@ final class JinjaOperators {
     }
 
     /** A method or attribute of a value; null if there is none. */
-    static @Nullable Object own(Object target, String name) {
+    static @Nullable Object builtInAttribute(Object target, String name) {
         return switch (target) {
             case JinjaValue.Group group when group.attribute(name) != null -> group.attribute(name);
             case JinjaGlobals.Cycler cycler -> switch (name) {

@@ -22,7 +22,7 @@ import tools.jackson.databind.JsonNode;
  * @param schema for the answers of a reinforcement job
  * @param judges available to the grader
  */
-record RunPlan(String method, Map<String, Object> settings, Optional<JsonNode> grader, Optional<JsonNode> schema,
+record JobPlan(String method, Map<String, Object> settings, Optional<JsonNode> grader, Optional<JsonNode> schema,
         JudgeSettings judges) {
     static final String RUN = "run";
     static final String TRAINING = "training.jsonl";
@@ -74,10 +74,10 @@ record RunPlan(String method, Map<String, Object> settings, Optional<JsonNode> g
      * @param numbers see {@link #hyperparameters}
      * @param plain whether rows are texts to continue, not dialogues
      */
-    static RunPlan of(JobRequest request, FineTuningSettings server, JudgeSettings judges, Path folder, String model,
+    static JobPlan of(JobRequest request, FineTuningSettings server, JudgeSettings judges, Path folder, String model,
             Map<String, Double> numbers, boolean plain) {
         String method = request.method().command();
-        Map<String, Object> all = new LinkedHashMap<>(own(server, method));
+        Map<String, Object> all = new LinkedHashMap<>(serverSettings(server, method));
         all.put("model", model);
         all.put("data", List.of(folder.resolve(TRAINING).toString()));
         if (request.validationFile().isPresent()) {
@@ -94,7 +94,7 @@ record RunPlan(String method, Map<String, Object> settings, Optional<JsonNode> g
             int answers = Math.max(2, (int) Math.round(GENERATIONS * number(numbers, "compute_multiplier")));
             all.put("num_generations", answers);
             all.put("per_device_train_batch_size", answers * rows);
-            request.effort().flatMap(RunPlan::factor).ifPresent(factor -> all.put("max_completion_length",
+            request.effort().flatMap(JobPlan::factor).ifPresent(factor -> all.put("max_completion_length",
                     Math.max(1, (int) (factor * longest(method, all)))));
             if (numbers.containsKey("eval_interval")) {
                 all.put("eval_strategy", "steps");
@@ -108,7 +108,7 @@ record RunPlan(String method, Map<String, Object> settings, Optional<JsonNode> g
         all.put("save_strategy", "epoch");
         all.put("learning_rate", BigDecimal.valueOf(number(numbers, "learning_rate_multiplier") * rate(method, all))
                 .round(new MathContext(DIGITS)).doubleValue()); // avoids 9.999999999999999e-6
-        return new RunPlan(method, all, request.grader(), request.schema(), judges);
+        return new JobPlan(method, all, request.grader(), request.schema(), judges);
     }
 
     private static double number(Map<String, Double> numbers, String key) {
@@ -139,7 +139,7 @@ record RunPlan(String method, Map<String, Object> settings, Optional<JsonNode> g
     }
 
     /** Combines the default settings of jobs with the operator's. */
-    private static Map<String, Object> own(FineTuningSettings server, String method) {
+    private static Map<String, Object> serverSettings(FineTuningSettings server, String method) {
         Map<String, Object> all = new LinkedHashMap<>();
         all.put("train_mode", "lora");
         all.put("max_length", LENGTH);
@@ -205,9 +205,9 @@ record RunPlan(String method, Map<String, Object> settings, Optional<JsonNode> g
         AtomicFiles.replace(folder.resolve(FILE), Json.MAPPER.writeValueAsBytes(all));
     }
 
-    static RunPlan read(Path folder) {
+    static JobPlan read(Path folder) {
         JsonNode plan = Json.MAPPER.readTree(AtomicFiles.read(folder.resolve(FILE)));
-        return new RunPlan(plan.path("method").stringValue(), values(plan.path("settings")),
+        return new JobPlan(plan.path("method").stringValue(), values(plan.path("settings")),
                 Optional.ofNullable(plan.get("grader")), Optional.ofNullable(plan.get("schema")),
                 ConfigReader.record(JudgeSettings.class, values(plan.path("judges"))));
     }
