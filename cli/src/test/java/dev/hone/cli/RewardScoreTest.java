@@ -105,6 +105,22 @@ class RewardScoreTest {
     }
 
     @Test
+    void anAnswerWithToolsHasTheScoreThatItHasInAPair() throws IOException {
+        Files.writeString(model.resolve("chat_template.jinja"), """
+                {% for tool in tools or [] %}{{ tool.function.name }} {% endfor %}\
+                {% for message in messages %}{{ message.role }}: {{ message.content }} {% endfor %}\
+                {% if add_generation_prompt %}assistant: {% endif %}""");
+        String prompt = "{\"prompt\": [{\"role\": \"user\", \"content\": \"Hi\"}], ";
+        String tools = prompt + "\"tools\": [{\"name\": \"weather\", \"parameters\": {\"type\": \"object\"}}], ";
+        double inPair = json(score(rows(tools + "\"chosen\": \"Ho\", \"rejected\": \"No\"}"))).getFirst().get("chosen")
+                .doubleValue();
+        JsonNode with = json(score(rows(tools + "\"completion\": \"Ho\"}"))).getFirst();
+        JsonNode without = json(score(rows(prompt + "\"completion\": \"Ho\"}"))).getFirst();
+        assertThat(with.get("score").doubleValue()).isCloseTo(inPair, within(1e-5));
+        assertThat(without.get("score").doubleValue()).isNotCloseTo(inPair, within(1e-3));
+    }
+
+    @Test
     void textsConversationsAndCompletionsGetOneScore() throws IOException {
         Cli texts = score(rows("{\"text\": \"one two\"}\n{\"text\": \"three\"}\n"));
         assertThat(json(texts)).hasSize(2).allSatisfy(row -> {

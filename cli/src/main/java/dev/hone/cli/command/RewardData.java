@@ -8,7 +8,6 @@ import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Dataset;
 import dev.hone.text.data.ImageOptions;
 import dev.hone.text.data.Label;
-import dev.hone.text.data.Passage;
 import dev.hone.text.data.ReadOptions;
 import dev.hone.text.data.Sample;
 import dev.hone.text.data.SchemaDetector;
@@ -78,10 +77,6 @@ record RewardData(DataKind kind, Dataset dataset, Map<Origin, Boolean> firstBett
 
     /** The score in the data is ignored. */
     private static Sample text(Sample sample) {
-        if (sample.prompt() instanceof Passage.Dialogue prompt && !prompt.tools().isEmpty()) {
-            throw new DataException(sample.origin() + ": found " + prompt.tools().size()
-                    + " tools, which reward models do not support: remove the column tools from the data");
-        }
         if (sample.answers().isEmpty()) {
             throw new DataException(sample.origin() + ": found a conversation that ends with a message of the "
                     + sample.prompt().messages().getLast().role().text()
