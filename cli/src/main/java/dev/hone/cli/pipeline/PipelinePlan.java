@@ -214,11 +214,12 @@ final class PipelinePlan {
             made.put(name, new Made(command.makes(), folder.resolve("model"), config
                     .filter(settings -> command.makes() == Makes.POLICY)
                     .map(settings -> settings.get(ModelSettings.class).model())));
-            stageProblems
-                    .forEach(problem -> problems.add(new Problem(STAGE + name + ": " + problem.key(), problem.found(),
-                            problem.expected(), overrides.place(name, problem.key())
-                                    .orElse(problem.where().isEmpty() ? section.place() : problem.where()),
-                            problem.advice())));
+            for (Problem problem : stageProblems) {
+                String place = overrides.place(name, problem.key())
+                        .orElse(problem.where().isEmpty() ? section.place() : problem.where());
+                problems.add(new Problem(STAGE + name + ": " + problem.key(), problem.found(), problem.expected(),
+                        place, problem.advice()));
+            }
         }
 
         /** Only training commands run on several devices. */

@@ -212,8 +212,7 @@ public record ModelSpec(Architecture architecture, Size size, Attention attentio
             int first = keyHeads * which / parts;
             AttentionShape partShape = shape().heads(first, keyHeads * (which + 1) / parts - first);
             return new Attention(partShape.heads(), partShape.keyHeads(), headSize, bias, outputBias, headNorm, ropes,
-                    windows,
-                    interleaved, partShape.scores(), latent);
+                    windows, interleaved, partShape.scores(), latent);
         }
 
         /** Whether the rotary positions of a token can depend on the length of its sequence. */

@@ -24,8 +24,7 @@ public record FineTuningSettings(
         boolean plainResults) {
     /** Settings that only the request or the job's folder determines. */
     private static final Set<String> RESERVED = Set.of("model", "data", "eval_data", "out", "resume", "overwrite",
-            "seed",
-            "num_train_epochs", "reward", "save_strategy");
+            "seed", "num_train_epochs", "reward", "save_strategy");
 
     public FineTuningSettings {
         baseModels = Map.copyOf(baseModels);

@@ -80,13 +80,13 @@ record TokenRows(ModuleWeight held, Optional<Embedding> input, Optional<Linear> 
     private record Pass(Head head, Tensor x, Tensor output) implements Linear.Pass {
         @Override public Optional<Tensor> backward(Tensor gradient, boolean wanted) {
             Tensor index = head.index(gradient);
-            Tensor byOwn = gradient.indexSelect(1, index); // [T, N]
+            Tensor byTokenLogits = gradient.indexSelect(1, index); // [T, N]
             Parameter rows = head.tokens.rows;
-            if (rows.trainable()) { rows.accumulate(byOwn.t().matmul(x)); }
+            if (rows.trainable()) { rows.accumulate(byTokenLogits.t().matmul(x)); }
             if (!wanted) { return Optional.empty(); }
             Tensor byX = head.linear.inputGradient(gradient);
             Tensor replaced = Linear.as(head.tokens.held.parameter(), gradient.dtype()).indexSelect(0, index);
-            byX.addMatmulInPlace(byOwn, Linear.as(rows, gradient.dtype()).sub(replaced));
+            byX.addMatmulInPlace(byTokenLogits, Linear.as(rows, gradient.dtype()).sub(replaced));
             return Optional.of(byX);
         }
 

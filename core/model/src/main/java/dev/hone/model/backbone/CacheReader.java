@@ -52,11 +52,9 @@ record CacheReader(Decoder model) {
         Tensor out = Tensors.empty(model.dtype(), model.device(), prompts.size(), model.width());
         ParallelFor.each(parts.size(), part -> {
             try (Scope scope = Scope.open()) {
-                out.narrow(0, firsts[part], parts.get(part).size())
-                        .copyFrom(read(
-                                rows(parts.get(part),
-                                        Arrays.copyOfRange(promptLengths, firsts[part], firsts[part + 1])),
-                                cache, slot + firsts[part]));
+                int[] lengths = Arrays.copyOfRange(promptLengths, firsts[part], firsts[part + 1]);
+                out.narrow(0, firsts[part], lengths.length)
+                        .copyFrom(read(rows(parts.get(part), lengths), cache, slot + firsts[part]));
             }
         });
         return out;

@@ -189,8 +189,8 @@ public final class TokenHead {
                     long from = first;
                     long count = count(local, first);
                     Chunk chunk = kept.isEmpty() ? chunk(hidden, rows, first, count, seed, reading) : kept.getFirst();
-                    Tensor byOwn = byLogProbs.narrow(0, first, count);
-                    Tensor byScores = chunk.scores().gradient(byOwn, Tensors.zerosLike(byOwn),
+                    Tensor byChunk = byLogProbs.narrow(0, first, count);
+                    Tensor byScores = chunk.scores().gradient(byChunk, Tensors.zerosLike(byChunk),
                             byEntropy.map(whole -> whole.narrow(0, from, count)));
                     give(byHidden, rows, first, chunk, byScores, reading.temperature());
                     chunk.owned().forEach(Tensor::close);

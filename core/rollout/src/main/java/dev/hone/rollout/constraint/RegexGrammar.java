@@ -107,13 +107,11 @@ public final class RegexGrammar {
     }
 
     private Part either(List<Part> alternatives) {
+        UnaryOperator<Regex> union = rest -> regexes
+                .or(alternatives.stream().map(part -> part.before.apply(rest)).toList());
         return alternatives.stream().anyMatch(Part::asserts)
-                ? new Part(
-                        rest -> regexes
-                                .or(alternatives.stream().map(alternative -> alternative.before.apply(rest)).toList()),
-                        true)
-                : plain(regexes.or(
-                        alternatives.stream().map(alternative -> alternative.before.apply(regexes.empty)).toList()));
+                ? new Part(union, true)
+                : plain(union.apply(regexes.empty));
     }
 
     private Part atom() {

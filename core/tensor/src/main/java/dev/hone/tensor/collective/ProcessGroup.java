@@ -167,8 +167,7 @@ public final class ProcessGroup implements Collective {
         Rank among = rank.among(members);
         TCPStore groupStore = store(key, among);
         ProcessGroup group = new ProcessGroup(among, address, groupStore, group(among, address, groupStore, arrival),
-                heartbeat,
-                arrival, silence, progress.among(key, members));
+                heartbeat, arrival, silence, progress.among(key, members));
         group.serves = serves;
         group.transfers = transfers;
         group.gpus = gpus || gpu.isPresent();
@@ -393,10 +392,8 @@ public final class ProcessGroup implements Collective {
                 long[] now = round(counts, done);
                 Tensor part = local.narrow(0, Math.min(done, local.count()), now[rank()]).to(transport.device(whole));
                 Tensor got = Tensors.empty(whole.dtype(), transport.device(whole), LongStream.of(now).sum());
-                await(transport,
-                        exchange(transport, Tensors.cat(Collections.nCopies(size(), part), 0), evenly(part.count()),
-                                got,
-                                now));
+                await(transport, exchange(transport, Tensors.cat(Collections.nCopies(size(), part), 0),
+                        evenly(part.count()), got, now));
                 List<Tensor> places = parts(whole, counts, done);
                 long from = 0;
                 for (int i = 0; i < now.length; i++) {

@@ -55,8 +55,7 @@ final class CpuKernels extends ReferenceKernels {
         if (!cache.separate()) { return super.decodeAttention(cache, first, rows, rotation, newest); }
         StepRows stepRows = StepRows.of(cache, first, rows);
         return (qkv, layer) -> VectorStepAttention.apply(qkv.contiguous(), cache.kept(layer, first, stepRows),
-                cache.shape(),
-                rotation, NativeKernels.isLoaded());
+                cache.shape(), rotation, NativeKernels.isLoaded());
     }
 
     @Override public FusedCrossEntropy.Statistics statistics(Tensor scores, Tensor targets) {

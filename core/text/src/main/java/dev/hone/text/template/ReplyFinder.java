@@ -188,10 +188,10 @@ final class ReplyFinder {
     /** The index after the last character of another rendering's piece, in this text. */
     private static OptionalInt behind(List<Piece> pieces, Piece other) {
         int last = other.from() + other.span().length() - 1;
-        return pieces.stream().filter(piece -> piece.field() == other.field() && piece.from() <= last
-                && last < piece.from() + piece.span().length())
-                .mapToInt(piece -> piece.span().start() + last + 1 - piece.from())
-                .findFirst();
+        return pieces.stream()
+                .filter(piece -> piece.field() == other.field() && piece.from() <= last
+                        && last < piece.from() + piece.span().length())
+                .mapToInt(piece -> piece.span().start() + last + 1 - piece.from()).findFirst();
     }
 
     // where a reply ends

@@ -83,17 +83,17 @@ public record Meteor(Words words, Optional<Function<String, Set<String>>> synony
     /** Adds matches between unmatched words, starting at the end of the text. */
     private static void match(List<String> candidate, List<String> other, BiPredicate<String, String> same,
             List<Match> matches) {
-        boolean[] takenOwn = new boolean[candidate.size()];
+        boolean[] takenCandidate = new boolean[candidate.size()];
         boolean[] taken = new boolean[other.size()];
         matches.forEach(match -> {
-            takenOwn[match.candidate()] = true;
+            takenCandidate[match.candidate()] = true;
             taken[match.other()] = true;
         });
         for (int i = candidate.size() - 1; i >= 0; i--) {
-            for (int j = other.size() - 1; j >= 0 && !takenOwn[i]; j--) {
+            for (int j = other.size() - 1; j >= 0 && !takenCandidate[i]; j--) {
                 if (!taken[j] && same.test(candidate.get(i), other.get(j))) {
                     matches.add(new Match(i, j));
-                    takenOwn[i] = true;
+                    takenCandidate[i] = true;
                     taken[j] = true;
                 }
             }

@@ -36,8 +36,7 @@ public record Parent(double precision, double recall) {
     private static List<String> words(String text) { return Bleu.words(Scripts.spaced(text).toLowerCase(Locale.ROOT)); }
 
     private static Parent of(List<String> candidate, List<String> reference, Set<String> known,
-            List<List<String>> values,
-            double tableWeight) {
+            List<List<String>> values, double tableWeight) {
         double weight = Double.isNaN(tableWeight) ? 1 - covered(values, reference) : tableWeight;
         double precision = 0;
         double recall = 0;

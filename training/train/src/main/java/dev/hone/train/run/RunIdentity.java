@@ -115,8 +115,7 @@ record RunIdentity(Map<String, Object> settings, Map<String, Object> data, Map<S
             Optional.ofNullable(settings.get(key)).ifPresent(value -> merged.put(key, value));
         }
         return new RunIdentity(merged, same.data, content, arithmetic, totalSteps, microbatchTokens, date,
-                sharesPrefixes,
-                position);
+                sharesPrefixes, position);
     }
 
     /**
