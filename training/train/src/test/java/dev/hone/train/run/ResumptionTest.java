@@ -202,7 +202,7 @@ class ResumptionTest {
     void otherKernelsAreToldAndNoReasonToStop() throws IOException {
         begun();
         String here = Capability.of(Device.CPU).kernels();
-        String other = here.toUpperCase(Locale.ROOT);
+        String other = "x".repeat(here.length()); // the file keeps the size that the manifest records
         Path identity = out.resolve("checkpoint-4").resolve(RunIdentity.FILE);
         String digest = FileDigest.of(identity).sha256();
         replace(identity, here, other);
