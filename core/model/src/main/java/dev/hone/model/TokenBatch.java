@@ -8,6 +8,9 @@ import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
 import dev.hone.text.encode.Packed;
 import dev.hone.text.image.ImageTokens;
+import dev.hone.text.image.ImageTokens.Tile;
+import dev.hone.text.image.Prompt;
+import dev.hone.text.image.TileIndex;
 
 /**
  * Packed sequences on the device: the input of a model.
@@ -23,9 +26,10 @@ import dev.hone.text.image.ImageTokens;
  *     tokens
  * @param images how images change positions and attention. In {@code ids}, their tokens are 0
  * @param rowMap the rows of the given tokens
+ * @param tiles the parts of images whose tokens are in {@code packed}
  */
 public record TokenBatch(Tensor ids, Tensor positions, Packed packed, Tensor targets, Tensor predictors, Tensor weights,
-        int given, int before, ImageLayout images, RowMap rowMap) {
+        int given, int before, ImageLayout images, RowMap rowMap, @Internal List<Tile> tiles) {
     private static final int ROUNDING = 64;
 
     /**
@@ -48,6 +52,15 @@ public record TokenBatch(Tensor ids, Tensor positions, Packed packed, Tensor tar
      */
     public record RowMap(int[] ofTokens, int[] predicting) {}
 
+    @Internal
+    public TokenBatch { tiles = List.copyOf(tiles); }
+
+    /** A batch that finds its images by their ids. */
+    public TokenBatch(Tensor ids, Tensor positions, Packed packed, Tensor targets, Tensor predictors, Tensor weights,
+            int given, int before, ImageLayout images, RowMap rowMap) {
+        this(ids, positions, packed, targets, predictors, weights, given, before, images, rowMap, findTiles(packed));
+    }
+
     /** A batch with a row for each token, all of which may predict a target. */
     public TokenBatch(Tensor ids, Tensor positions, Packed packed, Tensor targets, Tensor predictors, Tensor weights,
             int given, int before, ImageLayout images) {
@@ -63,7 +76,8 @@ public record TokenBatch(Tensor ids, Tensor positions, Packed packed, Tensor tar
 
     /** The same rows with the layout of their images. */
     public TokenBatch with(ImageLayout layout) {
-        return new TokenBatch(ids, positions, packed, targets, predictors, weights, given, before, layout, rowMap);
+        return new TokenBatch(ids, positions, packed, targets, predictors, weights, given, before, layout, rowMap,
+                tiles);
     }
 
     /**
@@ -84,9 +98,29 @@ public record TokenBatch(Tensor ids, Tensor positions, Packed packed, Tensor tar
      */
     @Internal
     public static TokenBatch of(Packed sequences, Packed computed, boolean rounded, int vocabulary, Device device) {
-        return build(sequences, rounded ? filled(computed) : computed, sequences.sequences(), vocabulary, device,
+        return build(sequences, rounded ? filled(computed) : computed, findTiles(computed), sequences.sequences(),
+                vocabulary, device, rounded ? ROUNDING : 1);
+    }
+
+    /**
+     * Like {@link #of(Packed, int, Device)}, with given images.
+     *
+     * @param rounded whether to pad as {@link #rounded} does
+     */
+    @Internal
+    public static TokenBatch of(Packed packed, List<Tile> tiles, boolean rounded, int vocabulary, Device device) {
+        return build(packed, rounded ? filled(packed) : packed, tiles, packed.sequences(), vocabulary, device,
                 rounded ? ROUNDING : 1);
     }
+
+    /** One prompt without targets. */
+    @Internal
+    public static TokenBatch of(Prompt prompt, boolean rounded, int vocabulary, Device device) {
+        Packed packed = new Packed(prompt.ids(), new int[]{0, prompt.length()}, new float[prompt.length()]);
+        return of(packed, prompt.tiles(), rounded, vocabulary, device);
+    }
+
+    private static List<Tile> findTiles(Packed packed) { return TileIndex.resolve(packed.ids()).tiles(); }
 
     /**
      * Like {@link #of}, but pads T and P to multiples of 64, with a sequence of token 0 and with targets of weight 0.
@@ -110,8 +144,8 @@ public record TokenBatch(Tensor ids, Tensor positions, Packed packed, Tensor tar
 
     private static int roundUp(int count, int multiple) { return (count + multiple - 1) / multiple * multiple; }
 
-    private static TokenBatch build(Packed sequences, Packed packed, int given, int vocabulary, Device device,
-            int multiple) {
+    private static TokenBatch build(Packed sequences, Packed packed, List<Tile> tiles, int given, int vocabulary,
+            Device device, int multiple) {
         int[] ids = packed.ids().clone();
         int[] before = packed.predecessors();
         int[] positions = positions(before);
@@ -135,7 +169,7 @@ public record TokenBatch(Tensor ids, Tensor positions, Packed packed, Tensor tar
         int[] predictors = IntStream.concat(IntStream.of(predicting), IntStream.of(fillers)).toArray();
         return new TokenBatch(index(ids, device), index(positions, device), packed, index(targets, device),
                 index(predictors, device), Scope.tidy(() -> Tensors.of(weights).to(device)), given, 0, ImageLayout.NONE,
-                new RowMap(rows, IntStream.of(predictors).sorted().distinct().toArray()));
+                new RowMap(rows, IntStream.of(predictors).sorted().distinct().toArray()), tiles);
     }
 
     private static int[] rows(Packed sequences, Packed computed, int given) {
@@ -151,7 +185,13 @@ public record TokenBatch(Tensor ids, Tensor positions, Packed packed, Tensor tar
 
     /** Replaces the sequences of a batch with others that carry no loss. Pads them if the original batch was padded. */
     public static TokenBatch widened(Packed wide, TokenBatch given, int vocabulary) {
-        return build(wide, given.tokens() % ROUNDING == 0 ? filled(wide) : wide, given.given(), vocabulary,
+        return widened(wide, findTiles(wide), given, vocabulary);
+    }
+
+    /** Like {@link #widened(Packed, TokenBatch, int)}, with given images. */
+    @Internal
+    public static TokenBatch widened(Packed wide, List<Tile> tiles, TokenBatch given, int vocabulary) {
+        return build(wide, given.tokens() % ROUNDING == 0 ? filled(wide) : wide, tiles, given.given(), vocabulary,
                 given.ids().device(), 1);
     }
 
@@ -162,7 +202,7 @@ public record TokenBatch(Tensor ids, Tensor positions, Packed packed, Tensor tar
         return tokens == 0
                 ? this
                 : new TokenBatch(ids, positions.add(Tensors.of(new long[]{tokens}).to(positions.device())), packed,
-                        targets, predictors, weights, given, before + tokens, ImageLayout.NONE, rowMap);
+                        targets, predictors, weights, given, before + tokens, ImageLayout.NONE, rowMap, tiles);
     }
 
     private static int[] positions(int[] before) {

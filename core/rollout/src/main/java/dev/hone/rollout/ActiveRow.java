@@ -5,6 +5,7 @@ import dev.hone.rollout.sampling.LogitsProcessor;
 import dev.hone.rollout.sampling.LogitsProcessor.Written;
 import dev.hone.rollout.sampling.Sampler;
 import dev.hone.rollout.sampling.Uniform;
+import dev.hone.text.image.Prompt;
 import dev.hone.text.tokenizer.TokenSet;
 
 /** A completion that waits for a slot or is being generated. Only the thread that drives the engine changes it. */
@@ -143,6 +144,9 @@ final class ActiveRow {
         System.arraycopy(ids, 0, all, prompt().length, count);
         return all;
     }
+
+    /** The {@link #sequence} with its images. */
+    Prompt input() { return new Prompt(sequence(), prompt.images()); }
 
     /** The request for the tokens that are still missing. */
     Request rest() {

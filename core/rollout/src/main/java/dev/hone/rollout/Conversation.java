@@ -3,6 +3,7 @@ package dev.hone.rollout;
 import module java.base;
 import dev.hone.rollout.sampling.TokenText;
 import dev.hone.text.encode.Example;
+import dev.hone.text.image.Prompt;
 import dev.hone.text.tokenizer.TokenSet;
 
 /**
@@ -18,7 +19,8 @@ public final class Conversation implements AutoCloseable {
     private final Optional<TokenText> words;
     private final int[] prompt;
     private final DrawKey key;
-    private int[] completion = new int[0];
+    /** The prompt and all turns. */
+    private Prompt sequence;
     private float[] logProbs = new float[0];
     private float[] policyLogProbs = new float[0];
     private int[] versions = new int[0];
@@ -29,10 +31,11 @@ public final class Conversation implements AutoCloseable {
     private Optional<CompletableFuture<Rollout>> turn = Optional.empty();
     private volatile boolean closed;
 
-    Conversation(RolloutEngine engine, Optional<TokenText> words, int[] prompt, DrawKey key) {
+    Conversation(RolloutEngine engine, Optional<TokenText> words, Prompt prompt, DrawKey key) {
         this.engine = engine;
         this.words = words;
-        this.prompt = prompt.clone();
+        this.prompt = prompt.ids();
+        this.sequence = prompt;
         this.key = key;
     }
 
@@ -44,8 +47,9 @@ public final class Conversation implements AutoCloseable {
      */
     public synchronized CompletableFuture<Rollout> reply(GenerationConfig generation, TokenListener listener) {
         requireIdle();
-        Request request = new Request(ids(), generation, key.after(logProbs.length));
-        CompletableFuture<Rollout> next = engine.submit(request, new TokenListener() {
+        Prompt input = new Prompt(ids(), sequence.images());
+        Request request = new Request(input.ids(), generation, key.after(logProbs.length));
+        CompletableFuture<Rollout> next = engine.submit(request, input, new TokenListener() {
             @Override public void onToken(Token token) { listener.onToken(token); }
 
             @Override public void onPrompt(List<Token> tokens) { listener.onPrompt(tokens); }
@@ -63,7 +67,7 @@ public final class Conversation implements AutoCloseable {
 
     /** Called on the driving thread before the future completes. */
     private synchronized void add(Rollout rollout) {
-        completion = joined(completion, rollout.completionIds());
+        sequence = sequence.followedBy(Prompt.of(rollout.completionIds(), List.of()));
         logProbs = Example.concat(List.of(logProbs, rollout.logProbs()));
         policyLogProbs = Example.concat(List.of(policyLogProbs, rollout.policyLogProbs()));
         versions = joined(versions, rollout.versions());
@@ -74,13 +78,12 @@ public final class Conversation implements AutoCloseable {
     /** Appends tokens that the model reads before the next turn. They have weight 0 in training. */
     public synchronized void append(int[] ids) {
         requireIdle();
-        engine.requireKnown(key.prompt(), ids);
-        int from = completion.length;
-        completion = joined(completion, ids);
+        int from = sequence.length() - prompt.length;
+        sequence = sequence.followedBy(engine.resolve(key.prompt(), ids));
         if (!observed.isEmpty() && observed.getLast() == from) {
-            observed.set(observed.size() - 1, completion.length);
+            observed.set(observed.size() - 1, from + ids.length);
         } else {
-            observed.addAll(List.of(from, completion.length));
+            observed.addAll(List.of(from, from + ids.length));
         }
     }
 
@@ -92,7 +95,7 @@ public final class Conversation implements AutoCloseable {
     }
 
     /** All tokens, including the prompt. */
-    public synchronized int[] ids() { return joined(prompt, completion); }
+    public synchronized int[] ids() { return sequence.ids().clone(); }
 
     /**
      * All turns as one completion of the prompt.
@@ -103,6 +106,7 @@ public final class Conversation implements AutoCloseable {
         StopReason reason = stop.orElseThrow(
                 () -> new IllegalStateException(
                         "the conversation has no reply yet: call reply and wait for its future"));
+        int[] completion = Arrays.copyOfRange(sequence.ids(), prompt.length, sequence.length());
         return new Rollout(key.prompt(), key.sample(), prompt, completion, logProbs, policyLogProbs,
                 List.copyOf(supports), reason, words.map(text -> text.text(completion)),
                 observed.stream().mapToInt(place -> place).toArray(), versions);

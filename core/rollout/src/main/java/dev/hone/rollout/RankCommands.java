@@ -3,9 +3,14 @@ package dev.hone.rollout;
 import module java.base;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.backbone.PrepackedWeights;
+import dev.hone.model.vision.PortableProcessor;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensors;
 import dev.hone.tensor.collective.Collective;
+import dev.hone.text.Image;
+import dev.hone.text.image.ImageProcessor;
+import dev.hone.text.image.ImageTokens.Tile;
+import dev.hone.text.image.Prompt;
 
 /**
  * Sends commands from the first rank to the others, so that all ranks compute the same steps with their parts of a
@@ -20,14 +25,16 @@ record RankCommands(Collective ranks, int batch) {
 
     void open(int slots, int capacity) { send(Command.OPEN, slots, capacity); }
 
-    void read(List<int[]> sequences, int[] prompts) {
-        send(Command.READ, IntStream.concat(IntStream.of(prompts.length), IntStream.range(0, prompts.length)
-                .flatMap(n -> IntStream.concat(IntStream.of(prompts[n], sequences.get(n).length),
-                        IntStream.of(sequences.get(n)))))
-                .toArray());
+    void read(List<Prompt> sequences, int[] prompts) {
+        IntStream.Builder numbers = IntStream.builder().add(prompts.length);
+        for (int n = 0; n < prompts.length; n++) {
+            numbers.add(prompts[n]).add(sequences.get(n).length());
+            IntStream.of(sequences.get(n).ids()).forEach(numbers);
+        }
+        send(Command.READ, Prompt.tiles(sequences), numbers.build().toArray());
     }
 
-    void report(int[] prompt) { send(Command.REPORT, prompt); }
+    void report(Prompt prompt) { send(Command.REPORT, prompt.tiles(), prompt.ids()); }
 
     void decode(int[] tokens) { send(Command.DECODE, tokens); }
 
@@ -47,9 +54,33 @@ record RankCommands(Collective ranks, int batch) {
     /** Ends {@link #follow} on the other ranks. */
     void leave() { send(Command.LEAVE); }
 
-    private void send(Command command, int... numbers) {
-        exchange(IntStream.concat(IntStream.of(command.ordinal(), batch), IntStream.of(numbers)).asLongStream()
-                .toArray());
+    private void send(Command command, int... numbers) { send(command, List.of(), numbers); }
+
+    /**
+     * Sends a message: the command, the batch, the number of images and the numbers. The file and the processor of each
+     * image follow, because other processes may not know them.
+     */
+    private void send(Command command, List<Tile> tiles, int[] numbers) {
+        record Source(Image image, ImageProcessor processor) {}
+        List<Source> images = tiles.stream().map(tile -> new Source(tile.image(), tile.processor())).distinct()
+                .toList();
+        List<byte[]> parts = new ArrayList<>();
+        for (Source source : images) { // a file can be missing, which must not interrupt a message
+            parts.add(source.image.bytes());
+            parts.add(source.processor.bytes());
+        }
+        exchange(IntStream.concat(IntStream.of(command.ordinal(), batch, images.size()), IntStream.of(numbers))
+                .asLongStream().toArray());
+        parts.forEach(ranks::gather);
+    }
+
+    private List<Tile> receiveImages(int count) {
+        List<Tile> tiles = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            Image image = Image.temporary(ranks.gather(new byte[0]).getFirst());
+            tiles.addAll(Tile.all(image, PortableProcessor.of(ranks.gather(new byte[0]).getFirst())));
+        }
+        return tiles;
     }
 
     private int[] exchange(long... local) {
@@ -67,7 +98,8 @@ record RankCommands(Collective ranks, int batch) {
             int[] message = exchange();
             for (; message[0] != Command.LEAVE.ordinal(); message = exchange()) {
                 Command command = Command.values()[message[0]];
-                int[] numbers = Arrays.copyOfRange(message, 2, message.length);
+                List<Tile> tiles = receiveImages(message[2]);
+                int[] numbers = Arrays.copyOfRange(message, 3, message.length);
                 if (command == Command.OPEN) {
                     open.put(message[1], new SlotModels(part, DecodingRules.BatchKey.PLAIN, numbers[0], numbers[1], 0,
                             Optional.empty()));
@@ -76,7 +108,7 @@ record RankCommands(Collective ranks, int batch) {
                     Objects.requireNonNull(open.remove(message[1])).close();
                 } else if (command != Command.STAY) {
                     try (Scope scope = Scope.open()) {
-                        step(command, numbers, part, Objects.requireNonNull(open.get(message[1])));
+                        step(command, numbers, tiles, part, Objects.requireNonNull(open.get(message[1])));
                     }
                 }
             }
@@ -86,20 +118,20 @@ record RankCommands(Collective ranks, int batch) {
         }
     }
 
-    private static void step(Command command, int[] numbers, Decoder part, SlotModels models) {
+    private static void step(Command command, int[] numbers, List<Tile> tiles, Decoder part, SlotModels models) {
         switch (command) {
             case READ -> {
                 int[] prompts = new int[numbers[0]];
-                List<int[]> sequences = new ArrayList<>();
+                List<Prompt> sequences = new ArrayList<>();
                 for (int n = 0, at = 1; n < prompts.length; n++) {
                     prompts[n] = numbers[at];
                     int end = at + 2 + numbers[at + 1];
-                    sequences.add(Arrays.copyOfRange(numbers, at + 2, end));
+                    sequences.add(Prompt.of(Arrays.copyOfRange(numbers, at + 2, end), tiles));
                     at = end;
                 }
                 models.read(sequences, prompts);
             }
-            case REPORT -> TopTokens.hidden(part, numbers);
+            case REPORT -> TopTokens.hidden(part, Prompt.of(numbers, tiles));
             case DECODE -> models.decode(numbers);
             case REPEAT -> models.repeat(numbers[0], numbers[1], numbers[2]);
             case REMOVE -> models.remove(numbers[0]);

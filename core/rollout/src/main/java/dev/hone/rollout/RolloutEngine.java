@@ -12,6 +12,9 @@ import dev.hone.tensor.Device;
 import dev.hone.tensor.Machine;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.collective.Collective;
+import dev.hone.text.image.ImageTokens;
+import dev.hone.text.image.Prompt;
+import dev.hone.text.image.TileIndex;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -215,8 +218,8 @@ public final class RolloutEngine {
         DecodingRules rules = DecodingRules.of(generation, decoding, text, onDevice, Optional.empty());
         List<ActiveRow> rows = new ArrayList<>();
         for (PromptTokens prompt : prompts) {
-            Prompt accepted = accept(prompt);
-            int room = roomAfter(prompt);
+            Prompt accepted = accept(prompt.index(), prompt.ids());
+            int room = roomAfter(prompt.index(), accepted.length());
             if (room < generation.maxNewTokens()) { listener.onShortened(prompt.index(), room); }
             for (int sample = 0; sample < generation.samplesPerPrompt(); sample++) {
                 rows.add(new ActiveRow(rules, accepted, new DrawKey(prompt.index(), sample, 0),
@@ -273,7 +276,7 @@ public final class RolloutEngine {
      * @throws ModelException if the prompt is empty, contains an unknown token, or leaves no room for a new token
      */
     public CompletableFuture<Rollout> submit(Request request, TokenListener listener) {
-        return submit(request, listener, Optional.empty());
+        return submit(request, accept(request.key().prompt(), request.ids()), listener, Optional.empty());
     }
 
     /**
@@ -282,16 +285,17 @@ public final class RolloutEngine {
      * @param key identifies the random numbers of all turns
      */
     public Conversation converse(int[] prompt, DrawKey key) {
-        accept(new PromptTokens(key.prompt(), prompt));
-        return new Conversation(this, text, prompt, key);
+        return new Conversation(this, text, accept(key.prompt(), prompt.clone()), key);
     }
 
-    /** @param conversation the conversation that the request continues */
-    CompletableFuture<Rollout> submit(Request request, TokenListener listener, Optional<Conversation> conversation) {
+    /**
+     * @param prompt the tokens of the request, with their images
+     * @param conversation the conversation that the request continues
+     */
+    CompletableFuture<Rollout> submit(Request request, Prompt prompt, TokenListener listener,
+            Optional<Conversation> conversation) {
         requireFirst();
-        PromptTokens prompt = new PromptTokens(request.key().prompt(), request.ids());
-        Prompt accepted = accept(prompt);
-        int room = roomAfter(prompt);
+        int room = roomAfter(request.key().prompt(), prompt.length());
         GenerationConfig generation = request.generation();
         if (request.adapter().filter(other -> !other.isOf(model)).isPresent()) {
             throw new IllegalArgumentException(
@@ -302,8 +306,7 @@ public final class RolloutEngine {
                     + " request: activate the adapter for all requests before calling drive");
         }
         if (room < generation.maxNewTokens()) { listener.onShortened(room); }
-        ActiveRow row = new ActiveRow(DecodingRules.of(generation, decoding, text, onDevice, request.adapter()),
-                accepted,
+        ActiveRow row = new ActiveRow(DecodingRules.of(generation, decoding, text, onDevice, request.adapter()), prompt,
                 request.key(), Math.min(generation.limit(request.key().prompt(), request.key().sample()), room),
                 request.reported(), listener, conversation, queue);
         queue.add(List.of(row), limits.waiting());
@@ -401,27 +404,42 @@ public final class RolloutEngine {
     /** The maximum number of tokens in prompt and completion. */
     public int positions() { return model.longest(); }
 
-    private int roomAfter(PromptTokens prompt) {
+    private int roomAfter(int index, int length) {
         int positions = positions();
-        int length = prompt.ids().length;
         if (length >= positions) {
-            throw new ModelException("prompt " + prompt.index() + " has " + length + " tokens, expected fewer than "
+            throw new ModelException("prompt " + index + " has " + length + " tokens, expected fewer than "
                     + positions + ", the model's context length: shorten the prompt");
         }
         return positions - length;
     }
 
-    private Prompt accept(PromptTokens prompt) {
-        if (prompt.ids().length == 0) {
-            throw new ModelException(
-                    "prompt " + prompt.index() + " is empty, expected at least one token: start it with"
-                            + " the tokenizer's begin token or some text");
+    private Prompt accept(int index, int[] ids) {
+        if (ids.length == 0) {
+            throw new ModelException("prompt " + index + " is empty, expected at least one token: start it with"
+                    + " the tokenizer's begin token or some text");
         }
-        return Prompt.of(prompt.index(), prompt.ids(), model);
+        return resolve(index, ids);
     }
 
-    /** @param prompt index of the prompt that contains the tokens */
-    void requireKnown(int prompt, int[] ids) { Prompt.of(prompt, ids, model); }
+    /**
+     * Checks tokens and finds their images. In a batch, a mistake would also end other requests.
+     *
+     * @param index of the prompt, for messages
+     * @throws ModelException for a token that the model lacks
+     * @throws dev.hone.text.DataException for an incomplete image
+     */
+    Prompt resolve(int index, int[] ids) {
+        for (int position = 0; position < ids.length; position++) {
+            int id = ids[position];
+            if (ImageTokens.isImage(id) && model.vision().exists()) { continue; }
+            if (id < 0 || id >= model.vocabulary()) {
+                throw new ModelException("token id " + id + " at position " + position + " of prompt " + index
+                        + ": expected 0 to " + (model.vocabulary() - 1)
+                        + ", the model's vocabulary. The tokenizer does not belong to this model");
+            }
+        }
+        return TileIndex.resolve(ids);
+    }
 
     /**
      * Limits of a {@link RolloutEngine}.

@@ -266,9 +266,9 @@ final class RunningBatch implements AutoCloseable {
         if (end <= known) { return false; }
         try {
             if (known > 0 && parked.resume(key(row), row.owner(), sequence, known, models)) {
-                models.extend(Arrays.copyOfRange(sequence, known, end));
+                models.extend(row.input().slice(known, end));
             } else {
-                models.read(List.of(Arrays.copyOf(sequence, end)), new int[]{end});
+                models.read(List.of(row.input().slice(0, end)), new int[]{end});
             }
             row.readsWhole(!parked.keep(key(row), row.owner(), Arrays.copyOf(sequence, end), models.park(slot)));
         } catch (RuntimeException | Error failure) {
@@ -286,7 +286,7 @@ final class RunningBatch implements AutoCloseable {
         List<ActiveRow> readers = next.readers;
         Optional<Scores> read = readers.isEmpty()
                 ? Optional.empty()
-                : Optional.of(models.read(readers.stream().map(ActiveRow::sequence).toList(),
+                : Optional.of(models.read(readers.stream().map(ActiveRow::input).toList(),
                         readers.stream().mapToInt(row -> row.prompt().length).toArray()));
         read.ifPresent(scores -> IntStream.range(0, readers.size())
                 .forEach(n -> first.put(IntBuffer.wrap(readers.get(n).sequence()), scores.row(n))));
@@ -303,8 +303,8 @@ final class RunningBatch implements AutoCloseable {
         next.resumers.forEach((row, known) -> {
             int[] sequence = row.sequence();
             resumed.add(parked.resume(key(row), row.owner(), sequence, known, models)
-                    ? models.extend(Arrays.copyOfRange(sequence, known, sequence.length))
-                    : models.read(List.of(sequence), new int[]{row.prompt().length}));
+                    ? models.extend(row.input().slice(known, sequence.length))
+                    : models.read(List.of(row.input()), new int[]{row.prompt().length}));
             rows.add(row);
         });
         Scores all = read.filter(any -> next.count() == readers.size()).orElseGet(() -> Scores.joined(

@@ -2,15 +2,16 @@ package dev.hone.rollout;
 
 import module java.base;
 import dev.hone.model.backbone.Decoder;
+import dev.hone.model.backbone.PrepackedWeights;
 import dev.hone.rollout.DecodingRules.BatchKey;
 import dev.hone.rollout.sampling.LogitsProcessor;
 import dev.hone.tensor.DType;
-import dev.hone.tensor.kernel.DecodeCache;
-import dev.hone.tensor.kernel.DecodeCache.Parked;
-import dev.hone.model.backbone.PrepackedWeights;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
 import dev.hone.tensor.collective.Collective;
+import dev.hone.tensor.kernel.DecodeCache;
+import dev.hone.tensor.kernel.DecodeCache.Parked;
+import dev.hone.text.image.Prompt;
 
 /**
  * The policy and, if a request needs one, a guide or a draft model. Both read the same tokens into the same
@@ -31,6 +32,8 @@ final class SlotModels implements AutoCloseable {
             for (int i = 0; i < known.length; i++) { known[i] = known[i] < vocabulary ? known[i] : 0; }
             return known;
         }
+
+        Prompt known(Prompt tokens) { return new Prompt(known(tokens.ids()), tokens.images()); }
 
         void close() {
             layout.ifPresent(PrepackedWeights::close);
@@ -99,7 +102,7 @@ final class SlotModels implements AutoCloseable {
     Collective choosers() { return others.isPresent() ? Collective.ALONE : ranks(); }
 
     /** The tokens of a prompt with their log-probs. */
-    List<Token> report(int[] prompt, int top, int version) {
+    List<Token> report(Prompt prompt, int top, int version) {
         others.ifPresent(ranks -> ranks.report(prompt));
         return TopTokens.ofPrompt(parts.getFirst().model, prompt, top, version);
     }
@@ -121,15 +124,16 @@ final class SlotModels implements AutoCloseable {
      *
      * @param prompts number of prompt tokens in each sequence
      */
-    Scores read(List<int[]> sequences, int[] prompts) {
+    Scores read(List<Prompt> sequences, int[] prompts) {
         others.ifPresent(ranks -> ranks.read(sequences, prompts));
-        return scores(part -> part.model.prefill(sequences.stream().map(part::known).toList(), prompts, part.cache));
+        return scores(part -> part.model.prefillPrompts(sequences.stream().map(part::known).toList(), prompts,
+                part.cache));
     }
 
     /** Reads more tokens into the last slot and returns the scores of the next token. */
-    Scores extend(int[] tokens) {
+    Scores extend(Prompt tokens) {
         return scores(part -> part.model.extend(part.cache.live() - 1, part.known(tokens), part.cache)
-                .narrow(0, tokens.length - 1L, 1));
+                .narrow(0, tokens.length() - 1L, 1));
     }
 
     /**
@@ -168,7 +172,7 @@ final class SlotModels implements AutoCloseable {
     /** Reads tokens into the only slot of the policy and returns its scores after each of them, [tokens, V]. */
     Tensor extendPolicy(int[] tokens) {
         Part policy = parts.getFirst();
-        return policy.model.head().logits(policy.model.extend(0, tokens, policy.cache));
+        return policy.model.head().logits(policy.model.extend(0, Prompt.of(tokens, List.of()), policy.cache));
     }
 
     /** Keeps only the first tokens of a slot. */

@@ -45,7 +45,7 @@ record TokenChooser(int version) {
     void report(List<ActiveRow> rows, SlotModels models) {
         rows.stream().filter(row -> row.reported().prompt() && row.count() == 0 && !row.isOver())
                 .forEach(row -> guarded(row, () -> row.listener()
-                        .onPrompt(models.report(row.prompt(), row.reported().top(), version))));
+                        .onPrompt(models.report(row.input(), row.reported().top(), version))));
     }
 
     private static void guarded(ActiveRow row, Runnable action) {

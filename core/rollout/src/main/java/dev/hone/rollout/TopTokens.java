@@ -7,9 +7,9 @@ import dev.hone.model.backbone.TokenHead;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
-import dev.hone.tensor.Tensors;
 import dev.hone.tensor.autograd.Tape;
-import dev.hone.text.encode.Packed;
+import dev.hone.text.image.ImageTokens;
+import dev.hone.text.image.Prompt;
 
 /** The most probable tokens at one position, the best first, and their log-probs in nats. */
 record TopTokens(int[] ids, float[] logProbs) {
@@ -42,29 +42,36 @@ record TopTokens(int[] ids, float[] logProbs) {
     }
 
     /** [T, D] hidden states of a prompt, with padding at the end. */
-    static Tensor hidden(Decoder model, int[] ids) {
-        Packed prompt = new Packed(ids, new int[]{0, ids.length}, new float[ids.length]);
-        return model.hidden(Tape.inference(), TokenBatch.rounded(prompt, model.vocabulary(), model.device()));
+    static Tensor hidden(Decoder model, Prompt prompt) {
+        return model.hidden(Tape.inference(), TokenBatch.of(prompt, true, model.vocabulary(), model.device()));
+    }
+
+    /** A token that the model does not predict. */
+    private static Token unscored(int id, int version) {
+        return new Token(id, Float.NaN, Float.NaN, NONE.ids, NONE.logProbs, version);
     }
 
     /** The tokens of a prompt, each with its log-prob given the tokens before it. */
-    static List<Token> ofPrompt(Decoder model, int[] ids, int count, int version) {
-        List<Token> tokens = new ArrayList<>(
-                List.of(new Token(ids[0], Float.NaN, Float.NaN, NONE.ids, NONE.logProbs, version)));
+    static List<Token> ofPrompt(Decoder model, Prompt prompt, int count, int version) {
+        int[] ids = prompt.withPlaceholders();
+        int[] targets = IntStream.of(prompt.ids()).map(id -> ImageTokens.isImage(id) ? 0 : id).toArray();
+        List<Token> tokens = new ArrayList<>(List.of(unscored(ids[0], version)));
         try (Scope scope = Scope.open()) {
-            Tensor hidden = hidden(model, ids);
+            Tensor hidden = hidden(model, prompt);
             long most = TokenHead.chunkRows(model.vocabulary(), DType.FLOAT32.bytes());
             for (int first = 1; first < ids.length; first += (int) most) { // [T, V] could be too large
                 int rows = (int) Math.min(most, ids.length - first);
                 try (Scope chunk = Scope.open()) {
                     Tensor logProbs = model.head().logits(hidden.narrow(0, first - 1L, rows)).to(DType.FLOAT32)
                             .logSoftmax(-1);
-                    float[] chosen = logProbs.gather(1, Tensors.indices(Arrays.copyOfRange(ids, first, first + rows))
-                            .to(model.device()).unsqueeze(1)).reshape(-1).toFloats();
+                    Tensor next = TokenBatch.index(Arrays.copyOfRange(targets, first, first + rows), model.device());
+                    float[] chosen = logProbs.gather(1, next.unsqueeze(1)).reshape(-1).toFloats();
                     List<TopTokens> best = best(logProbs, count);
                     for (int row = 0; row < rows; row++) {
-                        tokens.add(new Token(ids[first + row], chosen[row], chosen[row], best.get(row).ids,
-                                best.get(row).logProbs, version));
+                        tokens.add(ImageTokens.isImage(prompt.ids()[first + row])
+                                ? unscored(ids[first + row], version)
+                                : new Token(ids[first + row], chosen[row], chosen[row], best.get(row).ids,
+                                        best.get(row).logProbs, version));
                     }
                 }
             }

@@ -34,18 +34,18 @@ public final class SmallModel {
 
     /** log π(t) at each position of a rollout's completion by the full forward, [tokens][V]. */
     public static double[][] logProbs(Decoder model, Rollout rollout, double temperature) {
+        int vocabulary = model.vocabulary();
         int[] prompt = rollout.promptIds();
         int[] ids = java.util.Arrays.copyOf(prompt, prompt.length + rollout.completionIds().length);
         System.arraycopy(rollout.completionIds(), 0, ids, prompt.length, rollout.completionIds().length);
         try (Scope scope = Scope.open()) {
             TokenBatch rows = TokenBatch.of(new Packed(ids, new int[]{0, ids.length}, new float[ids.length]),
-                    VOCABULARY,
-                    Device.CPU);
+                    vocabulary, Device.CPU);
             float[] all = model.head().logits(model.hidden(Tape.inference(), rows)).div(temperature).logSoftmax(-1)
                     .toFloats();
-            double[][] at = new double[rollout.completionIds().length][VOCABULARY];
+            double[][] at = new double[rollout.completionIds().length][vocabulary];
             for (int i = 0; i < at.length; i++) {
-                for (int id = 0; id < VOCABULARY; id++) { at[i][id] = all[(prompt.length - 1 + i) * VOCABULARY + id]; }
+                for (int id = 0; id < vocabulary; id++) { at[i][id] = all[(prompt.length - 1 + i) * vocabulary + id]; }
             }
             return at;
         }

@@ -12,7 +12,7 @@ import dev.hone.serve.Fields;
 import dev.hone.serve.Json;
 import dev.hone.serve.Metrics;
 import dev.hone.serve.Response;
-import dev.hone.text.image.ImageTokens;
+import dev.hone.text.image.TileIndex;
 import tools.jackson.databind.node.NullNode;
 
 /** Answers chat requests in the format of OpenAI's API. */
@@ -48,7 +48,9 @@ public final class ChatRoute {
         }
     }
 
-    private static int[] promptIds(Reply reply) { return ImageTokens.withPlaceholders(reply.rollout().promptIds()); }
+    private static int[] promptIds(Reply reply) {
+        return TileIndex.resolve(reply.rollout().promptIds()).withPlaceholders();
+    }
 
     /** @param body of the request */
     public Response answer(Fields body, Answerer model) throws InterruptedException {

@@ -128,7 +128,7 @@ final class CompletionChoice {
                 tokens.stream().map(token -> known(token, top(token))).toList(), "text_offset", List.copyOf(offsets));
     }
 
-    /** The first token of a prompt has no log-probability. */
+    /** The first token of a prompt and the tokens of images have no log-probability. */
     private static Object known(Token token, Object value) {
         return Float.isNaN(token.policyLogProb()) ? NullNode.instance : value;
     }

@@ -11,6 +11,7 @@ import com.tngtech.archunit.ArchConfiguration;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import dev.hone.text.image.TileIndex;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -85,6 +86,14 @@ class ArrowsTest {
     void onlyTextKnowsTheTokenizerBindingAndTheDatabase() {
         noClasses().that().resideOutsideOfPackage(packageOf("text")).should().dependOnClassesThat()
                 .resideInAnyPackage("ai.djl..", "org.duckdb..", "com.github.luben.zstd..").check(CLASSES);
+    }
+
+    /** Below these classes, a prompt or a batch carries its images. */
+    @Test
+    void modelAndEngineLookUpImagesOnlyWhereBareIdsEnter() {
+        noClasses().that().resideInAnyPackage(packageOf("model"), packageOf("rollout"))
+                .and().haveNameNotMatching(".*\\.(RolloutEngine|Decoder|TokenBatch)")
+                .should().dependOnClassesThat().belongToAnyOf(TileIndex.class).check(CLASSES);
     }
 
     /** A folder without the file would not be checked, and nobody would notice. */

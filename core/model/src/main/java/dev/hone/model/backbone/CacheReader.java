@@ -16,7 +16,7 @@ import dev.hone.tensor.kernel.DecodeCache;
 import dev.hone.tensor.kernel.Kernels;
 import dev.hone.tensor.kernel.KvCache;
 import dev.hone.text.encode.Packed;
-import dev.hone.text.image.ImageTokens;
+import dev.hone.text.image.Prompt;
 
 /**
  * Lets a decoder read tokens into a cache: whole prompts, or one new token for every slot.
@@ -32,15 +32,14 @@ record CacheReader(Decoder model) {
     private static final double UNEVEN = 1.25;
     private static final AtomicBoolean WARNED = new AtomicBoolean();
 
-    /** Returns the hidden states of the last tokens, [N, D]. */
-    Tensor prefill(List<int[]> prompts, DecodeCache cache) {
-        return prefill(prompts, prompts.stream().mapToInt(prompt -> prompt.length).toArray(), cache);
-    }
-
-    /** @param promptLengths the number of prompt tokens in each sequence; the model wrote the remaining tokens */
-    Tensor prefill(List<int[]> prompts, int[] promptLengths, DecodeCache cache) {
-        List<List<int[]>> parts = parts(prompts);
-        if (parts.size() < 2 || prompts.stream().anyMatch(ImageTokens::any)) { // the tower uses all threads
+    /**
+     * Returns the hidden states of the last tokens, [N, D].
+     *
+     * @param promptLengths the number of prompt tokens in each sequence; the model wrote the remaining tokens
+     */
+    Tensor prefill(List<Prompt> prompts, int[] promptLengths, DecodeCache cache) {
+        List<List<Prompt>> parts = parts(prompts);
+        if (parts.size() < 2 || !Prompt.tiles(prompts).isEmpty()) { // the tower uses all threads
             return Scope.tidy(() -> {
                 TokenBatch rows = rows(prompts, promptLengths); // refuses unknown tokens before a slot is taken
                 return read(rows, cache, begin(prompts, promptLengths, cache));
@@ -73,45 +72,44 @@ record CacheReader(Decoder model) {
     /**
      * Splits the prompts into parts and keeps their order. Returns one part if threads would wait for the longest one.
      */
-    private List<List<int[]>> parts(List<int[]> prompts) {
-        int all = prompts.stream().mapToInt(prompt -> prompt.length).sum();
+    private List<List<Prompt>> parts(List<Prompt> prompts) {
+        int all = prompts.stream().mapToInt(Prompt::length).sum();
         int share = all / Engine.threads();
         int most = Math.min(PART_TOKENS, share);
-        List<List<int[]>> parts = new ArrayList<>();
+        List<List<Prompt>> parts = new ArrayList<>();
         int tokens = most;
         int longest = 0;
-        for (int[] prompt : prompts) {
+        for (Prompt prompt : prompts) {
             if (tokens >= most) {
                 parts.add(new ArrayList<>());
                 tokens = 0;
             }
             parts.getLast().add(prompt);
-            tokens += prompt.length;
+            tokens += prompt.length();
             longest = Math.max(longest, tokens);
         }
         return spreads(all) && longest <= UNEVEN * share ? parts : List.of(prompts);
     }
 
     /** Gives completion tokens a loss weight. An encoder-decoder uses it to find its first decoder token. */
-    private TokenBatch rows(List<int[]> prompts, int[] promptLengths) {
+    private TokenBatch rows(List<Prompt> prompts, int[] promptLengths) {
         int[] starts = new int[prompts.size() + 1];
-        for (int n = 0; n < prompts.size(); n++) { starts[n + 1] = starts[n] + prompts.get(n).length; }
-        int[] ids = prompts.stream().flatMapToInt(Arrays::stream).toArray();
+        for (int n = 0; n < prompts.size(); n++) { starts[n + 1] = starts[n] + prompts.get(n).length(); }
+        int[] ids = prompts.stream().map(Prompt::ids).flatMapToInt(Arrays::stream).toArray();
         float[] weight = new float[ids.length];
         for (int n = 0; n < promptLengths.length; n++) {
             Arrays.fill(weight, starts[n] + promptLengths[n], starts[n + 1], 1);
         }
         Packed packed = new Packed(ids, starts, weight);
         // padding only helps libraries that make a kernel for each shape
-        return model.device().isCpu() && model.dtype() == DType.FLOAT32 && !model.quantised().isEmpty()
-                ? TokenBatch.of(packed, model.vocabulary(), model.device())
-                : TokenBatch.rounded(packed, model.vocabulary(), model.device());
+        boolean anyShape = model.device().isCpu() && model.dtype() == DType.FLOAT32 && !model.quantised().isEmpty();
+        return TokenBatch.of(packed, Prompt.tiles(prompts), !anyShape, model.vocabulary(), model.device());
     }
 
     /** @return the first of the new slots */
-    private int begin(List<int[]> prompts, int[] promptLengths, DecodeCache cache) {
+    private int begin(List<Prompt> prompts, int[] promptLengths, DecodeCache cache) {
         requireSame(cache);
-        int[] tokens = prompts.stream().mapToInt(prompt -> model.virtualTokens() + prompt.length).toArray();
+        int[] tokens = prompts.stream().mapToInt(prompt -> model.virtualTokens() + prompt.length()).toArray();
         int longest = Arrays.stream(tokens).max().orElse(1);
         model.layerStack().reserve(longest);
         return model.extendsSequences() ? cache.beginPrefill(tokens) : cache.beginPrefill(tokens, promptLengths);
@@ -129,16 +127,15 @@ record CacheReader(Decoder model) {
     }
 
     /** Reads several more tokens into one live slot and returns their hidden states, [tokens, D]. */
-    Tensor extend(int slot, int[] tokens, DecodeCache cache) {
+    Tensor extend(int slot, Prompt tokens, DecodeCache cache) {
         requireSame(cache);
         return Scope.tidy(() -> {
             int past = cache.before() + cache.length(slot);
-            TokenBatch rows = TokenBatch.of(new Packed(tokens, new int[]{0, tokens.length}, new float[tokens.length]),
-                    model.vocabulary(), model.device()).after(past);
-            model.layerStack().reserve(past + tokens.length);
+            TokenBatch rows = TokenBatch.of(tokens, false, model.vocabulary(), model.device()).after(past);
+            model.layerStack().reserve(past + tokens.length());
             Tape tape = Tape.inference();
             ImageRows images = new ImageRows(tape, model, rows, cache.shift(slot));
-            cache.extend(slot, tokens.length);
+            cache.extend(slot, tokens.length());
             noteShifts(images, 0, cache, slot);
             return normed(layers(model.embed(tape, images), images,
                     model.layerStack().extend(tape, images.rows(), cache, slot, past)));

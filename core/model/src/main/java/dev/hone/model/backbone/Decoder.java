@@ -1,6 +1,7 @@
 package dev.hone.model.backbone;
 
 import module java.base;
+import dev.hone.config.Internal;
 import dev.hone.model.HubConfig;
 import dev.hone.model.ModelException;
 import dev.hone.model.ModelSpec;
@@ -24,6 +25,8 @@ import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.autograd.Tape;
 import dev.hone.tensor.collective.Collective;
 import dev.hone.tensor.kernel.DecodeCache;
+import dev.hone.text.image.Prompt;
+import dev.hone.text.image.TileIndex;
 import dev.hone.text.tokenizer.Vocabulary;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -358,7 +361,7 @@ public sealed class Decoder extends Backbone implements Model permits CriticBran
      * @throws ModelException for a token outside the vocabulary
      */
     public Tensor prefill(List<int[]> prompts, DecodeCache cache) {
-        return new CacheReader(this).prefill(prompts, cache);
+        return prefill(prompts, prompts.stream().mapToInt(prompt -> prompt.length).toArray(), cache);
     }
 
     /**
@@ -367,6 +370,12 @@ public sealed class Decoder extends Backbone implements Model permits CriticBran
      * @param prompts the number of prompt tokens in each sequence
      */
     public Tensor prefill(List<int[]> sequences, int[] prompts, DecodeCache cache) {
+        return prefillPrompts(sequences.stream().map(TileIndex::resolve).toList(), prompts, cache);
+    }
+
+    /** As {@link #prefill(List, int[], DecodeCache)}, with given images. */
+    @Internal
+    public Tensor prefillPrompts(List<Prompt> sequences, int[] prompts, DecodeCache cache) {
         return new CacheReader(this).prefill(sequences, prompts, cache);
     }
 
@@ -383,6 +392,12 @@ public sealed class Decoder extends Backbone implements Model permits CriticBran
      * @throws ModelException for a token outside the vocabulary
      */
     public Tensor extend(int slot, int[] tokens, DecodeCache cache) {
+        return extend(slot, TileIndex.resolve(tokens), cache);
+    }
+
+    /** As {@link #extend(int, int[], DecodeCache)}, with given images. */
+    @Internal
+    public Tensor extend(int slot, Prompt tokens, DecodeCache cache) {
         return new CacheReader(this).extend(slot, tokens, cache);
     }
 

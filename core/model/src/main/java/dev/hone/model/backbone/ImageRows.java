@@ -11,6 +11,7 @@ import dev.hone.tensor.autograd.Tape;
 import dev.hone.text.image.ImageProcessor.Grid;
 import dev.hone.text.image.ImageTokens;
 import dev.hone.text.image.ImageTokens.Run;
+import dev.hone.text.image.Prompt;
 
 /** The images in one pass of a decoder: their rows, their positions and their attention. */
 final class ImageRows {
@@ -29,7 +30,7 @@ final class ImageRows {
      * @param shift of the rotary positions by images before these tokens
      */
     ImageRows(Tape tape, Decoder model, TokenBatch batch, int shift) {
-        this.runs = ImageTokens.runs(batch.packed().ids());
+        this.runs = Prompt.of(batch.packed().ids(), batch.tiles()).images();
         if (runs.isEmpty() && shift == 0) {
             this.rows = batch;
             this.index = Optional.empty();

@@ -34,7 +34,7 @@ public record VirtualRows(TokenBatch rows, Tensor sources, Tensor given, Tensor 
         int[] all = sources.build().toArray();
         int[] ids = IntStream.of(all).map(row -> row < packed.tokens() ? packed.ids()[row] : 0).toArray();
         Packed wide = new Packed(ids, starts, new float[ids.length], packed.parents(), shared);
-        return place(TokenBatch.widened(wide, given, vocabulary), all, packed.tokens());
+        return place(TokenBatch.widened(wide, given.tiles(), given, vocabulary), all, packed.tokens());
     }
 
     private static VirtualRows place(TokenBatch rows, int[] sources, int tokens) {

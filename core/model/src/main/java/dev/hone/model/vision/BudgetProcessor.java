@@ -3,7 +3,6 @@ package dev.hone.model.vision;
 import module java.base;
 import dev.hone.text.Pixels;
 import dev.hone.text.Pixels.Filter;
-import dev.hone.text.image.ImageProcessor;
 
 /**
  * Scales an image up or down until it fills a budget of tokens, like Gemma 4. The aspect ratio stays.
@@ -11,7 +10,7 @@ import dev.hone.text.image.ImageProcessor;
  * @param step the side of a token in pixels
  */
 record BudgetProcessor(String begin, String marker, String end, int placeholder, int step, int budget, Filter filter,
-        List<Double> mean, List<Double> deviation) implements ImageProcessor {
+        List<Double> mean, List<Double> deviation) implements PortableProcessor {
     private static final List<Integer> BUDGETS = List.of(70, 140, 280, 560, 1120);
 
     static BudgetProcessor of(VisionSpec spec, ProcessorConfig config) {

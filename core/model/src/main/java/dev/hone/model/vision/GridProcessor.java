@@ -5,7 +5,6 @@ import dev.hone.text.DataException;
 import dev.hone.text.Image;
 import dev.hone.text.Pixels;
 import dev.hone.text.Pixels.Filter;
-import dev.hone.text.image.ImageProcessor;
 
 /**
  * Keeps an image in one piece and near its own size, like Qwen-VL. Its number of tokens follows from its area.
@@ -15,7 +14,7 @@ import dev.hone.text.image.ImageProcessor;
  * @param most the largest area
  */
 record GridProcessor(String begin, String token, String end, int placeholder, int step, int least, int most,
-        Filter filter, List<Double> mean, List<Double> deviation) implements ImageProcessor {
+        Filter filter, List<Double> mean, List<Double> deviation) implements PortableProcessor {
     private static final int ASPECT_RATIO = 200;
 
     static GridProcessor of(VisionSpec spec, ProcessorConfig config) {

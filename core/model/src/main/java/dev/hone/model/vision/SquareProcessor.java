@@ -5,7 +5,6 @@ import dev.hone.text.DataException;
 import dev.hone.text.Image;
 import dev.hone.text.Pixels;
 import dev.hone.text.Pixels.Filter;
-import dev.hone.text.image.ImageProcessor;
 
 /**
  * Makes one square of any image: by stretching it like Gemma, or by cutting out its centre like LLaVA.
@@ -16,7 +15,7 @@ import dev.hone.text.image.ImageProcessor;
  * @param unsupported a setting that Hone does not follow; it concerns only runs with images
  */
 record SquareProcessor(String marker, int placeholder, String text, Grid grid, int side, int shortest, boolean pads,
-        Filter filter, List<Double> mean, List<Double> deviation, String unsupported) implements ImageProcessor {
+        Filter filter, List<Double> mean, List<Double> deviation, String unsupported) implements PortableProcessor {
     private static final String[] TOKEN = {"image_token_index", "image_token_id"};
 
     private static Grid grid(VisionSpec spec) {

@@ -3,7 +3,6 @@ package dev.hone.model.vision;
 import module java.base;
 import dev.hone.text.Pixels;
 import dev.hone.text.Pixels.Filter;
-import dev.hone.text.image.ImageProcessor;
 
 /**
  * Cuts an image into squares and appends the whole image as one more square, like SmolVLM.
@@ -12,7 +11,7 @@ import dev.hone.text.image.ImageProcessor;
  * @param side of a tile in pixels
  */
 record TileProcessor(String marker, int placeholder, int longest, int side, boolean splits, Grid grid, Filter filter,
-        List<Double> mean, List<Double> deviation) implements ImageProcessor {
+        List<Double> mean, List<Double> deviation) implements PortableProcessor {
     private static final String AROUND = "<fake_token_around_image>";
     private static final int LIMIT = 4096;
 

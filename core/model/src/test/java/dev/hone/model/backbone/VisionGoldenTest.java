@@ -12,6 +12,7 @@ import dev.hone.model.family.Families;
 import dev.hone.model.family.StoredNames;
 import dev.hone.model.hub.ModelFolder;
 import dev.hone.model.hub.Models;
+import dev.hone.model.vision.PortableProcessor;
 import dev.hone.model.vision.ProcessorConfig;
 import dev.hone.model.vision.VisionFixture;
 import dev.hone.tensor.DType;
@@ -33,6 +34,7 @@ import dev.hone.text.encode.Packer;
 import dev.hone.text.image.ImageProcessor;
 import dev.hone.text.image.ImageTokenizer;
 import dev.hone.text.image.ImageTokens;
+import dev.hone.text.image.TileIndex;
 import dev.hone.text.template.ChatTemplate;
 import dev.hone.text.template.ConversationRenderer;
 import dev.hone.text.tokenizer.Tokenizer;
@@ -73,7 +75,7 @@ class VisionGoldenTest {
     @MethodSource(ALL)
     void tokenIds(VisionFixture fixture) {
         fixture.pairs().forEach((name, pair) -> {
-            assertThat(ImageTokens.withPlaceholders(pair.sequence(0).ids())).as(name)
+            assertThat(TileIndex.resolve(pair.sequence(0).ids()).withPlaceholders()).as(name)
                     .containsExactly(fixture.ints(name + ".chosen.input_ids"));
             assertThat(pair.promptLength()).as(name)
                     .isEqualTo(fixture.golden().path("dialogues").path(name).path("prompt_length").asInt());
@@ -86,8 +88,8 @@ class VisionGoldenTest {
     void features(VisionFixture fixture) {
         try (Decoder model = fixture.model(); Scope scope = Scope.open()) {
             for (String name : fixture.golden().path("images").propertyNames()) {
-                Tensor all = Tensors.cat(model.vision().features(Tape.inference(), ImageTokens.runs(fixture.tokenizer()
-                        .encode(fixture.image(name).tag())).stream().map(ImageTokens.Run::tile).toList()), 0);
+                Tensor all = Tensors.cat(model.vision().features(Tape.inference(), TileIndex.resolve(fixture.tokenizer()
+                        .encode(fixture.image(name).tag())).tiles()), 0);
                 for (int k = 0; k < all.size(1) / model.width(); k++) {
                     float[] expected = fixture.floats(name + (k == 0 ? ".features" : ".deepstack." + (k - 1)));
                     if (k > 0 && expected.length == 0) { continue; }
@@ -227,6 +229,13 @@ class VisionGoldenTest {
         }
     }
 
+    @ParameterizedTest
+    @MethodSource(ALL)
+    void aSentProcessorIsEqualAndGivesTheSameIds(VisionFixture fixture) {
+        ImageProcessor processor = fixture.processor();
+        assertThat(PortableProcessor.of(processor.bytes())).isEqualTo(processor).hasToString(processor.toString());
+    }
+
     /** The prompt is parked before each tile, and then extended. */
     @ParameterizedTest
     @MethodSource(ALL)
@@ -234,8 +243,10 @@ class VisionGoldenTest {
         try (Decoder model = fixture.model(); Scope scope = Scope.open()) {
             fixture.pairs().forEach((name, pair) -> {
                 int[] prompt = VisionFixture.prompt(pair);
-                int[] cuts = IntStream.concat(ImageTokens.runs(prompt).stream().mapToInt(ImageTokens.Run::start),
-                        IntStream.of(prompt.length - 1, prompt.length)).filter(cut -> cut > 0).toArray();
+                int[] cuts = IntStream
+                        .concat(TileIndex.resolve(prompt).images().stream().mapToInt(ImageTokens.Run::start),
+                                IntStream.of(prompt.length - 1, prompt.length))
+                        .filter(cut -> cut > 0).toArray();
                 try (DecodeCache cache = model.cache(1, model.longest())) {
                     Tensor hidden = model.prefill(List.of(Arrays.copyOf(prompt, cuts[0])), cache);
                     for (int i = 1; i < cuts.length; i++) {
@@ -257,7 +268,7 @@ class VisionGoldenTest {
     void aFrozenTowerRunsOnceForEachTileInAllModels(VisionFixture fixture) {
         Path folder = copy(fixture, "unseen");
         Packed rows = Packer.join(fixture.pairs().values().stream().map(pair -> pair.packed().separate()).toList());
-        long tiles = ImageTokens.runs(rows.ids()).stream().map(ImageTokens.Run::tile).distinct().count();
+        long tiles = TileIndex.resolve(rows.ids()).tiles().size();
         try (Decoder policy = Decoder.load(folder, DType.FLOAT32, Device.CPU);
                 Decoder reference = Decoder.load(folder, DType.FLOAT32, Device.CPU)) {
             logProbs(policy, fixture.pairs().get("none").packed());
@@ -333,7 +344,8 @@ class VisionGoldenTest {
                         .ofTexts(ChatTemplate.ofModelFolder(folder).orElseThrow().withImageMarker(processor.marker()))
                         .render(turns, false).text());
                 int prompt = dialogue.path("prompt_length").asInt();
-                assertThat(ImageTokens.withPlaceholders(ids)).containsExactly(fixture.ints(name + ".input_ids"));
+                assertThat(TileIndex.resolve(ids).withPlaceholders())
+                        .containsExactly(fixture.ints(name + ".input_ids"));
                 assertThat(logProbs(model, Packer.batch(List.of(trained(ids, prompt)))))
                         .containsExactly(fixture.floats(name + ".answer_logprobs"), within(2e-3f));
                 try (DecodeCache cache = model.cache(1, 2 * ids.length); Scope scope = Scope.open()) {

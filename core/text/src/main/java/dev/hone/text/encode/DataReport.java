@@ -9,6 +9,7 @@ import dev.hone.text.data.Schema;
 import dev.hone.text.image.ImageProcessor;
 import dev.hone.text.image.ImageTokenizer;
 import dev.hone.text.image.ImageTokens;
+import dev.hone.text.image.TileIndex;
 import dev.hone.text.tokenizer.Tokenizer;
 
 /**
@@ -223,7 +224,7 @@ public record DataReport(Schema schema, Map<String, String> facts, Map<String, D
             IntStream.Builder tokens = IntStream.builder();
             int withImages = 0;
             for (Example row : rows) {
-                List<ImageTokens.Run> runs = ImageTokens.runs(row.sequence(0).ids());
+                List<ImageTokens.Run> runs = TileIndex.resolve(row.sequence(0).ids()).images();
                 withImages += runs.isEmpty() ? 0 : 1;
                 runs.stream().map(ImageTokens.Run::tile).filter(tile -> tile.index() == 0).forEach(tile -> {
                     Image image = tile.image();

@@ -2,6 +2,7 @@ package dev.hone.text.encode;
 
 import module java.base;
 import dev.hone.text.image.ImageTokens;
+import dev.hone.text.image.TileIndex;
 import dev.hone.text.tokenizer.Tokenizer;
 
 /** Formats a row token by token for users. */
@@ -26,7 +27,7 @@ public record TokenView(List<Shown> tokens) {
         List<Shown> tokens = new ArrayList<>();
         for (int i = 0; i < row.length(); i++) {
             if (ImageTokens.isImage(row.ids()[i])) {
-                tokens.add(new Shown(ImageTokens.tileAt(row.ids(), i)
+                tokens.add(new Shown(TileIndex.tileAt(row.ids(), i)
                         .map(tile -> "[" + tile.grid().tokens() + " image tokens]").orElse(""), false));
             } else {
                 tokens.add(new Shown(text(row.ids(), i, tokenizer), row.weight()[i] > 0));

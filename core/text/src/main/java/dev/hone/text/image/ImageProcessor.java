@@ -41,4 +41,7 @@ public interface ImageProcessor {
     List<Double> mean();
 
     List<Double> deviation();
+
+    /** All settings, from which another process can make an equal processor. */
+    byte[] bytes();
 }

@@ -75,9 +75,7 @@ public final class ImageTokenizer implements Tokenizer {
                     () -> new DataException(
                             "the text refers to the unknown image " + name + ": give the image itself"));
             Expansion expansion = processor.expand(image.width(), image.height());
-            int[] ids = IntStream.range(0, expansion.tiles().size())
-                    .flatMap(i -> IntStream.of(ImageTokens.of(new Tile(image, processor, i, expansion.tiles().get(i)))))
-                    .toArray();
+            int[] ids = Tile.all(image, processor).stream().map(TileIndex::add).flatMapToInt(IntStream::of).toArray();
             int start = expanded.append(text, from, tag.start()).length();
             images.add(new Placed(tag, new Span(start, expanded.append(expansion.text()).length()), ids));
             from = tag.end();
@@ -134,7 +132,7 @@ public final class ImageTokenizer implements Tokenizer {
      */
     public List<Piece> pieces(int[] ids) {
         List<Piece> pieces = new ArrayList<>();
-        List<ImageTokens.Run> runs = ImageTokens.runs(ids);
+        List<ImageTokens.Run> runs = TileIndex.resolve(ids).images();
         for (int i = 0; i < runs.size(); i++) {
             Tile tile = runs.get(i).tile();
             if (tile.index() > 0) { continue; }
@@ -175,7 +173,7 @@ public final class ImageTokenizer implements Tokenizer {
         int from = 0;
         for (int i = 0; i < ids.length; i++) {
             if (!ImageTokens.isImage(ids[i])) { continue; }
-            Optional<Tile> tile = ImageTokens.tileAt(ids, i).filter(each -> each.index() == 0);
+            Optional<Tile> tile = TileIndex.tileAt(ids, i).filter(each -> each.index() == 0);
             if (tile.isPresent()) { // the text between the tiles of an image only separates them
                 text.append(words.decodeWithoutSpecialTokens(Arrays.copyOfRange(ids, from, i)))
                         .append(tile.get().image().tag());

@@ -28,7 +28,7 @@ import dev.hone.text.encode.EncodeOptions;
 import dev.hone.text.encode.Encoded;
 import dev.hone.text.encode.ExampleEncoder;
 import dev.hone.text.encode.Packer;
-import dev.hone.text.image.ImageTokens;
+import dev.hone.text.image.TileIndex;
 import dev.hone.train.data.SampleOrder;
 import dev.hone.train.data.TrainingData;
 import dev.hone.train.loop.RecipeRuns;
@@ -262,11 +262,12 @@ class VisionRunsTest {
                             .mapToObj(i -> Image.of(Pixels.filled(24, 24, i).png()).tag())
                             .collect(Collectors.joining()));
                     try (Scope scope = Scope.open()) {
-                        model.hidden(Tape.inference(), TokenBatch.of(Packer.batch(ImageTokens.runs(ids).stream()
-                                .map(run -> Arrays.copyOfRange(ids, run.start(), run.end()))
-                                .map(sequence -> new Encoded(sequence, new float[sequence.length])).toList()),
-                                model.vocabulary(),
-                                Device.CPU));
+                        model.hidden(Tape.inference(),
+                                TokenBatch.of(Packer.batch(TileIndex.resolve(ids).images().stream()
+                                        .map(run -> Arrays.copyOfRange(ids, run.start(), run.end()))
+                                        .map(sequence -> new Encoded(sequence, new float[sequence.length])).toList()),
+                                        model.vocabulary(),
+                                        Device.CPU));
                     }
                     if (done + 50 == count / 10 || done + 50 == count) { System.out.println(liveHeap()); }
                 }
