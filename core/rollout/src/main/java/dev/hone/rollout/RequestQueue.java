@@ -51,6 +51,7 @@ final class RequestQueue {
     /** Called when a request waits for a slot, for the first time or again. */
     void entered(PendingRollout result) {
         if (result.waits(true)) { waiting.incrementAndGet(); }
+        if (result.isDone()) { left(result); } // another thread can cancel it at any time
     }
 
     /** Called when a request gets a slot or no longer needs one. */

@@ -5,6 +5,7 @@ import dev.hone.rollout.DecodingRules.BatchKey;
 import dev.hone.rollout.RolloutEngine.EngineLimits;
 import dev.hone.rollout.SlotModels.Scores;
 import dev.hone.tensor.Scope;
+import dev.hone.text.DataException;
 
 /** Requests that are decoded together. Row i is in slot i of the caches; other requests wait for a slot. */
 final class RunningBatch implements AutoCloseable {
@@ -24,6 +25,8 @@ final class RunningBatch implements AutoCloseable {
     private final List<ActiveRow> rows = new ArrayList<>();
     /** Whether the last step read prompts. In a serving engine, the next step then decodes the running rows. */
     private boolean hasRead;
+    /** The number of next admissions that take one request each, to find the request with a lost image. */
+    private int singleAdmissions;
     /** The number of slots that fit into memory at the current capacity. */
     private int most;
     /** Scores [1, V] after the next prompt in the queue, by its tokens; empty if this prompt has not been read. */
@@ -169,6 +172,10 @@ final class RunningBatch implements AutoCloseable {
         ActiveRow row = rows.get(slot);
         keep(row, slot);
         remove(slot);
+        putBack(row);
+    }
+
+    private void putBack(ActiveRow row) {
         queue.entered(row.result());
         pending.addFirst(row);
     }
@@ -197,7 +204,9 @@ final class RunningBatch implements AutoCloseable {
     private Arrivals arrivals() {
         Arrivals next = new Arrivals();
         int tokens = 0;
-        while (!pending.isEmpty() && next.count() < free() && fits(pending.element())) {
+        int wanted = singleAdmissions > 0 ? 1 : free();
+        singleAdmissions = Math.max(0, singleAdmissions - 1);
+        while (!pending.isEmpty() && next.count() < wanted && fits(pending.element())) {
             ActiveRow row = pending.element();
             if (row.result().isDone()) {
                 pending.remove();
@@ -244,7 +253,12 @@ final class RunningBatch implements AutoCloseable {
             chooser.choose(added, scores, models.choosers());
             return added.size();
         } catch (RuntimeException | Error failure) {
-            next.all().forEach(row -> row.result().completeExceptionally(failure));
+            if (failure instanceof DataException && next.count() > 1 && models.ranks().size() == 1) {
+                singleAdmissions = next.count();
+                next.all().reversed().forEach(this::putBack);
+            } else {
+                next.all().forEach(row -> row.result().completeExceptionally(failure));
+            }
             rows.subList(before, rows.size()).clear();
             models.truncate(before);
             requireRecoverable(failure);

@@ -118,6 +118,21 @@ class ImagePromptsTest {
     }
 
     @Test
+    void aLostImageEndsOnlyItsRequest() throws IOException {
+        Path file = Files.write(folder.resolve("lost.png"), Pixels.filled(40, 24, 0x123456).png());
+        List<Request> requests = requests(MODEL, Image.of(file) + "Lost?", "No image", "No image",
+                image(0x00FF00) + "Which?");
+        Files.delete(file);
+        try (Decoder model = model(MODEL)) {
+            RolloutEngine engine = RolloutEngine.builder(model).limits(EngineLimits.of(Device.CPU).serving(4)).build();
+            List<CompletableFuture<Rollout>> found = answers(engine, requests);
+            assertThat(found.getFirst().exceptionNow()).hasMessageContainingAll("lost.png", "restore it");
+            assertAnswers(found.subList(1, 4), model);
+            assertThat(engine.load().waiting()).isZero();
+        }
+    }
+
+    @Test
     void aPromptInPiecesEqualsTheWholeOne() {
         List<Request> requests = requests(MODEL, "Hi", image(0x0000FF) + " or " + image(0xFF0000) + "?");
         try (Decoder model = model(MODEL)) {
