@@ -291,4 +291,13 @@ class SubmittedRequestsTest {
                     .containsExactly(SmallModel.engine(model, 1).generate(prompts, config).getLast().completionIds());
         }
     }
+
+    @Test
+    void aRequestThatIsCancelledBeforeItIsPutBackDoesNotWait() {
+        RequestQueue queue = new RequestQueue();
+        PendingRollout result = new PendingRollout(queue);
+        result.cancel(true);
+        queue.entered(result);
+        assertThat(queue.waiting()).isZero();
+    }
 }
