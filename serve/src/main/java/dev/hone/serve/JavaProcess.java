@@ -10,11 +10,24 @@ public final class JavaProcess {
             "-XX:TrimNativeHeapInterval");
     /** The exit codes after SIGHUP, SIGINT and SIGTERM. */
     private static final Set<Integer> SIGNALLED = Set.of(129, 130, 143);
+    /** The last output of a JVM that a signal has shut down between two phases of its initialization. */
+    private static final Pattern STOPPED_BOOT = Pattern
+            .compile("initialization of VM\\Rjava\\.lang\\.InternalError: Bad level: \\d(\\R\\tat .*)*\\s*\\z");
+    private static final int TAIL_BYTES = 1024;
 
     private JavaProcess() {}
 
-    /** Whether a signal that asks for the end has ended a process. */
+    /** Whether a process has the exit code of a signal that asks for the end. */
     public static boolean wasStopped(Process process) { return SIGNALLED.contains(process.exitValue()); }
+
+    /**
+     * Whether a signal that asks for the end has ended a process. A JVM that gets the signal while it boots can exit
+     * with 1. Only its log tells this from a failure.
+     */
+    public static boolean wasStopped(Process process, Path log) {
+        return wasStopped(process)
+                || process.exitValue() == 1 && STOPPED_BOOT.matcher(FileTail.read(log, TAIL_BYTES)).find();
+    }
 
     /**
      * @param main the main class

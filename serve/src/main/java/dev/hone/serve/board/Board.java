@@ -6,6 +6,7 @@ import dev.hone.hub.Hub;
 import dev.hone.model.ModelException;
 import dev.hone.serve.ApiException;
 import dev.hone.serve.Fields;
+import dev.hone.serve.FileTail;
 import dev.hone.serve.Json;
 import dev.hone.serve.Request;
 import dev.hone.serve.Response;
@@ -164,7 +165,7 @@ public final class Board {
     /** The latest completions, newest first. */
     private static Map<String, Object> answers(ListedRun run) {
         List<JsonNode> rows = new ArrayList<>();
-        ListedRun.tail(run.folder().rollouts(), ANSWERS_TAIL).lines().forEach(line -> {
+        FileTail.read(run.folder().rollouts(), ANSWERS_TAIL).lines().forEach(line -> {
             try {
                 JsonNode row = Json.MAPPER.readTree(line);
                 if (row.isObject()) { rows.add(row); }

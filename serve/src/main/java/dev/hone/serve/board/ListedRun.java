@@ -2,6 +2,7 @@ package dev.hone.serve.board;
 
 import module java.base;
 import dev.hone.model.AdapterFolder;
+import dev.hone.serve.FileTail;
 import dev.hone.serve.Json;
 import dev.hone.train.checkpoint.CheckpointFolder;
 import dev.hone.train.checkpoint.RunFolder;
@@ -89,7 +90,7 @@ final class ListedRun {
 
     /** The end of a log, without the JVM's warning. */
     static String messages(Path log, int bytes) {
-        return tail(log, bytes).lines().filter(line -> !line.contains("incubator modules"))
+        return FileTail.read(log, bytes).lines().filter(line -> !line.contains("incubator modules"))
                 .collect(Collectors.joining("\n"));
     }
 
@@ -110,10 +111,11 @@ final class ListedRun {
         if (!rows.equals(metrics)) {
             metrics = rows;
             Map<String, Double> values = new LinkedHashMap<>();
-            tail(folder.metrics(), TAIL).lines().flatMap(line -> MetricRow.parse(line).stream()).forEach(row -> {
-                step = row.step();
-                values.putAll(row.values());
-            });
+            FileTail.read(folder.metrics(), TAIL).lines().flatMap(line -> MetricRow.parse(line).stream())
+                    .forEach(row -> {
+                        step = row.step();
+                        values.putAll(row.values());
+                    });
             last = values;
         }
     }
@@ -138,22 +140,10 @@ final class ListedRun {
         }
     }
 
-    /** Complete lines at the end of a file; empty if the file is missing. */
-    static String tail(Path file, int bytes) {
-        try (SeekableByteChannel channel = Files.newByteChannel(file)) {
-            long from = Math.max(0, channel.size() - bytes);
-            channel.position(from);
-            String text = new String(Channels.newInputStream(channel).readNBytes(bytes), StandardCharsets.UTF_8);
-            return from == 0 ? text : text.substring(text.indexOf('\n') + 1);
-        } catch (IOException missing) {
-            return "";
-        }
-    }
-
     /** The process that trains; empty if it has ended or runs on another machine. */
     Optional<ProcessHandle> process() {
         Path lock = folder.root().resolve(LOCK);
-        String text = tail(lock, TAIL);
+        String text = FileTail.read(lock, TAIL);
         if (!text.matches("process \\d{1,18}")) { return Optional.empty(); }
         Instant locked = Stamp.of(lock).time().plusSeconds(1);
         return ProcessHandle.of(Long.parseLong(text.substring("process ".length()))).filter(ProcessHandle::isAlive)
@@ -209,7 +199,7 @@ final class ListedRun {
 
     /** Memory of a process in bytes, now and at its peak; only Linux reports it. */
     private static Optional<Map<String, Object>> memory(ProcessHandle process) {
-        String status = tail(Path.of("/proc", String.valueOf(process.pid()), "status"), TAIL);
+        String status = FileTail.read(Path.of("/proc", String.valueOf(process.pid()), "status"), TAIL);
         Matcher sizes = MEMORY.matcher(status);
         return sizes.find()
                 ? Optional.of(Json.object("now", 1024 * Long.parseLong(sizes.group(2)), "peak",

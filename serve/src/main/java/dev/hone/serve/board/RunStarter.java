@@ -225,7 +225,9 @@ public final class RunStarter {
                         ? "running"
                         : "starting");
             }
-            if (JavaProcess.wasStopped(process)) { return Optional.of("stopped"); }
+            if (JavaProcess.wasStopped(process, run.folder().root().resolve(RunFinder.LOG))) {
+                return Optional.of("stopped");
+            }
             return process.exitValue() == 0 ? Optional.empty() : Optional.of("failed");
         });
     }

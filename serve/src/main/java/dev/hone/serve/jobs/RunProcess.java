@@ -67,8 +67,8 @@ final class RunProcess implements JobRun {
 
     /** Reads the result of the process. Without a result, the process was probably killed. */
     @Override public JobProcess.End end() {
-        if (JobProcess.End.read(folder).isEmpty() && JavaProcess.wasStopped(process)) { // at its start, or by two signals
-            return new JobProcess.End(false, true, "", false);
+        if (JobProcess.End.read(folder).isEmpty() && JavaProcess.wasStopped(process, folder.resolve(LOG))) {
+            return new JobProcess.End(false, true, "", false); // at its start, or by two signals
         }
         return JobProcess.End.read(folder).orElseGet(() -> new JobProcess.End(false, false, "the training process ended"
                 + " without a result (exit code " + process.exitValue() + "), possibly because the system ran out of"

@@ -105,6 +105,14 @@ class BoardTest {
     }
 
     @Test
+    void aSignalWhileTheJvmBootsStopsTheRunAndHidesNoLaterFailure() throws Exception {
+        post("/board/start", form("early", Map.of("model", "org/booting", "data", "org/rows")));
+        assertThat(state("early")).isEqualTo("stopped");
+        post("/board/resume", Map.of("run", "early"));
+        assertThat(state("early")).isEqualTo("failed");
+    }
+
+    @Test
     void offersFilesAndRefusesMissingOnes() throws IOException {
         Path rows = Files.writeString(folder.resolve("rows.jsonl"), "{}");
         RunFixtures.run(folder.resolve("former"), 3, 0.1);
@@ -124,7 +132,7 @@ class BoardTest {
         return patiently().until(() -> get("/board/runs").path("runs").valueStream()
                 .filter(each -> each.path("id").asString("").equals(run))
                 .map(each -> each.path("state").asString("")).findFirst().orElse("starting"),
-                state -> !state.equals("starting"));
+                state -> !state.equals("starting") && !state.equals("running"));
     }
 
     /** Only checked settings reach the process, and the folder is always a new one of the board. */
