@@ -304,7 +304,7 @@ public final class Forecast {
         parts.add(new Part(predictsTokens() ? "output layer: logits and their gradients" : "work space of one layer",
                 batch(cut).ahead(head(cut)) - kept));
         parts.addAll(background());
-        return new Moment("at the end of the forward pass", ended(parts, cut));
+        return new Moment("at the end of the forward pass", ended(parts, cut, freedByGeneration(cut)));
     }
 
     private Moment behind(ForecastCut cut) {
@@ -314,7 +314,7 @@ public final class Forecast {
         addLayer(parts);
         parts.add(new Part("work space of one layer for " + batch(cut).tokens() + " tokens", batch(cut).behind()));
         parts.addAll(background());
-        return new Moment("during the backward pass", ended(parts, cut));
+        return new Moment("during the backward pass", ended(parts, cut, freedByGeneration(cut)));
     }
 
     /** Before the first step: each device loads a quantised base model completely. */
@@ -322,7 +322,7 @@ public final class Forecast {
         List<Part> parts = resident();
         parts.add(new Part("weights gathered from other devices",
                 models.stream().filter(ModelMemory::trains).mapToDouble(this::remoteBytes).sum()));
-        return new Moment("before the first step, during quantisation", ended(parts, cut));
+        return new Moment("before the first step, during quantisation", ended(parts, cut, 0));
     }
 
     /** Adds the current layer, if its matrices are on other devices. */
@@ -335,9 +335,14 @@ public final class Forecast {
 
     private Moment generating() {
         List<Part> parts = resident();
-        boolean second = plan.model(Use.MASK).isPresent() || rivals() > 1; // it reads the same tokens
-        parts.addAll(generation(second ? 2 : 1, limits()));
-        return new Moment("while completions are generated", ended(parts, cut));
+        parts.addAll(generation());
+        return new Moment("while completions are generated", ended(parts, cut, 0));
+    }
+
+    /** Bytes that generation has freed and that the activations reuse. Their blocks differ in size, which leaves gaps. */
+    private long freedByGeneration(ForecastCut cut) {
+        if (plan.generatedShare() == 0 || staleness() > 0) { return 0; }
+        return Math.min(batch(cut).kept(), (long) generation().stream().mapToDouble(Part::bytes).sum());
     }
 
     /** The limits of an engine. For this machine they follow from the memory that is free now. */
@@ -364,6 +369,11 @@ public final class Forecast {
     private List<Part> background() {
         int copies = staleness();
         return copies == 0 ? List.of() : generation(copies, limits().sharedBy(2 * copies));
+    }
+
+    private List<Part> generation() {
+        boolean second = plan.model(Use.MASK).isPresent() || rivals() > 1; // it reads the same tokens
+        return generation(second ? 2 : 1, limits());
     }
 
     /**
@@ -393,14 +403,15 @@ public final class Forecast {
      */
     private boolean onHost() { return settings.device() == ForecastSettings.DeviceKind.CPU; }
 
-    private List<Part> ended(List<Part> parts, ForecastCut cut) {
+    /** @param freed bytes that an earlier phase of the step has freed */
+    private List<Part> ended(List<Part> parts, ForecastCut cut, long freed) {
         parts.add(new Part("process: Java, libraries, kernels", StepMemory.PROCESS));
         if (!onHost() || part.returns()) { return parts; }
         long start = whole
                 ? local().filter(ModelMemory::trains)
                         .mapToLong(model -> StepMemory.start((long) model.trained(), bytes)).sum()
                 : 0;
-        parts.add(new Part("process: memory fragmentation", batch(cut).gaps(start)));
+        parts.add(new Part("process: memory fragmentation", batch(cut).gaps(start + freed)));
         return parts;
     }
 

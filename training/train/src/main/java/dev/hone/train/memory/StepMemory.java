@@ -99,9 +99,9 @@ record StepMemory(TokenCost load, Adapting adapter, int bytes, Sequences sequenc
         /**
          * Unused memory in the C library's heaps.
          *
-         * @param start bytes that were allocated and freed before the first step
+         * @param freed bytes that were allocated and freed before the forward pass
          */
-        long gaps(long start) { return (long) (GAPS * (start + kept())); }
+        long gaps(long freed) { return (long) (GAPS * (freed + kept())); }
 
         /**
          * Memory at the end of the forward pass: stored activations of all models, and the head or one layer. The

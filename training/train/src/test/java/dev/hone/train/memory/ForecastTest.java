@@ -342,6 +342,16 @@ class ForecastTest {
     }
 
     @Test
+    void generationLeavesGapsInTheHeap() {
+        String ahead = "at the end of the forward pass";
+        var generated = moment(forecast("raft", "--rows", "16"), ahead);
+        var read = moment(forecast("sft", "--rows", "2"), ahead);
+        assertThat(part(generated, "activations")).isEqualTo(part(read, "activations"));
+        double gaps = part(read, "process: memory fragmentation");
+        assertThat(part(generated, "process: memory fragmentation")).isGreaterThan(gaps).isLessThanOrEqualTo(2 * gaps);
+    }
+
+    @Test
     void aGpuHasTheSlotsOfItsEngine() {
         assertThat(part(writing("--device", "h100", "--rows", "1024"), "KV cache of 512")).isPositive();
     }
