@@ -154,7 +154,7 @@ public final class EvaluationBuilder<T> implements EvaluationOptions.All<Evaluat
             settings.put("reward", "exact_match");
         }
         Evaluate evaluate = new Evaluate(settings, all);
-        Worker<Evaluation.Result> worker = new Worker<>("hone-evaluation", () -> evaluate.run(Log::message));
+        Worker<Evaluation.Result> worker = new Worker<>("hone-evaluation", () -> evaluate.run(Log.NOTICES));
         Evaluation.Result result = worker.start().await(worker::interrupt);
         files.removeEarlier();
         return result;

@@ -62,7 +62,7 @@ public final class OpenBuilder implements CommonOptions.Model<OpenBuilder> {
 
     private <M> M open(BiFunction<ModelSettings, WeightFormat, M> opener) {
         return BuilderNames.in(getClass(), () -> {
-            Config config = Models.names(Log::message)
+            Config config = Models.names(Log.NOTICES)
                     .resolve(ConfigReader.of(List.of(ModelSettings.class, Weights.class)).bind(values, "Java program"));
             ModelSettings files = config.get(ModelSettings.class);
             if (files.threads() > 0) { Engine.threads(files.threads()); }

@@ -2,6 +2,7 @@ package dev.hone;
 
 import module java.base;
 import dev.hone.config.io.Log;
+import dev.hone.config.io.Notice;
 import dev.hone.train.report.KeyMetrics;
 import dev.hone.train.report.RunListener;
 import dev.hone.train.report.RunManifest;
@@ -40,5 +41,5 @@ final class ProgressLog implements RunListener {
         if (!figures.isEmpty()) { Log.message("step " + step + "/" + progress.totalSteps() + ": " + figures); }
     }
 
-    @Override public void message(String text) { Log.message(text); }
+    @Override public void notice(Notice notice) { Log.notice(notice); }
 }

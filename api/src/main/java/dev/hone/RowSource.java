@@ -4,6 +4,7 @@ import module java.base;
 import dev.hone.config.ConfigException;
 import dev.hone.config.io.AtomicFiles;
 import dev.hone.config.io.Log;
+import dev.hone.config.io.Notice;
 import dev.hone.config.io.Sha256;
 import dev.hone.text.DataException;
 import dev.hone.text.data.RowImages;
@@ -126,8 +127,8 @@ final class RowSource<T> {
             try {
                 if (other.matches(pattern) && !other.equals(name)) { Files.delete(current.resolveSibling(other)); }
             } catch (IOException failure) {
-                Log.message(
-                        "warning: " + current.resolveSibling(other) + " is unused but cannot be deleted: " + failure);
+                Log.notice(Notice.warning("unused_file",
+                        current.resolveSibling(other) + " is unused but cannot be deleted: " + failure));
             }
         }
     }

@@ -28,7 +28,7 @@ public final class TaskBuilder extends OfflineBuilder<TaskBuilder, Record> {
     }
 
     @Override Choice choose(Map<String, Object> values) {
-        TrainingChoice choice = TrainingChoice.of(values, false, Log::message);
+        TrainingChoice choice = TrainingChoice.of(values, false, Log.NOTICES);
         Log.message("training on " + choice.supervision().title() + " by " + choice.method() + "; chosen settings: "
                 + choice.settings());
         if (hasExamples && choice.supervision() == Supervision.DEMONSTRATIONS && !values.containsKey("chat_template")
@@ -42,7 +42,7 @@ public final class TaskBuilder extends OfflineBuilder<TaskBuilder, Record> {
     private static boolean lacksTemplate(Map<String, Object> values) {
         ModelSettings model = ConfigReader.record(ModelSettings.class,
                 Map.of("model", Objects.requireNonNull(values.get("model"))));
-        return ModelText.open(Models.names(Log::message).resolve(model).model(), "").template().isEmpty();
+        return ModelText.open(Models.names(Log.NOTICES).resolve(model).model(), "").template().isEmpty();
     }
 
     /**

@@ -60,7 +60,7 @@ public final class Trained {
 
     /** The folder of the newest checkpoint. It also opens as a model. */
     public Optional<Path> checkpoint() {
-        CheckpointFolder checkpoints = new CheckpointFolder(folder, Log::message);
+        CheckpointFolder checkpoints = new CheckpointFolder(folder, Log.NOTICES);
         return checkpoints.steps().stream().findFirst().map(checkpoints::path);
     }
 

@@ -184,7 +184,7 @@ public abstract class TrainingBuilder<B extends TrainingBuilder<B>>
 
     /** Checks the data, and then fetches the models. */
     private static JobSettings resolve(Config config, Objectives.Entry method) {
-        Hub hub = Models.names(Log::message);
+        Hub hub = Models.names(Log.NOTICES);
         return JobSettings.of(DataCheck.resolve(config, hub), Methods.settings(method)).resolved(hub);
     }
 
@@ -196,7 +196,7 @@ public abstract class TrainingBuilder<B extends TrainingBuilder<B>>
         Choice choice = choose(withTrainMode(inputs.settings(files)));
         Config config = choice.bind();
 
-        config.notes().forEach(Log::message);
+        config.notes().forEach(Log.NOTICES);
         Jobs jobs = jobs(files);
         ProgressLog log = new ProgressLog();
         List<RunListener> all = new ArrayList<>(List.of(log));

@@ -1,6 +1,7 @@
 package dev.hone.cli;
 
 import module java.base;
+import dev.hone.config.io.Notice;
 import dev.hone.model.AdapterFolder;
 import dev.hone.model.HubConfig;
 import dev.hone.model.HubFolder;
@@ -59,9 +60,9 @@ public record LoadedModel<M extends Model>(M model, ModelText text) implements A
         HubConfig config = HubConfig.read(settings.model());
         ModelText text = whileEngineStarts(texts);
         Decoder.requireFits(text.tokenizer().vocabulary(), config)
-                .ifPresent(warning -> notes.accept("warning: " + warning));
+                .ifPresent(warning -> Notice.warning("model", warning).sendTo(notes));
         if (settings.threads() > 0) { Engine.threads(settings.threads()); }
-        settings.dtype().note(settings.place()).ifPresent(notes);
+        settings.dtype().notice(settings.place()).ifPresent(notice -> notice.sendTo(notes));
         return new LoadedModel<>(weights.get(), text);
     }
 

@@ -1,6 +1,7 @@
 package dev.hone.cli;
 
 import module java.base;
+import dev.hone.config.io.Notice;
 import dev.hone.reward.NamedReward;
 import dev.hone.reward.RewardInput;
 import dev.hone.reward.RewardScores;
@@ -88,8 +89,8 @@ public record ScoredCompletions(List<Sample> prompts, List<List<Scored>> groups,
         notes.accept(rows.size() + " pairs"
                 + Results.remark(groups.size() - rows.size(), "prompts without different rewards were left out"));
         if (truncated > 0) {
-            notes.accept("warning: " + truncated + " chosen completions reach the length limit, and a model that is"
-                    + " trained on them learns to stop early: raise max_new_tokens");
+            Notice.warning("truncated", truncated + " chosen completions reach the length limit, and a model that is"
+                    + " trained on them learns to stop early: raise max_new_tokens").sendTo(notes);
         }
         return rows;
     }

@@ -7,6 +7,7 @@ import dev.hone.cli.Terminal;
 import dev.hone.config.Checks;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
+import dev.hone.config.io.Notice;
 import dev.hone.model.AdapterFolder;
 import dev.hone.model.HubConfig;
 import dev.hone.model.backbone.Decoder;
@@ -87,10 +88,10 @@ public final class DataCommand extends Command {
                                     .map(passage -> excerpt(passage.text()))
                                     .filter(text -> !text.isEmpty()).collect(Collectors.joining(" → "))));
         }
-        rows.schema().warnings().forEach(warning -> terminal.result("warning: " + warning));
+        rows.schema().warnings().forEach(warning -> terminal.result(Notice.warning("data", warning).line()));
         if (rows.skipped().rows() > 0) {
-            terminal.result("warning: " + rows.skipped().rows() + " bad rows were skipped; the first: "
-                    + rows.skipped().examples().getFirst());
+            terminal.result(Notice.warning("rows_skipped", rows.skipped().rows() + " bad rows were skipped; the first: "
+                    + rows.skipped().examples().getFirst()).line());
         }
         terminal.note("add --model DIR to see lengths, trained tokens and the effect of the other settings");
     }

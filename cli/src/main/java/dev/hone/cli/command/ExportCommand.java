@@ -6,6 +6,7 @@ import dev.hone.cli.LoadedModel;
 import dev.hone.cli.Terminal;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
+import dev.hone.config.io.Notice;
 import dev.hone.model.GgufArchitecture;
 import dev.hone.model.HubConfig;
 import dev.hone.model.hub.GgufExport;
@@ -40,7 +41,7 @@ public final class ExportCommand extends Command {
                 report.written().bytes() / 1e6, report.stored() ? "run's" : "model's", report.written().difference()));
         Modelfile modelfile = Modelfile.of(settings.out(), report.projector(), text, architecture);
         Stream.concat(report.warnings().stream(), modelfile.warnings().stream())
-                .forEach(warning -> terminal.note("warning: " + warning));
+                .forEach(warning -> terminal.note(Notice.warning("export", warning).line()));
         Path modelfilePath = settings.out().resolveSibling(settings.out().getFileName() + ".Modelfile");
         try {
             Files.writeString(modelfilePath, modelfile.text());

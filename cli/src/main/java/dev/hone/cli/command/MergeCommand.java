@@ -7,6 +7,7 @@ import dev.hone.cli.Terminal;
 import dev.hone.config.Checks;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
+import dev.hone.config.io.Notice;
 import dev.hone.model.AdapterFolder;
 import dev.hone.model.ModelException;
 import dev.hone.model.adapter.Adapter;
@@ -60,7 +61,7 @@ public final class MergeCommand extends Command {
             terminal.note("merging into the dequantised weights of the QLoRA run");
         }
         List<String> warnings = Models.warnings(settings.model(), base, quantisation);
-        warnings.forEach(warning -> terminal.note("warning: " + warning));
+        warnings.forEach(warning -> terminal.note(Notice.warning("adapter", warning).line()));
         Optional<ModelProbe> trained = ModelProbe.read(settings.model());
         DType dtype = settings.saveDtype().dtype();
         Models.merge(settings.model(), base, settings.out(),

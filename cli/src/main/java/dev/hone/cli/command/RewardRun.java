@@ -3,6 +3,7 @@ package dev.hone.cli.command;
 import module java.base;
 import dev.hone.cli.LoadedModel;
 import dev.hone.cli.Results;
+import dev.hone.config.io.Notice;
 import dev.hone.model.ModelException;
 import dev.hone.model.family.Families;
 import dev.hone.model.head.RewardModel;
@@ -92,7 +93,7 @@ final class RewardRun {
         summary.add(left(pairs.counts()));
         summary.addAll(quality.render().lines().toList());
         data.lists().ifPresent(lists -> summary.add(rankings(lists, labelled)));
-        quality.warnings().forEach(warning -> summary.add("warning: " + warning));
+        quality.warnings().forEach(warning -> summary.add(Notice.warning("result", warning).line()));
         return quality;
     }
 
@@ -101,7 +102,7 @@ final class RewardRun {
         try {
             return RankingQuality.of(scorer, encoder(labelled).encode(lists, DataKind.RANKED).examples()).render();
         } catch (DataException unusable) {
-            return "warning: the order of whole lists was not measured: " + unusable.getMessage();
+            return Notice.warning("data", "the order of whole lists was not measured: " + unusable.getMessage()).line();
         }
     }
 

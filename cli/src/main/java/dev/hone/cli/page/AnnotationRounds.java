@@ -2,6 +2,7 @@ package dev.hone.cli.page;
 
 import module java.base;
 import dev.hone.cli.Commands;
+import dev.hone.config.io.Notice;
 import dev.hone.serve.annotate.Annotation;
 import dev.hone.serve.annotate.AnswerWriter;
 import dev.hone.serve.annotate.Task;
@@ -74,7 +75,7 @@ final class AnnotationRounds implements AutoCloseable {
                 Thread.currentThread().interrupt();
             } catch (IOException | RuntimeException failure) {
                 annotation.announce("Training cannot continue: " + failure.getMessage());
-                notes.accept("warning: " + failure.getMessage());
+                Notice.warning("annotation", String.valueOf(failure.getMessage())).sendTo(notes);
             }
         }));
     }

@@ -9,6 +9,7 @@ import dev.hone.config.ConfigException;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.Problem;
 import dev.hone.config.YamlFile.Section;
+import dev.hone.config.io.Notice;
 import dev.hone.model.hub.Models;
 import dev.hone.objective.Objective;
 import dev.hone.train.checkpoint.ReadFiles;
@@ -66,8 +67,9 @@ record SweepPlan(SweepCommand.Settings settings, Section base, RunSettings run,
         List<String> rows = new ArrayList<>(ConfigReader.of(DataSettings.class).keys());
         rows.retainAll(space.keys());
         if (!rows.isEmpty()) {
-            terminal.note("warning: " + String.join(", ", rows) + " may change the held-out rows too, which makes"
-                    + " their losses incomparable");
+            terminal.note(
+                    Notice.warning("sweep", String.join(", ", rows) + " may change the held-out rows too, which makes"
+                            + " their losses incomparable").line());
         }
         Section shared = base.without(space.keys().toArray(String[]::new));
         RunSettings run = ConfigReader.of(RunSettings.class).pick(shared).get(RunSettings.class);

@@ -7,6 +7,7 @@ import dev.hone.config.ConfigReader;
 import dev.hone.config.Internal;
 import dev.hone.config.Setting;
 import dev.hone.config.io.Log;
+import dev.hone.config.io.Notice;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -70,7 +71,7 @@ public final class Hub {
     public static Path model(String name) {
         return MODELS.compute(name, (same, known) -> known != null && Files.exists(known)
                 ? known
-                : Path.of(here(Log::message).places(Setting.Names.MODEL, same).getFirst()));
+                : Path.of(here(Log.NOTICES).places(Setting.Names.MODEL, same).getFirst()));
     }
 
     /** Returns the cache folder for the files of the hub. */
@@ -80,7 +81,7 @@ public final class Hub {
     public static Path made() { return cache().resolveSibling("hone"); }
 
     /** Returns the files of a data set, given as a path or as a name on the hub. */
-    public static List<String> data(String name) { return here(Log::message).places(Setting.Names.DATASET, name); }
+    public static List<String> data(String name) { return here(Log.NOTICES).places(Setting.Names.DATASET, name); }
 
     /**
      * Returns the hub name of a cached folder or file: {@code org/name}, its commit as revision, and the file of a data
@@ -297,8 +298,9 @@ public final class Hub {
                     .map(entry -> entry.path("path").asString("")).sorted()
                     .forEach(path -> files.addObject().put("rfilename", path));
         } catch (HubException refused) { // a mirror without this route
-            lines.accept(
-                    "warning: the list of files of " + name + " may be incomplete, because " + tree + " was refused");
+            Notice.warning("hub_listing",
+                    "the list of files of " + name + " may be incomplete, because " + tree + " was refused")
+                    .sendTo(lines);
         }
     }
 }

@@ -1,6 +1,7 @@
 package dev.hone.tensor;
 
 import module java.base;
+import dev.hone.config.io.Notice;
 
 /** The {@code dtype} setting: a fixed number type, or the fastest one for the device. */
 public enum ComputeDType {
@@ -24,16 +25,20 @@ public enum ComputeDType {
      * A line for the start of a command: the type that AUTO selected and the reason, or a warning that the requested
      * type is slow.
      */
-    public Optional<String> note(Device device) { return note(Capability.of(device)); }
+    public Optional<Notice> notice(Device device) { return notice(Capability.of(device)); }
 
-    Optional<String> note(Capability device) {
+    /** The {@link #notice} as a line of text. */
+    public Optional<String> note(Device device) { return notice(device).map(Notice::line); }
+
+    Optional<Notice> notice(Capability device) {
         return switch (this) {
-            case AUTO -> Optional.of("computing in " + settled(device) + ": " + device.reason());
-            case BF16 -> Optional.of("warning: computing in bf16 is slow here: " + device.reason() + "; fp32 is faster,"
-                    + " and --dtype auto selects it").filter(slow -> !device.bf16());
+            case AUTO -> Optional.of(Notice.info("computing in " + settled(device) + ": " + device.reason()));
+            case BF16 -> Optional.of(Notice.warning("dtype", "computing in bf16 is slow here: " + device.reason()
+                    + "; fp32 is faster, and --dtype auto selects it")).filter(slow -> !device.bf16());
             case FP16 -> Optional
-                    .of("warning: fp16 can overflow and is meant for GPUs without bf16; --dtype auto selects "
-                            + AUTO.settled(device) + " here")
+                    .of(Notice.warning("dtype",
+                            "fp16 can overflow and is meant for GPUs without bf16; --dtype auto selects "
+                                    + AUTO.settled(device) + " here"))
                     .filter(needless -> device.bf16() || !device.kernels().startsWith("CUDA"));
             case FP32, FP64 -> Optional.empty();
         };

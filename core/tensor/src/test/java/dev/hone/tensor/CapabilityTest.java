@@ -3,6 +3,7 @@ package dev.hone.tensor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
+import dev.hone.config.io.Notice;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -27,9 +28,9 @@ class CapabilityTest {
     void aProcessorWithTheInstructionsComputesInBf16(String flags) {
         assertThat(linux(flags).bf16()).isTrue();
         assertThat(ComputeDType.AUTO.settled(linux(flags))).isEqualTo(ComputeDType.BF16);
-        assertThat(ComputeDType.AUTO.note(linux(flags)))
+        assertThat(ComputeDType.AUTO.notice(linux(flags)).map(Notice::line))
                 .contains("computing in bf16: this processor has bf16 instructions");
-        assertThat(ComputeDType.BF16.note(linux(flags))).isEmpty();
+        assertThat(ComputeDType.BF16.notice(linux(flags)).map(Notice::line)).isEmpty();
     }
 
     @ParameterizedTest
@@ -37,17 +38,17 @@ class CapabilityTest {
     void anotherInFp32(String flags) {
         assertThat(linux(flags).bf16()).isFalse();
         assertThat(ComputeDType.AUTO.settled(linux(flags))).isEqualTo(ComputeDType.FP32);
-        assertThat(ComputeDType.AUTO.note(linux(flags)))
+        assertThat(ComputeDType.AUTO.notice(linux(flags)).map(Notice::line))
                 .contains("computing in fp32: this processor has no bf16 instructions");
     }
 
     @Test
     void whatIsAskedForByNameIsDoneWithAWarningWhereItIsSlow() {
         assertThat(ComputeDType.BF16.settled(linux(ZEN_2))).isEqualTo(ComputeDType.BF16);
-        assertThat(ComputeDType.BF16.note(linux(ZEN_2)).orElseThrow()).startsWith("warning: ")
+        assertThat(ComputeDType.BF16.notice(linux(ZEN_2)).map(Notice::line).orElseThrow()).startsWith("warning: ")
                 .contains("bf16 is slow", "no bf16 instructions", "--dtype auto");
         assertThat(ComputeDType.FP32.settled(linux(ZEN_4))).isEqualTo(ComputeDType.FP32);
-        assertThat(ComputeDType.FP32.note(linux(ZEN_4))).isEmpty();
+        assertThat(ComputeDType.FP32.notice(linux(ZEN_4)).map(Notice::line)).isEmpty();
         assertThat(ComputeDType.BF16.on(Device.CPU)).isEqualTo(DType.BFLOAT16);
         assertThat(ComputeDType.FP32.on(Device.CPU)).isEqualTo(DType.FLOAT32);
     }

@@ -2,6 +2,7 @@ package dev.hone.serve.annotate;
 
 import module java.base;
 import dev.hone.config.Checks;
+import dev.hone.config.io.Notice;
 import dev.hone.serve.ApiException;
 import dev.hone.serve.Fields;
 import dev.hone.serve.Json;
@@ -176,7 +177,7 @@ public final class Annotation implements AutoCloseable {
                 save();
             } catch (RuntimeException failure) {
                 news = "The server cannot continue: " + failure.getMessage();
-                notes.accept("warning: " + failure.getMessage());
+                Notice.warning("annotation", String.valueOf(failure.getMessage())).sendTo(notes);
                 pause = PAUSE.multipliedBy(10);
             }
             try {
@@ -220,9 +221,10 @@ public final class Annotation implements AutoCloseable {
             Item item = Item.written(asked.get(i), answers.get(i), model);
             if (!item.truncated().isEmpty() && !warned) {
                 warned = true;
-                notes.accept("warning: some answers reach the length limit" + (settings.keepTruncated()
+                Notice.warning("truncated", "some answers reach the length limit" + (settings.keepTruncated()
                         ? ", and a model that is trained on them learns to stop early"
-                        : ", and the training files have them only as bad examples") + ": raise --max_new_tokens");
+                        : ", and the training files have them only as bad examples") + ": raise --max_new_tokens")
+                        .sendTo(notes);
             }
             records.append(item.json());
             annotations.add(List.of(item));
@@ -343,7 +345,7 @@ public final class Annotation implements AutoCloseable {
         try {
             annotations.submit(judgement);
         } catch (UncheckedIOException full) {
-            notes.accept("warning: " + full.getMessage());
+            Notice.warning("not_saved", String.valueOf(full.getMessage())).sendTo(notes);
             throw ApiException.of(503, "the annotation could not be stored: " + full.getMessage());
         }
         return Response.json(next(annotator, form.text("queue")));

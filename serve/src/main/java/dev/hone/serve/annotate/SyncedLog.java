@@ -3,6 +3,7 @@ package dev.hone.serve.annotate;
 import module java.base;
 import dev.hone.config.Checks;
 import dev.hone.config.io.AtomicFiles;
+import dev.hone.config.io.Notice;
 import dev.hone.serve.Json;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -68,7 +69,8 @@ final class SyncedLog implements AutoCloseable {
                 rows.accept(Json.MAPPER.readTree(text));
             } catch (JacksonException | IllegalArgumentException | DateTimeException damaged) {
                 if (line[1]++ == 0) {
-                    notes.accept("warning: " + path + ", line " + line[0] + " is damaged and left out");
+                    Notice.warning("damaged_file", path + ", line " + line[0] + " is damaged and left out")
+                            .sendTo(notes);
                 }
             }
         });

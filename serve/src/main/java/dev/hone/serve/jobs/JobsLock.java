@@ -2,6 +2,7 @@ package dev.hone.serve.jobs;
 
 import module java.base;
 import dev.hone.config.io.AtomicFiles;
+import dev.hone.config.io.Notice;
 
 /** Keeps other servers out of a folder of jobs. The system releases the lock when the process ends. */
 record JobsLock(FileChannel channel) implements AutoCloseable {
@@ -18,8 +19,8 @@ record JobsLock(FileChannel channel) implements AutoCloseable {
         try {
             if (lock.channel.tryLock() != null) { return Optional.of(lock); }
         } catch (IOException unsupported) {
-            log.accept("warning: " + file + " cannot be locked (" + unsupported.getMessage()
-                    + "): make sure that no other server uses this folder");
+            Notice.warning("not_locked", file + " cannot be locked (" + unsupported.getMessage()
+                    + "): make sure that no other server uses this folder").sendTo(log);
             return Optional.of(lock);
         } catch (OverlappingFileLockException heldHere) {
             // a server in this process has it

@@ -3,6 +3,7 @@ package dev.hone.eval;
 import module java.base;
 import dev.hone.config.Checks;
 import dev.hone.config.Internal;
+import dev.hone.config.io.Notice;
 import dev.hone.eval.judge.Judge;
 import dev.hone.eval.judge.JudgeSettings;
 import dev.hone.eval.judge.PairJudge;
@@ -244,7 +245,7 @@ public final class Evaluation {
             List<Question> questions = now.main().questions();
             Result compared = result(now, before, earlier.map(stored -> responder.rescored(stored, now.main())));
             Result result = grouped(judged(compared, questions), questions);
-            result.findings().forEach(finding -> notes.accept("warning: " + finding));
+            result.findings().forEach(finding -> Notice.warning("evaluation", finding.toString()).sendTo(notes));
             Optional<String> other = comparison.before().or(settings::earlier).map(path -> Hub.named(path.toString()));
             EvaluationFiles.write(comparison.out(), result, now.main(), Hub.named(model.model().toString()), other);
             if (other.isPresent() || RunVerdict.read(comparison.out()).isPresent()) {
@@ -343,7 +344,8 @@ public final class Evaluation {
             List<NamedReward> checks = checks(new ArrayList<>());
             Responder responder = responder(checks);
             Responder.Asked asked = responder.asked(model.model(), notes);
-            findings(asked.questions(), asked.text()).forEach(finding -> notes.accept("warning: " + finding));
+            findings(asked.questions(), asked.text())
+                    .forEach(finding -> Notice.warning("evaluation", finding.toString()).sendTo(notes));
             List<Optional<Answer>> others = Collections.nCopies(asked.questions().size(), Optional.empty());
             Optional<List<Optional<Answer>>> opponent = comparison.before().filter(folder -> !judge.label().isEmpty())
                     .map(folder -> responder(List.of()).answered(folder, Map.of(), notes).main().answers().stream()
@@ -352,7 +354,8 @@ public final class Evaluation {
             return () -> {
                 Responder.Answered answered = responder.answered(policy, asked);
                 if (first.getAndSet(false)) {
-                    unanswered(answered).forEach(finding -> notes.accept("warning: " + finding));
+                    unanswered(answered)
+                            .forEach(finding -> Notice.warning("evaluation", finding.toString()).sendTo(notes));
                 }
                 List<ScoreSummary> scores = new ArrayList<>(scores(answered, others));
                 opponent.ifPresent(answers -> scores.add(winRate(answered, answers)));

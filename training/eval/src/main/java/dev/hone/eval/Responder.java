@@ -2,6 +2,7 @@ package dev.hone.eval;
 
 import module java.base;
 import dev.hone.config.Checks;
+import dev.hone.config.io.Notice;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.hub.Models;
 import dev.hone.reward.RewardInput;
@@ -53,7 +54,7 @@ record Responder(ModelSettings model, DataSettings data, ComparisonSettings sett
     }
 
     private Asked asked(PromptText text, Consumer<String> notes) {
-        text.warnings().forEach(warning -> notes.accept("warning: " + warning));
+        text.warnings().forEach(warning -> Notice.warning("data", warning).sendTo(notes));
         List<Question> questions = text.training().stream()
                 .limit(settings.maxSamples() == 0 ? Long.MAX_VALUE : settings.maxSamples())
                 .map(Question::of).toList();

@@ -1,6 +1,7 @@
 package dev.hone.tracker;
 
 import module java.base;
+import dev.hone.config.io.Notice;
 import dev.hone.train.report.RunListener;
 import dev.hone.train.report.RunManifest;
 import io.micrometer.core.instrument.Counter;
@@ -60,7 +61,10 @@ public final class MeterListener implements RunListener {
         }
     }
 
-    @Override public void message(String text) { if (text.startsWith("warning:")) { warnings.increment(); } }
+    @Override public void notice(Notice notice) { if (notice.isWarning()) { warnings.increment(); } }
+
+    /** For a program's listener that passes on only the text. */
+    @Override public void message(String text) { notice(Notice.parse(text)); }
 
     @Override public void close() { gauges.forEach(registry::remove); }
 }

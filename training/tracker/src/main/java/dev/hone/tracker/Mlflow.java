@@ -1,6 +1,7 @@
 package dev.hone.tracker;
 
 import module java.base;
+import dev.hone.config.io.Notice;
 import dev.hone.train.report.RunListener;
 import dev.hone.train.report.Tracker;
 import dev.hone.train.settings.RunSettings;
@@ -33,7 +34,8 @@ public final class Mlflow implements Tracker {
         }
         IGNORED.forEach((name, remedy) -> {
             if (!environment.getOrDefault(name, "").matches("(?i)|false|0")) {
-                messages.accept("warning: report_to mlflow: Hone does not read " + name + ". " + remedy);
+                Notice.warning("tracker_setting", "report_to mlflow: Hone does not read " + name + ". " + remedy)
+                        .sendTo(messages);
             }
         });
         return new MlflowRun(new MlflowServer(environment), settings, environment, messages);

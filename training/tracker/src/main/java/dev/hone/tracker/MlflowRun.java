@@ -1,6 +1,7 @@
 package dev.hone.tracker;
 
 import module java.base;
+import dev.hone.config.io.Notice;
 import dev.hone.train.report.RunListener;
 import dev.hone.train.report.RunManifest;
 import dev.hone.train.settings.RunSettings;
@@ -54,8 +55,8 @@ final class MlflowRun implements RunListener {
     }
 
     @Override public void step(long step, Map<String, Double> values) {
-        outbox.newRefusal().ifPresent(reason -> messages.accept("warning: report_to mlflow: " + reason
-                + ". The training continues"));
+        outbox.newRefusal().ifPresent(reason -> Notice.warning("tracker_failed", "report_to mlflow: " + reason
+                + ". The training continues").sendTo(messages));
     }
 
     private Optional<String> variable(String name) {
@@ -198,7 +199,7 @@ final class MlflowRun implements RunListener {
             server.post("runs/update", Map.of("run_id", id, "status", status, "end_time", System.currentTimeMillis()));
         });
         outbox.close(Duration.ofSeconds(10))
-                .ifPresent(problem -> messages.accept("warning: MLflow has not received everything: " + problem
-                        + ". All metrics are in " + settings.out().resolve("metrics.jsonl")));
+                .ifPresent(problem -> Notice.warning("tracker_failed", "MLflow has not received everything: " + problem
+                        + ". All metrics are in " + settings.out().resolve("metrics.jsonl")).sendTo(messages));
     }
 }

@@ -1,6 +1,7 @@
 package dev.hone.tracker;
 
 import module java.base;
+import dev.hone.config.io.Notice;
 import dev.hone.train.checkpoint.CheckpointFolder;
 import dev.hone.train.checkpoint.RunFiles;
 import dev.hone.train.report.RunListener;
@@ -67,8 +68,8 @@ final class PythonRun implements RunListener {
     }
 
     @Override public void step(long step, Map<String, Double> values) {
-        outbox.newRefusal().ifPresent(reason -> messages.accept("warning: report_to " + module + ": " + reason
-                + ". The training continues"));
+        outbox.newRefusal().ifPresent(reason -> Notice.warning("tracker_failed", "report_to " + module + ": " + reason
+                + ". The training continues").sendTo(messages));
     }
 
     private void start(Map<String, Object> first) throws InterruptedException {
@@ -145,8 +146,9 @@ final class PythonRun implements RunListener {
             }
         });
         outbox.close(PATIENCE)
-                .ifPresent(problem -> messages.accept("warning: " + module + " has not received everything: "
-                        + problem + ". All metrics are in " + settings.out().resolve("metrics.jsonl")));
+                .ifPresent(problem -> Notice.warning("tracker_failed", module + " has not received everything: "
+                        + problem + ". All metrics are in " + settings.out().resolve("metrics.jsonl"))
+                        .sendTo(messages));
         process.ifPresent(Process::destroy);
         try {
             Files.deleteIfExists(log);

@@ -2,8 +2,10 @@ package dev.hone.config.io;
 
 /** Sends messages for the user to the {@link System.Logger} {@code dev.hone}. */
 public final class Log {
+    /** Logs each notice at its level. */
+    public static final Notices NOTICES = Log::notice;
+
     private static final System.Logger LOGGER = System.getLogger("dev.hone");
-    private static final String WARNING = "warning: ";
 
     private Log() {}
 
@@ -12,12 +14,10 @@ public final class Log {
         LOGGER.log(System.Logger.Level.ERROR, text, failure);
     }
 
-    /** Logs a message: as a warning if it begins with {@code warning:}, otherwise as information. */
-    public static void message(String text) {
-        if (text.startsWith(WARNING)) {
-            LOGGER.log(System.Logger.Level.WARNING, text.substring(WARNING.length()));
-        } else {
-            LOGGER.log(System.Logger.Level.INFO, text);
-        }
+    /** Logs information. */
+    public static void message(String text) { notice(Notice.info(text)); }
+
+    public static void notice(Notice notice) {
+        LOGGER.log(notice.isWarning() ? System.Logger.Level.WARNING : System.Logger.Level.INFO, notice.text());
     }
 }

@@ -3,6 +3,7 @@ package dev.hone.model.hub;
 import module java.base;
 import dev.hone.config.Internal;
 import dev.hone.config.io.Log;
+import dev.hone.config.io.Notice;
 import dev.hone.hub.Hub;
 import dev.hone.model.AdapterFolder;
 import dev.hone.model.GgufFolder;
@@ -75,7 +76,7 @@ public final class Models {
     /** Finds the base of an adapter, and logs how it differs from that of the training. */
     private static Path base(Path adapter, Quantisation quantisation) {
         Path base = AdapterFolder.baseFolder(adapter);
-        warnings(adapter, base, quantisation).forEach(warning -> Log.message("warning: " + warning));
+        warnings(adapter, base, quantisation).forEach(warning -> Log.notice(Notice.warning("adapter", warning)));
         return base;
     }
 

@@ -3,6 +3,7 @@ package dev.hone.rollout.chat;
 import module java.base;
 import dev.hone.config.Internal;
 import dev.hone.config.io.Log;
+import dev.hone.config.io.Notice;
 import dev.hone.model.AdapterFolder;
 import dev.hone.model.ModelException;
 import dev.hone.model.adapter.Adapter;
@@ -137,7 +138,7 @@ public class LocalModel implements AutoCloseable {
                 ? Quantisation.NONE
                 : WeightFormat.trained(adapter);
         Models.warnings(adapter, AdapterFolder.weights(folder), open)
-                .forEach(warning -> Log.message("warning: " + warning));
+                .forEach(warning -> Log.notice(Notice.warning("adapter", warning)));
         ModelText text = texts.apply(adapter);
         addAdapter(name, adapter, new ChatProtocol(text.tokenizer(), text.template(), text.defaults(), positions()));
     }
@@ -227,8 +228,9 @@ public class LocalModel implements AutoCloseable {
             Reply reply = answer(request.with(options.withFormat(TextFormat.ofAnswer(answer.schema(limit)))));
             if (reply.end() == Reply.End.LENGTH) { continue; }
             if (limit != Grammar.ANY) {
-                Log.message("warning: the answer did not end, so the strings of this " + type.getSimpleName()
-                        + " were limited to " + limit + " characters, and its lists were shortened");
+                Log.notice(Notice.warning("truncated",
+                        "the answer did not end, so the strings of this " + type.getSimpleName()
+                                + " were limited to " + limit + " characters, and its lists were shortened"));
             }
             return answer.parse(reply.text());
         }

@@ -1,6 +1,7 @@
 package dev.hone.text.encode;
 
 import module java.base;
+import dev.hone.config.io.Notice;
 import dev.hone.text.Image;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Dataset;
@@ -114,7 +115,7 @@ public record DataReport(Schema schema, Map<String, String> facts, Map<String, D
         text.append("\nrows, trained tokens in ").append(colours ? "green:\n" : "⟦ ⟧:\n");
         rows.forEach(each -> text.append("  ").append(each.name()).append(": ").append(each.row().render(colours))
                 .append("\n\n"));
-        warnings.forEach(warning -> text.append("warning: ").append(warning).append('\n'));
+        warnings.forEach(warning -> text.append(Notice.warning("data", warning).line()).append('\n'));
         return text.toString();
     }
 

@@ -2,6 +2,7 @@ package dev.hone.eval.benchmark;
 
 import module java.base;
 import dev.hone.config.Checks;
+import dev.hone.config.io.Notice;
 import dev.hone.eval.ScoreSummary;
 import dev.hone.eval.benchmark.Item.Choice;
 import dev.hone.eval.benchmark.Item.Written;
@@ -134,9 +135,9 @@ public final class Benchmark {
             }
         }
         if (!marks.truncated().isEmpty()) {
-            notes.accept("warning: " + marks.truncated().cardinality() + " of " + items.size() + " prompts lost their"
+            Notice.warning("truncated", marks.truncated().cardinality() + " of " + items.size() + " prompts lost their"
                     + " beginning, because the model reads too few tokens: use fewer shots"
-                    + (suite.chooses() ? "" : " or a smaller max_completion_length"));
+                    + (suite.chooses() ? "" : " or a smaller max_completion_length")).sendTo(notes);
         }
         return marks;
     }
@@ -218,8 +219,10 @@ public final class Benchmark {
         rollouts.forEach(rollout -> replies.get(rollout.prompt()).add(decoder.read(rollout)));
         long malformed = replies.stream().flatMap(List::stream).filter(ReplyParts::isMalformed).count();
         if (malformed > 0) {
-            notes.accept("warning: " + malformed + " of " + rollouts.size() + " replies end inside their reasoning or"
-                    + " have a malformed tool call, and count as wrong; max_completion_length is " + longest);
+            Notice.warning("malformed_replies",
+                    malformed + " of " + rollouts.size() + " replies end inside their reasoning or"
+                            + " have a malformed tool call, and count as wrong; max_completion_length is " + longest)
+                    .sendTo(notes);
         }
         if (suite.isCode()) {
             program(suite, items, replies, marks);

@@ -2,6 +2,7 @@ package dev.hone.eval.benchmark;
 
 import module java.base;
 import dev.hone.config.Checks;
+import dev.hone.config.io.Notice;
 import dev.hone.hub.Hub;
 import dev.hone.text.data.SampleReader;
 import dev.hone.text.data.file.BadRowException;
@@ -35,9 +36,10 @@ record Questions(Suite suite, List<Item> items, List<Item> seconds, List<String>
                 .done();
         List<Row> rows = all.stream().map(PublishedRow::of).toList();
         rows.stream().filter(row -> DECOMPOSED.matcher(row.fields().toString()).find()).findFirst()
-                .ifPresent(row -> notes.accept("warning: " + row.origin()
+                .ifPresent(row -> Notice.warning("data", row.origin()
                         + " has decomposed accents (Unicode NFD), which"
-                        + " a model reads as other characters; if the published file has none, save it as NFC"));
+                        + " a model reads as other characters; if the published file has none, save it as NFC")
+                        .sendTo(notes));
         List<Item> items = new ArrayList<>();
         List<Optional<Item>> seconds = new ArrayList<>();
         List<Map<String, Object>> variables = new ArrayList<>();
@@ -52,7 +54,7 @@ record Questions(Suite suite, List<Item> items, List<Item> seconds, List<String>
         }
         if (items.isEmpty()) { throw files.none(settings.data()); }
         List<String> shots = shots(settings, suite, items, files);
-        files.warning().ifPresent(warning -> notes.accept("warning: " + warning));
+        files.warning().ifPresent(warning -> Notice.warning("data", warning).sendTo(notes));
         boolean two = seconds.stream().anyMatch(Optional::isPresent);
         return new Questions(suite, List.copyOf(items), IntStream.range(0, two ? items.size() : 0)
                 .mapToObj(i -> seconds.get(i).orElseGet(() -> unanswered((Item.Choice) items.get(i)))).toList(), shots,
@@ -79,7 +81,8 @@ record Questions(Suite suite, List<Item> items, List<Item> seconds, List<String>
     private static List<Row> mbppTest(List<Row> rows, Consumer<String> notes) {
         List<Row> test = tasks(rows, MBPP_TEST);
         if (test.isEmpty()) {
-            notes.accept("warning: no task belongs to the test split of MBPP (task_id 11 to 510); all are scored");
+            Notice.warning("data", "no task belongs to the test split of MBPP (task_id 11 to 510); all are scored")
+                    .sendTo(notes);
         } else if (test.size() < rows.size()) {
             notes.accept(rows.size() - test.size() + " tasks are left out: the test split of MBPP has the task_id 11"
                     + " to 510");

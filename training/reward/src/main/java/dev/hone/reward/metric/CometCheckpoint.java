@@ -100,7 +100,7 @@ final class CometCheckpoint implements AutoCloseable {
                 + ", expected a model with config.json and tokenizer.json";
         String advice = "give a folder with both files as comet(encoder=FOLDER)";
         try {
-            Path found = Models.names(Log::message).resolve(new Pretrained(Path.of(name))).model();
+            Path found = Models.names(Log.NOTICES).resolve(new Pretrained(Path.of(name))).model();
             if (Files.isDirectory(found)) { return found; }
         } catch (HubException | InvalidPathException missing) {
             throw new ModelException(problem + " (" + missing.getMessage() + "): " + advice, missing);

@@ -87,7 +87,7 @@ public final class RewardRules {
          * @param policy a model in memory that outlives the reward
          */
         public NamedReward open(List<AutoCloseable> owned, Optional<Models.Resident> policy) {
-            Record here = Models.names(Log::message).resolve(settings);
+            Record here = Models.names(Log.NOTICES).resolve(settings);
             RewardFunction function = here instanceof RewardSpec spec
                     ? policy.map(spec::open).orElseGet(spec::open)
                     : (RewardFunction) here;

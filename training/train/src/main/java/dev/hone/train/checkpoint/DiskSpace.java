@@ -1,6 +1,7 @@
 package dev.hone.train.checkpoint;
 
 import module java.base;
+import dev.hone.config.io.Notice;
 
 /** Waits for free space, if a run would otherwise lose steps. */
 public final class DiskSpace {
@@ -35,11 +36,11 @@ public final class DiskSpace {
         long before = free.getAsLong();
         if (before >= bytes + SMALL_FILES || stop.getAsBoolean()) { return false; }
         long needed = Math.max(bytes, before + 1);
-        messages.accept(String.format(Locale.ROOT,
-                "warning: the disk of %s has %,.1f MB free, and saving needs more than"
+        Notice.warning("disk_full", String.format(Locale.ROOT,
+                "the disk of %s has %,.1f MB free, and saving needs more than"
                         + " %,.1f MB. Free some space: the run waits for up to an hour. Ctrl-C ends it and loses the steps since"
                         + " the last checkpoint.",
-                folder, before / 1e6, needed / 1e6));
+                folder, before / 1e6, needed / 1e6)).sendTo(messages);
         for (long look = 0; look < LONGEST.dividedBy(INTERVAL); look++) {
             if (free.getAsLong() >= needed) { return true; }
             if (stop.getAsBoolean() || Thread.currentThread().isInterrupted()) { return false; }

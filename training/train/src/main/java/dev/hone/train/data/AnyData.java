@@ -2,6 +2,7 @@ package dev.hone.train.data;
 
 import module java.base;
 import dev.hone.config.Checks;
+import dev.hone.config.io.Notice;
 import dev.hone.text.data.Dataset;
 import dev.hone.text.data.ReadOptions;
 import dev.hone.text.data.Sample;
@@ -32,10 +33,10 @@ public final class AnyData {
         List<String> inputs = parts.stream().map(DataPart::path).toList();
         DataFolder.notes(inputs).forEach(notes);
         Dataset read = Dataset.readAny(DataFolder.forTraining(inputs), options);
-        read.schema().warnings().forEach(warning -> notes.accept("warning: " + warning));
+        read.schema().warnings().forEach(warning -> Notice.warning("data", warning).sendTo(notes));
         if (read.skipped().rows() > 0) {
-            notes.accept(String.format(Locale.ROOT, "warning: %,d rows were skipped; the first: %s",
-                    read.skipped().rows(), read.skipped().examples().getFirst()));
+            Notice.warning("rows_skipped", String.format(Locale.ROOT, "%,d rows were skipped; the first: %s",
+                    read.skipped().rows(), read.skipped().examples().getFirst())).sendTo(notes);
         }
         return read.part(Mixture.heldOut(parts, read.samples())).samples();
     }

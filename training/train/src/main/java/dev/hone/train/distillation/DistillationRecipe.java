@@ -245,7 +245,7 @@ public final class DistillationRecipe extends OfflineRecipe<Decoder> {
             @Override public Column column() { return Column.TEACHER; }
 
             @Override public List<Example> of(Decoder student, List<Example> rows, Microbatches microbatches) {
-                return teacher.of(rows, microbatches.ranks(), listener::message);
+                return teacher.of(rows, microbatches.ranks(), listener.notices());
             }
         };
     }

@@ -21,7 +21,7 @@ record TeacherReturns(ReferenceModel student, Optional<ReferenceModel> teacher, 
         Optional<AnswerObjective> objective, boolean again, Microbatches microbatches, RunListener listener) {
     /** Adds the return of each token, and the log-probs of the student if later steps compare with them. */
     List<Example> of(List<Example> written) {
-        List<Example> rows = served.map(each -> each.of(written, microbatches.ranks(), listener::message))
+        List<Example> rows = served.map(each -> each.of(written, microbatches.ranks(), listener.notices()))
                 .orElse(written);
         if (objective.isEmpty() && !again) { return rows; }
         List<float[]> studentLogProbs = logProbs(student, rows);

@@ -1,6 +1,7 @@
 package dev.hone.train.loop;
 
 import module java.base;
+import dev.hone.config.io.Notice;
 import dev.hone.tensor.collective.Collective;
 import dev.hone.tensor.collective.LostPeerException;
 import dev.hone.text.DataException;
@@ -76,7 +77,7 @@ public final class RunLoop {
         savedAt = state.step();
         StateDict stored = state.dict();
         Optional<String> changed = best.resume(state);
-        changed.ifPresent(this::warn);
+        changed.ifPresent(text -> warn("best_metric", text));
         evaluationDue = changed.isPresent() || stored.has(EVALUATION_DUE);
         epoch = state.epoch();
         begun = System.nanoTime() - Math.round(1e9 * stored.number(SECONDS));
@@ -132,18 +133,20 @@ public final class RunLoop {
         } catch (RuntimeException failure) {
             throw advised(failure);
         } catch (OutOfMemoryError failure) {
-            saveAfter(failure).ifPresent(watch.listener()::message);
+            saveAfter(failure).ifPresent(watch.listener().notices());
             throw failure;
         } finally {
             row();
         }
-        if (end == End.FINISHED || end == End.EARLY_STOPPED) { updates.require().ifPresent(this::warn); }
+        if (end == End.FINISHED || end == End.EARLY_STOPPED) {
+            updates.require().ifPresent(text -> warn("no_update", text));
+        }
         return end;
     }
 
     private End steps(long total) {
         long started = System.nanoTime();
-        best.unusedSetting(evaluates()).ifPresent(this::warn);
+        best.unusedSetting(evaluates()).ifPresent(text -> warn("unused_setting", text));
         if (evaluationDue && evaluates()) { save(trainer.stepsDone(), evaluate(trainer.stepsDone()), false); }
         if (trainer.canRollBack() && trainer.stepsDone() == 0) { save(0, OptionalDouble.empty(), false); }
         // Evaluating first also reports an unknown metric early.
@@ -162,18 +165,21 @@ public final class RunLoop {
             }
             Trainer.Outcome outcome = step(batch);
             reportStep(outcome);
-            updates.add(outcome.report().metrics(trainer.tokensSeen()), batch).ifPresent(this::warn);
+            updates.add(outcome.report().metrics(trainer.tokensSeen()), batch)
+                    .ifPresent(text -> warn("no_update", text));
             long step = trainer.stepsDone();
             boolean late = step < until && isLate(started);
             if (late) {
-                warn("max_time has passed after step " + step + " of " + total + ", so the run ends; --resume true"
-                        + " continues it.");
+                warn("max_time",
+                        "max_time has passed after step " + step + " of " + total + ", so the run ends; --resume true"
+                                + " continues it.");
             }
             OptionalDouble evaluated = evaluatesAt(step, late ? step : total) ? evaluate(step) : OptionalDouble.empty();
             boolean exhausted = late || best.isPatienceUsed();
             if (best.isPatienceUsed() && step < total) {
-                warn("the run stops early after step " + step + " of " + total + ": early_stopping_patience is "
-                        + settings.earlyStoppingPatience() + ", and so many evaluations showed no gain.");
+                warn("early_stop",
+                        "the run stops early after step " + step + " of " + total + ": early_stopping_patience is "
+                                + settings.earlyStoppingPatience() + ", and so many evaluations showed no gain.");
             }
             boolean ends = step == until && until < total;
             // This evaluation is only reported and does not affect the best checkpoint.
@@ -211,9 +217,11 @@ public final class RunLoop {
                 && trainer.ranks().sum(System.nanoTime() - started >= limit.get().toNanos() ? 1 : 0)[0] > 0;
     }
 
-    private void warn(String warning) {
-        warnings.add(warning);
-        watch.listener().message("warning: " + warning);
+    private void warn(String code, String text) { warn(Notice.warning(code, text)); }
+
+    private void warn(Notice warning) {
+        warnings.add(warning.text());
+        watch.listener().notice(warning);
     }
 
     /** Saves a checkpoint and tells the user. The error keeps its class, because programs catch it. */
@@ -221,7 +229,7 @@ public final class RunLoop {
         Optional<String> advice = saveAfter(failure);
         boolean unavailable = failure instanceof UnavailableException;
         if (advice.isEmpty() || !unavailable && failure.getClass() != DataException.class) {
-            advice.ifPresent(watch.listener()::message);
+            advice.ifPresent(watch.listener().notices());
             return failure;
         }
         String message = String.valueOf(failure.getMessage()).replaceFirst("\\.$", "") + ". " + advice.get();
@@ -262,7 +270,7 @@ public final class RunLoop {
             save(step, best.step() == step ? best.value() : OptionalDouble.empty(), true);
             settle();
         } while (unsaved.isPresent() && trainer.ranks().size() == 1
-                && new DiskSpace(settings.out(), watch.stop(), watch.listener()::message)
+                && new DiskSpace(settings.out(), watch.stop(), watch.listener().notices())
                         .await(watch.checkpointing().bytes()));
     }
 
@@ -290,18 +298,13 @@ public final class RunLoop {
                 ? "restored the weights after step " + state.step() + ", which were within the limit"
                 : "restored the oldest saved weights, from step " + state.step()
                         + ", which are not known to be within the limit: raise save_total_limit";
-        String message = "the run ends: " + wanted.reason() + "; " + back;
-        warnings.add(message);
-        watch.listener().message(message);
+        warn("rolled_back", "the run ends: " + wanted.reason() + "; " + back);
     }
 
     private void reportStep(Trainer.Outcome outcome) {
         StepReport report = outcome.report();
-        outcome.skipped().ifPresent(watch.listener()::message);
-        outcome.warnings().forEach(warning -> {
-            warnings.add(warning);
-            watch.listener().message(warning);
-        });
+        outcome.skipped().ifPresent(watch.listener()::notice);
+        outcome.warnings().forEach(this::warn);
         Map<String, Double> metrics = report.metrics(trainer.tokensSeen());
         phases.add(metrics);
         if (outcome.skipped().isPresent()) {
@@ -313,7 +316,7 @@ public final class RunLoop {
         window.add(report.step(), metrics);
         if (report.step() % logsEvery == 0 || report.step() == 1) {
             window.add(report.step(), pace.lap());
-            pace.news().ifPresent(this::warn);
+            pace.news().ifPresent(text -> warn("slow_rank", text));
             row();
         }
         watch.listener().step(report.step(), metrics);
@@ -353,7 +356,7 @@ public final class RunLoop {
             watch.checkpointing().save(state, last);
         } catch (CheckpointException lastOneFailed) {
             // Try again, because the disk may have free space now.
-            watch.listener().message("warning: " + lastOneFailed.getMessage() + " Training continues.");
+            watch.listener().notice(Notice.warning("not_saved", lastOneFailed.getMessage() + " Training continues."));
             watch.checkpointing().save(state, last);
         }
         savedAt = step;

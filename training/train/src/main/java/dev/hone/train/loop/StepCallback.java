@@ -1,6 +1,7 @@
 package dev.hone.train.loop;
 
 import module java.base;
+import dev.hone.config.io.Notice;
 import dev.hone.tensor.autograd.Parameter;
 import dev.hone.train.checkpoint.Stateful;
 import dev.hone.train.data.Batch;
@@ -39,5 +40,5 @@ public interface StepCallback extends Stateful {
     default List<List<Parameter>> clippedSeparately() { return List.of(); }
 
     /** Returns a warning for the user based on the metrics of a step. */
-    default Optional<String> warning(Map<String, Double> metrics) { return Optional.empty(); }
+    default Optional<Notice> warning(Map<String, Double> metrics) { return Optional.empty(); }
 }

@@ -1,6 +1,7 @@
 package dev.hone.train.loop;
 
 import module java.base;
+import dev.hone.config.io.Notice;
 import dev.hone.model.backbone.RouterLoss;
 import dev.hone.objective.MetricTotals;
 import dev.hone.tensor.autograd.LossScale;
@@ -116,7 +117,7 @@ public final class Trainer {
     }
 
     /** @param skipped the reason if the weights were not updated because the loss or the gradient was not finite */
-    public record Outcome(StepReport report, Optional<String> skipped, List<String> warnings) {}
+    public record Outcome(StepReport report, Optional<Notice> skipped, List<Notice> warnings) {}
 
     /**
      * Performs one optimizer step. If the loss or the gradient is not finite, the weights do not change.
@@ -218,17 +219,17 @@ public final class Trainer {
     }
 
     /** Handles a step that was not finite. An overflow that a smaller loss scale can prevent does not count as a failure. */
-    private String skipped(StepReport report, Batch batch) {
+    private Notice skipped(StepReport report, Batch batch) {
         if (Double.isFinite(report.loss()) && scaler.lower()) {
-            return "step " + report.step() + ": a gradient overflowed in fp16, so "
+            return Notice.info("step " + report.step() + ": a gradient overflowed in fp16, so "
                     + (inBackward.isPresent() ? "the rest of " : "") + "the step was skipped; the loss scale is now "
-                    + (long) scaler.scale();
+                    + (long) scaler.scale());
         }
         skippedInARow++;
         String description = "step " + report.step() + ": loss " + report.loss() + ", gradient norm "
                 + report.gradientNorm()
                 + "; no step was taken. Rows: " + String.join(", ", batch.names());
-        if (skippedInARow < plan.maxSkipped()) { return description; }
+        if (skippedInARow < plan.maxSkipped()) { return Notice.warning("step_skipped", description); }
         throw new NonFiniteException(skippedInARow + " consecutive steps were not finite, expected fewer than "
                 + plan.maxSkipped() + ". The last one was " + description
                 + ". Lower learning_rate, check those rows, or train in dtype fp32. The weights from before these"

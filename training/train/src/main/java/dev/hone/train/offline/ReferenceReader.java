@@ -1,6 +1,7 @@
 package dev.hone.train.offline;
 
 import module java.base;
+import dev.hone.config.io.Notice;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.tensor.safetensors.SafetensorsException;
 import dev.hone.text.encode.Column;
@@ -81,7 +82,7 @@ public record ReferenceReader(Reading reading, ReferenceStore store, Supplier<Re
         try {
             store.write();
         } catch (SafetensorsException full) {
-            listener.message("warning: log-probs are cached only in memory: " + full.getMessage());
+            listener.notice(Notice.warning("not_saved", "log-probs are cached only in memory: " + full.getMessage()));
         }
     }
 }

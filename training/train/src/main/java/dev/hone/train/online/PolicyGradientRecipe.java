@@ -210,7 +210,7 @@ public final class PolicyGradientRecipe extends OnlineRecipe<ActorCritic> {
         CompletionCache cache = new CompletionCache(
                 method.valueCache().orElse(new RunFolder(settings.run().out()).reference()), form, collector.source());
         return reference.reading(
-                () -> OptimalValues.of(text.training(), method, collector.with(cache), run.listener()::message));
+                () -> OptimalValues.of(text.training(), method, collector.with(cache), run.listener().notices()));
     }
 
     /** Compares completions of the policy with completions of a mixture of policy and reference (Nash-MD). */

@@ -1,6 +1,8 @@
 package dev.hone.train.report;
 
 import module java.base;
+import dev.hone.config.io.Notice;
+import dev.hone.config.io.Notices;
 
 /**
  * Follows a run, for example for a web page or a tracker. All methods are called on the training thread of the first
@@ -29,8 +31,14 @@ public interface RunListener extends AutoCloseable {
      */
     default void answers(long step, List<Map<String, Object>> rows) {}
 
-    /** Called with a message for the user. Warnings begin with {@code warning:}. */
+    /** Called with a message for the user, with its level and code. By default it calls {@link #message}. */
+    default void notice(Notice notice) { message(notice.line()); }
+
+    /** Called with each notice as a line of text, unless {@link #notice} is overridden. Warnings begin with {@code warning:}. */
     default void message(String text) {}
+
+    /** This listener as a receiver of notices. */
+    default Notices notices() { return this::notice; }
 
     /** Called after the model was saved or the run was interrupted, but not if the run fails. */
     default void ended(Map<String, Double> results) {}

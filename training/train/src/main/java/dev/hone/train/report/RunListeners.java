@@ -1,6 +1,7 @@
 package dev.hone.train.report;
 
 import module java.base;
+import dev.hone.config.io.Notice;
 import dev.hone.train.checkpoint.CheckpointState;
 import dev.hone.train.checkpoint.RunFolder;
 import dev.hone.train.settings.RunSettings;
@@ -16,7 +17,7 @@ public final class RunListeners implements RunListener {
     public RunListeners(List<? extends RunListener> listeners) {
         this.listeners = new ArrayList<>(listeners);
         this.retries = false;
-        this.warnings = this::message;
+        this.warnings = notices();
     }
 
     private RunListeners(List<? extends RunListener> files, Consumer<String> warnings) {
@@ -66,7 +67,9 @@ public final class RunListeners implements RunListener {
         each(listener -> listener.answers(step, fixed));
     }
 
-    @Override public void message(String text) { each(listener -> listener.message(text)); }
+    @Override public void notice(Notice notice) { each(listener -> listener.notice(notice)); }
+
+    @Override public void message(String text) { notice(Notice.info(text)); }
 
     @Override public void ended(Map<String, Double> results) {
         Map<String, Double> fixed = Collections.unmodifiableMap(results);
@@ -88,8 +91,8 @@ public final class RunListeners implements RunListener {
             throw fatal;
         } catch (Throwable failure) { // a missing class of a tracker causes an Error
             if (failed.add(listener)) {
-                warnings.accept("warning: " + name(listener) + " failed, the run continues without it: "
-                        + Objects.requireNonNullElse(failure.getMessage(), failure.toString()));
+                Notice.warning("listener_failed", name(listener) + " failed, the run continues without it: "
+                        + Objects.requireNonNullElse(failure.getMessage(), failure.toString())).sendTo(warnings);
             }
         }
     }

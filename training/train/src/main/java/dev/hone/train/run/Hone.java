@@ -71,7 +71,7 @@ public record Hone(Map<String, Object> settings, List<NamedReward> rewards, List
      * @param model a model or adapter folder, a GGUF file, or a name on the hub
      */
     public static LocalModel open(String model) {
-        ModelSettings files = Models.names(Log::message)
+        ModelSettings files = Models.names(Log.NOTICES)
                 .resolve(ConfigReader.of(List.of(ModelSettings.class)).bind(Map.of("model", model), ""))
                 .get(ModelSettings.class);
         return LocalModel.open(files.model(),

@@ -91,9 +91,9 @@ final class JobRun implements Run, AutoCloseable {
         FolderDigests weights = new FolderDigests();
         RunIdentity runIdentity = RunIdentity.of(settings, RunIdentity.content(settings, size.content(), weights),
                 settings.training().totalSteps(size.stepsPerEpoch()), memory.microbatchTokens());
-        runIdentity = resumption.continued(runIdentity, size, listener::message);
+        runIdentity = resumption.continued(runIdentity, size, listener.notices());
         settings.learning().requireAveraging(runIdentity.totalSteps());
-        resumption.requireSame(runIdentity, settings.learning()::schedule, listener::message);
+        resumption.requireSame(runIdentity, settings.learning()::schedule, listener.notices());
         if (ranks.size() > 1) {
             int tokens = RankStart.of(settings, runIdentity, learner.length(), resumption.step()).agreed(ranks);
             memory = memory.with(tokens);

@@ -1,6 +1,7 @@
 package dev.hone.train.run;
 
 import module java.base;
+import dev.hone.config.io.Notice;
 import dev.hone.train.checkpoint.Checkpoint;
 import dev.hone.train.checkpoint.CheckpointException;
 import dev.hone.train.checkpoint.CheckpointFolder;
@@ -80,9 +81,11 @@ final class Resumption implements AutoCloseable {
                     : (long) (epoch % 1 * steps.rows() + 1e-6);
             start = steps.after(step(), (long) epoch, read);
             if (size.epochs().isEmpty() && job.find(RolloutSettings.class).isEmpty()) {
-                warned.accept(String.format(Locale.ROOT, "warning: with num_iterations above 1, the run continues at"
-                        + " epoch %.2f instead of %.2f: the rows between are skipped or repeated",
-                        (double) step() / size.stepsPerEpoch(), epoch));
+                Notice.warning("resume_differs",
+                        String.format(Locale.ROOT, "with num_iterations above 1, the run continues at"
+                                + " epoch %.2f instead of %.2f: the rows between are skipped or repeated",
+                                (double) step() / size.stepsPerEpoch(), epoch))
+                        .sendTo(warned);
             }
         }
         long surplus = job.training().maxSteps() > 0 ? 0 : steps.surplus(start);
@@ -117,8 +120,8 @@ final class Resumption implements AutoCloseable {
                     + "Restore the expected values, or choose another --out for a new run. --resume_anyway true"
                     + " continues with the new values; the result then differs from an uninterrupted run.");
         }
-        warned.accept(
-                "warning: the run resumes with different settings or data:" + list.stripTrailing());
+        Notice.warning("resume_differs", "the run resumes with different settings or data:" + list.stripTrailing())
+                .sendTo(warned);
     }
 
     private List<String> differences(RunIdentity now, RunIdentity former, LongFunction<Schedule> schedule) {

@@ -1,6 +1,7 @@
 package dev.hone.train.run;
 
 import dev.hone.config.Checks;
+import dev.hone.config.io.Notice;
 import dev.hone.hub.Hub;
 import dev.hone.model.AdapterFolder;
 import dev.hone.model.adapter.Adapter;
@@ -209,7 +210,8 @@ final class RunCheck {
             try {
                 save.run();
             } catch (RuntimeException failure) {
-                messages.accept("warning: the healthy weights were not saved: " + failure.getMessage());
+                Notice.warning("not_saved", "the healthy weights were not saved: " + failure.getMessage())
+                        .sendTo(messages);
             }
         };
         return new CollapseMonitor(Collapse.texts(baseline.map(each -> each.measured().replies()).orElse(List.of())),
@@ -217,7 +219,8 @@ final class RunCheck {
                 warning -> {
                     known.add(new Check("collapse", false,
                             "during training, " + warning.replace("is collapsing", "collapsed")));
-                    messages.accept("warning: " + warning + ". The last healthy weights are in " + healthy());
+                    Notice.warning("collapse", warning + ". The last healthy weights are in " + healthy())
+                            .sendTo(messages);
                 });
     }
 

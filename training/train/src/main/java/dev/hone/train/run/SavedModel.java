@@ -2,6 +2,7 @@ package dev.hone.train.run;
 
 import module java.base;
 import dev.hone.config.io.Log;
+import dev.hone.config.io.Notice;
 import dev.hone.model.adapter.Adapter;
 import dev.hone.model.backbone.Model;
 import dev.hone.model.hub.ModelFolder;
@@ -73,8 +74,9 @@ record SavedModel(JobSettings settings, ModelFiles files, Function<Parameter, Te
         try {
             return Optional.of(ModelProbe.measure(model, files.tokenizer()).roundedTo(format().dtype()));
         } catch (RuntimeException e) {
-            Log.message("warning: the model is saved without the outputs that hone doctor --model compares: "
-                    + e.getMessage());
+            Log.notice(Notice.warning("not_saved",
+                    "the model is saved without the outputs that hone doctor --model compares: "
+                            + e.getMessage()));
             return Optional.empty();
         }
     }

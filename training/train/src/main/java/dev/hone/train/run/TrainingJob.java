@@ -1,6 +1,7 @@
 package dev.hone.train.run;
 
 import module java.base;
+import dev.hone.config.io.Notice;
 import dev.hone.environment.EpisodeSource;
 import dev.hone.model.HubConfig;
 import dev.hone.model.adapter.Adapter;
@@ -162,8 +163,8 @@ public final class TrainingJob<M extends Model> {
         this.listener = new RunListeners(context.ranks().isFirst()
                 ? Stream.concat(Stream.of(progress, noise), context.listeners().stream()).toList()
                 : List.of());
-        this.context = QuestionEvaluators.find(settings, listener::message).map(context::with).orElse(context);
-        if (context.ranks().isFirst()) { Trackers.open(settings.run(), listener::message).forEach(listener::add); }
+        this.context = QuestionEvaluators.find(settings, listener.notices()).map(context::with).orElse(context);
+        if (context.ranks().isFirst()) { Trackers.open(settings.run(), listener.notices()).forEach(listener::add); }
         this.folder = RunFolder.open(settings.run().out());
         this.date = RunDate.of(settings.run());
     }
@@ -195,21 +196,21 @@ public final class TrainingJob<M extends Model> {
         Recipe<M> recipe = recipes.get();
         noise.heldOut(recipe.heldOut());
         ModelRole.requireOnly(placement.models(), recipe.models());
-        DataFolder.notes(settings.data().inputs()).forEach(listener::message);
+        DataFolder.notes(settings.data().inputs()).forEach(listener.notices());
         listener.message(recipe.reading().schema());
         MainSettings main = new MainSettings(settings, context.origins().keySet());
-        main.lines(recipe.learned(), context.ranks().size()).forEach(listener::message);
+        main.lines(recipe.learned(), context.ranks().size()).forEach(listener.notices());
         main.unusedDropout(settings.training().dropout(recipe.dropout()))
-                .ifPresent(warning -> listener.message("warning: " + warning));
+                .ifPresent(warning -> listener.notice(Notice.warning("unused_setting", warning)));
         Stream.concat(recipe.reading().warnings().stream(),
                 Decoder.requireFits(recipe.reading().tokenizer().vocabulary(), HubConfig.read(settings.model().model()))
                         .stream())
-                .forEach(warning -> listener.message("warning: " + warning));
+                .forEach(warning -> listener.notice(Notice.warning("data", warning)));
         try (CheckpointStore store = store();
                 Resumption resumption = Resumption.open(settings, store)) {
             RunArithmetic arithmetic = RunArithmetic.of(settings, resumption.former());
-            arithmetic.note().ifPresent(listener::message);
-            ModelOpening.of(settings).conversion().ifPresent(listener::message);
+            arithmetic.note().ifPresent(listener::notice);
+            ModelOpening.of(settings).conversion().ifPresent(listener.notices());
             settings = settings.in(arithmetic.dtype());
             RunModels models = new RunModels(sharding(), context.ranks(), placement);
             try (M policy = models.open(
@@ -227,8 +228,8 @@ public final class TrainingJob<M extends Model> {
         Collective parts = sharding() == Sharding.NONE ? Collective.ALONE : context.ranks();
         if (parts.size() > 1) { folder.requireShared(parts); }
         return context.ranks().isFirst()
-                ? CheckpointStore.open(folder.root(), settings.run().saveTotalLimit(), listener::message, parts)
-                : CheckpointStore.reading(folder.root(), listener::message, parts);
+                ? CheckpointStore.open(folder.root(), settings.run().saveTotalLimit(), listener.notices(), parts)
+                : CheckpointStore.reading(folder.root(), listener.notices(), parts);
     }
 
     private Sharding sharding() { return settings.training().sharding(); }
@@ -249,8 +250,8 @@ public final class TrainingJob<M extends Model> {
         RunManifest manifest = manifest(recipe.reading().schema());
         ModelFiles files = new ModelFiles(settings, recipe.reading(), policy);
         Adapter.of(policy).filter(adapter -> adapter.spec() instanceof LoraSpec).map(Adapter::coverage)
-                .ifPresent(listener::message);
-        RunStart.warnings(settings, policy).forEach(warning -> listener.message("warning: " + warning));
+                .ifPresent(listener.notices());
+        RunStart.warnings(settings, policy).forEach(warning -> listener.notice(Notice.warning("model", warning)));
         try (Resources resources = new Resources()) {
             Optimizer optimizer = resources
                     .add(settings.learning().optimizer(chosen.trainees(optimizerMemory(), shards)));
@@ -264,13 +265,13 @@ public final class TrainingJob<M extends Model> {
                     () -> claimFolder(manifest)));
             Training prepared = recipe.prepare(run, policy);
             long total = run.identity().totalSteps();
-            RunCheck check = new RunCheck(settings, policy, listener::message);
+            RunCheck check = new RunCheck(settings, policy, listener.notices());
             if (ranks.isFirst() && settings.run().samples() > 0) {
                 check.begin(prepared.probe(), recipe.reading(), total);
                 listener.add(check.monitor(total,
                         () -> SavedModel.of(settings, files, optimizer).writeAs(RunFolder.HEALTHY, policy, folder)));
             }
-            UpdateShare share = resources.add(new UpdateShare(settings, policy, optimizer, check, listener::message));
+            UpdateShare share = resources.add(new UpdateShare(settings, policy, optimizer, check, listener.notices()));
             CheckpointLayout layout = resources.add(new CheckpointLayout(policy));
             store.layout(layout);
             Checkpointing checkpointing = resources
@@ -320,7 +321,7 @@ public final class TrainingJob<M extends Model> {
         RunStart.requireRoom(settings, folder, checkpointBytes, SavedModel.bytes(settings, policy), steps);
         boolean completions = plan.online().map(OnlinePlan::rollouts).filter(RolloutSettings::logCompletions)
                 .isPresent();
-        listener.add(RunListeners.files(folder, resumed, settings.run(), completions, listener::message));
+        listener.add(RunListeners.files(folder, resumed, settings.run(), completions, listener.notices()));
     }
 
     private OptimizerMemory optimizerMemory() {
@@ -427,8 +428,8 @@ public final class TrainingJob<M extends Model> {
                 ? Training.FinalMetrics.NONE
                 : prepared.finalMetrics().get();
         if (!steps.phases().isEmpty()) { listener.message("time: " + Phases.line(steps.phases())); }
-        measured.lines().forEach(listener::message);
-        measured.warnings().forEach(warning -> listener.message("warning: " + warning));
+        measured.lines().forEach(listener.notices());
+        measured.warnings().forEach(warning -> listener.notice(Notice.warning("result", warning)));
         if (steps.saves()) { save.run(); }
         manifest.ended(Instant.now()).write(folder.manifest());
         RunHistory history = RunHistory.read(folder.metrics());
@@ -448,7 +449,7 @@ public final class TrainingJob<M extends Model> {
                     .stagnation(history, noise, steps.kept(), settings.learning().learningRate())
                     .filter(_ -> ended(steps.end()) && verdict.findings().isEmpty());
             stagnation.ifPresent(warnings::add);
-            stagnation.ifPresent(warning -> listener.message("warning: " + warning));
+            stagnation.ifPresent(warning -> listener.notice(Notice.warning("no_progress", warning)));
         }
         List<BeforeAfter> samples = verdict.answers().stream()
                 .map(each -> new BeforeAfter(each.prompt(), each.before(), each.after())).toList();
@@ -456,7 +457,7 @@ public final class TrainingJob<M extends Model> {
         String subtitle = settings.model().model() + " on " + String.join(", ", settings.data().data());
         boolean checked = steps.saves() && settings.run().samples() > 0;
         if (steps.saves()) { verdict.write(folder.root()); }
-        if (checked) { verdict.lines().forEach(listener::message); }
+        if (checked) { verdict.lines().forEach(listener.notices()); }
         (checked ? report.page(recipe.title(), subtitle, verdict) : report.page(recipe.title(), changed, subtitle))
                 .write(folder.report());
         listener.ended(last);
@@ -473,7 +474,7 @@ public final class TrainingJob<M extends Model> {
                 listener.message("averaged weights: " + folder.root().resolve(RunFolder.AVERAGED));
             }
         } catch (RuntimeException e) {
-            DiskSpace disk = new DiskSpace(folder.root(), context.stop(), listener::message);
+            DiskSpace disk = new DiskSpace(folder.root(), context.stop(), listener.notices());
             if (!lost.isEmpty() && disk.await(SavedModel.bytes(settings, policy))) {
                 save(files, policy, optimizer, steps);
                 return;

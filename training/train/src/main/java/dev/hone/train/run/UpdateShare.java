@@ -2,6 +2,7 @@ package dev.hone.train.run;
 
 import module java.base;
 import dev.hone.config.Checks;
+import dev.hone.config.io.Notice;
 import dev.hone.model.backbone.Model;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.Scope;
@@ -100,8 +101,10 @@ final class UpdateShare implements AutoCloseable {
     }
 
     private void warnUnmeasured(String reason) {
-        notes.accept("warning: update_share auto cannot measure the model, so it may save too much of the update: "
-                + reason);
+        Notice.warning("update_share",
+                "update_share auto cannot measure the model, so it may save too much of the update: "
+                        + reason)
+                .sendTo(notes);
     }
 
     /** Gives the model in memory its final weights. */

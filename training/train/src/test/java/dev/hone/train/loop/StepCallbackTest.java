@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
 import dev.hone.config.ConfigReader;
+import dev.hone.config.io.Notice;
 import dev.hone.objective.MetricTotals;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensors;
@@ -36,8 +37,8 @@ class StepCallbackTest {
 
         @Override public void stepped(long steps) { calls.add(name + " stepped " + steps); }
 
-        @Override public Optional<String> warning(Map<String, Double> metrics) {
-            return Optional.of(name + " of " + new TreeSet<>(metrics.keySet()));
+        @Override public Optional<Notice> warning(Map<String, Double> metrics) {
+            return Optional.of(Notice.warning("test", name + " of " + new TreeSet<>(metrics.keySet())));
         }
 
         @Override public StateDict stateDict() { return StateDict.ofValues(Map.of(name, 1)); }
@@ -74,7 +75,8 @@ class StepCallbackTest {
             assertThat(calls).containsExactly("train 0", "first after 0", "second after 0", "first stepped 1",
                     "second stepped 1");
             assertThat(outcome.report().more()).containsEntry("first", 0.0).containsEntry("second", 0.0);
-            assertThat(outcome.warnings()).containsExactly("first of [first, second]", "second of [first, second]");
+            assertThat(outcome.warnings()).map(Notice::text).containsExactly("first of [first, second]",
+                    "second of [first, second]");
             float changed = parameter.value().toFloats()[0];
             assertThat(changed).isEqualTo(4.5f);
             second.learns = false;

@@ -2,6 +2,7 @@ package dev.hone.train.online.remote;
 
 import module java.base;
 import dev.hone.config.Checks;
+import dev.hone.config.io.Notice;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.reward.judge.HttpService;
 import dev.hone.rollout.RemoteSampler;
@@ -58,7 +59,7 @@ public final class Samplers implements AutoCloseable {
         this.timeout = settings.samplerTimeout();
         this.probe = Probe.of(text.training(), policy);
         this.folder = new WeightFolder(job, settings);
-        folder.warning().ifPresent(warning -> run.listener().message("warning: " + warning));
+        folder.warning().ifPresent(warning -> run.listener().notice(Notice.warning("sampler", warning)));
         SamplerChecks.Expected expected = new SamplerChecks.Expected(text.tokenizer(), policy.vocabulary(), sampling,
                 probe, settings.samplerTolerance());
         this.servers = settings.roots().stream().filter(root -> run.ranks().isFirst())

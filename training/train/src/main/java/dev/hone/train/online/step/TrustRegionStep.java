@@ -1,6 +1,7 @@
 package dev.hone.train.online.step;
 
 import module java.base;
+import dev.hone.config.io.Notice;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.head.ActorCritic;
 import dev.hone.objective.MetricTotals;
@@ -120,11 +121,12 @@ public final class TrustRegionStep implements TrainStep {
     public static final class RejectionWarning implements StepCallback {
         private boolean warned;
 
-        @Override public Optional<String> warning(Map<String, Double> metrics) {
+        @Override public Optional<Notice> warning(Map<String, Double> metrics) {
             if (warned || metrics.getOrDefault(TAKEN, 1.0) > 0) { return Optional.empty(); }
             warned = true;
-            return Optional.of("the line search accepted no step, so the policy is unchanged in this generation. If "
-                    + TAKEN + " is often 0, raise line_search_max_iter or cg_damping");
+            return Optional.of(Notice.warning("no_update",
+                    "the line search accepted no step, so the policy is unchanged in this generation. If "
+                            + TAKEN + " is often 0, raise line_search_max_iter or cg_damping"));
         }
     }
 }
