@@ -33,7 +33,7 @@
     <module>training/reward</module>
     <module>training/environment</module>
     <module>training/train</module>
-    <module>training/eval</module>
+    <module>packaging/eval</module>
     <module>training/tracker</module>
     <module>serve</module>
     <module>integrations/junit</module>
@@ -159,7 +159,6 @@
       <dependency><groupId>dev.hone</groupId><artifactId>hone-reward</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.hone</groupId><artifactId>hone-environment</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.hone</groupId><artifactId>hone-train</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>dev.hone</groupId><artifactId>hone-eval</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.hone</groupId><artifactId>hone-tracker</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.hone</groupId><artifactId>hone-serve</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.hone</groupId><artifactId>hone-cli</artifactId><version>${project.version}</version></dependency>

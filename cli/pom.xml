@@ -16,7 +16,6 @@
 
   <dependencies>
     <dependency><groupId>dev.hone</groupId><artifactId>hone-train</artifactId></dependency>
-    <dependency><groupId>dev.hone</groupId><artifactId>hone-eval</artifactId></dependency>
     <dependency><groupId>dev.hone</groupId><artifactId>hone-tracker</artifactId></dependency>
     <dependency><groupId>dev.hone</groupId><artifactId>hone-serve</artifactId></dependency>
     <!-- For environments of MCP servers; hone-environment has it only as an optional dependency. -->

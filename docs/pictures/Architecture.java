@@ -5,9 +5,10 @@ void main() {
     record Box(int column, int row, int width, String name, String task) {}
     List<Box> boxes = List.of(new Box(0, 0, 4, "cli", "commands, pipelines, sweeps"),
             new Box(0, 1, 2, "serve", "HTTP server, fine-tuning jobs, pages"),
-            new Box(2, 1, 1, "eval", "questions, benchmarks"), new Box(3, 1, 1, "tracker", "MLflow and others"),
-            new Box(0, 2, 4, "train", "recipes, trainer, checkpoints, reports"),
-            new Box(0, 3, 2, "environment", "tools and episodes"), new Box(2, 3, 2, "objective", "losses and advantages"),
+            new Box(2, 1, 2, "tracker", "MLflow and others"),
+            new Box(0, 2, 4, "train", "recipes, trainer, checkpoints, evaluations, benchmarks, verdict"),
+            new Box(0, 3, 2, "environment", "tools and episodes"),
+            new Box(2, 3, 2, "objective", "losses and advantages"),
             new Box(0, 4, 4, "reward", "rules, models, judges"), new Box(0, 5, 4, "rollout", "generation engine, chat"),
             new Box(0, 6, 4, "model", "families, heads, adapters"),
             new Box(0, 7, 2, "tensor", "kernels, autograd, devices, several ranks (libtorch)"),
@@ -27,7 +28,8 @@ void main() {
                 <rect x="%d" y="%d" width="%d" height="%d" rx="5" fill="#eef3fb" stroke="#0969da"/>
                 <text x="%d" y="%d" font-size="15" font-weight="bold" fill="#1f2328">%s</text>
                 <text x="%d" y="%d" font-size="11" fill="#59636e">%s</text>
-                """.formatted(x, y, box.width() * width - 10, height - 10, x + 10, y + 21, box.name(), x + 10, y + 39, box.task()));
+                """.formatted(x, y, box.width() * width - 10, height - 10, x + 10, y + 21, box.name(), x + 10, y + 39,
+                box.task()));
     }
     IO.print(svg + "</svg>\n");
 }

@@ -87,7 +87,6 @@
                 <configurationFile><path>${project.basedir}/../../training/reward/target/hone-reward-${project.version}.jar</path></configurationFile>
                 <configurationFile><path>${project.basedir}/../../training/train/target/hone-train-${project.version}.jar</path></configurationFile>
                 <configurationFile><path>${project.basedir}/../../training/environment/target/hone-environment-${project.version}.jar</path></configurationFile>
-                <configurationFile><path>${project.basedir}/../../training/eval/target/hone-eval-${project.version}.jar</path></configurationFile>
                 <configurationFile><path>${project.basedir}/../../training/tracker/target/hone-tracker-${project.version}.jar</path></configurationFile>
                 <configurationFile><path>${project.basedir}/../../serve/target/hone-serve-${project.version}.jar</path></configurationFile>
                 <configurationFile><path>${project.basedir}/../../integrations/junit/target/hone-junit-${project.version}.jar</path></configurationFile>

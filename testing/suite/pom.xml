@@ -46,7 +46,6 @@
       <testResource><directory>../../training/reward/target/test-classes</directory></testResource>
       <testResource><directory>../../training/environment/target/test-classes</directory></testResource>
       <testResource><directory>../../training/train/target/test-classes</directory></testResource>
-      <testResource><directory>../../training/eval/target/test-classes</directory></testResource>
       <testResource><directory>../../training/tracker/target/test-classes</directory></testResource>
       <testResource><directory>../../serve/target/test-classes</directory></testResource>
       <testResource><directory>../../integrations/junit/target/test-classes</directory></testResource>

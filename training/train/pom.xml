@@ -11,7 +11,7 @@
   </parent>
   <artifactId>hone-train</artifactId>
   <name>hone-train</name>
-  <description>The one trainer, batch sources, optimizers, schedules, checkpoints, metric sinks, run configuration.</description>
+  <description>Training and evaluation: the trainer, optimizers, checkpoints, reports, benchmarks and the verdict.</description>
 
   <properties><maven.compiler.release/><skipTests>${hone.inSuite}</skipTests></properties>
 
@@ -20,6 +20,8 @@
     <dependency><groupId>dev.hone</groupId><artifactId>hone-environment</artifactId></dependency>
     <dependency><groupId>dev.hone</groupId><artifactId>hone-reward</artifactId></dependency>
     <dependency><groupId>tools.jackson.dataformat</groupId><artifactId>jackson-dataformat-yaml</artifactId></dependency>
+    <dependency><groupId>com.cybozu.labs</groupId><artifactId>langdetect</artifactId></dependency>
+    <dependency><groupId>org.hipparchus</groupId><artifactId>hipparchus-core</artifactId></dependency>
     <!-- Draws the curves of report.html; ReportPage names the version too. -->
     <dependency><groupId>org.webjars.npm</groupId><artifactId>uplot</artifactId></dependency>
     <dependency><groupId>dev.hone</groupId><artifactId>hone-testkit</artifactId><scope>test</scope></dependency>

@@ -45,8 +45,8 @@ public final class CommonOptions {
         /** Files for evaluation; empty = eval_split of the data. Also accepts a hub name (org/name). Default: empty.
             Key: {@code eval_data}. */
         default B evalData(String... value) { return with("eval_data", List.of(value)); }
-        /** Number of rows to hold out for evaluation; below 1, a share. A number of at least 0. Default: 0. Key:
-            {@code eval_split}. */
+        /** Number of rows to hold out for evaluation; below 1, a share. They are drawn from all files. A number of
+            at least 0. Default: 0. Key: {@code eval_split}. */
         default B evalSplit(double value) { return with("eval_split", value); }
         /** Column with complete texts; empty = detected. Default: empty. Key: {@code dataset_text_field}. */
         default B datasetTextField(String value) { return with("dataset_text_field", value); }
@@ -390,6 +390,9 @@ public final class CommonOptions {
         /** End the training after this time, such as 90s, 30m, 1h30m or 2d, and save the model. The current step is
             completed. --resume continues for the same time again. Optional. Key: {@code max_time}. */
         default B maxTime(String value) { return with("max_time", value); }
+        /** For hone train: choose the steps so that the training takes about this time, such as 30m. The learning
+            rate follows its whole schedule. Optional. Key: {@code time_budget}. */
+        default B timeBudget(String value) { return with("time_budget", value); }
         /** When to write checkpoints: every save_steps, after each epoch, or only at the end and on Ctrl-C (no). The
             best checkpoint is always written. One of no, steps or epoch. Default: steps. Key: {@code save_strategy}. */
         default B saveStrategy(dev.hone.train.settings.RunSettings.Rhythm value) {
@@ -441,8 +444,16 @@ public final class CommonOptions {
         /** Share of the weights' change to save, above 0 and up to 1; less reduces forgetting. auto chooses it by
             measuring. With --resume, a finished run saves another share. Default: 1. Key: {@code update_share}. */
         default B updateShare(String value) { return with("update_share", value); }
-        /** Number of answers that the verdict shows; 0 = no check of the trained model. A whole number of at least
-            0. Default: 3. Key: {@code samples}. */
+        /** Check whether the trained model is better than its alternatives. Default: true, unless samples is 0.
+            Optional. Key: {@code verdict}. */
+        default B verdict(boolean value) { return with("verdict", value); }
+        /** What the rows are. facts must each be learned, so hone train holds none out; examples show a task, which
+            is judged on new rows. One of auto, facts or examples. Default: auto. Key: {@code task_kind}. */
+        default B taskKind(dev.hone.train.settings.RunSettings.TaskKind value) { return with("task_kind", value); }
+        /** JSON schema of the answers. The verdict constrains the model to it, as your program will. It is saved
+            with the model. Optional. Key: {@code answer_schema}. */
+        default B answerSchema(String value) { return with("answer_schema", value); }
+        /** Number of answers that the verdict shows. A whole number of at least 0. Default: 3. Key: {@code samples}. */
         default B samples(int value) { return with("samples", value); }
         /** Fail after saving the model unless the verdict is better, or another one in this list: better, mixed,
             same, unchecked. Default: empty. Key: {@code require_verdict}. */
@@ -456,7 +467,7 @@ public final class CommonOptions {
         /** Second judge for the verdict, in the form of reward, such as model(path=DIR). It takes no part in the
             training. Default: empty. Key: {@code verdict_judge}. */
         default B verdictJudge(String... value) { return with("verdict_judge", List.of(value)); }
-        /** Seconds that the verdict may plan to use, if that is more than a tenth of the run. More time checks more
+        /** Seconds that the verdict may plan to use, if that is more than a fifth of the run. More time checks more
             rows. A number above 0. Default: 30. Key: {@code verdict_time}. */
         default B verdictTime(double value) { return with("verdict_time", value); }
         /** Write TensorBoard event files. Default: true. Key: {@code tensorboard}. */

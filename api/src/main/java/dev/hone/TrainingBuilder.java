@@ -16,7 +16,7 @@ import dev.hone.objective.registry.Objectives;
 import dev.hone.tensor.collective.Collective;
 import dev.hone.train.optim.OptimizerKind;
 import dev.hone.train.report.RunListener;
-import dev.hone.train.run.DataCheck;
+import dev.hone.train.task.DataCheck;
 import dev.hone.train.run.Recipes;
 import dev.hone.train.run.RunSummary;
 import dev.hone.train.run.TrainingJob;

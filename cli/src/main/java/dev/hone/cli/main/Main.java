@@ -42,7 +42,7 @@ import dev.hone.objective.registry.Objectives;
 import dev.hone.train.checkpoint.ReadFiles;
 import dev.hone.train.report.ProgressLine;
 import dev.hone.train.report.RunManifest;
-import dev.hone.train.run.DataCheck;
+import dev.hone.train.task.DataCheck;
 
 /**
  * The {@code hone} program: finds the command, reads its settings, runs it and reports errors. Exit codes: 0 success, 1

@@ -17,7 +17,7 @@ import dev.hone.model.hub.Models;
 import dev.hone.text.DataException;
 import dev.hone.text.data.file.DataFiles;
 import dev.hone.train.checkpoint.ReadFiles;
-import dev.hone.train.run.DataCheck;
+import dev.hone.train.task.DataCheck;
 import dev.hone.train.settings.ModelSettings;
 import dev.hone.train.settings.RunSettings;
 

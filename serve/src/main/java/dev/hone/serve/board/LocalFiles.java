@@ -8,7 +8,7 @@ import dev.hone.model.ModelException;
 import dev.hone.serve.ApiException;
 import dev.hone.text.DataException;
 import dev.hone.text.data.file.DataFiles;
-import dev.hone.train.run.DataCheck;
+import dev.hone.train.task.DataCheck;
 import dev.hone.train.settings.DataPart;
 import dev.hone.train.settings.DataSettings;
 import dev.hone.train.settings.ModelSettings;

@@ -1,6 +1,5 @@
 package dev.hone.architecture;
 
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -29,7 +28,7 @@ class ArrowsTest {
             Map.entry("rollout", List.of("config", "hub", "text", "tensor", "model")),
             Map.entry("reward", List.of("config", "hub", "text", "tensor", "model", "rollout")),
             Map.entry("environment", List.of("config", "text", "model", "rollout", "reward")),
-            Map.entry("train", upTo("train")),
+            Map.entry("train", upTo("tracker")),
             Map.entry("eval", upTo("eval")),
             Map.entry("tracker", List.of("config", "train")),
             Map.entry("serve", upTo("eval")),
@@ -63,6 +62,16 @@ class ArrowsTest {
         noClasses().that().resideInAPackage(packageOf(module)).should().dependOnClassesThat()
                 .resideInAnyPackage(refused.toArray(String[]::new)).allowEmptyShould(refused.isEmpty())
                 .check(CLASSES);
+    }
+
+    /** The trainer knows nothing of evaluations. The verdict lies between their statistics and the evaluations themselves. */
+    @Test
+    void onlyRunsAndVerdictsUseEval() {
+        noClasses().that().resideInAPackage(packageOf("train")).and()
+                .resideOutsideOfPackages("dev.hone.train.run", "dev.hone.train.verdict").should().dependOnClassesThat()
+                .resideInAPackage(packageOf("eval")).check(CLASSES);
+        noClasses().that().resideInAPackage(packageOf("eval")).should().dependOnClassesThat()
+                .resideInAPackage("dev.hone.train.run").check(CLASSES);
     }
 
     @Test

@@ -15,7 +15,8 @@ final class Project {
 
     /** The folder of a module of the product: in {@code core}, in {@code training} or at the root. */
     static Path folder(String module) {
-        return Stream.of("core/", "training/", "").map(group -> Clone.path(group + module))
+        String name = module.equals("eval") ? "train" : module; // hone-train contains both packages
+        return Stream.of("core/", "training/", "").map(group -> Clone.path(group + name))
                 .filter(folder -> Files.exists(folder.resolve("pom.xml"))).findFirst().orElseThrow();
     }
 
@@ -30,7 +31,9 @@ final class Project {
     }
 
     /** Every main source of a module, sorted. */
-    static List<Path> sources(String module) { return files(folder(module).resolve("src/main/java"), ".java"); }
+    static List<Path> sources(String module) {
+        return files(folder(module).resolve("src/main/java/dev/hone/" + module), ".java");
+    }
 
     private static final Map<String, Optional<Path>> FOUND = new ConcurrentHashMap<>();
 

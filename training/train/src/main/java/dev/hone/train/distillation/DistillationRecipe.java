@@ -192,7 +192,7 @@ public final class DistillationRecipe extends OfflineRecipe<Decoder> {
         TrainStep step = new TokenStep(student, loss(student, teacher), plan.options());
         EpochBatches batches = rows.batches(plan, columns);
         return new Training(named.writes() ? answered(batches, student, teacher, plan, run) : batches, step,
-                rows.evaluation(step, plan, columns), samples(student)).with(moving);
+                rows.evaluation(step, plan, columns), subject(student)).with(moving);
     }
 
     private static int longestPrompt(TrainingRows rows) {

@@ -4,28 +4,27 @@ import module java.base;
 import dev.hone.train.checkpoint.StateDict;
 import dev.hone.train.checkpoint.Stateful;
 import dev.hone.train.data.BatchSource;
-import dev.hone.train.verdict.TaskProbe;
 
 /**
  * The components of a training, created by a {@link Recipe}.
  *
  * @param callbacks callbacks in calling order
- * @param probe measures the task for the verdict
+ * @param subject what the verdict measures
  * @param finalMetrics computed after the last step, before the model is saved
  */
 public record Training(BatchSource batches, TrainStep step, List<StepCallback> callbacks,
-        Optional<ModelEvaluation> evaluation, Supplier<TaskProbe> probe,
+        Optional<ModelEvaluation> evaluation, Subject subject,
         Supplier<FinalMetrics> finalMetrics) implements Stateful {
     public Training { callbacks = List.copyOf(callbacks); }
 
     public Training(BatchSource batches, TrainStep step, Optional<ModelEvaluation> evaluation,
-            Supplier<TaskProbe> probe) {
-        this(batches, step, List.of(), evaluation, probe, () -> FinalMetrics.NONE);
+            Subject subject) {
+        this(batches, step, List.of(), evaluation, subject, () -> FinalMetrics.NONE);
     }
 
     public Training with(StepCallback callback) {
         return new Training(batches, step, Stream.concat(callbacks.stream(), Stream.of(callback)).toList(), evaluation,
-                probe, finalMetrics);
+                subject, finalMetrics);
     }
 
     public Training with(Optional<? extends StepCallback> callback) {
@@ -33,7 +32,7 @@ public record Training(BatchSource batches, TrainStep step, List<StepCallback> c
     }
 
     public Training endingWith(Supplier<FinalMetrics> metrics) {
-        return new Training(batches, step, callbacks, evaluation, probe, metrics);
+        return new Training(batches, step, callbacks, evaluation, subject, metrics);
     }
 
     /** Returns the merged state of the step and all callbacks. */

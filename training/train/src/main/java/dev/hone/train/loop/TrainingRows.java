@@ -11,7 +11,6 @@ import dev.hone.train.data.RowColumns;
 import dev.hone.train.data.RowsDigest;
 import dev.hone.train.data.SampleOrder;
 import dev.hone.train.settings.JobSettings;
-import dev.hone.train.verdict.TaskProbe;
 
 /**
  * Training and evaluation rows in the format of an objective.
@@ -83,8 +82,8 @@ public record TrainingRows(JobSettings settings, List<Example> training, SampleO
     }
 
     /** Creates a training on these rows, with an evaluation on the held-out rows. */
-    public Training trainedBy(TrainStep step, StepPlan plan, RowColumns columns, Supplier<TaskProbe> probe) {
-        return new Training(batches(plan, columns), step, evaluation(step, plan, columns), probe);
+    public Training trainedBy(TrainStep step, StepPlan plan, RowColumns columns, Subject subject) {
+        return new Training(batches(plan, columns), step, evaluation(step, plan, columns), subject);
     }
 
     /** Creates the batches of a run. Columns that cannot be computed later are added now. */

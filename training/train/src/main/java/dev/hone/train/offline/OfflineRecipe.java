@@ -13,12 +13,10 @@ import dev.hone.train.data.SampleOrder;
 import dev.hone.train.data.TrainingData;
 import dev.hone.train.loop.Recipe;
 import dev.hone.train.loop.StepPlan;
+import dev.hone.train.loop.Subject;
 import dev.hone.train.loop.TrainingRows;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.LabelledSettings;
-import dev.hone.train.verdict.GreedyReplies;
-import dev.hone.train.verdict.PolicyProbe;
-import dev.hone.train.verdict.TaskProbe;
 
 /** Base class of recipes that read their rows from files. */
 public abstract class OfflineRecipe<M extends Model> implements Recipe<M> {
@@ -75,10 +73,8 @@ public abstract class OfflineRecipe<M extends Model> implements Recipe<M> {
      */
     protected static boolean digestsSeparate(Backbone model) { return !model.sharesPrefixes(true); }
 
-    /** Measures the policy on a sample of the rows, for the verdict. */
-    protected final Supplier<TaskProbe> samples(Decoder policy) { return samples(policy, LogitsProcessor.NONE); }
-
-    final Supplier<TaskProbe> samples(Decoder policy, LogitsProcessor constraint) {
-        return () -> new PolicyProbe(new GreedyReplies(policy, data.modelText(), constraint), data, settings);
+    /** The policy with its rows, for the verdict. */
+    protected final Subject subject(Decoder policy) {
+        return new Subject.Policy(policy, LogitsProcessor.NONE, data);
     }
 }

@@ -24,6 +24,7 @@ import dev.hone.train.loop.Run;
 import dev.hone.train.loop.SequenceStep;
 import dev.hone.train.loop.StepCallback;
 import dev.hone.train.loop.StepPlan;
+import dev.hone.train.loop.Subject;
 import dev.hone.train.loop.TrainStep;
 import dev.hone.train.loop.Training;
 import dev.hone.train.loop.TrainingRows;
@@ -84,7 +85,7 @@ public final class OfflineRlRecipe extends OfflineRecipe<IlqlModel> {
         StepPlan plan = run.plan(rows.size(digestsSeparate(model.policy())));
         TrainStep step = new SequenceStep<>(new IlqlInputBuilder(model, plan.options()), objective);
         return rows.trainedBy(step, plan, RowColumns.NONE,
-                samples(model.policy(), Perturbed.by(model.actionValues(), 1)))
+                new Subject.Policy(model.policy(), Perturbed.by(model.actionValues(), 1), data))
                 .with(new SlowHeads(model.actionValues(), heads));
     }
 

@@ -92,7 +92,7 @@ public final class PreferenceRecipe extends OfflineRecipe<Decoder> {
             case UnpairedObjective judged -> new SequenceStep<>(new UnpairedInputBuilder(reader), judged);
             default -> throw new IllegalArgumentException(objective + " is not a preference objective");
         };
-        return rows.trainedBy(step, plan, reference, samples(policy)).with(moving)
+        return rows.trainedBy(step, plan, reference, subject(policy)).with(moving)
                 .with(needs(Need.REFERENCE) ? Optional.of(new ChosenAlarm()) : Optional.empty());
     }
 

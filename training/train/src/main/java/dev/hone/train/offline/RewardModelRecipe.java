@@ -38,13 +38,13 @@ import dev.hone.train.loop.Run;
 import dev.hone.train.loop.SequenceStep;
 import dev.hone.train.loop.Signal;
 import dev.hone.train.loop.StepPlan;
+import dev.hone.train.loop.Subject;
 import dev.hone.train.loop.TrainStep;
 import dev.hone.train.loop.Training;
 import dev.hone.train.loop.TrainingRows;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.LabelledSettings;
 import dev.hone.train.settings.ScoreSettings;
-import dev.hone.train.verdict.ScorerProbe;
 
 /** Trains a model that scores completions. */
 public final class RewardModelRecipe<S extends LossInputs> extends OfflineRecipe<RewardModel> {
@@ -134,7 +134,7 @@ public final class RewardModelRecipe<S extends LossInputs> extends OfflineRecipe
                 ? sharing(plan, model.backbone())
                 : PrefixSharing.NONE;
         TrainStep step = new SequenceStep<>(new ScoreInputBuilder<>(model, plan.options(), kind, sharing), objective);
-        return rows.with(sharing).trainedBy(step, plan, RowColumns.NONE, () -> new ScorerProbe(model, data, settings))
+        return rows.with(sharing).trainedBy(step, plan, RowColumns.NONE, new Subject.Scorer(model, data))
                 .endingWith(() -> classNames.isEmpty() ? quality(model) : calibrate(model));
     }
 

@@ -41,6 +41,6 @@ public final class SftRecipe extends OfflineRecipe<Decoder> {
         TrainingRows rows = rows(examples -> examples);
         StepPlan plan = run.plan(rows.size(false));
         return rows.with(sharing(plan, policy))
-                .trainedBy(new TokenStep(policy, objective, plan.options()), plan, RowColumns.NONE, samples(policy));
+                .trainedBy(new TokenStep(policy, objective, plan.options()), plan, RowColumns.NONE, subject(policy));
     }
 }

@@ -62,7 +62,7 @@ public final class OnlinePreferenceRecipe extends OnlineRecipe<Decoder> {
         TrainStep step = step(new CompletionReader(policy, steps.options(), Optional.empty(), rollouts.drawnAt())
                 .serving(objective));
         return new Training(batches(run, sources, maker, steps), step, evaluation(sources.of(policy)),
-                probe(sources, policy))
+                subject(sources, policy))
                 .with(inLoss.map(model -> new ChosenAlarm())).with(klLimit(run, policy));
     }
 

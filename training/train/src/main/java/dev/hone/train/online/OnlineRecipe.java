@@ -25,6 +25,7 @@ import dev.hone.train.loop.Recipe;
 import dev.hone.train.loop.Run;
 import dev.hone.train.loop.StepPlan;
 import dev.hone.train.loop.StepSize;
+import dev.hone.train.loop.Subject;
 import dev.hone.train.offline.CompletionReader;
 import dev.hone.train.offline.FollowingCopy;
 import dev.hone.train.offline.ModelOpening;
@@ -50,7 +51,6 @@ import dev.hone.train.settings.ForecastSettings.Sharding;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.ModelRole;
 import dev.hone.train.settings.RolloutSettings;
-import dev.hone.train.verdict.TaskProbe;
 
 /** Base class of recipes that learn from completions of the policy. It provides prompts, rewards and sampling. */
 public abstract class OnlineRecipe<M extends Model> implements Recipe<M> {
@@ -256,7 +256,7 @@ public abstract class OnlineRecipe<M extends Model> implements Recipe<M> {
     }
 
     /** Measures the rewards of new completions, for the verdict. */
-    Supplier<TaskProbe> probe(Sources sources, Decoder policy) {
-        return () -> new RewardProbe(sources.training(), policy, text, online.samples());
+    Subject subject(Sources sources, Decoder policy) {
+        return new RewardedPolicy(policy, sources.training(), text, online.samples());
     }
 }

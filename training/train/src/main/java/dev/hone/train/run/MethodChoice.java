@@ -8,15 +8,13 @@ import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
 import dev.hone.model.AdapterFolder;
 import dev.hone.objective.registry.Supervision;
-import dev.hone.text.data.ClassColumns;
-import dev.hone.text.data.DataKind;
-import dev.hone.text.data.file.DataFolder;
 import dev.hone.text.data.SchemaDetector;
 import dev.hone.train.plan.SharedVocabulary;
 import dev.hone.train.settings.DataSettings;
 import dev.hone.train.settings.LabelledSettings;
 import dev.hone.train.settings.ModelSettings;
 import dev.hone.train.settings.RunSettings;
+import dev.hone.train.task.TaskReader;
 
 /** Chooses the training method from the reward, the teacher or the columns of the data. */
 public final class MethodChoice {
@@ -54,19 +52,17 @@ public final class MethodChoice {
      * @throws ConfigException if there is no supervision, or if there are several kinds that cannot be combined; the
      *     message lists the possible methods
      */
-    public static Supervision of(Config given, boolean rewarded) {
+    public static Supervision of(Config given, boolean rewarded) { return of(given, rewarded, reader(given)); }
+
+    /** A reader of the data that a configuration with the records of {@link #SETTINGS} names. */
+    static TaskReader reader(Config given) {
+        return new TaskReader(given.get(DataSettings.class), given.get(LabelledSettings.class),
+                TaskReader.isEncoder(given.get(ModelSettings.class).model()));
+    }
+
+    static Supervision of(Config given, boolean rewarded, TaskReader rows) {
         List<Supervision> found = new ArrayList<>(configuredSignals(given, rewarded));
-        if (found.isEmpty() && classes(given).isPresent()) { return Supervision.CLASSES; }
-        List<DataKind> kinds = kinds(given.get(DataSettings.class), given.get(LabelledSettings.class), found.isEmpty());
-        if (kinds.contains(DataKind.PREFERENCES)) {
-            found.add(Supervision.PAIRS);
-        } else if (kinds.contains(DataKind.JUDGED)) {
-            found.add(Supervision.VERDICTS);
-        } else if (kinds.contains(DataKind.GRADED)) {
-            found.add(Supervision.SCORES);
-        } else if (found.isEmpty() && kinds.contains(DataKind.DEMONSTRATIONS)) {
-            found.add(Supervision.DEMONSTRATIONS);
-        }
+        rows.supervision(found.isEmpty()).ifPresent(found::add);
         if (found.size() == 1) { return found.getFirst(); }
         DataSettings data = given.get(DataSettings.class);
         List<String> columns = found.isEmpty()
@@ -82,17 +78,6 @@ public final class MethodChoice {
                         ? "Give a reward for the model's completions (reward, reward_model), or a teacher_model; if"
                                 + " a column has the completions, name it with prompt_field and completion_field. "
                         : "") + "Or call the method by its name: " + names + "."));
-    }
-
-    /** The columns of texts and of their classes, if the data is for a classifier. */
-    static Optional<ClassColumns> classes(Config given) {
-        DataSettings data = given.get(DataSettings.class);
-        boolean encoder = TrainingChoice.isEncoder(given.get(ModelSettings.class));
-        if (data.hasStreams() || (!encoder && !(data.datasetTextField() + data.messagesField()).isEmpty())) {
-            return Optional.empty();
-        }
-        return ClassColumns.find(DataFolder.forTraining(data.inputs()),
-                given.get(LabelledSettings.class).readOptions(data, DataKind.GRADED), encoder);
     }
 
     private static List<Supervision> configuredSignals(Config config, boolean rewarded) {
@@ -111,18 +96,5 @@ public final class MethodChoice {
             found.add(Supervision.TEACHER);
         } else if (!given.privilegedContext().isEmpty()) { found.add(Supervision.HINT); }
         return found;
-    }
-
-    /** @param alone whether there is no other supervision, so that the rows can be plain demonstrations */
-    private static List<DataKind> kinds(DataSettings data, LabelledSettings labelled, boolean alone) {
-        if (data.hasStreams() || alone && !(data.datasetTextField() + data.messagesField()).isEmpty()) {
-            return List.of(DataKind.DEMONSTRATIONS);
-        }
-        List<DataKind> kinds = new ArrayList<>(
-                SchemaDetector.kinds(data.inputs(), labelled.readOptions(data, DataKind.PROMPTS)));
-        if (alone && labelled.columns().isEmpty()) {
-            kinds.addAll(SchemaDetector.kinds(data.inputs(), data.readOptions()));
-        }
-        return kinds;
     }
 }

@@ -1,7 +1,7 @@
 package dev.hone.train.run;
 
-import dev.hone.config.Checks;
 import dev.hone.config.io.Notice;
+import dev.hone.eval.GateException;
 import dev.hone.hub.Hub;
 import dev.hone.model.AdapterFolder;
 import dev.hone.model.adapter.Adapter;
@@ -13,6 +13,7 @@ import dev.hone.rollout.ModelText;
 import dev.hone.rollout.sampling.LogitsProcessor;
 import dev.hone.train.checkpoint.RunFolder;
 import dev.hone.train.loop.Recipe;
+import dev.hone.train.loop.Subject;
 import dev.hone.train.offline.ModelOpening;
 import dev.hone.train.report.RunHistory;
 import dev.hone.train.report.RunListener;
@@ -25,13 +26,14 @@ import dev.hone.train.settings.RunSettings;
 import dev.hone.train.verdict.CheckBudget;
 import dev.hone.train.verdict.Collapse;
 import dev.hone.train.verdict.CollapseMonitor;
+import dev.hone.train.verdict.Evidence;
 import dev.hone.train.verdict.GeneralQuestions;
 import dev.hone.train.verdict.GreedyReplies;
 import dev.hone.train.verdict.Measurement;
 import dev.hone.train.verdict.Measurement.Metric;
 import dev.hone.train.verdict.NoVerdictException;
 import dev.hone.train.verdict.TaskProbe;
-import dev.hone.train.verdict.VerdictJudge;
+import dev.hone.train.verdict.VerdictRules;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -85,9 +87,6 @@ final class RunCheck {
 
     /** Reports mistakes in the settings of the check before a model is opened. */
     static void require(RunSettings settings) {
-        new Checks().require(settings.requireVerdict().isEmpty() || VerdictJudge.find().isPresent(), "require_verdict",
-                settings.requireVerdict(), "no value without the module hone-eval",
-                "Add the dependency dev.hone:hone-eval.").done();
         RewardSettings.chosen(Optional.empty(), settings.verdictJudge());
         if (!settings.verdictQuestions().isEmpty()) { GeneralQuestions.read(settings.verdictQuestions()); }
     }
@@ -95,19 +94,18 @@ final class RunCheck {
     /** Throws if {@code require_verdict} does not accept the verdict. */
     static void gate(RunSettings settings, RunVerdict verdict) {
         if (settings.accepts(verdict.verdict().toString())) { return; }
-        throw VerdictJudge.find().orElseThrow()
-                .refusal("require_verdict is " + String.join(",", settings.requireVerdict())
-                        + ", but the verdict is " + verdict.verdict() + ". " + verdict.headline()
-                        + ". The model is saved; see "
-                        + new RunFolder(settings.out()).report());
+        throw new GateException("require_verdict is " + String.join(",", settings.requireVerdict())
+                + ", but the verdict is " + verdict.verdict() + ". " + verdict.headline()
+                + ". The model is saved; see "
+                + new RunFolder(settings.out()).report());
     }
 
     /** Measures the initial weights. A resumed run calls it before it loads its checkpoint. */
-    void begin(Supplier<TaskProbe> probes, Recipe.Reading reading, long steps) {
+    void begin(Subject subject, Recipe.Reading reading, long steps) {
         Optional<Adapter> fresh = Adapter.of(policy) // new virtual tokens are no part of the initial model
                 .filter(_ -> !(policy instanceof RewardModel) && !ModelOpening.of(settings).startsAsReference());
         fresh.ifPresent(Adapter::off);
-        baseline = attempt(() -> baseline(probes.get(), reading, steps));
+        baseline = attempt(() -> baseline(TaskProbe.of(subject, settings), reading, steps));
         fresh.ifPresent(Adapter::on);
         spent = System.nanoTime() - begun;
     }
@@ -250,11 +248,9 @@ final class RunCheck {
 
     private RunVerdict compare(Baseline start, RunHistory history) {
         Measurement after = measure(start.task());
-        RunVerdict verdict = VerdictJudge.find()
-                .map(judge -> judge.judge(
-                        new VerdictJudge.Evidence(start.measured(), after, start.specialist(), known, settings, history,
-                                () -> TrainingChoice.advice(settings))))
-                .orElseGet(() -> RunVerdict.unchecked("a verdict needs the dependency dev.hone:hone-eval"));
+        RunVerdict verdict = VerdictRules
+                .ofRun(new Evidence(start.measured(), after, start.specialist(), known, settings, history,
+                        () -> TrainingChoice.advice(settings)));
         return verdict.with(answers(start.measured(), after), Optional.empty());
     }
 

@@ -2,7 +2,7 @@ package dev.hone.train.run;
 
 import module java.base;
 import dev.hone.objective.registry.Supervision;
-import dev.hone.train.run.DataProfile.Answers;
+import dev.hone.train.task.Task;
 
 /** Chooses the settings that the user has left open. {@code docs/choosing.md} has the rules and their results. */
 final class SettingRules {
@@ -46,23 +46,21 @@ final class SettingRules {
     record ModelProfile(long parameters, int width, boolean encoder, double frozenBytes, long memory,
             boolean adapted, boolean mergeable) {}
 
-    private final Supervision signal;
     private final ModelProfile model;
-    private final DataProfile data;
+    private final Task task;
     private final Map<String, Object> given;
     private final Map<String, String> chosen = new HashMap<>();
 
-    private SettingRules(Supervision signal, ModelProfile model, DataProfile data, Map<String, Object> given) {
-        this.signal = signal;
+    private SettingRules(Task task, ModelProfile model, Map<String, Object> given) {
         this.model = model;
-        this.data = data;
+        this.task = task;
         this.given = given;
     }
 
     /** @param given the user's values, by the main names of their keys */
-    static Map<String, String> choose(Supervision signal, ModelProfile model, DataProfile data,
+    static Map<String, String> choose(Task task, ModelProfile model,
             Map<String, Object> given) {
-        SettingRules rules = new SettingRules(signal, model, data, given);
+        SettingRules rules = new SettingRules(task, model, given);
         rules.weights();
         rules.steps();
         return open(rules.chosen, given.keySet());
@@ -86,7 +84,7 @@ final class SettingRules {
         boolean adapts = model.adapted() || quantises || gives(".*lora.*|use_dora");
         // An adapter has too little capacity for a tiny model or for much data.
         boolean prefersFull = model.encoder() || model.parameters() < 50_000_000
-                || (signal == Supervision.DEMONSTRATIONS && data.rows() >= 50_000);
+                || (task.supervision() == Supervision.DEMONSTRATIONS && task.rows() >= 50_000);
         if (!adapts && (OF_FULL_TRAINING.stream().anyMatch(given::containsKey)
                 || (prefersFull && (double) FULL_BYTES * model.parameters() <= room))) {
             return;
@@ -103,10 +101,10 @@ final class SettingRules {
     }
 
     private void steps() {
-        switch (signal) {
+        switch (task.supervision()) {
             case DEMONSTRATIONS -> demonstrations();
             case PAIRS, VERDICTS, SCORES -> {
-                epochs(0.2, Math.max(batch(), data.rows() < 500 ? 8 : 16), toSee(1000, 3));
+                epochs(0.2, Math.max(batch(), task.rows() < 500 ? 8 : 16), toSee(1000, 3));
                 holdOut(300);
             }
             case CLASSES -> classes();
@@ -116,8 +114,8 @@ final class SettingRules {
     }
 
     private void demonstrations() {
-        switch (data.answers()) {
-            case STRUCTURED -> {
+        switch (task.answers()) {
+            case LABELS, STRUCTURED -> {
                 epochs(1, batch(), toSee(Math.clamp(1200 * Math.pow(WIDTH / model.width(), 1.5), 200, 1200), 12));
                 holdOut(500);
                 // Exact answers still rise when the held-out loss has stopped falling.
@@ -130,14 +128,14 @@ final class SettingRules {
                 holdOut(100);
             }
         }
-        if (data.answers() != Answers.STRUCTURED && mode().matches("full|q?lora") && number("samples", 1) > 0) {
+        if (!task.answers().isSpecialist() && mode().matches("full|q?lora") && number("samples", 1) > 0) {
             chosen.put("update_share", "auto");
         }
     }
 
     private void classes() {
-        int batch = data.rows() < 300 ? 8 : data.rows() < 2000 ? 16 : 32;
-        int epochs = !model.encoder() ? 2 : data.rows() < 5000 ? 4 : 3;
+        int batch = task.rows() < 300 ? 8 : task.rows() < 2000 ? 16 : 32;
+        int epochs = !model.encoder() ? 2 : task.rows() < 5000 ? 4 : 3;
         epochs(model.encoder() ? 1 : 0.5, batch, Math.max(epochs, toSee(150.0 * batch, model.encoder() ? 20 : 6)));
         holdOut(200);
         chosen.put("load_best_model_at_end", "false");
@@ -145,9 +143,9 @@ final class SettingRules {
 
     private void rewards() {
         int group = (int) number("num_generations", 8);
-        int prompts = Math.min(data.rows(), Math.max(Math.ceilDiv(32, group), batch() / 2));
+        int prompts = Math.min(task.rows(), Math.max(Math.ceilDiv(32, group), batch() / 2));
         put(BATCH, prompts * group);
-        int steps = Math.clamp(data.rows() / prompts, 32, model.parameters() < 500_000_000 ? 48 : 500);
+        int steps = Math.clamp(task.rows() / prompts, 32, model.parameters() < 500_000_000 ? 48 : 500);
         put(STEPS, steps);
         put("eval_steps", Math.ceil(Math.max(1, number(STEPS, steps)) / 2));
         rate(mode().equals("full") ? 0.1 : 0.35, 10.0 * steps);
@@ -158,11 +156,11 @@ final class SettingRules {
         }
     }
 
-    private int batch() { return data.rows() < 1000 ? 4 : data.rows() < 5000 ? 8 : data.rows() < 20_000 ? 16 : 32; }
+    private int batch() { return task.rows() < 1000 ? 4 : task.rows() < 5000 ? 8 : task.rows() < 20_000 ? 16 : 32; }
 
     /** The epochs after which the model has seen about this number of rows. */
     private int toSee(double rows, int mostEpochs) {
-        return Math.clamp(Math.round(rows / data.rows()), 1, mostEpochs);
+        return Math.clamp(Math.round(rows / task.rows()), 1, mostEpochs);
     }
 
     private void epochs(double rateFactor, int batch, int epochs) {
@@ -170,7 +168,7 @@ final class SettingRules {
         put(EPOCHS, epochs);
         double steps = number(STEPS, -1) > 0
                 ? number(STEPS, -1)
-                : number(EPOCHS, epochs) * data.rows() / number(BATCH, batch);
+                : number(EPOCHS, epochs) * task.rows() / number(BATCH, batch);
         if (steps >= 20) { put("warmup_ratio", 0.05); }
         rate(rateFactor, steps);
     }
@@ -196,7 +194,9 @@ final class SettingRules {
     }
 
     private void holdOut(int leastRows) {
-        if (data.splittable() && data.rows() >= leastRows) { put("eval_split", Math.clamp(data.rows() / 20, 20, 300)); }
+        if (task.prompts() >= 50 && task.rows() >= leastRows) {
+            put("eval_split", Math.clamp(task.rows() / 20, 20, 300));
+        }
     }
 
     private String mode() { return given.getOrDefault(MODE, chosen.getOrDefault(MODE, "full")).toString(); }

@@ -4,10 +4,7 @@ import module java.base;
 import dev.hone.config.Config;
 import dev.hone.config.ConfigException;
 import dev.hone.config.ConfigReader;
-import dev.hone.model.AdapterFolder;
-import dev.hone.model.HubConfig;
 import dev.hone.model.ModelException;
-import dev.hone.model.family.Families;
 import dev.hone.model.hub.GpuWeights;
 import dev.hone.model.hub.Models;
 import dev.hone.model.hub.ParameterCount;
@@ -22,12 +19,13 @@ import dev.hone.train.checkpoint.RunFolder;
 import dev.hone.train.plan.RunPlan;
 import dev.hone.train.run.SettingRules.ModelProfile;
 import dev.hone.train.settings.AdapterSettings;
-import dev.hone.train.settings.DataSettings;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.LabelledSettings;
 import dev.hone.train.settings.Methods;
 import dev.hone.train.settings.ModelSettings;
 import dev.hone.train.settings.RunSettings;
+import dev.hone.train.task.DataCheck;
+import dev.hone.train.task.TaskReader;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
@@ -76,7 +74,8 @@ public record TrainingChoice(Supervision supervision, Map<String, String> settin
     }
 
     private static TrainingChoice choose(Config common, boolean rewarded, Function<ConfigReader, Config> read) {
-        Supervision signal = MethodChoice.of(common, rewarded);
+        TaskReader rows = MethodChoice.reader(common);
+        Supervision signal = MethodChoice.of(common, rewarded, rows);
         ConfigReader reader = Methods.reader(Objectives.find(signal.method()).orElseThrow());
         Config config = read.apply(reader);
         Map<String, Object> given = new HashMap<>(config.toMap());
@@ -84,12 +83,10 @@ public record TrainingChoice(Supervision supervision, Map<String, String> settin
         ModelSettings model = common.get(ModelSettings.class);
         Map<String, String> chosen = stored(config.get(RunSettings.class))
                 .map(values -> SettingRules.open(values, given.keySet()))
-                .orElseGet(() -> SettingRules.choose(signal, profile(model, config.get(AdapterSettings.class)),
-                        DataProfile.read(signal, model.text(), common.get(DataSettings.class),
-                                common.get(LabelledSettings.class)),
-                        given));
+                .orElseGet(() -> SettingRules.choose(rows.read(signal, model.text(), config.get(RunSettings.class)),
+                        profile(model, config.get(AdapterSettings.class)), given));
         if (signal == Supervision.CLASSES && !given.containsKey("columns")) {
-            ClassColumns columns = MethodChoice.classes(common).orElseThrow();
+            ClassColumns columns = rows.classes().orElseThrow();
             chosen.put("columns", (given.containsKey("prompt_field") ? "" : "completion=" + columns.text() + ",")
                     + "label=" + columns.label());
         }
@@ -119,7 +116,7 @@ public record TrainingChoice(Supervision supervision, Map<String, String> settin
         ParameterCount count = GpuWeights.count(model.model());
         double frozen = weightBytes(count, model.computed().bytes());
         double merging = weightBytes(count, Float.BYTES) + (model.place().isCpu() ? frozen : 0);
-        return new ModelProfile(count.parameters(), count.load().hidden(), isEncoder(model), frozen,
+        return new ModelProfile(count.parameters(), count.load().hidden(), TaskReader.isEncoder(model.model()), frozen,
                 Machine.memory(model.place()),
                 adapter.former(model).isPresent(), merging <= 0.8 * Machine.memory(Device.CPU));
     }
@@ -128,24 +125,12 @@ public record TrainingChoice(Supervision supervision, Map<String, String> settin
         return (count.parameters() - count.projected()) * each + count.projected() * count.frozenBytes(each);
     }
 
-    static boolean isEncoder(ModelSettings model) {
-        return Families.encoders().contains(HubConfig.read(AdapterFolder.weights(model.model())).modelType());
-    }
-
     /**
      * The flags for rate and length that the rules choose for a run's model, data and {@code train_mode}. Empty if the
      * run has these values already, or if the rules do not cover its method.
      */
     public static Optional<String> advice(JobSettings job) {
-        Optional<Supervision> signal = switch (RunPlan.of(job).kind()) {
-            case DEMONSTRATIONS -> Optional.of(Supervision.DEMONSTRATIONS);
-            case PAIRS -> Optional.of(Supervision.PAIRS);
-            case LABELS -> Optional.of(Supervision.VERDICTS);
-            case OFFLINE_RL -> Optional.of(Supervision.SCORES);
-            case DISTILLATION -> Optional.of(Supervision.TEACHER);
-            case POLICY_GRADIENT, ONLINE_PAIRS, SELECTION -> Optional.of(Supervision.REWARD);
-            case REWARD_MODEL -> Optional.empty();
-        };
+        Optional<Supervision> signal = TaskReader.supervision(RunPlan.of(job).kind());
         if (signal.isEmpty()) { return Optional.empty(); }
         Map<String, Object> values = job.toMap();
         Map<String, Object> kept = new HashMap<>(values);
@@ -155,11 +140,9 @@ public record TrainingChoice(Supervision supervision, Map<String, String> settin
         kept.remove("beta", 0.0);
         Map<String, String> chosen;
         try {
-            chosen = SettingRules.choose(signal.get(), profile(job.model(), job.adapter()),
-                    DataProfile.read(signal.get(),
-                            job.text(), job.data(),
-                            job.find(LabelledSettings.class).orElseGet(LabelledSettings::defaults)),
-                    kept);
+            chosen = SettingRules.choose(new TaskReader(job.data(),
+                    job.find(LabelledSettings.class).orElseGet(LabelledSettings::defaults), false)
+                    .read(signal.get(), job.text(), job.run()), profile(job.model(), job.adapter()), kept);
         } catch (DataException | ModelException | ConfigException unreadable) {
             return Optional.empty(); // the files may be gone at the end of a run
         }

@@ -1,8 +1,10 @@
 package dev.hone.train.run;
 
 import module java.base;
+import dev.hone.config.Internal;
 import dev.hone.config.io.Notice;
 import dev.hone.environment.EpisodeSource;
+import dev.hone.eval.TrainingQuestions;
 import dev.hone.model.HubConfig;
 import dev.hone.model.adapter.Adapter;
 import dev.hone.model.adapter.LoraSpec;
@@ -29,7 +31,6 @@ import dev.hone.train.loop.DryRun;
 import dev.hone.train.loop.Evaluations;
 import dev.hone.train.loop.Evaluator;
 import dev.hone.train.loop.ModelEvaluation;
-import dev.hone.train.loop.QuestionEvaluators;
 import dev.hone.train.loop.Recipe;
 import dev.hone.train.loop.Resources;
 import dev.hone.train.loop.RunLoop;
@@ -65,6 +66,7 @@ import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.ModelRole;
 import dev.hone.train.settings.RolloutSettings;
 import dev.hone.train.settings.TrainingSettings;
+import dev.hone.train.task.Task;
 
 /** A training run from the settings to the saved model. The {@link Recipe} implements the method. */
 public final class TrainingJob<M extends Model> {
@@ -77,6 +79,7 @@ public final class TrainingJob<M extends Model> {
     private final StepNoise noise;
     private final RunListeners listener;
     private final RunFolder folder;
+    private Optional<Task> task = Optional.empty();
 
     /**
      * The environment of a run.
@@ -163,10 +166,17 @@ public final class TrainingJob<M extends Model> {
         this.listener = new RunListeners(context.ranks().isFirst()
                 ? Stream.concat(Stream.of(progress, noise), context.listeners().stream()).toList()
                 : List.of());
-        this.context = QuestionEvaluators.find(settings, listener.notices()).map(context::with).orElse(context);
+        this.context = TrainingQuestions.find(settings, listener.notices()).map(context::with).orElse(context);
         if (context.ranks().isFirst()) { Trackers.open(settings.run(), listener.notices()).forEach(listener::add); }
         this.folder = RunFolder.open(settings.run().out());
         this.date = RunDate.of(settings.run());
+    }
+
+    /** Gives the verdict the task for which {@code hone train} has chosen the settings. */
+    @Internal
+    public TrainingJob<M> on(Task chosen) {
+        task = Optional.of(chosen);
+        return this;
     }
 
     /** Trains until the last step or until the run is stopped. */
@@ -266,8 +276,8 @@ public final class TrainingJob<M extends Model> {
             Training prepared = recipe.prepare(run, policy);
             long total = run.identity().totalSteps();
             RunCheck check = new RunCheck(settings, policy, listener.notices());
-            if (ranks.isFirst() && settings.run().samples() > 0) {
-                check.begin(prepared.probe(), recipe.reading(), total);
+            if (ranks.isFirst() && settings.run().hasVerdict()) {
+                check.begin(prepared.subject(), recipe.reading(), total);
                 listener.add(check.monitor(total,
                         () -> SavedModel.of(settings, files, optimizer).writeAs(RunFolder.HEALTHY, policy, folder)));
             }
@@ -455,7 +465,7 @@ public final class TrainingJob<M extends Model> {
                 .map(each -> new BeforeAfter(each.prompt(), each.before(), each.after())).toList();
         RunReport report = new RunReport(history, manifest, warnings, samples, folder.rollouts(), steps.phases(), last);
         String subtitle = settings.model().model() + " on " + String.join(", ", settings.data().data());
-        boolean checked = steps.saves() && settings.run().samples() > 0;
+        boolean checked = steps.saves() && settings.run().hasVerdict();
         if (steps.saves()) { verdict.write(folder.root()); }
         if (checked) { verdict.lines().forEach(listener.notices()); }
         (checked ? report.page(recipe.title(), subtitle, verdict) : report.page(recipe.title(), changed, subtitle))

@@ -53,8 +53,8 @@ final class UpdateShare implements AutoCloseable {
                 .require(settings.learning().lisaActivatedLayers() == 0, "update_share", share,
                         "1 with lisa_activated_layers")
                 .require(!settings.adapter().trainMode().virtual(), "update_share", share, "1 with virtual tokens")
-                .require(!share.equals(AUTO) || settings.run().samples() > 0, "update_share", share,
-                        "a number with samples 0",
+                .require(!share.equals(AUTO) || settings.run().hasVerdict(), "update_share", share,
+                        "a number if the verdict is off",
                         "auto needs the measurements of the verdict.")
                 .done();
     }

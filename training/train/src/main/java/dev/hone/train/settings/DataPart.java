@@ -5,6 +5,7 @@ import dev.hone.config.Checks;
 import dev.hone.config.ConfigException;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.Described;
+import dev.hone.config.Internal;
 import dev.hone.config.Problem;
 import dev.hone.config.Setting;
 import dev.hone.text.data.file.DataFiles;
@@ -40,6 +41,10 @@ public record DataPart(
         new Checks().require(priorityScale == 1 || !priority.isEmpty(), "priority_scale", priorityScale,
                 "a priority column as well", "Name the column: priority=COLUMN.").done();
     }
+
+    /** Whether an epoch has each row once. */
+    @Internal
+    public boolean isWhole() { return share == 1 && size == 0 && weight.isEmpty() && priority.isEmpty(); }
 
     /** @throws ConfigException with all errors in the entries */
     public static List<DataPart> all(String key, List<String> entries) {

@@ -30,7 +30,8 @@ public record DataSettings(
         List<String> data,
         @Setting(names = Setting.Names.DATASET, doc = "Files for evaluation; empty = eval_split of the data.")
         List<String> evalData,
-        @Setting(value = "0", min = 0, doc = "Number of rows to hold out for evaluation; below 1, a share.")
+        @Setting(value = "0", min = 0, doc = "Number of rows to hold out for evaluation; below 1, a share. They are drawn"
+                + " from all files.")
         double evalSplit,
         @Setting(doc = "Column with complete texts; empty = detected.")
         String datasetTextField,

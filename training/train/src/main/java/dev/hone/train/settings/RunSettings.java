@@ -27,6 +27,9 @@ public record RunSettings(
         @Setting(doc = "End the training after this time, such as 90s, 30m, 1h30m or 2d, and save the model. The"
                 + " current step is completed. --resume continues for the same time again.")
         Optional<String> maxTime,
+        @Setting(doc = "For hone train: choose the steps so that the training takes about this time, such as 30m. The"
+                + " learning rate follows its whole schedule.")
+        Optional<String> timeBudget,
         @Setting(value = "steps", doc = "When to write checkpoints: every save_steps, after each epoch, or only at the"
                 + " end and on Ctrl-C (no). The best checkpoint is always written.")
         Rhythm saveStrategy,
@@ -69,7 +72,15 @@ public record RunSettings(
         @Setting(value = "1", doc = "Share of the weights' change to save, above 0 and up to 1; less reduces forgetting."
                 + " auto chooses it by measuring. With --resume, a finished run saves another share.")
         String updateShare,
-        @Setting(value = "3", min = 0, doc = "Number of answers that the verdict shows; 0 = no check of the trained model.")
+        @Setting(doc = "Check whether the trained model is better than its alternatives. Default: true, unless samples is 0.")
+        Optional<Boolean> verdict,
+        @Setting(value = "auto", doc = "What the rows are. facts must each be learned, so hone train holds none out;"
+                + " examples show a task, which is judged on new rows.")
+        TaskKind taskKind,
+        @Setting(doc = "JSON schema of the answers. The verdict constrains the model to it, as your program will. It is"
+                + " saved with the model.")
+        Optional<String> answerSchema,
+        @Setting(value = "3", min = 0, doc = "Number of answers that the verdict shows.")
         int samples,
         @Setting(doc = "Fail after saving the model unless the verdict is better, or another one in this list:"
                 + " better, mixed, same, unchecked.")
@@ -81,7 +92,7 @@ public record RunSettings(
                 + " part in the training.")
         List<String> verdictJudge,
         @Setting(value = "30", above = 0, doc = "Seconds that the verdict may plan to use, if that is more than a"
-                + " tenth of the run. More time checks more rows.")
+                + " fifth of the run. More time checks more rows.")
         double verdictTime,
         @Setting(value = "true", doc = "Write TensorBoard event files.")
         boolean tensorboard,
@@ -99,22 +110,36 @@ public record RunSettings(
         requireVerdict = List.copyOf(requireVerdict);
         verdictQuestions = List.copyOf(verdictQuestions);
         verdictJudge = List.copyOf(verdictJudge);
+        boolean needsVerdict = !requireVerdict.isEmpty() || !verdictQuestions.isEmpty() || !verdictJudge.isEmpty();
         new Checks().require(!(resume && overwrite), "overwrite", "true together with resume",
                 "one of the two", "")
                 .require(updateShare.matches("auto|1(\\.0*)?|0?\\.0*[1-9]\\d*"), "update_share", updateShare,
                         "auto, or a number above 0 and up to 1")
                 .require(maxTime.isEmpty() || duration(maxTime.get()).isPositive(), "max_time", maxTime,
                         "a time above 0 with a unit: s, m, h or d", "Write it as in 90s, 30m or 1h30m.")
+                .require(timeBudget.isEmpty() || duration(timeBudget.get()).isPositive(), "time_budget", timeBudget,
+                        "a time above 0 with a unit: s, m, h or d", "Write it as in 90s, 30m or 1h30m.")
                 .require(List.of("better", "mixed", "same", "unchecked").containsAll(requireVerdict), "require_verdict",
                         requireVerdict,
                         "better, mixed, same or unchecked")
-                .require(
-                        samples > 0 || requireVerdict.isEmpty() && verdictQuestions.isEmpty() && verdictJudge.isEmpty(),
-                        "samples", samples,
+                .require(!needsVerdict || verdict.orElse(true), "verdict", false,
+                        "true with require_verdict, verdict_questions or verdict_judge")
+                .require(!needsVerdict || verdict.isPresent() || samples > 0, "samples", samples,
                         "at least 1 with require_verdict, verdict_questions or verdict_judge",
                         "0 switches the check off.")
                 .done();
     }
+
+    /** What the rows of demonstrations are. */
+    public enum TaskKind {
+        AUTO, FACTS, EXAMPLES
+    }
+
+    /** Whether the run checks the trained model. */
+    public boolean hasVerdict() { return verdict.orElse(samples > 0); }
+
+    /** The value of {@code time_budget}. */
+    public Optional<Duration> budgetedTime() { return timeBudget.map(RunSettings::duration); }
 
     /** Whether a verdict passes {@code require_verdict}. */
     @Internal

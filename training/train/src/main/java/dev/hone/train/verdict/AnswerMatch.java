@@ -6,19 +6,17 @@ import dev.hone.text.Message;
 import dev.hone.text.data.file.JsonText;
 import dev.hone.text.template.ReplyParts;
 import dev.hone.train.checkpoint.CheckpointJson;
+import dev.hone.train.task.AnswerForm;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
 /** Compares replies with the answers in the data. */
 public final class AnswerMatch {
-    private static final Pattern STRUCTURE = Pattern.compile("(?s)\\{.*}|\\[.*]|<.*>|[\\w.]+\\(.*\\)|```json.*```");
-
     private AnswerMatch() {}
 
     /** Whether a reply contains one of the answers as whole words. */
@@ -45,10 +43,9 @@ public final class AnswerMatch {
         return key;
     }
 
-    /** Whether a text has the form of JSON, XML or a call such as {@code name(arguments)}. */
-    public static boolean isStructured(String text) { return STRUCTURE.matcher(text.strip()).matches(); }
-
-    static boolean isStructured(ReplyParts reply) { return !reply.calls().isEmpty() || isStructured(reply.text()); }
+    static boolean isStructured(ReplyParts reply) {
+        return !reply.calls().isEmpty() || AnswerForm.isStructured(reply.text());
+    }
 
     private static Optional<JsonNode> json(String text) {
         if (!text.startsWith("{") && !text.startsWith("[")) { return Optional.empty(); }

@@ -1,4 +1,4 @@
-/** Measures a model before and after training. The module {@code eval} turns both measurements into a verdict. */
+/** Measures a model before and after training, compares it with its alternatives, and gives advice. */
 @NullMarked
 package dev.hone.train.verdict;
 

@@ -96,8 +96,7 @@ class StepCallbackTest {
         };
         try (Parameter parameter = new Parameter("p", Scope.owned(() -> Tensors.of(new float[]{5}, 1)))) {
             Training training = new Training(none, step(parameter), Optional.empty(),
-                    () -> {
-                        throw new AssertionError("a step needs no probe");
+                    new Subject() {
                     }).with(new Noting("first")).with(Optional.empty())
                     .with(Optional.of(new Noting("second")));
             assertThat(training.stateDict().values()).containsOnlyKeys("step", "first", "second");

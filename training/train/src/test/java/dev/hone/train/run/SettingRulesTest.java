@@ -4,8 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
 import dev.hone.objective.registry.Supervision;
-import dev.hone.train.run.DataProfile.Answers;
 import dev.hone.train.run.SettingRules.ModelProfile;
+import dev.hone.train.task.AnswerForm;
+import dev.hone.train.task.Task;
 import org.junit.jupiter.api.Test;
 
 class SettingRulesTest {
@@ -15,50 +16,57 @@ class SettingRulesTest {
         return new ModelProfile((long) parameters, width, false, 2 * parameters, gigabytes << 30, false, true);
     }
 
-    private static Map<String, String> choose(ModelProfile model, int rows, Answers answers,
+    private static Map<String, String> choose(ModelProfile model, int rows, AnswerForm answers,
             Map<String, Object> given) {
-        return SettingRules.choose(Supervision.DEMONSTRATIONS, model, new DataProfile(rows, answers, true), given);
+        return SettingRules.choose(task(Supervision.DEMONSTRATIONS, rows, answers), model, given);
+    }
+
+    private static Task task(Supervision supervision, int rows, AnswerForm answers) {
+        return new Task(supervision, Optional.empty(), answers, Optional.empty(), answers == AnswerForm.SHORT, rows,
+                rows, List.of());
     }
 
     @Test
     void factsAreRepeatedAndNeverHeldOut() {
-        assertThat(choose(SMALL, 400, Answers.SHORT, Map.of())).containsEntry("num_train_epochs", "12")
+        assertThat(choose(SMALL, 400, AnswerForm.SHORT, Map.of())).containsEntry("num_train_epochs", "12")
                 .containsEntry("update_share", "auto").doesNotContainKey("eval_split");
-        assertThat(choose(SMALL, 400, Answers.LONG, Map.of())).containsEntry("num_train_epochs", "2")
+        assertThat(choose(SMALL, 400, AnswerForm.LONG, Map.of())).containsEntry("num_train_epochs", "2")
                 .containsEntry("eval_split", "20");
     }
 
     @Test
     void aSpecialistKeepsItsWholeUpdate() {
-        assertThat(choose(SMALL, 200, Answers.STRUCTURED, Map.of())).doesNotContainKey("update_share");
+        assertThat(choose(SMALL, 200, AnswerForm.STRUCTURED, Map.of())).doesNotContainKey("update_share");
     }
 
     @Test
     void aSmallModelSeesCallsMoreOften() {
-        assertThat(choose(SMALL, 200, Answers.STRUCTURED, Map.of())).containsEntry("num_train_epochs", "6");
-        assertThat(choose(model(1.7e9, 2048, 24), 100, Answers.STRUCTURED, Map.of()))
+        assertThat(choose(SMALL, 200, AnswerForm.STRUCTURED, Map.of())).containsEntry("num_train_epochs", "6");
+        assertThat(choose(model(1.7e9, 2048, 24), 100, AnswerForm.STRUCTURED, Map.of()))
                 .containsEntry("num_train_epochs", "2");
     }
 
     @Test
     void theMemoryDecidesWhichWeightsTrain() {
-        assertThat(choose(model(7e9, 4096, 200), 60_000, Answers.LONG, Map.of())).doesNotContainKey("train_mode");
-        assertThat(choose(model(7e9, 4096, 24), 60_000, Answers.LONG, Map.of())).containsEntry("train_mode", "lora");
-        assertThat(choose(model(7e9, 4096, 12), 60, Answers.SHORT, Map.of())).containsEntry("train_mode", "qlora")
+        assertThat(choose(model(7e9, 4096, 200), 60_000, AnswerForm.LONG, Map.of())).doesNotContainKey("train_mode");
+        assertThat(choose(model(7e9, 4096, 24), 60_000, AnswerForm.LONG, Map.of())).containsEntry("train_mode", "lora");
+        assertThat(choose(model(7e9, 4096, 12), 60, AnswerForm.SHORT, Map.of())).containsEntry("train_mode", "qlora")
                 .containsEntry("merge_adapter", "true").containsEntry("learning_rate", "3.8e-4");
     }
 
     @Test
     void theUsersSettingsKeepTheirMeaning() {
-        assertThat(choose(SMALL, 200, Answers.LONG, Map.of("learning_rate", 1e-5, "max_steps", 50, "eval_data", "a")))
+        assertThat(
+                choose(SMALL, 200, AnswerForm.LONG, Map.of("learning_rate", 1e-5, "max_steps", 50, "eval_data", "a")))
                 .doesNotContainKeys("train_mode", "learning_rate", "num_train_epochs", "eval_split");
-        assertThat(choose(SMALL, 200, Answers.LONG, Map.of("train_mode", "lora"))).doesNotContainKey("merge_adapter");
-        assertThat(choose(SMALL, 200, Answers.LONG, Map.of("optim", "sgd"))).doesNotContainKey("learning_rate");
+        assertThat(choose(SMALL, 200, AnswerForm.LONG, Map.of("train_mode", "lora")))
+                .doesNotContainKey("merge_adapter");
+        assertThat(choose(SMALL, 200, AnswerForm.LONG, Map.of("optim", "sgd"))).doesNotContainKey("learning_rate");
     }
 
     @Test
     void aStepHasWholeGroupsAndALearnedRewardHasAPenalty() {
-        assertThat(SettingRules.choose(Supervision.REWARD, SMALL, new DataProfile(500, Answers.LONG, true),
+        assertThat(SettingRules.choose(task(Supervision.REWARD, 500, AnswerForm.LONG), SMALL,
                 Map.of("num_generations", 6, "reward_model", "judge")))
                 .containsEntry("per_device_train_batch_size", "36")
                 .containsKey("beta");

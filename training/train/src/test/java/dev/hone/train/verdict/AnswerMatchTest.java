@@ -3,6 +3,7 @@ package dev.hone.train.verdict;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.hone.text.template.ReplyFormat;
+import dev.hone.train.task.AnswerForm;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -37,7 +38,7 @@ class AnswerMatchTest {
             [1] explains the refund. | false
             """)
     void theRulesAndTheVerdictAgreeOnStructuredAnswers(String answer, boolean structured) {
-        assertThat(AnswerMatch.isStructured(answer)).isEqualTo(structured);
+        assertThat(AnswerForm.isStructured(answer)).isEqualTo(structured);
         assertThat(AnswerMatch.isStructured(ReplyFormat.DEFAULT.read(answer))).isEqualTo(structured);
     }
 

@@ -1,11 +1,9 @@
-package dev.hone.eval.verdict;
+package dev.hone.train.verdict;
 
 import dev.hone.eval.statistics.Comparison;
 import dev.hone.eval.statistics.Comparison.Verdict;
 import dev.hone.eval.statistics.Sample;
 import dev.hone.train.report.RunVerdict;
-import dev.hone.train.verdict.CheckBudget;
-import dev.hone.train.verdict.Measurement;
 import dev.hone.train.verdict.Measurement.Metric;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

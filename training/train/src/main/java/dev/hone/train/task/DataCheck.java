@@ -1,4 +1,4 @@
-package dev.hone.train.run;
+package dev.hone.train.task;
 
 import module java.base;
 import dev.hone.config.Config;
@@ -20,6 +20,7 @@ import dev.hone.train.settings.DataSettings;
 import dev.hone.train.settings.LabelledSettings;
 import dev.hone.train.settings.ModelSettings;
 import dev.hone.train.settings.RolloutSettings;
+import dev.hone.train.settings.RunSettings;
 
 /** Checks data files and their columns without a model, so that a mistake costs no download. */
 public final class DataCheck {
@@ -64,14 +65,17 @@ public final class DataCheck {
     private static boolean mayBeClasses(List<Record> records, DataSettings data, LabelledSettings labelled) {
         boolean certain = find(records, ClassObjective.class).isPresent();
         List<String> inputs = DataFolder.forTraining(local(data.inputs()));
-        if (!certain && find(records, MethodChoice.Given.class).isEmpty()) { return false; }
+        boolean chooses = Stream.of(LabelledSettings.class, RunSettings.class)
+                .allMatch(type -> find(records, type).isPresent())
+                && find(records, Objective.class).isEmpty();
+        if (!certain && !chooses) { return false; }
         if (data.promptField().isEmpty() != data.completionField().isEmpty()) { return false; }
         ReadOptions options = labelled.readOptions(data, DataKind.GRADED);
         if (inputs.isEmpty() || ClassColumns.find(inputs, options, certain).isPresent()) { return true; }
         Optional<ClassColumns> possible = ClassColumns.find(inputs, options, true);
         if (possible.isEmpty()) { return false; }
         ModelSettings model = find(records, ModelSettings.class).orElseThrow();
-        if (Files.isDirectory(model.model())) { return TrainingChoice.isEncoder(model); }
+        if (Files.isDirectory(model.model())) { return TaskReader.isEncoder(model.model()); }
         List<Sample> rows = possible.get().read(inputs, options).samples();
         return rows.stream().map(row -> possible.get().name(row)).distinct().count() * 2 <= rows.size(); // classes repeat
     }

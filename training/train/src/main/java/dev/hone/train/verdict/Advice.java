@@ -1,4 +1,4 @@
-package dev.hone.eval.verdict;
+package dev.hone.train.verdict;
 
 import dev.hone.train.optim.LearningSettings;
 import dev.hone.train.report.KeyMetrics;
@@ -8,12 +8,11 @@ import dev.hone.train.report.RunVerdict;
 import dev.hone.train.settings.ForecastSettings;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.verdict.Measurement.Metric;
-import dev.hone.train.verdict.VerdictJudge;
 import java.util.List;
 import java.util.Optional;
 
 /** Chooses one thing to try after a verdict. It advises a higher rate only if the model has hardly moved. */
-record Advice(VerdictJudge.Evidence run) {
+record Advice(Evidence run) {
     String after(RunVerdict verdict) {
         String advice = remedy(verdict);
         JobSettings settings = run.settings();

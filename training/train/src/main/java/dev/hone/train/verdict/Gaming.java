@@ -1,4 +1,4 @@
-package dev.hone.eval.verdict;
+package dev.hone.train.verdict;
 
 import dev.hone.eval.statistics.Sample;
 import dev.hone.reward.NamedReward;
@@ -8,11 +8,8 @@ import dev.hone.reward.Score;
 import dev.hone.reward.registry.RewardRules;
 import dev.hone.train.loop.Resources;
 import dev.hone.train.report.RunVerdict.Check;
-import dev.hone.train.verdict.CheckBudget;
-import dev.hone.train.verdict.Measurement;
 import dev.hone.train.verdict.Measurement.Metric;
 import dev.hone.train.verdict.Measurement.Reply;
-import dev.hone.train.verdict.NoVerdictException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;

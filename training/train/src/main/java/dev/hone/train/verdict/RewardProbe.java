@@ -1,4 +1,4 @@
-package dev.hone.train.online;
+package dev.hone.train.verdict;
 
 import dev.hone.model.backbone.Decoder;
 import dev.hone.reward.RewardInput;
@@ -15,11 +15,7 @@ import dev.hone.train.data.PromptText;
 import dev.hone.train.online.collect.LocalSource;
 import dev.hone.train.online.collect.RolloutCollector;
 import dev.hone.train.online.collect.RolloutGroup;
-import dev.hone.train.verdict.CheckBudget;
-import dev.hone.train.verdict.Measurement;
 import dev.hone.train.verdict.Measurement.Metric;
-import dev.hone.train.verdict.NoVerdictException;
-import dev.hone.train.verdict.TaskProbe;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

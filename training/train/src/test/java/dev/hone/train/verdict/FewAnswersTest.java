@@ -1,9 +1,8 @@
-package dev.hone.eval.verdict;
+package dev.hone.train.verdict;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.hone.train.report.RunVerdict.Outcome;
-import dev.hone.train.verdict.Measurement;
 import dev.hone.train.verdict.Measurement.Metric;
 import java.util.List;
 import java.util.Map;

@@ -1,12 +1,12 @@
 package dev.hone.eval;
 
-import dev.hone.eval.verdict.VerdictRules;
 import dev.hone.reward.RewardInput;
 import dev.hone.reward.Score;
 import dev.hone.train.report.RunVerdict;
 import dev.hone.train.verdict.CheckBudget;
 import dev.hone.train.verdict.Measurement;
 import dev.hone.train.verdict.Measurement.Metric;
+import dev.hone.train.verdict.VerdictRules;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

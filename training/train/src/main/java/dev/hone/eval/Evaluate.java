@@ -7,7 +7,7 @@ import dev.hone.model.hub.Models;
 import dev.hone.reward.NamedReward;
 import dev.hone.reward.RewardFunction;
 import dev.hone.train.loop.Evaluator;
-import dev.hone.train.run.DataCheck;
+import dev.hone.train.task.DataCheck;
 import dev.hone.train.settings.ComparisonSettings;
 import dev.hone.train.settings.DataSettings;
 import dev.hone.train.settings.Methods;

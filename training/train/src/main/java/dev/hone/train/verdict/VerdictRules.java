@@ -1,4 +1,4 @@
-package dev.hone.eval.verdict;
+package dev.hone.train.verdict;
 
 import dev.hone.eval.statistics.Distributions;
 import dev.hone.objective.policy.Lagrangian;
@@ -10,12 +10,7 @@ import dev.hone.train.report.RunVerdict.Outcome;
 import dev.hone.train.settings.CostSettings;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.RewardSettings;
-import dev.hone.train.verdict.CheckBudget;
-import dev.hone.train.verdict.Collapse;
-import dev.hone.train.verdict.Measurement;
 import dev.hone.train.verdict.Measurement.Metric;
-import dev.hone.train.verdict.NoVerdictException;
-import dev.hone.train.verdict.VerdictJudge;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -52,7 +47,7 @@ public final class VerdictRules {
         this.rows = rows;
     }
 
-    public static RunVerdict ofRun(VerdictJudge.Evidence evidence) {
+    public static RunVerdict ofRun(Evidence evidence) {
         JobSettings settings = evidence.settings();
         VerdictRules rules = new VerdictRules(evidence.before(), evidence.after(),
                 (evidence.after().heldOut() ? "held-out " : "trained ")

@@ -1,0 +1,80 @@
+package dev.hone.train.task;
+
+import module java.base;
+import dev.hone.objective.registry.Supervision;
+import dev.hone.text.data.ClassColumns;
+import dev.hone.text.data.Sample;
+import dev.hone.train.settings.DataPart;
+import dev.hone.train.settings.DataSettings;
+import dev.hone.train.settings.JobSettings;
+import dev.hone.train.settings.RunSettings;
+
+/**
+ * What a model is to learn from some data. The method, the chosen settings and the verdict all read this description.
+ *
+ * @param columns the text and its class, if the task is for a classifier
+ * @param schema the JSON schema to which a program constrains the answers
+ * @param facts whether a model can know only the rows that it is trained on. Otherwise the rows are examples.
+ * @param rows of an epoch, including those that may be held out
+ * @param prompts the number of different prompts; 0 if no row can be held out, as in a mixture of data sets
+ * @param sample up to {@value #SAMPLE} rows from all parts of the data
+ */
+public record Task(Supervision supervision, Optional<ClassColumns> columns, AnswerForm answers,
+        Optional<String> schema, boolean facts, int rows, int prompts, List<Sample> sample) {
+    static final int SAMPLE = 1000;
+    /** With fewer prompts, the held-out rows could not show even a large gain. */
+    private static final int LEAST_PROMPTS = 50;
+    /** This many rows find a gain of 20 points in four of five runs. */
+    private static final int USUAL_HELD_OUT = 100;
+    private static final int MOST_HELD_OUT = 400;
+
+    public Task { sample = List.copyOf(sample); }
+
+    /**
+     * Describes rows that have been read.
+     *
+     * @param epoch the indices of the samples that an epoch has
+     */
+    static Task of(Supervision supervision, Optional<ClassColumns> columns, List<Sample> samples, int[] epoch,
+            DataSettings data, RunSettings run) {
+        int count = Math.min(epoch.length, SAMPLE);
+        List<Sample> sample = IntStream.range(0, count)
+                .mapToObj(i -> samples.get(epoch[(int) ((long) i * epoch.length / count)])).toList();
+        Optional<String> schema = run.answerSchema();
+        AnswerForm form = supervision == Supervision.CLASSES ? AnswerForm.LABELS : AnswerForm.of(sample);
+        AnswerForm answers = schema.isPresent() && !form.isSpecialist() ? AnswerForm.STRUCTURED : form;
+        boolean facts = supervision == Supervision.DEMONSTRATIONS && switch (run.taskKind()) {
+            case AUTO -> Facts.areLikely(sample, answers, epoch.length);
+            case FACTS -> true;
+            case EXAMPLES -> false;
+        };
+        long different = sample.stream().map(row -> row.prompt().isBlank() ? row.answers() : row.prompt()).distinct()
+                .count();
+        boolean splittable = count > 0 && epoch.length == samples.size()
+                && data.parts().stream().allMatch(DataPart::isWhole);
+        return new Task(supervision, columns, answers, schema, facts, Math.max(1, epoch.length),
+                splittable ? (int) (different * epoch.length / count) : 0, sample);
+    }
+
+    /** Describes the rows that a method has read for its training. */
+    public static Task of(Supervision supervision, List<Sample> samples, JobSettings settings) {
+        return of(supervision, Optional.empty(), samples, IntStream.range(0, samples.size()).toArray(), settings.data(),
+                settings.run());
+    }
+
+    /** How many rows {@code hone train} holds out for the verdict: a fifth of small data, and a twentieth of large data. */
+    public int heldOutRows() {
+        if (facts || prompts < LEAST_PROMPTS) { return 0; }
+        return Math.min(rows / 5, Math.clamp(rows / 20, USUAL_HELD_OUT, MOST_HELD_OUT));
+    }
+
+    /** Says how the rows are taken, and how to change that. Empty if they can only be examples. */
+    public Optional<String> kindNote() {
+        if (supervision != Supervision.DEMONSTRATIONS) { return Optional.empty(); }
+        return Optional.of(facts
+                ? "taking the rows as facts to learn by heart; if new prompts can be answered from them, set"
+                        + " --task_kind examples"
+                : "taking the rows as examples of a task with " + answers.title()
+                        + "; if each row must be learned, set --task_kind facts");
+    }
+}

@@ -1,0 +1,117 @@
+package dev.hone.train.task;
+
+import module java.base;
+import dev.hone.model.AdapterFolder;
+import dev.hone.model.HubConfig;
+import dev.hone.model.family.Families;
+import dev.hone.objective.registry.MethodKind;
+import dev.hone.objective.registry.Supervision;
+import dev.hone.text.data.ClassColumns;
+import dev.hone.text.data.DataKind;
+import dev.hone.text.data.Dataset;
+import dev.hone.text.data.ReadOptions;
+import dev.hone.text.data.Sample;
+import dev.hone.text.data.SchemaDetector;
+import dev.hone.text.data.file.DataFolder;
+import dev.hone.train.data.Mixture;
+import dev.hone.train.settings.DataSettings;
+import dev.hone.train.settings.LabelledSettings;
+import dev.hone.train.settings.RunSettings;
+
+/** Finds what the columns of some data teach, and reads its {@link Task}. It inspects the first rows at most once. */
+public final class TaskReader {
+    /** Streams have no rows before they are tokenized. They count as a large corpus. */
+    private static final int STREAM_ROWS = 100_000;
+
+    private final DataSettings data;
+    private final LabelledSettings labelled;
+    private final boolean encoder;
+    private final Map<ReadOptions, List<DataKind>> kinds = new HashMap<>();
+    private Optional<ClassColumns> classes = Optional.empty();
+    private boolean searched;
+
+    /** @param encoder whether the model can only classify, so that any two columns are a text and its class */
+    public TaskReader(DataSettings data, LabelledSettings labelled, boolean encoder) {
+        this.data = data;
+        this.labelled = labelled;
+        this.encoder = encoder;
+    }
+
+    /** Whether a model folder holds an encoder, or an adapter for one. */
+    public static boolean isEncoder(Path model) {
+        return Families.encoders().contains(HubConfig.read(AdapterFolder.weights(model)).modelType());
+    }
+
+    /** The columns of texts and of their classes, if the data is for a classifier. */
+    public Optional<ClassColumns> classes() {
+        if (!searched) {
+            searched = true;
+            classes = data.hasStreams() || !encoder && namesTexts()
+                    ? Optional.empty()
+                    : ClassColumns.find(DataFolder.forTraining(data.inputs()), options(Supervision.CLASSES), encoder);
+        }
+        return classes;
+    }
+
+    /**
+     * What the rows teach; empty if they have only prompts.
+     *
+     * @param alone whether there is no reward or teacher, so that the rows can be classes or plain demonstrations
+     */
+    public Optional<Supervision> supervision(boolean alone) {
+        if (alone && classes().isPresent()) { return Optional.of(Supervision.CLASSES); }
+        if (data.hasStreams() || alone && namesTexts()) {
+            return Optional.of(Supervision.DEMONSTRATIONS).filter(_ -> alone);
+        }
+        List<DataKind> found = new ArrayList<>(kinds(labelled.readOptions(data, DataKind.PROMPTS)));
+        if (alone && labelled.columns().isEmpty()) { found.addAll(kinds(data.readOptions())); }
+        if (found.contains(DataKind.PREFERENCES)) { return Optional.of(Supervision.PAIRS); }
+        if (found.contains(DataKind.JUDGED)) { return Optional.of(Supervision.VERDICTS); }
+        if (found.contains(DataKind.GRADED)) { return Optional.of(Supervision.SCORES); }
+        return Optional.of(Supervision.DEMONSTRATIONS).filter(_ -> alone && found.contains(DataKind.DEMONSTRATIONS));
+    }
+
+    /** The kinds of data that the columns fit. */
+    public List<DataKind> kinds(ReadOptions options) {
+        return kinds.computeIfAbsent(options, _ -> SchemaDetector.kinds(data.inputs(), options));
+    }
+
+    private boolean namesTexts() { return !(data.datasetTextField() + data.messagesField()).isEmpty(); }
+
+    private ReadOptions options(Supervision supervision) {
+        return switch (supervision) {
+            case DEMONSTRATIONS -> data.readOptions();
+            case PAIRS -> labelled.readOptions(data, DataKind.PREFERENCES);
+            case VERDICTS -> labelled.readOptions(data, DataKind.JUDGED);
+            case SCORES, CLASSES -> labelled.readOptions(data, DataKind.GRADED);
+            case REWARD, TEACHER, FOREIGN_TEACHER, HINT -> data.promptOptions();
+        };
+    }
+
+    /** @param model the folder with the tokenizer and the chat template */
+    public Task read(Supervision supervision, Path model, RunSettings run) {
+        if (data.hasStreams()) {
+            return new Task(supervision, Optional.empty(), AnswerForm.LONG, Optional.empty(), false, STREAM_ROWS, 0,
+                    List.of());
+        }
+        List<String> files = DataFolder.forTraining(data.inputs());
+        ReadOptions reading = data.forModel(options(supervision), data.text(model)).withFields(data.fields());
+        Optional<ClassColumns> columns = supervision == Supervision.CLASSES ? classes() : Optional.empty();
+        List<Sample> samples = columns.map(each -> each.read(files, reading))
+                .orElseGet(() -> Dataset.read(files, reading)).samples();
+        return Task.of(supervision, columns, samples, Mixture.heldOut(data.parts(), samples), data, run);
+    }
+
+    /** What a method learns from; empty for reward models, which take several kinds of data. */
+    public static Optional<Supervision> supervision(MethodKind method) {
+        return switch (method) {
+            case DEMONSTRATIONS -> Optional.of(Supervision.DEMONSTRATIONS);
+            case PAIRS -> Optional.of(Supervision.PAIRS);
+            case LABELS -> Optional.of(Supervision.VERDICTS);
+            case OFFLINE_RL -> Optional.of(Supervision.SCORES);
+            case DISTILLATION -> Optional.of(Supervision.TEACHER);
+            case POLICY_GRADIENT, ONLINE_PAIRS, SELECTION -> Optional.of(Supervision.REWARD);
+            case REWARD_MODEL -> Optional.empty();
+        };
+    }
+}
