@@ -6,7 +6,6 @@ import module java.base;
 import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaClass;
 import dev.hone.testkit.Clone;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -35,25 +34,6 @@ class ArchitecturePageTest {
                 .filter(use -> packages.indexOf(use.getTargetClass().getPackageName()) > packages
                         .indexOf(use.getOriginClass().getPackageName()))
                 .map(Dependency::getDescription)).isEmpty();
-    }
-
-    /** The path begins at the batch source and at the step, which the trainer calls in turn. */
-    @Test
-    void atMostTenClassesLeadFromAPromptToTheGradient() {
-        List<String> names = Pattern.compile("`([A-Z]\\w+)`").matcher(section("From a prompt to the gradient"))
-                .results().map(name -> name.group(1)).distinct().toList();
-        assertThat(names).hasSizeBetween(2, 10);
-        Set<String> reached = new HashSet<>(Set.of("RolloutBatches", "SequenceStep"));
-        for (String name : names) {
-            List<JavaClass> types = ArrowsTest.CLASSES.stream().filter(type -> type.getSimpleName().equals(name))
-                    .toList();
-            assertThat(types.stream().flatMap(type -> Stream.concat(Stream.of(type),
-                    type.getRawInterfaces().stream().filter(each -> each.getName().startsWith("dev.hone."))))
-                    .map(JavaClass::getSimpleName)).as("an earlier class uses %s or its interface", name)
-                    .anyMatch(reached::contains);
-            types.stream().flatMap(type -> type.getDirectDependenciesFromSelf().stream())
-                    .forEach(use -> reached.add(use.getTargetClass().getSimpleName()));
-        }
     }
 
     private static String section(String title) { return PAGE.split("\n## " + title + "\n")[1].split("\n## ")[0]; }

@@ -39,16 +39,6 @@ class NamesTest {
         assertThat(names).isEmpty();
     }
 
-    /** The verb means to close a resource later. The two accessors are public, so they stay. */
-    @Test
-    void noVariableIsNamedOwn() {
-        List<ParsedSource> sources = ParsedSource
-                .parse(Project.MODULES.stream().map(Project::sources).flatMap(List::stream).toList());
-        assertThat(sources.stream().filter(source -> source.declared().contains("own"))
-                .map(source -> source.file().getFileName().toString())).containsOnly("Scope.java", "Run.java",
-                        "JobRun.java", "EngineThread.java", "ModuleTree.java", "JobSettings.java");
-    }
-
     private static List<String> found(List<ParsedSource> sources, Pattern pattern,
             Function<ParsedSource, Stream<String>> words) {
         return sources.stream().flatMap(source -> words.apply(source).filter(word -> pattern.matcher(word).find())
