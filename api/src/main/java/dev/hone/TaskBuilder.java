@@ -31,12 +31,14 @@ public final class TaskBuilder extends OfflineBuilder<TaskBuilder, Record> {
         TrainingChoice choice = TrainingChoice.of(values, false, Log.NOTICES);
         Log.message("training on " + choice.supervision().title() + " by " + choice.method() + "; chosen settings: "
                 + choice.settings());
+        choice.task().kindNote().ifPresent(Log::message);
         if (hasExamples && choice.supervision() == Supervision.DEMONSTRATIONS && !values.containsKey("chat_template")
                 && lacksTemplate(values)) {
             Log.message("the model has no chat template, which answers need: using chatml");
             values.put("chat_template", "chatml");
         }
-        return new Choice(Objectives.find(choice.method()).orElseThrow(), choice.addedTo(values));
+        return new Choice(Objectives.find(choice.method()).orElseThrow(), choice.addedTo(values),
+                Optional.of(choice.task()));
     }
 
     private static boolean lacksTemplate(Map<String, Object> values) {

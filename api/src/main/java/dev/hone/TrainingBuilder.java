@@ -17,6 +17,7 @@ import dev.hone.tensor.collective.Collective;
 import dev.hone.train.optim.OptimizerKind;
 import dev.hone.train.report.RunListener;
 import dev.hone.train.task.DataCheck;
+import dev.hone.train.task.Task;
 import dev.hone.train.run.Recipes;
 import dev.hone.train.run.RunSummary;
 import dev.hone.train.run.TrainingJob;
@@ -157,7 +158,9 @@ public abstract class TrainingBuilder<B extends TrainingBuilder<B>>
     Jobs jobs(Inputs.Files files) { return Recipes::job; }
 
     /** A method with its settings. */
-    record Choice(Objectives.Entry method, Map<String, Object> settings) {
+    record Choice(Objectives.Entry method, Map<String, Object> settings, Optional<Task> task) {
+        Choice(Objectives.Entry method, Map<String, Object> settings) { this(method, settings, Optional.empty()); }
+
         Config bind() { return Methods.reader(method).bind(settings, "Java program"); }
     }
 
@@ -207,7 +210,10 @@ public abstract class TrainingBuilder<B extends TrainingBuilder<B>>
                     new PrintStream(OutputStream.nullOutputStream()), stop, Collective.ALONE, config.origins(), all,
                     List.of());
             RunSummary summary = BuilderNames.in(getClass(),
-                    () -> jobs.job(resolve(config, choice.method()), context).run());
+                    () -> {
+                        TrainingJob<?> job = jobs.job(resolve(config, choice.method()), context);
+                        return (choice.task().isPresent() ? job.on(choice.task().get()) : job).run();
+                    });
             files.removeEarlier();
             return new Trained(out, summary);
         });

@@ -6,6 +6,7 @@ import dev.hone.cli.Commands;
 import dev.hone.cli.Terminal;
 import dev.hone.config.Config;
 import dev.hone.model.hub.Models;
+import dev.hone.objective.registry.Objectives;
 import dev.hone.objective.registry.Supervision;
 import dev.hone.train.run.MethodChoice;
 import dev.hone.train.run.TrainingChoice;
@@ -22,8 +23,11 @@ public final class InferredCommand extends Command {
 
     @Override public Invocation resolve(List<String> words, Commands commands, Consumer<String> notes) {
         TrainingChoice choice = TrainingChoice.of(words, bare(words), notes);
-        return announce(choice.supervision(), Stream.concat(words.stream(), choice.flags().stream()).toList(), commands,
-                notes);
+        List<String> all = Stream.concat(words.stream(), choice.flags().stream()).toList();
+        announce(choice.supervision(), all, commands, notes);
+        choice.task().kindNote().ifPresent(notes);
+        return new Invocation(
+                new TrainCommand(Objectives.find(choice.method()).orElseThrow(), Optional.of(choice.task())), all);
     }
 
     private static Invocation announce(Supervision found, List<String> words, Commands commands,

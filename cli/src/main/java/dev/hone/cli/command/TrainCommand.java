@@ -19,6 +19,7 @@ import dev.hone.train.run.RunSummary;
 import dev.hone.train.run.TrainingJob;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.Methods;
+import dev.hone.train.task.Task;
 
 /** A command for each objective: {@code hone sft}, {@code hone dpo}, {@code hone reward}, {@code hone ppo} … */
 public final class TrainCommand extends StageCommand {
@@ -26,11 +27,16 @@ public final class TrainCommand extends StageCommand {
     private static final int ROLLED_BACK = 3;
 
     private final Objectives.Entry entry;
+    private final Optional<Task> task;
 
-    public TrainCommand(Objectives.Entry entry) {
+    public TrainCommand(Objectives.Entry entry) { this(entry, Optional.empty()); }
+
+    /** @param task the task for which {@code hone train} has chosen the method and its settings */
+    TrainCommand(Objectives.Entry entry, Optional<Task> task) {
         super(entry.name(), entry.kind() == MethodKind.REWARD_MODEL ? Makes.REWARD_MODEL : Makes.POLICY,
                 () -> JobSettings.types(Methods.settings(entry)));
         this.entry = entry;
+        this.task = task;
     }
 
     @Override public Manual manual() {
@@ -70,9 +76,10 @@ public final class TrainCommand extends StageCommand {
         try (Interrupts interrupts = terminal.listen();
                 Collective ranks = process.join(settings.training().contextParallelSize())) {
             BooleanSupplier released = process.released();
-            RunSummary summary = Recipes.job(settings.on(process.device()), new TrainingJob.RunContext(call.words(),
+            TrainingJob<?> job = Recipes.job(settings.on(process.device()), new TrainingJob.RunContext(call.words(),
                     terminal.err(), () -> interrupts.requested() || released.getAsBoolean(), ranks,
-                    call.config().origins())).run();
+                    call.config().origins()));
+            RunSummary summary = (task.isPresent() ? job.on(task.get()) : job).run();
             if (!ranks.isFirst()) { return interrupts.exitCode().orElse(0); }
             boolean rolledBack = summary.end() == RunLoop.End.ROLLED_BACK;
             if (summary.end() == RunLoop.End.INTERRUPTED) {

@@ -136,11 +136,12 @@ public record Hone(Map<String, Object> settings, List<NamedReward> rewards, List
         if (!choice.settings().isEmpty()) {
             context.out().println("chosen settings: " + String.join(" ", choice.flags()));
         }
+        choice.task().kindNote().ifPresent(context.out()::println);
         JobSettings job = Methods.settings(choice.method(), choice.addedTo(settings));
         if (environments.isPresent()) {
             context = context.with(new EpisodePlayer(environments.get(), job.find(RolloutSettings.Environment.class)
                     .map(RolloutSettings.Environment::limits).orElse(EpisodeLimits.DEFAULT)));
         }
-        return Recipes.job(job, context, rewards).run();
+        return Recipes.job(job, context, rewards).on(choice.task()).run();
     }
 }

@@ -49,18 +49,26 @@ final class SettingRules {
     private final ModelProfile model;
     private final Task task;
     private final Map<String, Object> given;
+    private final boolean checked;
+    /** The rows that remain for the training. */
+    private final int rows;
     private final Map<String, String> chosen = new HashMap<>();
 
-    private SettingRules(Task task, ModelProfile model, Map<String, Object> given) {
+    private SettingRules(Task task, ModelProfile model, Map<String, Object> given, boolean checked) {
         this.model = model;
         this.task = task;
         this.given = given;
+        this.checked = checked;
+        this.rows = Math.max(1, task.rows() - heldOut());
     }
 
-    /** @param given the user's values, by the main names of their keys */
+    /**
+     * @param given the user's values, by the main names of their keys
+     * @param checked whether the run has a verdict
+     */
     static Map<String, String> choose(Task task, ModelProfile model,
-            Map<String, Object> given) {
-        SettingRules rules = new SettingRules(task, model, given);
+            Map<String, Object> given, boolean checked) {
+        SettingRules rules = new SettingRules(task, model, given, checked);
         rules.weights();
         rules.steps();
         return open(rules.chosen, given.keySet());
@@ -70,11 +78,13 @@ final class SettingRules {
     static Map<String, String> open(Map<String, String> values, Set<String> given) {
         Map<String, String> open = new LinkedHashMap<>();
         for (String key : KEYS) {
-            boolean decided = given.contains(key)
-                    || !Collections.disjoint(given, DECIDED_BY.getOrDefault(key, List.of()));
-            if (!decided && values.containsKey(key)) { open.put(key, values.get(key)); }
+            if (isOpen(key, given) && values.containsKey(key)) { open.put(key, values.get(key)); }
         }
         return open;
+    }
+
+    private static boolean isOpen(String key, Set<String> given) {
+        return !given.contains(key) && Collections.disjoint(given, DECIDED_BY.getOrDefault(key, List.of()));
     }
 
     private void weights() {
@@ -101,12 +111,10 @@ final class SettingRules {
     }
 
     private void steps() {
+        if (task.heldOutRows() > 0) { put("eval_split", task.heldOutRows()); }
         switch (task.supervision()) {
             case DEMONSTRATIONS -> demonstrations();
-            case PAIRS, VERDICTS, SCORES -> {
-                epochs(0.2, Math.max(batch(), task.rows() < 500 ? 8 : 16), toSee(1000, 3));
-                holdOut(300);
-            }
+            case PAIRS, VERDICTS, SCORES -> epochs(0.2, Math.max(batch(), rows < 500 ? 8 : 16), toSee(1000, 3));
             case CLASSES -> classes();
             case REWARD -> rewards();
             case TEACHER, FOREIGN_TEACHER, HINT -> epochs(0.25, Math.max(8, batch()), toSee(1000, 3));
@@ -114,40 +122,39 @@ final class SettingRules {
     }
 
     private void demonstrations() {
-        switch (task.answers()) {
-            case LABELS, STRUCTURED -> {
-                epochs(1, batch(), toSee(Math.clamp(1200 * Math.pow(WIDTH / model.width(), 1.5), 200, 1200), 12));
-                holdOut(500);
-                // Exact answers still rise when the held-out loss has stopped falling.
-                chosen.put("load_best_model_at_end", "false");
-            }
-            // No row is held out, because the model could not know its fact.
-            case SHORT -> epochs(1, batch(), toSee(6000, Math.max(12, toSee(240, 30))));
-            case LONG -> {
-                epochs(0.2, Math.max(8, batch()), toSee(5000, 2));
-                holdOut(100);
+        if (task.facts()) {
+            epochs(1, batch(), toSee(6000, Math.max(12, toSee(240, 30))));
+        } else {
+            switch (task.answers()) {
+                case LABELS, STRUCTURED -> {
+                    epochs(1, batch(), toSee(Math.clamp(1200 * Math.pow(WIDTH / model.width(), 1.5), 200, 1200), 12));
+                    // Exact answers still rise when the held-out loss has stopped falling.
+                    chosen.put("load_best_model_at_end", "false");
+                }
+                case SHORT -> epochs(0.5, batch(), toSee(2000, 3));
+                case LONG -> epochs(0.2, Math.max(8, batch()), toSee(5000, 2));
             }
         }
-        if (!task.answers().isSpecialist() && mode().matches("full|q?lora") && number("samples", 1) > 0) {
+        if (!task.answers().isSpecialist() && mode().matches("full|q?lora") && checked) {
             chosen.put("update_share", "auto");
         }
     }
 
     private void classes() {
-        int batch = task.rows() < 300 ? 8 : task.rows() < 2000 ? 16 : 32;
-        int epochs = !model.encoder() ? 2 : task.rows() < 5000 ? 4 : 3;
+        int batch = rows < 300 ? 8 : rows < 2000 ? 16 : 32;
+        int epochs = !model.encoder() ? 2 : rows < 5000 ? 4 : 3;
         epochs(model.encoder() ? 1 : 0.5, batch, Math.max(epochs, toSee(150.0 * batch, model.encoder() ? 20 : 6)));
-        holdOut(200);
         chosen.put("load_best_model_at_end", "false");
     }
 
     private void rewards() {
         int group = (int) number("num_generations", 8);
-        int prompts = Math.min(task.rows(), Math.max(Math.ceilDiv(32, group), batch() / 2));
+        int prompts = Math.min(rows, Math.max(Math.ceilDiv(32, group), batch() / 2));
         put(BATCH, prompts * group);
-        int steps = Math.clamp(task.rows() / prompts, 32, model.parameters() < 500_000_000 ? 48 : 500);
+        int steps = Math.clamp(rows / prompts, 32, model.parameters() < 500_000_000 ? 48 : 500);
         put(STEPS, steps);
         put("eval_steps", Math.ceil(Math.max(1, number(STEPS, steps)) / 2));
+        if (heldOut() > 0) { chosen.put("load_best_model_at_end", "false"); }
         rate(mode().equals("full") ? 0.1 : 0.35, 10.0 * steps);
         // A policy can exploit a learned reward, so it must stay near the initial model.
         if (given.containsKey("reward_model")
@@ -156,19 +163,18 @@ final class SettingRules {
         }
     }
 
-    private int batch() { return task.rows() < 1000 ? 4 : task.rows() < 5000 ? 8 : task.rows() < 20_000 ? 16 : 32; }
+    private int batch() { return rows < 1000 ? 4 : rows < 5000 ? 8 : rows < 20_000 ? 16 : 32; }
 
     /** The epochs after which the model has seen about this number of rows. */
-    private int toSee(double rows, int mostEpochs) {
-        return Math.clamp(Math.round(rows / task.rows()), 1, mostEpochs);
-    }
+    private int toSee(double seen, int mostEpochs) { return Math.clamp(Math.round(seen / rows), 1, mostEpochs); }
 
     private void epochs(double rateFactor, int batch, int epochs) {
         put(BATCH, batch);
         put(EPOCHS, epochs);
         double steps = number(STEPS, -1) > 0
                 ? number(STEPS, -1)
-                : number(EPOCHS, epochs) * task.rows() / number(BATCH, batch);
+                : number(EPOCHS, epochs) * rows / number(BATCH, batch);
+        if (heldOut() > 0 && number(EPOCHS, epochs) > 2) { put("eval_steps", 0.5); }
         if (steps >= 20) { put("warmup_ratio", 0.05); }
         rate(rateFactor, steps);
     }
@@ -193,10 +199,11 @@ final class SettingRules {
         put(RATE, BigDecimal.valueOf(factor * rate * longRun).round(new MathContext(2)).doubleValue());
     }
 
-    private void holdOut(int leastRows) {
-        if (task.prompts() >= 50 && task.rows() >= leastRows) {
-            put("eval_split", Math.clamp(task.rows() / 20, 20, 300));
-        }
+    /** The rows that the user's {@code eval_split} or the chosen one takes from the training. */
+    private int heldOut() {
+        if (isOpen("eval_split", given.keySet())) { return task.heldOutRows(); }
+        double split = number("eval_split", 0);
+        return (int) (split < 1 ? split * task.rows() : split);
     }
 
     private String mode() { return given.getOrDefault(MODE, chosen.getOrDefault(MODE, "full")).toString(); }

@@ -25,6 +25,7 @@ import dev.hone.train.settings.Methods;
 import dev.hone.train.settings.ModelSettings;
 import dev.hone.train.settings.RunSettings;
 import dev.hone.train.task.DataCheck;
+import dev.hone.train.task.Task;
 import dev.hone.train.task.TaskReader;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -34,7 +35,7 @@ import tools.jackson.databind.JsonNode;
  *
  * @param settings values for the keys that the user has left open, as on the command line
  */
-public record TrainingChoice(Supervision supervision, Map<String, String> settings) {
+public record TrainingChoice(Task task, Map<String, String> settings) {
     /** The records of the settings that do not depend on the method. */
     public static final List<Class<? extends Record>> TYPES = List
             .copyOf(JobSettings.types(List.of(MethodChoice.Given.class, LabelledSettings.class)));
@@ -81,17 +82,19 @@ public record TrainingChoice(Supervision supervision, Map<String, String> settin
         Map<String, Object> given = new HashMap<>(config.toMap());
         given.keySet().retainAll(config.origins().keySet());
         ModelSettings model = common.get(ModelSettings.class);
-        Map<String, String> chosen = stored(config.get(RunSettings.class))
+        RunSettings run = config.get(RunSettings.class);
+        Task task = rows.read(signal, model.text(), run);
+        Map<String, String> chosen = stored(run)
                 .map(values -> SettingRules.open(values, given.keySet()))
-                .orElseGet(() -> SettingRules.choose(rows.read(signal, model.text(), config.get(RunSettings.class)),
-                        profile(model, config.get(AdapterSettings.class)), given));
+                .orElseGet(() -> SettingRules.choose(task,
+                        profile(model, config.get(AdapterSettings.class)), given, run.hasVerdict()));
         if (signal == Supervision.CLASSES && !given.containsKey("columns")) {
             ClassColumns columns = rows.classes().orElseThrow();
             chosen.put("columns", (given.containsKey("prompt_field") ? "" : "completion=" + columns.text() + ",")
                     + "label=" + columns.label());
         }
         chosen.keySet().retainAll(reader.keys());
-        return new TrainingChoice(signal, chosen);
+        return new TrainingChoice(task, chosen);
     }
 
     /** The values that a resumed run has set; empty for a new run. */
@@ -139,22 +142,26 @@ public record TrainingChoice(Supervision supervision, Map<String, String> settin
         kept.remove("gradient_accumulation_steps", 1);
         kept.remove("beta", 0.0);
         Map<String, String> chosen;
+        Task task;
         try {
-            chosen = SettingRules.choose(new TaskReader(job.data(),
+            task = new TaskReader(job.data(),
                     job.find(LabelledSettings.class).orElseGet(LabelledSettings::defaults), false)
-                    .read(signal.get(), job.text(), job.run()), profile(job.model(), job.adapter()), kept);
+                    .read(signal.get(), job.text(), job.run());
+            chosen = SettingRules.choose(task, profile(job.model(), job.adapter()), kept, job.run().hasVerdict());
         } catch (DataException | ModelException | ConfigException unreadable) {
             return Optional.empty(); // the files may be gone at the end of a run
         }
         if (chosen.containsKey(SettingRules.EPOCHS)) { chosen.put(SettingRules.STEPS, "-1"); }
         chosen.keySet().retainAll(values.keySet());
         chosen.entrySet().removeIf(each -> each.getValue().equals(MainSettings.formatValue(values.get(each.getKey()))));
-        return Optional.of(String.join(" ", new TrainingChoice(signal.get(), chosen).flags()))
+        return Optional.of(String.join(" ", new TrainingChoice(task, chosen).flags()))
                 .filter(text -> !text.isEmpty());
     }
 
+    public Supervision supervision() { return task.supervision(); }
+
     /** Name of the method's command. */
-    public String method() { return supervision.method(); }
+    public String method() { return supervision().method(); }
 
     /** The chosen settings as words of a command line. */
     public List<String> flags() {

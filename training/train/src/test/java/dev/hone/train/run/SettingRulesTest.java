@@ -18,7 +18,7 @@ class SettingRulesTest {
 
     private static Map<String, String> choose(ModelProfile model, int rows, AnswerForm answers,
             Map<String, Object> given) {
-        return SettingRules.choose(task(Supervision.DEMONSTRATIONS, rows, answers), model, given);
+        return SettingRules.choose(task(Supervision.DEMONSTRATIONS, rows, answers), model, given, true);
     }
 
     private static Task task(Supervision supervision, int rows, AnswerForm answers) {
@@ -31,7 +31,7 @@ class SettingRulesTest {
         assertThat(choose(SMALL, 400, AnswerForm.SHORT, Map.of())).containsEntry("num_train_epochs", "12")
                 .containsEntry("update_share", "auto").doesNotContainKey("eval_split");
         assertThat(choose(SMALL, 400, AnswerForm.LONG, Map.of())).containsEntry("num_train_epochs", "2")
-                .containsEntry("eval_split", "20");
+                .containsEntry("eval_split", "80");
     }
 
     @Test
@@ -41,8 +41,10 @@ class SettingRulesTest {
 
     @Test
     void aSmallModelSeesCallsMoreOften() {
-        assertThat(choose(SMALL, 200, AnswerForm.STRUCTURED, Map.of())).containsEntry("num_train_epochs", "6");
-        assertThat(choose(model(1.7e9, 2048, 24), 100, AnswerForm.STRUCTURED, Map.of()))
+        assertThat(choose(SMALL, 200, AnswerForm.STRUCTURED, Map.of())).containsEntry("num_train_epochs", "8");
+        assertThat(choose(SMALL, 574, AnswerForm.STRUCTURED, Map.of())).containsEntry("num_train_epochs", "3")
+                .containsEntry("eval_split", "100").containsEntry("eval_steps", "0.5");
+        assertThat(choose(model(1.7e9, 2048, 24), 125, AnswerForm.STRUCTURED, Map.of()))
                 .containsEntry("num_train_epochs", "2");
     }
 
@@ -67,7 +69,7 @@ class SettingRulesTest {
     @Test
     void aStepHasWholeGroupsAndALearnedRewardHasAPenalty() {
         assertThat(SettingRules.choose(task(Supervision.REWARD, 500, AnswerForm.LONG), SMALL,
-                Map.of("num_generations", 6, "reward_model", "judge")))
+                Map.of("num_generations", 6, "reward_model", "judge"), true))
                 .containsEntry("per_device_train_batch_size", "36")
                 .containsKey("beta");
     }
