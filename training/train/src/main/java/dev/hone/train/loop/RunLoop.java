@@ -1,6 +1,7 @@
 package dev.hone.train.loop;
 
 import module java.base;
+import dev.hone.config.Internal;
 import dev.hone.config.io.Notice;
 import dev.hone.tensor.collective.Collective;
 import dev.hone.tensor.collective.LostPeerException;
@@ -11,9 +12,7 @@ import dev.hone.train.checkpoint.DiskSpace;
 import dev.hone.train.checkpoint.StateDict;
 import dev.hone.train.data.Batch;
 import dev.hone.train.data.BatchSource;
-import dev.hone.train.data.BestMetric;
 import dev.hone.train.data.UnavailableException;
-import dev.hone.train.data.WeightUpdates;
 import dev.hone.train.optim.NoUpdateException;
 import dev.hone.train.report.MetricWindow;
 import dev.hone.train.report.Phases;
@@ -59,8 +58,20 @@ public final class RunLoop {
         EARLY_STOPPED,
         INTERRUPTED,
         /** The run was stopped by a {@link StepCallback} and has the weights of an earlier checkpoint. */
-        ROLLED_BACK
+        ROLLED_BACK;
+
+        /** Whether the run has done all the steps that it should. */
+        @Internal
+        public boolean isComplete() { return this == FINISHED || this == EARLY_STOPPED; }
     }
+
+    /**
+     * What follows a step.
+     *
+     * @param evaluated the result of the step's evaluation, if it had one
+     * @param end empty if the run continues
+     */
+    private record Next(OptionalDouble evaluated, boolean saves, Optional<End> end) {}
 
     public RunLoop(Trainer trainer, BatchSource source, Watch watch, RunSettings settings) {
         this.trainer = trainer;
@@ -138,9 +149,7 @@ public final class RunLoop {
         } finally {
             row();
         }
-        if (end == End.FINISHED || end == End.EARLY_STOPPED) {
-            updates.require().ifPresent(text -> warn("no_update", text));
-        }
+        if (end.isComplete()) { updates.require().ifPresent(text -> warn("no_update", text)); }
         return end;
     }
 
@@ -152,10 +161,8 @@ public final class RunLoop {
         // Evaluating first also reports an unknown metric early.
         boolean evaluatesFirst = settings.evalOnStart() || settings.metricForBestModel().isPresent();
         if (trainer.stepsDone() == 0 && evaluatesFirst && evaluates()) { measure(0); }
-        long savesEvery = settings.savesEvery(total, source.stepsPerEpoch());
         logsEvery = settings.logsEvery(total, source.stepsPerEpoch());
-        long until = settings.stopsAt(total);
-        while (trainer.stepsDone() < until) {
+        while (trainer.stepsDone() < settings.stopsAt(total)) {
             Batch batch = source.batch(trainer.stepsDone());
             Optional<StepCallback.RollBack> rollBack = trainer.rollBack(batch);
             updating = true;
@@ -167,35 +174,44 @@ public final class RunLoop {
             reportStep(outcome);
             updates.add(outcome.report().metrics(trainer.tokensSeen()), batch)
                     .ifPresent(text -> warn("no_update", text));
-            long step = trainer.stepsDone();
-            boolean late = step < until && isLate(started);
-            if (late) {
-                warn("max_time",
-                        "max_time has passed after step " + step + " of " + total + ", so the run ends; --resume true"
-                                + " continues it.");
-            }
-            OptionalDouble evaluated = evaluatesAt(step, late ? step : total) ? evaluate(step) : OptionalDouble.empty();
-            boolean exhausted = late || best.isPatienceUsed();
-            if (best.isPatienceUsed() && step < total) {
-                warn("early_stop",
-                        "the run stops early after step " + step + " of " + total + ": early_stopping_patience is "
-                                + settings.earlyStoppingPatience() + ", and so many evaluations showed no gain.");
-            }
-            boolean ends = step == until && until < total;
-            // This evaluation is only reported and does not affect the best checkpoint.
-            if (ends && evaluated.isEmpty() && evaluates()) { measure(step); }
-            boolean stopped = watch.stop().getAsBoolean() || ends && !exhausted;
-            boolean isBest = evaluated.isPresent() && evaluated.equals(best.value());
-            if (step % savesEvery == 0 || isBest || exhausted || stopped || step == total) {
-                save(step, evaluated, stopped || exhausted || step == total);
-            }
-            if (stopped || exhausted) {
+            Next next = next(total, started);
+            if (next.saves()) { save(trainer.stepsDone(), next.evaluated(), next.end().isPresent()); }
+            if (next.end().isPresent()) {
                 settle();
-                return stopped ? End.INTERRUPTED : End.EARLY_STOPPED;
+                return next.end().get();
             }
         }
         settle();
         return trainer.stepsDone() < total ? End.INTERRUPTED : End.FINISHED;
+    }
+
+    /** Evaluates if that is due, and decides whether the run continues, saves or ends. */
+    private Next next(long total, long started) {
+        long step = trainer.stepsDone();
+        long until = settings.stopsAt(total);
+        boolean late = step < until && isLate(started);
+        if (late) {
+            warn("max_time", "max_time has passed after step " + step + " of " + total
+                    + ", so the run ends; --resume true continues it.");
+        }
+        OptionalDouble evaluated = evaluatesAt(step, late ? step : total) ? evaluate(step) : OptionalDouble.empty();
+        if (best.isPatienceUsed() && step < total) {
+            warn("early_stop",
+                    "the run stops early after step " + step + " of " + total + ": early_stopping_patience is "
+                            + settings.earlyStoppingPatience() + ", and so many evaluations showed no gain.");
+        }
+        // The evaluation at stop_at is only reported and does not affect the best checkpoint.
+        if (step == until && until < total && evaluated.isEmpty() && evaluates()) { measure(step); }
+
+        Optional<End> end = Optional.empty();
+        if (watch.stop().getAsBoolean()) {
+            end = Optional.of(End.INTERRUPTED);
+        } else if (late || best.isPatienceUsed()) {
+            end = Optional.of(End.EARLY_STOPPED);
+        } else if (step == until) { end = Optional.of(step < total ? End.INTERRUPTED : End.FINISHED); }
+        boolean isBest = evaluated.isPresent() && evaluated.equals(best.value());
+        boolean due = step % settings.savesEvery(total, source.stepsPerEpoch()) == 0;
+        return new Next(evaluated, end.isPresent() || isBest || due, end);
     }
 
     private Trainer.Outcome step(Batch batch) {

@@ -22,6 +22,7 @@ import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.RolloutSettings;
 import dev.hone.train.settings.RolloutSettings.Asynchronous.Correction;
 import dev.hone.train.settings.SamplerSettings;
+import dev.hone.train.settings.ShareLimit;
 import dev.hone.train.settings.TrainMode;
 
 /** Finds the conflicts in a plan. */
@@ -38,7 +39,7 @@ final class PlanChecks {
 
     /** @throws ConfigException with all conflicts */
     static void require(RunPlan plan) {
-        List<Problem> problems = problems(() -> requireReference(plan));
+        List<Problem> problems = problems(() -> requireReference(plan), () -> requireUpdateShare(plan.settings()));
         plan.online().ifPresent(online -> {
             PlanChecks checks = new PlanChecks(plan.settings(), online);
             RewardPlan rewards = online.rewards();
@@ -80,6 +81,16 @@ final class PlanChecks {
                         "weight_averaging", "none", "ema or bema with ref_model_from_average",
                         "The reference model follows this average.")
                 .done();
+    }
+
+    private static void requireUpdateShare(JobSettings settings) {
+        if (settings.run().savesWholeUpdate()) { return; }
+        String share = settings.run().updateShare();
+        Checks checks = new Checks();
+        ShareLimit.of(settings)
+                .forEach(limit -> checks.require(false, "update_share", share, "1 with " + limit.title()));
+        checks.require(!share.equals("auto") || settings.run().hasVerdict(), "update_share", share,
+                "a number if the verdict is off", "auto needs the measurements of the verdict.").done();
     }
 
     private void requireReward() {

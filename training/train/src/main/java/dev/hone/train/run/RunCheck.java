@@ -1,7 +1,6 @@
 package dev.hone.train.run;
 
 import dev.hone.config.io.Notice;
-import dev.hone.eval.GateException;
 import dev.hone.hub.Hub;
 import dev.hone.model.AdapterFolder;
 import dev.hone.model.adapter.Adapter;
@@ -89,15 +88,6 @@ final class RunCheck {
     static void require(RunSettings settings) {
         RewardSettings.chosen(Optional.empty(), settings.verdictJudge());
         if (!settings.verdictQuestions().isEmpty()) { GeneralQuestions.read(settings.verdictQuestions()); }
-    }
-
-    /** Throws if {@code require_verdict} does not accept the verdict. */
-    static void gate(RunSettings settings, RunVerdict verdict) {
-        if (settings.accepts(verdict.verdict().toString())) { return; }
-        throw new GateException("require_verdict is " + String.join(",", settings.requireVerdict())
-                + ", but the verdict is " + verdict.verdict() + ". " + verdict.headline()
-                + ". The model is saved; see "
-                + new RunFolder(settings.out()).report());
     }
 
     /** Measures the initial weights. A resumed run calls it before it loads its checkpoint. */

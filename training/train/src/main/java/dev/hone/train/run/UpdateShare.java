@@ -1,16 +1,13 @@
 package dev.hone.train.run;
 
 import module java.base;
-import dev.hone.config.Checks;
 import dev.hone.config.io.Notice;
 import dev.hone.model.backbone.Model;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.autograd.Parameter;
-import dev.hone.train.optim.LearningSettings;
 import dev.hone.train.optim.Optimizer;
-import dev.hone.train.settings.ForecastSettings.Sharding;
 import dev.hone.train.settings.JobSettings;
 
 /**
@@ -42,25 +39,6 @@ final class UpdateShare implements AutoCloseable {
      */
     record Score(double before, DoubleSupplier now) {}
 
-    /** Refuses runs in which one rank does not have all trained weights. */
-    static void require(JobSettings settings) {
-        String share = settings.run().updateShare();
-        if (isWhole(share)) { return; }
-        new Checks().require(settings.training().sharding() == Sharding.NONE, "update_share", share, "1 with sharding")
-                .require(settings.learning().weightAveraging() == LearningSettings.Averaging.NONE, "update_share",
-                        share,
-                        "1 with weight_averaging")
-                .require(settings.learning().lisaActivatedLayers() == 0, "update_share", share,
-                        "1 with lisa_activated_layers")
-                .require(!settings.adapter().trainMode().virtual(), "update_share", share, "1 with virtual tokens")
-                .require(!share.equals(AUTO) || settings.run().hasVerdict(), "update_share", share,
-                        "a number if the verdict is off",
-                        "auto needs the measurements of the verdict.")
-                .done();
-    }
-
-    private static boolean isWhole(String share) { return !share.equals(AUTO) && Double.parseDouble(share) == 1; }
-
     /** Copies the initial weights to host memory. Call it after the check has begun and before a checkpoint is restored. */
     UpdateShare(JobSettings settings, Model policy, Optimizer optimizer, RunCheck check, Consumer<String> notes) {
         this.setting = settings.run().updateShare();
@@ -68,7 +46,7 @@ final class UpdateShare implements AutoCloseable {
         this.check = check;
         this.notes = notes;
         if (setting.equals(AUTO)) { general = generalScore(); }
-        if (isWhole(setting) || (setting.equals(AUTO) && general.isEmpty())) { return; }
+        if (settings.run().savesWholeUpdate() || (setting.equals(AUTO) && general.isEmpty())) { return; }
         // One factor of a new LoRA adapter starts at zero, so scaling this factor alone scales the product exactly.
         boolean fromZero = settings.formerAdapter().isEmpty()
                 && !settings.adapter().initLoraWeights().startsWith("pissa");

@@ -135,6 +135,10 @@ public record RunSettings(
         AUTO, FACTS, EXAMPLES
     }
 
+    /** Whether {@code update_share} is 1. */
+    @Internal
+    public boolean savesWholeUpdate() { return !updateShare.equals("auto") && Double.parseDouble(updateShare) == 1; }
+
     /** Whether the run checks the trained model. */
     public boolean hasVerdict() { return verdict.orElse(samples > 0); }
 

@@ -1,12 +1,11 @@
 package dev.hone.train.verdict;
 
-import dev.hone.train.optim.LearningSettings;
 import dev.hone.train.report.KeyMetrics;
 import dev.hone.train.report.Numbers;
 import dev.hone.train.report.RunHistory;
 import dev.hone.train.report.RunVerdict;
-import dev.hone.train.settings.ForecastSettings;
 import dev.hone.train.settings.JobSettings;
+import dev.hone.train.settings.ShareLimit;
 import dev.hone.train.verdict.Measurement.Metric;
 import java.util.List;
 import java.util.Optional;
@@ -65,11 +64,7 @@ record Advice(Evidence run) {
 
     private String lessForgetting() {
         JobSettings settings = run.settings();
-        boolean scalable = settings.training().sharding() == ForecastSettings.Sharding.NONE
-                && !settings.adapter().trainMode().virtual()
-                && settings.learning().weightAveraging() == LearningSettings.Averaging.NONE
-                && settings.learning().lisaActivatedLayers() == 0;
-        if (!scalable || !settings.run().updateShare().equals("1")) {
+        if (!ShareLimit.of(settings).isEmpty() || !settings.run().savesWholeUpdate()) {
             return "Train again from the start with --learning_rate " + Numbers.scientific(rate() / 2) + ".";
         }
         return "Save a smaller part of the update, without more training:"

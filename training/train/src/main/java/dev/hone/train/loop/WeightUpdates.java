@@ -1,4 +1,4 @@
-package dev.hone.train.data;
+package dev.hone.train.loop;
 
 import module java.base;
 import dev.hone.tensor.Gpu;
@@ -6,6 +6,7 @@ import dev.hone.text.encode.Column;
 import dev.hone.text.encode.Example;
 import dev.hone.train.checkpoint.StateDict;
 import dev.hone.train.checkpoint.Stateful;
+import dev.hone.train.data.Batch;
 import dev.hone.train.optim.NoUpdateException;
 
 /** Finds out whether any step of a run has learned something, and why not. Weight decay alone does not count. */

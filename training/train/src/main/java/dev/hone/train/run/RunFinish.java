@@ -1,0 +1,107 @@
+package dev.hone.train.run;
+
+import module java.base;
+import dev.hone.train.checkpoint.CheckpointException;
+import dev.hone.train.checkpoint.DiskSpace;
+import dev.hone.train.checkpoint.RunFolder;
+import dev.hone.train.loop.Recipe;
+import dev.hone.train.loop.RunLoop;
+import dev.hone.train.loop.Training;
+import dev.hone.train.report.BeforeAfter;
+import dev.hone.train.report.KeyMetrics;
+import dev.hone.train.report.Phases;
+import dev.hone.train.report.RunHistory;
+import dev.hone.train.report.RunReport;
+import dev.hone.train.report.RunVerdict;
+import dev.hone.train.settings.JobSettings;
+
+/** The last phase of a run: it saves the model, gets the verdict and writes the report. */
+record RunFinish(PreparedRun run, TrainedRun trained, RunHost host) {
+    RunSummary finish() {
+        RunFolder folder = host.folder();
+        if (!host.isFirst()) {
+            return new RunSummary(trained.end(), trained.done(), "", model(), folder.report(), Map.of(), List.of());
+        }
+        if (trained.saves()) { run.share().apply(); }
+        Training.FinalMetrics measured = trained.end() == RunLoop.End.INTERRUPTED
+                ? Training.FinalMetrics.NONE
+                : run.training().finalMetrics().get();
+        if (!trained.phases().isEmpty()) { host.listener().message("time: " + Phases.line(trained.phases())); }
+        measured.lines().forEach(host.notices());
+        measured.warnings().forEach(warning -> host.warn("result", warning));
+        if (trained.saves()) { save(); }
+        run.manifest().ended(Instant.now()).write(folder.manifest());
+
+        RunHistory history = RunHistory.read(folder.metrics());
+        RunVerdict verdict = trained.saves()
+                ? run.check().end(history, trained.time(), host.context().stop())
+                : RunVerdict.unchecked("the run was stopped before it saved a model");
+        return report(history, measured, verdict);
+    }
+
+    private Path model() { return host.folder().root().resolve("model"); }
+
+    private void save() {
+        JobSettings settings = run.settings();
+        RunFolder folder = host.folder();
+        String lost = trained.unsaved().map(reason -> reason.getMessage() + " ").orElse("");
+        try {
+            SavedModel.of(settings, run.files(), run.optimizer()).write(run.policy(), folder);
+            if (run.optimizer().averages()) {
+                SavedModel.averaged(settings, run.files(), run.optimizer(), trained.kept())
+                        .writeAs(RunFolder.AVERAGED, run.policy(), folder);
+                host.listener().message("averaged weights: " + folder.root().resolve(RunFolder.AVERAGED));
+            }
+        } catch (RuntimeException e) {
+            DiskSpace disk = new DiskSpace(folder.root(), host.context().stop(), host.notices());
+            if (!lost.isEmpty() && disk.await(SavedModel.bytes(settings, run.policy()))) {
+                save();
+                return;
+            }
+            throw new CheckpointException("The model was not saved: " + e.getMessage() + " " + (lost.isEmpty()
+                    ? "Nothing is lost: remove the cause, then run the same command with --resume to save the model"
+                            + " from the last checkpoint."
+                    : lost), e);
+        }
+        if (!lost.isEmpty()) {
+            throw new CheckpointException(
+                    lost + "The model after step " + trained.kept() + " is saved in " + model() + ".",
+                    trained.unsaved().get());
+        }
+    }
+
+    private RunSummary report(RunHistory history, Training.FinalMetrics measured, RunVerdict verdict) {
+        JobSettings settings = run.settings();
+        RunFolder folder = host.folder();
+        Recipe<?> recipe = run.opened().recipe();
+        Map<String, Double> results = history.results(trained.kept());
+        results.putAll(measured.numbers());
+        List<String> warnings = new ArrayList<>(recipe.reading().warnings());
+        warnings.addAll(trained.warnings());
+        warnings.addAll(measured.warnings());
+        String changed = verdict.headline();
+        if (verdict.verdict() == RunVerdict.Outcome.UNCHECKED) { // the curves still show whether the model has learned
+            changed = KeyMetrics.sentence(history, host.noise(), trained.kept(), trained.time());
+            host.listener().message(changed);
+            Optional<String> stagnation = KeyMetrics
+                    .stagnation(history, host.noise(), trained.kept(), settings.learning().learningRate())
+                    .filter(_ -> trained.end().isComplete() && verdict.findings().isEmpty());
+            stagnation.ifPresent(warnings::add);
+            stagnation.ifPresent(warning -> host.warn("no_progress", warning));
+        }
+        List<BeforeAfter> samples = verdict.answers().stream()
+                .map(each -> new BeforeAfter(each.prompt(), each.before(), each.after())).toList();
+        RunReport report = new RunReport(history, run.manifest(), warnings, samples, folder.rollouts(),
+                trained.phases(),
+                results);
+        String subtitle = settings.model().model() + " on " + String.join(", ", settings.data().data());
+        boolean checked = trained.saves() && settings.run().hasVerdict();
+        if (trained.saves()) { verdict.write(folder.root()); }
+        if (checked) { verdict.lines().forEach(host.notices()); }
+        (checked ? report.page(recipe.title(), subtitle, verdict) : report.page(recipe.title(), changed, subtitle))
+                .write(folder.report());
+        host.listener().ended(results);
+        return new RunSummary(trained.end(), trained.done(), changed, model(), folder.report(), results, samples,
+                verdict);
+    }
+}

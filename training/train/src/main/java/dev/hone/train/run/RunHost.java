@@ -1,0 +1,43 @@
+package dev.hone.train.run;
+
+import module java.base;
+import dev.hone.config.io.Notice;
+import dev.hone.config.io.Notices;
+import dev.hone.eval.TrainingQuestions;
+import dev.hone.tensor.collective.Collective;
+import dev.hone.train.checkpoint.RunFolder;
+import dev.hone.train.report.ProgressLine;
+import dev.hone.train.report.RunListeners;
+import dev.hone.train.report.StepNoise;
+import dev.hone.train.report.Trackers;
+import dev.hone.train.settings.JobSettings;
+
+/**
+ * What all phases of a run share: its ranks, its folder and the receivers of its messages.
+ *
+ * @param listener passes messages and metrics to the progress line, the files, the trackers and the program
+ */
+record RunHost(TrainingJob.RunContext context, RunFolder folder, RunListeners listener, ProgressLine progress,
+        StepNoise noise) {
+    /** @throws dev.hone.train.checkpoint.CheckpointException if the output folder is not writable */
+    static RunHost of(JobSettings settings, TrainingJob.RunContext given) {
+        ProgressLine progress = ProgressLine.standard(given.out());
+        StepNoise noise = new StepNoise(settings.training().rowsPerStep());
+        RunListeners listener = new RunListeners(given.ranks().isFirst()
+                ? Stream.concat(Stream.of(progress, noise), given.listeners().stream()).toList()
+                : List.of());
+        TrainingJob.RunContext context = TrainingQuestions.find(settings, listener.notices()).map(given::with)
+                .orElse(given);
+        if (given.ranks().isFirst()) { Trackers.open(settings.run(), listener.notices()).forEach(listener::add); }
+        return new RunHost(context, RunFolder.open(settings.run().out()), listener, progress, noise);
+    }
+
+    Collective ranks() { return context.ranks(); }
+
+    /** Whether this rank writes the files and messages. */
+    boolean isFirst() { return context.ranks().isFirst(); }
+
+    Notices notices() { return listener.notices(); }
+
+    void warn(String code, String text) { listener.notice(Notice.warning(code, text)); }
+}

@@ -1,0 +1,178 @@
+package dev.hone.train.run;
+
+import module java.base;
+import dev.hone.model.adapter.Adapter;
+import dev.hone.model.adapter.LoraSpec;
+import dev.hone.model.backbone.Model;
+import dev.hone.model.hub.GpuWeights;
+import dev.hone.tensor.DType;
+import dev.hone.tensor.Device;
+import dev.hone.tensor.Machine;
+import dev.hone.tensor.autograd.Parameter;
+import dev.hone.train.checkpoint.CheckpointState;
+import dev.hone.train.checkpoint.RunFolder;
+import dev.hone.train.data.BatchSource;
+import dev.hone.train.loop.Checkpointing;
+import dev.hone.train.loop.DryRun;
+import dev.hone.train.loop.Recipe;
+import dev.hone.train.loop.Resources;
+import dev.hone.train.loop.Trainer;
+import dev.hone.train.loop.Training;
+import dev.hone.train.offline.ModelOpening;
+import dev.hone.train.optim.GradientSum;
+import dev.hone.train.optim.LisaLayers;
+import dev.hone.train.optim.MappedMemory;
+import dev.hone.train.optim.Optimizer;
+import dev.hone.train.optim.OptimizerMemory;
+import dev.hone.train.optim.ParameterPlan;
+import dev.hone.train.optim.Shards;
+import dev.hone.train.optim.StepInBackward;
+import dev.hone.train.plan.OnlinePlan;
+import dev.hone.train.report.RunListeners;
+import dev.hone.train.report.RunManifest;
+import dev.hone.train.report.RunVerdict;
+import dev.hone.train.settings.CriticSettings;
+import dev.hone.train.settings.ForecastSettings.Sharding;
+import dev.hone.train.settings.JobSettings;
+import dev.hone.train.settings.RolloutSettings;
+import dev.hone.train.settings.TrainingSettings;
+import dev.hone.train.task.Task;
+
+/** Builds the optimizer, the recipe's components, the checkpoints and the trainer for an open policy. */
+final class RunPreparation<M extends Model> {
+    private final OpenedRun<M> opened;
+    private final JobSettings settings;
+    private final M policy;
+    private final RunHost host;
+    private final Resources resources;
+
+    /** @param resources gets all that must be closed after the run */
+    RunPreparation(OpenedRun<M> opened, RunHost host, Resources resources) {
+        this.opened = opened;
+        this.settings = opened.settings();
+        this.policy = opened.policy();
+        this.host = host;
+        this.resources = resources;
+    }
+
+    /** @param task empty if the verdict must describe the recipe's rows itself */
+    PreparedRun prepare(RunDate date, Optional<Task> task) {
+        Recipe<M> recipe = opened.recipe();
+        TrainingSettings options = settings.training();
+        options.residualDropout().ifPresent(policy.backbone()::residualDropout);
+        ParameterPlan parameters = ParameterPlan.of(policy, settings.learning(),
+                settings.find(CriticSettings.class).map(CriticSettings::criticLearningRate).orElse(0.0));
+        Optional<LisaLayers> draws = parameters.draws(options.seed());
+        draws.ifPresent(each -> each.select(0));
+        Shards shards = opened.models().deal(policy);
+        GradientSum gradients = new GradientSum(shards, policy.parameters(),
+                options.sharding().compareTo(Sharding.ZERO2) >= 0);
+        double length = host.ranks().size() > 1 ? RankStart.length(policy.parameters()) : 0;
+        opened.models().spread(shards, policy);
+        RunManifest manifest = manifest();
+        ModelFiles files = new ModelFiles(settings, recipe.reading(), policy);
+        Adapter.of(policy).filter(adapter -> adapter.spec() instanceof LoraSpec).map(Adapter::coverage)
+                .ifPresent(host.notices());
+        RunStart.warnings(settings, policy).forEach(warning -> host.warn("model", warning));
+
+        Optimizer optimizer = resources
+                .add(settings.learning().optimizer(parameters.trainees(optimizerMemory(), shards)));
+        Optional<StepInBackward> inBackward = Optional.of(optimizer).filter(_ -> options.optimFusedBackward())
+                .map(StepInBackward::new);
+        JobRun.Learner learner = new JobRun.Learner(policy, optimizer, shards, parameters.frozenLayers(), length,
+                inBackward.<Consumer<List<Parameter>>>map(steps -> steps).orElse(gradients),
+                options.dropout(recipe.dropout()));
+        JobRun run = resources.add(new JobRun(settings, host.ranks(), host.listener(), opened.models(), learner,
+                opened.resumption(), () -> claimFolder(manifest)));
+        Training training = recipe.prepare(run, policy);
+        long total = run.identity().totalSteps();
+
+        RunCheck check = new RunCheck(settings, policy, host.notices());
+        if (host.isFirst() && settings.run().hasVerdict()) {
+            check.begin(training.subject(), recipe.reading(), total);
+            host.listener().add(check.monitor(total,
+                    () -> SavedModel.of(settings, files, optimizer).writeAs(RunFolder.HEALTHY, policy, host.folder())));
+        }
+        UpdateShare share = resources.add(new UpdateShare(settings, policy, optimizer, check, host.notices()));
+
+        CheckpointLayout layout = resources.add(new CheckpointLayout(policy));
+        opened.store().layout(layout);
+        Checkpointing checkpointing = resources.add(new Checkpointing(policy, optimizer, opened.store(),
+                companions(layout, files, run, date), Map.of("pass", training, "source", training.batches()),
+                done -> draws.ifPresent(each -> each.after(done, optimizer))));
+        Optional<CheckpointState> resumed = restore(checkpointing, optimizer);
+        double bytes = shards.split() ? host.ranks().sum(checkpointing.bytes())[0] : checkpointing.bytes();
+        if (host.isFirst()) { openFiles(resumed, (long) bytes + layout.bytes(), total - opened.resumption().step()); }
+
+        Trainer trainer = new Trainer(policy.parameters(), training.step(), training.callbacks(), optimizer,
+                new Trainer.Plan(settings.learning().schedule(total), settings.learning().learningRate(),
+                        options.maxGradNorm(), options.seed(), options.maxSkippedSteps(), gradients),
+                inBackward, draws, run.routerLoss());
+        tryLongest(training.batches(), total, trainer, gradients);
+        return new PreparedRun(opened, manifest, files, optimizer, shards, training, trainer, checkpointing, resumed,
+                total, check, share);
+    }
+
+    private RunManifest manifest() {
+        TrainingJob.RunContext context = host.context();
+        Map<String, String> origins = context.origins().isEmpty() ? settings.origins() : context.origins();
+        return new RunManifest(context.command(), settings.training().seed(), Instant.now(), Optional.empty(),
+                settings.toMap(), origins, RunStart.versions(), opened.recipe().reading().schema(),
+                RunStart.digests(settings.data()), Machine.here());
+    }
+
+    private OptimizerMemory optimizerMemory() {
+        if (!settings.learning().optimOffload()) { return OptimizerMemory.RESIDENT; }
+        return settings.model().place().isCpu()
+                ? MappedMemory.ofState(JobRun.rankFile(host.folder().optimizerState(), host.ranks()))
+                : OptimizerMemory.HOST;
+    }
+
+    /** Changes the folder for the first time: the data and all models have been read, and the run fits the memory. */
+    private void claimFolder(RunManifest manifest) {
+        if (!host.isFirst()) { return; }
+        RunFolder folder = host.folder();
+        if (settings.run().overwrite()) { folder.clear(); }
+        manifest.write(folder.manifest());
+        if (Files.exists(folder.verdict())) {
+            RunVerdict.unchecked("the resumed run has not ended").write(folder.root());
+        }
+    }
+
+    private Map<String, byte[]> companions(CheckpointLayout layout, ModelFiles files, JobRun run, RunDate date) {
+        if (!host.isFirst()) { return Map.of(); }
+        Map<String, byte[]> companions = layout.companions(files, host.folder());
+        companions.put(RunIdentity.FILE, run.identity().at(date).json());
+        return companions;
+    }
+
+    private Optional<CheckpointState> restore(Checkpointing checkpointing, Optimizer optimizer) {
+        Optional<CheckpointState> resumed = opened.resumption().restore(checkpointing);
+        if (resumed.isEmpty() && policy.adapter().isPresent()) {
+            ModelOpening.of(settings).masters(policy, optimizer);
+        } else if (resumed.isEmpty()
+                && !GpuWeights.areExact(settings.model().model(), policy.dtype(), policy.backbone().device())) {
+            checkpointing.masters(() -> opened.models().passing(() -> opened.recipe().open(DType.FLOAT32, Device.CPU)));
+        }
+        host.listener().message(resumed.map(state -> "resuming after step " + state.step()).orElse(
+                settings.run().resume() ? "no checkpoint in " + host.folder().root() + ": starting anew" : "starting"));
+        return resumed;
+    }
+
+    /** Checks that the disk has room for the run, and opens its files of metrics and completions. */
+    private void openFiles(Optional<CheckpointState> resumed, long checkpointBytes, long steps) {
+        RunStart.requireRoom(settings, host.folder(), checkpointBytes, SavedModel.bytes(settings, policy), steps);
+        boolean completions = opened.plan().online().map(OnlinePlan::rollouts).filter(RolloutSettings::logCompletions)
+                .isPresent();
+        host.listener().add(RunListeners.files(host.folder(), resumed, settings.run(), completions, host.notices()));
+    }
+
+    /** Tests the longest micro-batch before the first step, if the batches are known in advance. */
+    private void tryLongest(BatchSource batches, long total, Trainer trainer, GradientSum gradients) {
+        boolean whole = settings.training().optimFusedBackward() || settings.leastRows() > 1;
+        DryRun.of(batches, opened.resumption().step(), total, whole, gradients).ifPresent(dryRun -> {
+            host.listener().message("dry run of the longest micro-batch, " + dryRun.tokens() + " tokens");
+            dryRun.run(trainer);
+        });
+    }
+}

@@ -1,0 +1,63 @@
+package dev.hone.train.run;
+
+import module java.base;
+import dev.hone.model.backbone.Decoder;
+import dev.hone.train.checkpoint.CheckpointException;
+import dev.hone.train.checkpoint.CheckpointState;
+import dev.hone.train.loop.Evaluations;
+import dev.hone.train.loop.Evaluator;
+import dev.hone.train.loop.ModelEvaluation;
+import dev.hone.train.loop.Resources;
+import dev.hone.train.loop.RunLoop;
+import dev.hone.train.settings.ForecastSettings.Sharding;
+import dev.hone.train.settings.RunSettings;
+
+/**
+ * The fourth phase of a run: the steps are done, and the final weights are in memory.
+ *
+ * @param kept step of the final weights
+ * @param unsaved why the last checkpoint is missing
+ */
+record TrainedRun(RunLoop.End end, long done, long kept, Duration time, List<String> warnings,
+        Map<String, Double> phases, Optional<CheckpointException> unsaved) {
+    /** Trains until the last step or until the run is stopped. */
+    static TrainedRun of(PreparedRun run, RunHost host, Resources resources) {
+        RunSettings settings = run.settings().run();
+        host.listener().started(run.manifest(), run.total());
+        RunLoop loop = new RunLoop(run.trainer(), run.training().batches(),
+                new RunLoop.Watch(evaluation(run, host), run.checkpointing(), host.listener(), host.context()::stops),
+                settings);
+        run.resumed().ifPresent(loop::resume);
+        RunLoop.End end = loop.run(run.total());
+        host.progress().close(); // print later messages on separate lines
+        Duration time = loop.time();
+
+        long done = run.trainer().stepsDone();
+        boolean best = host.isFirst() && end.isComplete() && settings.loadBestModelAtEnd() && loop.keepsBest();
+        if (run.settings().training().sharding() != Sharding.NONE) { best = host.ranks().sum(best ? 1 : 0)[0] > 0; }
+        long kept = best ? run.checkpointing().best().map(CheckpointState::step).orElse(done) : done;
+        run.optimizer().finished(true);
+        resources.add(run.shards()::meet); // the first rank reads the parts of the other ranks until it has finished
+
+        List<String> warnings = new ArrayList<>(loop.warnings());
+        if (end == RunLoop.End.INTERRUPTED) {
+            warnings.addFirst("Stopped after step " + done + " of " + run.total() + ": continue with --resume.");
+        }
+        return new TrainedRun(end, done, kept, time, warnings, loop.phases(), loop.unsaved());
+    }
+
+    private static Optional<ModelEvaluation> evaluation(PreparedRun run, RunHost host) {
+        List<ModelEvaluation> opened = new ArrayList<>();
+        for (Evaluator evaluator : host.isFirst() ? host.context().evaluators() : List.<Evaluator>of()) {
+            if (!(run.policy().parts().getFirst().model().backbone() instanceof Decoder decoder)
+                    || run.policy().vocabularyHeads() == 0) {
+                throw new IllegalArgumentException("an evaluator for a model that generates no text: expected none");
+            }
+            opened.add(evaluator.open(decoder, run.opened().recipe().reading()));
+        }
+        return Evaluations.of(run.training().evaluation(), opened, run.settings().run(), host.ranks());
+    }
+
+    /** Whether to save the model: always after a complete run, and after an interrupted one only if it has no checkpoint. */
+    boolean saves() { return end != RunLoop.End.INTERRUPTED || unsaved.isPresent(); }
+}
