@@ -9,15 +9,16 @@ import dev.hone.text.data.file.DataFolder;
 import dev.hone.train.settings.DataSettings;
 
 /**
- * Training samples and held-out samples. The held-out samples are the files of {@code eval_data} or the last
- * {@code eval_split} of the data.
+ * Training samples and held-out samples. The held-out samples are the files of {@code eval_data}, or the part of the
+ * data that the current {@link SplitRule} chooses for {@code eval_split}.
  *
  * @param training samples to train on
  * @param evaluation held-out samples; empty if there is no evaluation
  */
 record DataSplit(Dataset training, Optional<Dataset> evaluation) {
-    /** Holds out the last samples. */
+    /** Splits texts with classes, or the rows of a stream. Stored runs held out the last ones. */
     static DataSplit byRow(DataSettings settings, Function<List<String>, Dataset> reader) {
+        if (SplitRule.current() == SplitRule.DRAW) { return byRule(settings, reader); }
         Dataset whole = reader.apply(DataFolder.forTraining(settings.inputs()));
         return of(whole, lastOut(whole.size(), held(settings, whole.size())), settings, reader);
     }
@@ -28,14 +29,13 @@ record DataSplit(Dataset training, Optional<Dataset> evaluation) {
         return of(whole, heldOut(whole.samples(), settings), settings, reader);
     }
 
-    /** Marks the samples to hold out by the current {@link SplitRule}; the last ones if all have the same prompt. */
+    /** Marks the samples to hold out. If all have the same prompt, each sample is its own group. */
     static boolean[] heldOut(List<Sample> samples, DataSettings settings) {
         int held = held(settings, samples.size());
         if (held == 0 || SplitRule.current() == SplitRule.ROW) { return lastOut(samples.size(), held); }
-        int[] groups = PromptGroups.of(samples);
-        return Arrays.stream(groups).allMatch(group -> group == 0)
-                ? lastOut(samples.size(), held)
-                : groupsOut(groups, held, settings);
+        int[] groups = groups(samples);
+        boolean one = Arrays.stream(groups).allMatch(group -> group == 0);
+        return groupsOut(samples, one ? IntStream.range(0, groups.length).toArray() : groups, held, settings);
     }
 
     private static boolean[] lastOut(int rows, int held) {
@@ -44,27 +44,31 @@ record DataSplit(Dataset training, Optional<Dataset> evaluation) {
         return out;
     }
 
-    /**
-     * Holds out the last samples, but never separates samples with the same prompt or from the same row of a file: a
-     * different completion of a training prompt is not new data. If the last prompt has more samples than needed, an
-     * earlier prompt is held out instead.
-     */
+    /** Splits labelled rows. It never separates the rows of one prompt, because another answer to it is not new data. */
     static DataSplit byPrompt(DataSettings settings, ReadOptions options) {
         Dataset whole = Dataset.read(DataFolder.forTraining(settings.inputs()), options);
         int held = held(settings, whole.size());
-        return of(whole,
-                held == 0 ? new boolean[whole.size()] : groupsOut(PromptGroups.of(whole.samples()), held, settings),
-                settings,
-                files -> Dataset.read(files, options));
+        boolean[] out = held == 0
+                ? new boolean[whole.size()]
+                : groupsOut(whole.samples(), groups(whole.samples()), held, settings);
+        return of(whole, out, settings, files -> Dataset.read(files, options));
     }
 
-    private static boolean[] groupsOut(int[] groups, int held, DataSettings settings) {
+    private static int[] groups(List<Sample> samples) {
+        return SplitRule.current() == SplitRule.DRAW ? PromptGroups.of(samples) : PromptGroups.ofIdentical(samples);
+    }
+
+    /** Takes whole groups in the order of the rule, and passes over those that are too large. */
+    private static boolean[] groupsOut(List<Sample> samples, int[] groups, int held, DataSettings settings) {
         int[] sizes = new int[groups.length];
         Arrays.stream(groups).forEach(group -> sizes[group]++);
+        int[] order = SplitRule.current() == SplitRule.DRAW
+                ? SplitDraw.order(samples, groups)
+                : IntStream.range(0, sizes.length).map(i -> sizes.length - 1 - i).filter(i -> sizes[i] > 0).toArray();
         boolean[] chosen = new boolean[sizes.length];
         int taken = 0;
-        for (int group = sizes.length - 1; group >= 0; group--) {
-            chosen[group] = sizes[group] > 0 && taken + sizes[group] <= held;
+        for (int group : order) {
+            chosen[group] = taken + sizes[group] <= held;
             taken += chosen[group] ? sizes[group] : 0;
         }
         if (taken == 0) {

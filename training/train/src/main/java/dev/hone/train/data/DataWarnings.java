@@ -91,16 +91,15 @@ final class DataWarnings {
     /** Warns about held-out rows with a prompt of the training rows. */
     static Optional<String> seen(List<Sample> training, List<Sample> held) {
         if (held.isEmpty()) { return Optional.empty(); }
-        Set<Passage> unseen = new HashSet<>();
-        held.forEach(sample -> PromptGroups.key(sample).ifPresent(unseen::add));
-        training.forEach(sample -> PromptGroups.key(sample).ifPresent(unseen::remove));
-        long both = held.stream()
-                .filter(sample -> PromptGroups.key(sample).filter(key -> !unseen.contains(key)).isPresent()).count();
+        List<UUID> prompts = held.stream().flatMap(sample -> PromptGroups.key(sample).stream())
+                .map(PromptGroups::digest).toList();
+        Set<UUID> unseen = PromptGroups.unseen(prompts, training);
+        long both = prompts.stream().filter(prompt -> !unseen.contains(prompt)).count();
         return both == 0
                 ? Optional.empty()
                 : Optional.of(String.format(Locale.ROOT,
                         "%,d of %,d held-out rows have a prompt that is also in the training rows, so the evaluation"
-                                + " is too optimistic: give rows with other prompts as eval_data",
+                                + " is too optimistic, and the verdict leaves them out: give rows with other prompts as eval_data",
                         both, held.size()));
     }
 }

@@ -56,7 +56,9 @@ public record NamedClasses(ClassColumns columns, List<String> names) {
     DataSplit split(DataSettings data, ReadOptions options, Tokenizer tokenizer, int window) {
         return DataSplit.byRow(data, files -> {
             Dataset read = columns.read(files, options);
-            Dataset rows = data.evalSplit() > 0 ? read.part(interleaved(read.samples())) : read;
+            Dataset rows = data.evalSplit() > 0 && SplitRule.current() != SplitRule.DRAW
+                    ? read.part(interleaved(read.samples()))
+                    : read;
             return new Dataset(RowList.map(rows.samples(), sample -> numbered(sample, tokenizer, window)),
                     rows.schema(), rows.skipped());
         });
@@ -76,7 +78,7 @@ public record NamedClasses(ClassColumns columns, List<String> names) {
         return index;
     }
 
-    /** An order that spreads each class evenly, because files are often sorted by class. Equal texts are neighbours. */
+    /** The order of stored runs, which held out the last rows. It spreads each class evenly. */
     private int[] interleaved(List<Sample> samples) {
         Map<Integer, List<Integer>> classes = IntStream.range(0, samples.size()).boxed()
                 .collect(Collectors.groupingBy(row -> index(samples.get(row))));

@@ -1,37 +1,48 @@
 package dev.hone.train.data;
 
 import module java.base;
+import dev.hone.text.Message;
+import dev.hone.text.Role;
+import dev.hone.text.data.DialogueFormat;
 import dev.hone.text.data.Passage;
 import dev.hone.text.data.Sample;
-import dev.hone.text.data.file.Origin;
 
-/** Groups samples that have the same prompt or come from the same row of a file. */
-final class PromptGroups {
+/** Groups samples that must not be on both sides of a split: copies of a prompt, and parts of one dialogue or row. */
+public final class PromptGroups {
+    /** An opening that more dialogues share is a greeting, if they are also a twentieth of all. */
+    private static final int COMMON = 20;
+    private static final Pattern BLANKS = Pattern.compile("(?U)\\s+");
+    private static final String FINAL_MARKS = ".?!。 ";
+
     private final int[] first;
-
-    /** Stands for a prompt, because the texts of a data set can be larger than the memory. */
-    private record Digest(UUID text, int structure) {
-        static Digest of(Passage prompt) {
-            return new Digest(UUID.nameUUIDFromBytes(prompt.text().getBytes(StandardCharsets.UTF_8)),
-                    prompt.hashCode());
-        }
-    }
 
     private PromptGroups(int samples) { first = IntStream.range(0, samples).toArray(); }
 
     /** [samples] for each sample, the index of the first sample in its group. */
     static int[] of(List<Sample> samples) {
+        Map<UUID, Integer> counts = new HashMap<>();
+        List<List<UUID>> prompts = new ArrayList<>();
+        for (Sample sample : samples) {
+            prompts.add(readPrompts(sample));
+            prompts.getLast().forEach(prompt -> counts.merge(prompt, 1, Integer::sum));
+        }
+        int common = Math.max(COMMON, samples.size() / COMMON);
+        return of(samples, i -> prompts.get(i).stream().filter(prompt -> counts.getOrDefault(prompt, 0) <= common)
+                .findFirst().or(() -> prompts.get(i).reversed().stream().findFirst()));
+    }
+
+    /** As {@link #of(List)}, but joins only identical prompts. Stored runs were split in this way. */
+    static int[] ofIdentical(List<Sample> samples) {
+        return of(samples, i -> key(samples.get(i)).map(prompt -> List.of(digest(prompt.text()), prompt.hashCode())));
+    }
+
+    private static int[] of(List<Sample> samples, IntFunction<Optional<?>> keys) {
         PromptGroups groups = new PromptGroups(samples.size());
         Map<Object, Integer> seen = new HashMap<>();
         for (int i = 0; i < samples.size(); i++) {
-            Sample sample = samples.get(i);
-            Origin row = sample.origin();
-            groups.join(i, seen.getOrDefault(row, i));
-            seen.putIfAbsent(row, i);
-            Optional<Digest> key = key(sample).map(Digest::of);
-            if (key.isPresent()) {
-                groups.join(i, seen.getOrDefault(key.get(), i));
-                seen.putIfAbsent(key.get(), i);
+            for (Object key : Stream.concat(Stream.of(samples.get(i).origin()), keys.apply(i).stream()).toList()) {
+                groups.join(i, seen.getOrDefault(key, i));
+                seen.putIfAbsent(key, i);
             }
         }
         return IntStream.range(0, samples.size()).map(groups::root).toArray();
@@ -41,10 +52,69 @@ final class PromptGroups {
      * The text by which samples are grouped: the prompt, or the only answer if there is no prompt. Empty if there is no
      * prompt and not exactly one answer.
      */
-    static Optional<Passage> key(Sample sample) {
+    public static Optional<Passage> key(Sample sample) {
         return !sample.prompt().isBlank()
                 ? Optional.of(sample.prompt())
                 : sample.answers().size() == 1 ? Optional.of(sample.answers().getFirst()) : Optional.empty();
+    }
+
+    /** The digests of a sample's {@link #key} and, in a dialogue, of the prompts of its earlier replies; shortest first. */
+    private static List<UUID> readPrompts(Sample sample) {
+        Optional<Passage> key = key(sample);
+        if (key.isEmpty()) { return List.of(); }
+        List<Message> turns = key.get().messages().isEmpty()
+                ? DialogueFormat.HH.split(key.get().text()).orElse(List.of())
+                : key.get().messages();
+        List<UUID> prompts = new ArrayList<>();
+        UUID prefix = digest("");
+        for (Message turn : turns) {
+            if (turn.role() == Role.ASSISTANT && !turn.content().isBlank() || turn.hasToolCalls()) {
+                prompts.add(prefix);
+            }
+            prefix = extended(prefix, turn);
+        }
+        prompts.add(turns.isEmpty() ? digest(key.get()) : prefix);
+        return prompts;
+    }
+
+    /** Those of some prompts that no sample has, neither as its key nor before an earlier reply. */
+    public static Set<UUID> unseen(Collection<UUID> prompts, List<Sample> samples) {
+        Set<UUID> unseen = new HashSet<>(prompts);
+        for (int i = 0; i < samples.size() && !unseen.isEmpty(); i++) {
+            readPrompts(samples.get(i)).forEach(unseen::remove);
+        }
+        return unseen;
+    }
+
+    /** Equal for prompts that differ only in letter case, blanks, the form of characters or a final mark. */
+    public static UUID digest(Passage prompt) {
+        List<Message> turns = prompt.messages().isEmpty()
+                ? DialogueFormat.HH.split(prompt.text()).orElse(List.of(Message.user(prompt.text())))
+                : prompt.messages();
+        UUID prefix = digest("");
+        for (Message turn : turns) { prefix = extended(prefix, turn); }
+        return prefix;
+    }
+
+    private static UUID extended(UUID prefix, Message turn) {
+        if (turn.content().isBlank() && !turn.hasToolCalls()) { return prefix; }
+        StringBuilder text = new StringBuilder(prefix + normalised(turn.content()));
+        turn.toolCalls().forEach(call -> text.append(call.name()).append(call.arguments()));
+        return digest(text.toString());
+    }
+
+    /** Stands for a text, because the texts of a data set can be larger than the memory. */
+    private static UUID digest(String text) {
+        return UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    static String normalised(Passage passage) { return normalised(passage.text()); }
+
+    private static String normalised(String text) {
+        String plain = BLANKS.matcher(Normalizer.normalize(text, Normalizer.Form.NFKC)).replaceAll(" ").strip();
+        int end = plain.length();
+        while (end > 1 && FINAL_MARKS.indexOf(plain.charAt(end - 1)) >= 0) { end--; }
+        return plain.substring(0, end).toLowerCase(Locale.ROOT);
     }
 
     private int root(int sample) {
