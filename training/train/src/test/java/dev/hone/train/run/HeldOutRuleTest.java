@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
 import dev.hone.testkit.Golden;
+import dev.hone.text.TokenRules;
 import dev.hone.train.checkpoint.CheckpointFolder;
 import dev.hone.train.data.PromptRow;
 import dev.hone.train.data.PromptText;
@@ -53,9 +54,11 @@ class HeldOutRuleTest {
         Path stored = Files.createDirectories(new CheckpointFolder(folder, _ -> {}).path(1)).resolve(RunIdentity.FILE);
         Files.write(stored, identity.at(fresh).json());
         assertThat(heldOut(settings)).isEqualTo("cc");
+        assertThat(RunDate.of(settings.run()).during(TokenRules::current)).isEqualTo(TokenRules.LATEST);
         Files.write(stored, identity.json()); // names no rule
         assertThat(heldOut(settings)).isEqualTo("bc");
         Files.write(stored, identity.at(RunDate.of(settings.run())).json());
         assertThat(heldOut(settings)).isEqualTo("bc");
+        assertThat(RunDate.of(settings.run()).during(TokenRules::current)).isEqualTo(TokenRules.FIRST);
     }
 }
