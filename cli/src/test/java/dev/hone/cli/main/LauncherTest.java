@@ -19,6 +19,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class LauncherTest {
     private static final List<String> TOOLS = List.of("sh", "sed", "head", "readlink", "dirname", "cat", "find", "grep",
             "tail", "tee", "mkdir", "rm", "env", "uname", "du", "awk", "sleep", "mv", "wc", "sha1sum", "curl");
+    private static final String BUILD = "packaging/launcher/build.sh";
+    private static final String CUDA_LIBRARIES = "core/tensor/src/main/resources/dev/hone/tensor/cuda-libraries.txt";
     private static final String FAKE_JAVA = """
             #!/bin/sh
             if [ "$1" = -version ]; then echo 'openjdk version "26.0.1" 2026-03-17' >&2; exit 0; fi
@@ -50,7 +52,11 @@ class LauncherTest {
                     .filter(Files::isExecutable).findFirst().orElseThrow();
             Files.createSymbolicLink(tools.resolve(tool), there);
         }
-        Files.copy(Clone.path("hone"), root.resolve("hone"));
+        for (String name : List.of("hone", BUILD, CUDA_LIBRARIES)) {
+            Files.createDirectories(root.resolve(name).getParent());
+            Files.copy(Clone.path(name), root.resolve(name));
+            Files.setLastModifiedTime(root.resolve(name), FileTime.from(Instant.now().minusSeconds(100)));
+        }
         executable(root.resolve("hone"));
         Files.writeString(root.resolve("pom.xml"), "<project/>");
         source("core/config");
@@ -200,6 +206,8 @@ class LauncherTest {
     @Test
     void anArchiveStartsWithItsOwnRuntimeAndLibraries() throws Exception {
         Files.createDirectories(root.resolve("lib"));
+        Files.delete(root.resolve(BUILD));
+        Files.delete(root.resolve(CUDA_LIBRARIES));
         Files.move(jdk("bundled", "25.0.3"), root.resolve("runtime"));
         Ran ran = hone("version");
         assertThat(ran.code()).isZero();
@@ -207,6 +215,16 @@ class LauncherTest {
                 "<-Dhone.lib=" + root + "/lib>");
         environment.put("HONE_JAVA_HOME", jdk("named", "26").toString());
         assertThat(hone("version").out()).contains("named/bin/java");
+    }
+
+    @Test
+    void aCopyOfTheScriptAloneFindsAJdkButCannotStart() throws Exception {
+        environment.put("JAVA_HOME", jdk("good", "25").toString());
+        Files.delete(root.resolve(BUILD));
+        assertThat(hone("--print-jdk").out()).isEqualTo(temporary.resolve("good").toString());
+        Ran ran = hone("version");
+        assertThat(ran.code()).isEqualTo(2);
+        assertThat(ran.err()).contains(root + " is neither a clone of Hone nor an unpacked archive", "link to");
     }
 
     @Test
@@ -280,14 +298,10 @@ class LauncherTest {
     /** A virtual environment with the libraries that the class {@code CudaLibraries} needs. */
     private Path wheels() throws IOException {
         Path folder = Files.createDirectories(temporary.resolve("my env/lib/python3.12/site-packages/nvidia/cu13/lib"));
-        List<MatchResult> libraries = Pattern.compile("new Library\\(\"(.+?)\", \"(.+?)\"")
-                .matcher(Files.readString(Clone.path("core/tensor/src/main/java/dev/hone/tensor/CudaLibraries.java")))
-                .results().toList();
+        List<String> libraries = Files.readAllLines(root.resolve(CUDA_LIBRARIES)).stream()
+                .filter(line -> !line.startsWith("#")).map(line -> line.split(":")[0]).toList();
         assertThat(libraries).hasSize(11);
-        for (MatchResult library : libraries) {
-            assertThat(root.resolve("hone")).content().contains(library.group(1) + ":" + library.group(2));
-            Files.createFile(folder.resolve(library.group(1)));
-        }
+        for (String library : libraries) { Files.createFile(folder.resolve(library)); }
         environment.put("VIRTUAL_ENV", temporary.resolve("my env").toString());
         return folder;
     }

@@ -5,7 +5,7 @@ import org.bytedeco.javacpp.Loader;
 
 /**
  * Finds and opens the CUDA libraries that libtorch for GPUs links to. They are opened before libtorch, because the JVM
- * aborts if libtorch is loaded with only some of them. The script {@code hone} searches the same folders.
+ * aborts if libtorch is loaded with only some of them. The launcher's {@code build.sh} searches the same folders.
  *
  * @param found the file of each library in the user's folders
  * @param older the folders that were skipped because they hold an older CUDA
@@ -18,18 +18,22 @@ record CudaLibraries(Map<String, Path> found, List<Path> older) {
     record Library(String file, String wheel) {}
 
     /** Each library comes after those that it links to. */
-    static final List<Library> NEEDED = List.of(new Library("libcudart.so.13", "nvidia-cuda-runtime"),
-            new Library("libcupti.so.13", "nvidia-cuda-cupti"), new Library("libcublasLt.so.13", "nvidia-cublas"),
-            new Library("libcublas.so.13", "nvidia-cublas"), new Library("libnvJitLink.so.13", "nvidia-nvjitlink"),
-            new Library("libcusparse.so.12", "nvidia-cusparse"), new Library("libcufft.so.12", "nvidia-cufft"),
-            new Library("libcufile.so.0", "nvidia-cufile"), new Library("libcurand.so.10", "nvidia-curand"),
-            new Library("libnccl.so.2", "nvidia-nccl-cu13"), new Library("libcudnn.so.9", "nvidia-cudnn-cu13"));
+    static final List<Library> NEEDED = needed();
     /** Libraries that are loaded later by name: for some elementwise ops, for decompositions and for NCCL's binding. */
     private static final List<String> LATER = List.of("libnvrtc.so.13", "libcusolver.so.12", "libcusolverMg.so.12",
             "libcudnn_graph.so.9", "libcudnn_ops.so.9", "libcudnn_adv.so.9", "libcudnn_cnn.so.9");
     private static final List<String> OLDER = List.of("libcudart.so.12", "libcudart.so.11.0");
     private static final List<String> INSIDE = List.of("", "lib", "lib64", "targets/x86_64-linux/lib",
             "extras/CUPTI/lib64");
+
+    private static List<Library> needed() {
+        try (InputStream list = Objects.requireNonNull(CudaLibraries.class.getResourceAsStream("cuda-libraries.txt"))) {
+            return new String(list.readAllBytes(), StandardCharsets.UTF_8).lines().filter(line -> !line.startsWith("#"))
+                    .map(line -> line.split(":")).map(parts -> new Library(parts[0], parts[1])).toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
 
     /** The folders to search, the preferred one first. */
     static List<Path> roots(Map<String, String> environment) {
