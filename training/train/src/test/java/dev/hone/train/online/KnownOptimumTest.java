@@ -22,6 +22,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 class KnownOptimumTest {
     private static final double BETA = 0.5;
     private static final double LIMIT = 0.2;
+    private static final double TAU = 0.8;
+    private static final double GAMMA = 0.9;
+    /** Distillation reads a row with a prompt of one token as plain text, so this letter precedes its prompts. */
+    private static final String CONTEXT = "a";
+    private static final Map<String, String> HINTS = Map.of("a", "bb", "b", "bab");
+    private static final List<String> SCORED = texts(List.of("a", "b", "aa", "ab", "ba", "bb"));
     private static final String ONLINE = " --per_device_train_batch_size 64 --learning_rate 5e-3"
             + " --max_completion_length 3 --temperature 1 --num_iterations 1";
     /** Answers from worst to best. They have three tokens each, for the losses that divide by the length. */
@@ -159,17 +165,86 @@ class KnownOptimumTest {
     @ParameterizedTest
     @ValueSource(strings = {"gkd --beta 0", "gkd --beta 0.5", "gkd --beta 1", "opd", "minillm"})
     void aStudentBecomesItsTeacher(String line) throws IOException {
-        context = "a"; // distillation reads a row with a prompt of one token as plain text
-        start = LetterTask.policy(model, context);
         Path teacher = LetterTask.model(folder.resolve("teacher"), 2, 0.15);
-        List<String> rows = IntStream.range(0, 32)
-                .mapToObj(i -> "{\"prompt\": \"%s\", \"completion\": \"a\"}"
-                        .formatted(context + LetterTask.PROMPTS.get(i % 2)))
-                .toList();
-        assertClose(train(line + " --lmbda 1 --temperature 1 --max_new_tokens 3 --max_steps 100 --learning_rate 5e-3"
-                + " --per_device_train_batch_size 32", rows, List.of(), List.of(), "--teacher_model",
-                teacher.toString()),
-                LetterTask.policy(teacher, context));
+        assertClose(distil(line, "--teacher_model", teacher.toString()), LetterTask.policy(teacher, CONTEXT));
+    }
+
+    /** The teacher is the initial model with a hint before the prompt. Each prompt has its own hint. */
+    @ParameterizedTest
+    @ValueSource(strings = {"sdft", "sdft --distillation_mode sampled_token --distillation_alpha 1"})
+    void aModelLearnsToAnswerAsIfItHadTheHint(String line) throws IOException {
+        model = LetterTask.model(folder.resolve("reader"), 2, 0.15);
+        Map<String, Double> hinted = new TreeMap<>();
+        HINTS.forEach((prompt, hint) -> LetterTask.policy(model, hint + CONTEXT).forEach((text, probability) -> {
+            if (text.startsWith(prompt)) { hinted.put(text, probability); }
+        }));
+        assertClose(distil(line + " --privileged_context hint --teacher_prompt_template {privileged_context}{prompt}"),
+                hinted);
+    }
+
+    /** The teacher's tokenizer swaps the ids of a and b, so a comparison by id would learn the wrong letters. */
+    @ParameterizedTest
+    @ValueSource(strings = {"gold --uld_use_hybrid_loss true", "gold --xtoken_loss_type h_kl"})
+    void aStudentBecomesATeacherWithOtherTokenIds(String line) throws IOException {
+        Path teacher = LetterTask.model(folder.resolve("teacher"), 2, 0.15);
+        Map<String, Double> expected = LetterTask.swapLetters(teacher, CONTEXT);
+        assertThat(LetterTask.divergence(LetterTask.policy(teacher, CONTEXT), expected)).isGreaterThan(0.1);
+        assertClose(distil(line, "--teacher_model", teacher.toString()), expected);
+    }
+
+    /** ULD compares sorted probabilities. So it fixes the probability of each place, but not the token in that place. */
+    @Test
+    void uldTeachesTheSortedProbabilitiesOfTheTeacher() throws IOException {
+        Path teacher = LetterTask.model(folder.resolve("teacher"), 2, 0.15);
+        Map<String, Double> taught = LetterTask.swapLetters(teacher, CONTEXT);
+        Map<String, Double> found = distil("gold", "--teacher_model", teacher.toString());
+        assertClose(found, LetterTask.chained(LetterTask.TEXTS, (prefix, token) -> LetterTask.mass(taught,
+                prefix + byProbability(taught, prefix).get(byProbability(found, prefix).indexOf(token)))));
+    }
+
+    private static List<String> byProbability(Map<String, Double> policy, String prefix) {
+        return LetterTask.TOKENS.stream()
+                .sorted(Comparator.comparingDouble(token -> LetterTask.mass(policy, prefix + token))).toList();
+    }
+
+    /** Without CQL, Q and V solve the Bellman equation with expectiles, and π ∝ π_data·exp(β·Q) at each token. */
+    @Test
+    void ilqlLearnsTheExpectilesOfItsData() throws IOException {
+        List<String> rows = SCORED.stream().map(text -> "{\"prompt\": \"%s\", \"completion\": \"%s\", \"reward\": %s}"
+                .formatted(text.charAt(0), text.substring(1, text.length() - 1), reward(text))).toList();
+        Map<String, Double> found = train("ilql --beta 2 --tau " + TAU + " --gamma " + GAMMA + " --cql_scale 0"
+                + " --normalise_rewards false --alpha 0.5 --steps_for_target_q_sync 1 --max_steps 300"
+                + " --learning_rate 5e-3 --per_device_train_batch_size " + rows.size(), rows, List.of(), List.of());
+        assertOptimum(found, beta -> LetterTask.chained(SCORED, (prefix, token) -> scored(prefix + token).isEmpty()
+                ? 0
+                : scored(prefix + token).size() * Math.exp(beta * q(prefix + token))), 2);
+        Map<String, Double> advantages = LetterTask.advantages(folder.resolve("run/model"), SCORED);
+        assertThat(advantages).hasSize(24).allSatisfy((text, advantage) -> assertThat(advantage).as("Q − V of %s", text)
+                .isCloseTo(q(text) - v(text.substring(0, text.length() - 1)), within(0.03)));
+    }
+
+    private static List<String> scored(String prefix) {
+        return SCORED.stream().filter(text -> text.startsWith(prefix)).toList();
+    }
+
+    /** Q of the last token of a text. */
+    private static double q(String text) { return text.endsWith(".") ? reward(text) : GAMMA * v(text); }
+
+    /** The τ-expectile of Q over the next tokens in the data: the fixed point of a mean with the weights τ and 1 − τ. */
+    private static double v(String prefix) {
+        double[] qs = scored(prefix).stream().mapToDouble(text -> q(text.substring(0, prefix.length() + 1))).toArray();
+        double value = 0;
+        for (int round = 0; round < 20; round++) {
+            double sum = 0;
+            double weights = 0;
+            for (double q : qs) {
+                double weight = q > value ? TAU : 1 - TAU;
+                sum += weight * q;
+                weights += weight;
+            }
+            value = sum / weights;
+        }
+        return value;
     }
 
     /** The policy must also be closer to the optimum of β than to that of a β which is wrong by 20 %. */
@@ -191,6 +266,17 @@ class KnownOptimumTest {
         return train(line + ONLINE + " --max_steps " + steps,
                 LetterTask.PROMPTS.stream().map("{\"prompt\": \"%s\"}"::formatted).toList(),
                 List.of(LetterTask.reward("answer", KnownOptimumTest::reward)), costs, "--log_completions", "false");
+    }
+
+    private Map<String, Double> distil(String line, String... more) throws IOException {
+        context = CONTEXT;
+        start = LetterTask.policy(model, context);
+        List<String> rows = IntStream.range(0, 32).mapToObj(i -> LetterTask.PROMPTS.get(i % 2))
+                .map(prompt -> "{\"prompt\": \"%s\", \"completion\": \"a\", \"hint\": \"%s\"}"
+                        .formatted(context + prompt, HINTS.get(prompt)))
+                .toList();
+        return train(line + " --lmbda 1 --temperature 1 --max_new_tokens 3 --max_steps 100 --learning_rate 5e-3"
+                + " --per_device_train_batch_size 32", rows, List.of(), List.of(), more);
     }
 
     /** @param copies the number of rows for the ranks of a chosen and a rejected answer; each step has all rows */

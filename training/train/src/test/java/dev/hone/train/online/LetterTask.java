@@ -5,6 +5,7 @@ import dev.hone.model.HubConfig;
 import dev.hone.model.TokenBatch;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.backbone.ForwardOptions;
+import dev.hone.model.head.QValueHeads;
 import dev.hone.model.hub.ModelFolder;
 import dev.hone.reward.NamedReward;
 import dev.hone.reward.RewardFunction;
@@ -67,16 +68,60 @@ final class LetterTask {
         Map<String, Double> policy = new TreeMap<>();
         try (Decoder model = Decoder.load(folder, DType.FLOAT32, Device.CPU); Scope scope = Scope.open()) {
             for (String text : TEXTS) {
-                int[] ids = (context + text).chars().map(letter -> TOKENS.indexOf(Character.toString(letter)))
-                        .toArray();
-                float[] weights = new float[ids.length];
-                Arrays.fill(weights, context.length() + 1, ids.length, 1);
-                TokenBatch row = TokenBatch.of(new Packed(ids, new int[]{0, ids.length}, weights), TOKENS.size(),
-                        Device.CPU);
+                TokenBatch row = row(context, text);
                 Tape tape = Tape.inference();
                 Tensor logProbs = model.head().logProbs(tape, model.hidden(tape, row, ForwardOptions.PLAIN), row);
                 policy.put(text, Math.exp(logProbs.sum().item()));
             }
+        }
+        return policy;
+    }
+
+    private static TokenBatch row(String context, String text) {
+        int[] ids = (context + text).chars().map(letter -> TOKENS.indexOf(Character.toString(letter))).toArray();
+        float[] weights = new float[ids.length];
+        Arrays.fill(weights, context.length() + 1, ids.length, 1);
+        return TokenBatch.of(new Packed(ids, new int[]{0, ids.length}, weights), TOKENS.size(), Device.CPU);
+    }
+
+    /** Q − V of each token of the answers, as generation reads it from a model of ILQL. A key ends with its token. */
+    static Map<String, Double> advantages(Path folder, List<String> texts) {
+        Map<String, Double> advantages = new TreeMap<>();
+        try (Decoder model = Decoder.load(folder, DType.FLOAT32, Device.CPU);
+                QValueHeads heads = QValueHeads.forWriting(folder, model);
+                Scope scope = Scope.open()) {
+            for (String text : texts) {
+                Tensor all = heads.advantages(model.hidden(Tape.inference(), row("", text), ForwardOptions.PLAIN));
+                for (int i = 1; i < text.length(); i++) {
+                    advantages.put(text.substring(0, i + 1),
+                            all.narrow(0, i - 1, 1).narrow(1, TOKENS.indexOf(text.substring(i, i + 1)), 1).item());
+                }
+            }
+        }
+        return advantages;
+    }
+
+    /** Swaps the ids of a and b in the tokenizer of a saved model, and returns the model's new policy. */
+    static Map<String, Double> swapLetters(Path folder, String context) throws IOException {
+        Path file = folder.resolve("tokenizer.json");
+        Files.writeString(file, Files.readString(file).replace("\"a\": 0, \"b\": 1", "\"b\": 0, \"a\": 1"));
+        UnaryOperator<String> swap = text -> text.replace('a', '_').replace('b', 'a').replace('_', 'b');
+        Map<String, Double> policy = new TreeMap<>();
+        policy(folder, swap.apply(context)).forEach((text, probability) -> policy.put(swap.apply(text), probability));
+        return policy;
+    }
+
+    /** The policy on these texts that draws each token in proportion to a weight of the prefix and the token. */
+    static Map<String, Double> chained(List<String> texts, ToDoubleBiFunction<String, String> weight) {
+        Map<String, Double> policy = new TreeMap<>();
+        for (String text : texts) {
+            double probability = 1;
+            for (int i = 1; i < text.length(); i++) {
+                String prefix = text.substring(0, i);
+                probability *= weight.applyAsDouble(prefix, text.substring(i, i + 1))
+                        / TOKENS.stream().mapToDouble(token -> weight.applyAsDouble(prefix, token)).sum();
+            }
+            policy.put(text, probability);
         }
         return policy;
     }
