@@ -15,6 +15,8 @@
 
   <properties>
     <hone.tier>1</hone.tier>
+    <!-- The tests share the parsed classes and sources. A second JVM would read them again. -->
+    <hone.forks>1</hone.forks>
     <maven.install.skip>true</maven.install.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <gpg.skip>true</gpg.skip>

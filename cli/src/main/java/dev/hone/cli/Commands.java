@@ -6,6 +6,12 @@ import dev.hone.config.Nearest;
 
 /** All commands. */
 public record Commands(List<Command> all) {
+    private static final String EXPERIMENTAL = """
+            This method is experimental: its loss is tested, but it has no measured learning result and no test of its
+            optimum. Check your model with hone evaluate.
+
+            """;
+
     public Commands { all = List.copyOf(all); }
 
     /** There is no command of this name. */
@@ -38,7 +44,7 @@ public record Commands(List<Command> all) {
     /** The text of {@code hone help}: all commands by section, then general rules. */
     public String help() {
         Map<String, String> summaries = new LinkedHashMap<>();
-        all.forEach(command -> summaries.put(command.name(), command.manual().summary()));
+        all.forEach(command -> summaries.put(command.name(), command.manual().markedSummary()));
         Manual helpManual = Manual.of("help", "help", Optional.empty());
         summaries.put("help", helpManual.summary());
         summaries.put("version", "print the version");
@@ -58,8 +64,8 @@ public record Commands(List<Command> all) {
     public String help(String name, int width) {
         Command command = require(name);
         Manual manual = command.manual();
-        return "hone " + name + ": " + manual.summary() + "\n\n" + manual.purpose().strip() + "\n\nUsage: hone " + name
-                + " " + manual.usage() + "\n\nExamples:\n"
+        return "hone " + name + ": " + manual.summary() + "\n\n" + (manual.experimental() ? EXPERIMENTAL : "")
+                + manual.purpose().strip() + "\n\nUsage: hone " + name + " " + manual.usage() + "\n\nExamples:\n"
                 + manual.examples().stream().map(example -> "  " + example + "\n").collect(Collectors.joining()) + "\n"
                 + Descriptions.help(width, command.reader());
     }

@@ -10,10 +10,28 @@ import org.snakeyaml.engine.v2.api.LoadSettings;
  *
  * @param usage arguments, without {@code hone} and the command's name
  * @param examples complete command lines
+ * @param evidence empty unless the command is one of Hone's training methods
  */
-public record Manual(String name, String summary, String usage, String purpose, List<String> examples) {
+public record Manual(String name, String summary, String usage, String purpose, List<String> examples,
+        Optional<Evidence> evidence) {
     private static final Map<?, ?> PAGES = (Map<?, ?>) new Load(LoadSettings.builder().build()).loadFromInputStream(
             Objects.requireNonNull(Manual.class.getResourceAsStream("manuals.yaml"), "manuals.yaml is missing"));
+
+    /**
+     * What shows that a training method learns.
+     *
+     * @param result the section with a learning result, as a link from the folder {@code docs}
+     * @param optimum whether a test trains the method to a known optimum
+     */
+    public record Evidence(Optional<String> result, boolean optimum) {}
+
+    /** Whether this is a training method without any evidence. */
+    public boolean experimental() {
+        return evidence.filter(found -> found.result().isEmpty() && !found.optimum()).isPresent();
+    }
+
+    /** The summary, with a mark if the method is experimental. */
+    public String markedSummary() { return summary + (experimental() ? " (experimental)" : ""); }
 
     /** Names of commands by section of the command list. */
     static Map<String, List<String>> sections() {
@@ -33,7 +51,14 @@ public record Manual(String name, String summary, String usage, String purpose, 
         return new Manual(name, summary.orElseGet(() -> text.apply(found.get("summary"))),
                 text.apply(found.get("usage")),
                 text.apply(found.get("purpose")),
-                ((List<?>) Objects.requireNonNull(found.get("examples"))).stream().map(text).toList());
+                ((List<?>) Objects.requireNonNull(found.get("examples"))).stream().map(text).toList(),
+                evidence(name));
+    }
+
+    private static Optional<Evidence> evidence(String name) {
+        if (!(section("methods").get(name) instanceof Map<?, ?> method)) { return Optional.empty(); }
+        return Optional.of(new Evidence(Optional.ofNullable(method.get("result")).map(String::valueOf),
+                Boolean.TRUE.equals(method.get("optimum"))));
     }
 
     private static Map<?, ?> section(String name) { return (Map<?, ?>) Objects.requireNonNull(PAGES.get(name), name); }

@@ -10,6 +10,8 @@ help:
 
     {commands}
 
+    An experimental method has tests of its loss, but no measured learning result and no test of its optimum.
+
     Every setting is a flag (--max_length 512) and a key of the YAML file (max_length: 512). Flags override the
     file. --config a.yaml b.yaml defaults lora reads several files, and blocks of keys inside them; later ones
     override earlier ones.
@@ -533,46 +535,60 @@ config:
 
 # For each method: when to use it, and the file in its examples. {use}, {data} and {row} stand for them in the texts.
 # {flags} adds the settings that only this method requires to the examples.
+# result: the section of the manual with a learning result. optimum: KnownOptimumTest has a case.
+# A method with neither is marked as experimental. EvidenceTest checks both keys.
 methods:
   sft:
     data: demonstrations
+    result: results.md#quickstart
     use: |-
       Use it if you have examples of good completions. It is the usual first step before all other methods.
   gkd:
     data: demonstrations
+    result: recipes.md#distil
+    optimum: true
     use: |-
       Use it if you have a larger model with the same tokenizer. The student learns more from each token than
       with hone sft.
   sdft:
     data: demonstrations
+    optimum: true
     use: |-
       Use it if you have a hint or a solution for each prompt that the model will not have later, and the model
       can already use it.
   opd:
     data: demonstrations
+    optimum: true
     use: |-
       Use it if you have a larger model with the same tokenizer, for example on a server. Only the log-probs of
       the student's own completions are needed.
   minillm:
     data: demonstrations
+    optimum: true
     use: |-
       Use it if you have a larger model with the same tokenizer, and the student should write only what the
       teacher finds likely, even if it loses variety.
   gold:
     data: demonstrations
+    optimum: true
     use: |-
       Use it if you have a larger model with a different tokenizer.
   dpo:
     data: pairs
+    result: recipes.md#preferences
+    optimum: true
     use: |-
       Use it if you have pairs of a better and a worse completion. Run hone sft on the better completions first.
   cpo:
     data: pairs
+    result: recipes.md#preferences
     use: |-
       Use it if you have preference pairs and no memory or time for a reference model. The cross-entropy term
       keeps the chosen completions likely.
   simpo:
     data: pairs
+    result: recipes.md#preferences
+    optimum: true
     use: |-
       Use it if you have preference pairs, and completions must not become longer: rewards are means per token.
       It needs no reference model.
@@ -587,6 +603,7 @@ methods:
       hone dpo.
   kto:
     data: labelled
+    result: recipes.md#preferences
     use: |-
       Use it if you have completions that are labelled good or bad, instead of pairs. The two classes can have
       different sizes.
@@ -601,11 +618,13 @@ methods:
       Use it if you have preference pairs and a third, very good completion for each prompt.
   ilql:
     data: rewarded
+    optimum: true
     use: |-
       Use it if you have completions with rewards, and the model cannot generate completions during training.
       hone generate and hone chat use the learned Q heads.
   reward:
     data: pairs
+    result: results.md#quickstart
     use: |-
       Use it if you need a reward model for hone ppo, grpo and other methods. Test it with hone gate before you
       use it.
@@ -615,6 +634,7 @@ methods:
       Use it if you need a reward model that can also score unfinished completions.
   reward-ranked:
     data: ranked
+    result: recipes.md#instruct-gpt
     use: |-
       Use it if you need a reward model, and more than two completions of each prompt are ranked or scored.
   reward-regression:
@@ -623,11 +643,13 @@ methods:
       Use it if you need a model that predicts scores on a given scale.
   reward-bins:
     data: classes
+    result: results.md#typed-answers-and-classes
     use: |-
       Use it if you need a model that predicts scores with a few levels, such as 0 to 4 stars.
       With a text and the name of its class in each row, it trains a classifier.
   cost:
     data: safety
+    result: recipes.md#safe-rlhf
     use: |-
       Use it if you need a cost model for hone ppo-lag, and have pairs with safety labels.
   prm:
@@ -636,11 +658,15 @@ methods:
       Use it if you need a reward model that finds wrong steps, and the steps of your solutions are labelled.
   ppo:
     data: questions
+    result: recipes.md#sentiment
+    optimum: true
     use: |-
       Use it if you have a reward model, or rewards for single tokens. The critic needs more generations than
       hone grpo or hone rloo.
   ppo-lag:
     data: questions
+    result: recipes.md#safe-rlhf
+    optimum: true
     flags: ' --cost_model runs/cost/model'
     use: |-
       Use it if you have a reward to increase and a cost, such as harm, that must stay below a limit.
@@ -650,6 +676,8 @@ methods:
       Use it instead of ppo if the policy starts to write unnatural text.
   grpo:
     data: questions
+    result: recipes.md#arithmetic
+    optimum: true
     use: |-
       Use it if you have a rule or a reward model that scores completions. It needs no critic.
   sdpo:
@@ -669,6 +697,7 @@ methods:
       prompt.
   a2po:
     data: questions
+    optimum: true
     use: |-
       Use it if you plan several runs on the same prompts. The reference model's completions are cached, and each step
       needs only one completion per prompt.
@@ -678,18 +707,22 @@ methods:
       Use it instead of grpo if a few tokens with extreme importance ratios make training unstable.
   rloo:
     data: questions
+    optimum: true
     use: |-
       Use it if you have a reward, and the policy must stay close to the reference model.
   reinforce:
     data: questions
+    optimum: true
     use: |-
       Use it if you need a simple baseline for comparisons. Each completion is used once.
   reinforce++:
     data: questions
+    optimum: true
     use: |-
       Use it if you have a reward, no memory for a critic, and one completion per prompt.
   a2c:
     data: questions
+    optimum: true
     use: |-
       Use it if you need a baseline with a critic. Each completion is used once, without clipping.
   trpo:
@@ -698,6 +731,7 @@ methods:
       Use it if each step must stay within a limit for the KL divergence. A step takes much longer than with ppo.
   raft:
     data: questions
+    result: recipes.md#hh-rlhf
     use: |-
       Use it if you have a reward and want the stable loss of hone sft. The policy can lose variety quickly.
   rft:

@@ -16,23 +16,22 @@ class NamesTest {
 
     @Test
     void noFamilyOutsideOfModel() {
-        List<ParsedSource> sources = ParsedSource.parse(Project.MODULES.stream()
-                .filter(module -> !module.equals("model")).map(Project::sources).flatMap(List::stream)
-                .toList());
+        List<ParsedSource> sources = ParsedSource
+                .of(Project.MODULES.stream().filter(module -> !module.equals("model")).toList());
         assertThat(found(sources, FAMILY, source -> Stream.concat(source.strings().stream(),
                 source.declared().stream()))).isEmpty();
     }
 
     @Test
     void theRuleFindsFamilies() {
-        List<ParsedSource> model = ParsedSource.parse(Project.sources("model"));
+        List<ParsedSource> model = ParsedSource.of(List.of("model"));
         assertThat(found(model, FAMILY, source -> source.strings().stream())).isNotEmpty();
     }
 
     /** A text that is an algorithm's name and nothing else is there to be compared with. */
     @Test
     void theTrainerAsksForNoAlgorithm() {
-        List<String> names = ParsedSource.parse(Project.sources("train")).stream()
+        List<String> names = ParsedSource.of(List.of("train")).stream()
                 .flatMap(source -> source.strings().stream().filter(text -> ALGORITHM.matcher(text).matches())
                         .map(text -> Project.name(source.file()) + ": \"" + text + "\""))
                 .toList();

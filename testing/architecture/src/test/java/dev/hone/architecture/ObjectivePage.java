@@ -16,6 +16,8 @@ import dev.hone.objective.registry.Objectives;
  */
 final class ObjectivePage {
     static final String BORDER = "<!-- Above: made from the code. Below: written by hand, and kept. -->\n";
+    private static final String EXPERIMENTAL = "**[Experimental](README.md#evidence):** this method has no measured"
+            + " learning result and no test of its optimum.\n\n";
     private static final String MODULE = "objective";
     private static final String CHOICES = "Choices where sources differ:";
     private static final Pattern CHOICE = Pattern.compile(";\\s+(?![^(]*\\))");
@@ -68,7 +70,8 @@ final class ObjectivePage {
     String text() {
         boolean variant = !describes(entry.type());
         Explanation loss = explanation(entry.type());
-        return "# " + entry.name() + "\n\n" + (variant ? variant(loss) : loss.text()) + "\n" + use() + settings()
+        return "# " + entry.name() + "\n\n" + (manual.experimental() ? EXPERIMENTAL : "")
+                + (variant ? variant(loss) : loss.text()) + "\n" + use() + settings()
                 + (variant ? "" : loss.choices("##") + metrics()) + links() + "\n" + BORDER;
     }
 
@@ -192,6 +195,16 @@ final class ObjectivePage {
     private String links() {
         return "\n[Notation](README.md#notation) · [Training settings](../settings.md) · "
                 + source(entry.type().getSimpleName(), "Source").orElseThrow() + "\n";
+    }
+
+    /** The row of the index. */
+    String row() {
+        Manual.Evidence evidence = manual.evidence().orElseThrow();
+        List<String> links = new ArrayList<>();
+        evidence.result().ifPresent(section -> links.add("[result](../" + section + ")"));
+        if (evidence.optimum()) { links.add("[optimum](#known-optima)"); }
+        return "| [%1$s](%1$s.md) | %2$s | %3$s |\n".formatted(entry.name(), entry.summary(),
+                manual.experimental() ? "*experimental*" : String.join(", ", links));
     }
 
     /** The sentences of the index on limits that follow from the inputs of the objectives. */

@@ -11,8 +11,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** {@code docs/objectives} equals the records and their Javadoc. {@code -Dhone.docs=write} writes it again. */
 class ObjectivePagesTest {
-    private static final String WRITE = "./mvnw -pl :hone-architecture -am test -Dtest=ObjectivePagesTest"
-            + " -Dsurefire.failIfNoSpecifiedTests=false -Dhone.docs=write";
+    private static final String WRITE = "testing/run ObjectivePagesTest -Dhone.docs=write";
     private static final String INDEX = "README";
 
     static List<Objectives.Entry> objectives() { return ObjectivePage.objectives(); }
@@ -58,13 +57,10 @@ class ObjectivePagesTest {
 
                         Each method is a command, such as `hone dpo`. [Choosing a method](../choosing.md) compares them.
 
-                        | method | description |
-                        |---|---|
+                        | method | description | [evidence](#evidence) |
+                        |---|---|---|
                         """);
-        for (Objectives.Entry entry : objectives()) {
-            text.append("| [").append(entry.name()).append("](").append(entry.name()).append(".md) | ")
-                    .append(entry.summary()).append(" |\n");
-        }
+        for (Objectives.Entry entry : objectives()) { text.append(new ObjectivePage(entry).row()); }
         return text.append("\n" + ObjectivePage.limits() + "\n" + ObjectivePage.BORDER).toString();
     }
 }

@@ -19,22 +19,32 @@ import javax.tools.ToolProvider;
  * What the rules look at in one source file, found by the compiler's own parser.
  *
  * @param file where it lies
- * @param lines of the file
+ * @param lines the text of the file
  * @param methods and constructors, those of nested and anonymous classes too
  * @param strings every string literal
  * @param declared names of classes, methods, fields, parameters and local variables
  */
-record ParsedSource(Path file, int lines, List<Method> methods, List<String> strings, List<String> declared) {
+record ParsedSource(Path file, List<String> lines, List<Method> methods, List<String> strings, List<String> declared) {
+    private static final Map<String, List<ParsedSource>> MODULES = new ConcurrentHashMap<>();
+
     /**
      * One method or constructor.
      *
      * @param name with the class that declares it
      * @param lines from the first line of the signature, annotations left out, to the closing brace
-     * @param parameters how many it takes; 0 for the constructor of a record, whose parameters are its data
      */
-    record Method(String name, int lines, int parameters) {}
+    record Method(String name, int lines) {}
 
-    static List<ParsedSource> parse(List<Path> files) {
+    /** The main sources of some modules. All tests share them, so each file is parsed once. */
+    static List<ParsedSource> of(List<String> modules) {
+        return modules.stream()
+                .flatMap(module -> MODULES.computeIfAbsent(module, _ -> parse(Project.sources(module))).stream())
+                .toList();
+    }
+
+    static ParsedSource of(Path file) { return parse(List.of(file)).getFirst(); }
+
+    private static List<ParsedSource> parse(List<Path> files) {
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         try (StandardJavaFileManager manager = compiler.getStandardFileManager(null, null, null)) {
             JavacTask task = (JavacTask) compiler.getTask(null, manager, null, List.of("-proc:none"), null,
@@ -45,7 +55,7 @@ record ParsedSource(Path file, int lines, List<Method> methods, List<String> str
                 Finder finder = new Finder(unit, positions);
                 finder.scan(unit, "");
                 Path file = Path.of(unit.getSourceFile().toUri());
-                sources.add(new ParsedSource(file, Files.readAllLines(file).size(), finder.methods, finder.strings,
+                sources.add(new ParsedSource(file, Files.readAllLines(file), finder.methods, finder.strings,
                         finder.declared));
             }
             return sources;
@@ -60,7 +70,6 @@ record ParsedSource(Path file, int lines, List<Method> methods, List<String> str
         private final List<String> declared = new ArrayList<>();
         private final CompilationUnitTree unit;
         private final SourcePositions positions;
-        private boolean inRecord;
 
         Finder(CompilationUnitTree unit, SourcePositions positions) {
             this.unit = unit;
@@ -69,11 +78,7 @@ record ParsedSource(Path file, int lines, List<Method> methods, List<String> str
 
         @Override public Void visitClass(ClassTree tree, String owner) {
             declared.add(tree.getSimpleName().toString());
-            boolean outside = inRecord;
-            inRecord = tree.getKind() == Tree.Kind.RECORD;
-            super.visitClass(tree, tree.getSimpleName().isEmpty() ? owner : tree.getSimpleName().toString());
-            inRecord = outside;
-            return null;
+            return super.visitClass(tree, tree.getSimpleName().isEmpty() ? owner : tree.getSimpleName().toString());
         }
 
         @Override public Void visitMethod(MethodTree tree, String owner) {
@@ -83,9 +88,7 @@ record ParsedSource(Path file, int lines, List<Method> methods, List<String> str
                     .orElseGet(() -> positions.getStartPosition(unit, tree));
             long first = line(begin) + (tree.getModifiers().getAnnotations().isEmpty() ? 0 : 1);
             long last = line(positions.getEndPosition(unit, tree));
-            boolean header = inRecord && tree.getName().contentEquals("<init>");
-            methods.add(new Method(owner + "." + tree.getName(), (int) (last - first + 1),
-                    header ? 0 : tree.getParameters().size()));
+            methods.add(new Method(owner + "." + tree.getName(), (int) (last - first + 1)));
             return super.visitMethod(tree, owner);
         }
 

@@ -9,6 +9,9 @@ final class Project {
     static final List<String> MODULES = List.of("config", "hub", "text", "tensor", "objective", "model", "rollout",
             "reward", "environment", "train", "eval", "tracker", "serve", "cli");
 
+    private static final Map<String, List<Path>> SOURCES = new ConcurrentHashMap<>();
+    private static final Map<String, Optional<Path>> FOUND = new ConcurrentHashMap<>();
+
     private Project() {}
 
     static Path root() { return Clone.root(); }
@@ -25,17 +28,11 @@ final class Project {
         return read(Clone.path("packaging/compat/api/types.txt")).lines().toList();
     }
 
-    /** The packages that contain a public type. */
-    static List<String> publicPackages() {
-        return publicTypes().stream().map(type -> type.substring(0, type.lastIndexOf('.'))).distinct().toList();
-    }
-
     /** Every main source of a module, sorted. */
     static List<Path> sources(String module) {
-        return files(folder(module).resolve("src/main/java/dev/hone/" + module), ".java");
+        return SOURCES.computeIfAbsent(module,
+                _ -> files(folder(module).resolve("src/main/java/dev/hone/" + module), ".java"));
     }
-
-    private static final Map<String, Optional<Path>> FOUND = new ConcurrentHashMap<>();
 
     /** The main source of a type, in whichever package of the module. */
     static Optional<Path> source(String module, String type) {

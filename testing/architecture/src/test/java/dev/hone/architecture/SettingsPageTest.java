@@ -26,8 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The pages of settings equal the records. {@code -Dhone.docs=write} writes them again. */
 class SettingsPageTest {
-    private static final String WRITE = "./mvnw -pl :hone-architecture -am test -Dtest=SettingsPageTest"
-            + " -Dsurefire.failIfNoSpecifiedTests=false -Dhone.docs=write";
+    private static final String WRITE = "testing/run SettingsPageTest -Dhone.docs=write";
 
     @Test
     void thePageOfTrainingIsNotStale() throws IOException { compare("docs/settings.md", text()); }

@@ -13,13 +13,13 @@ class SizesTest {
     /** So deep stand the lines of a text block, which may be as long as they are read. */
     private static final String TEXT = " ".repeat(16);
 
-    private static final List<ParsedSource> SOURCES = ParsedSource.parse(
-            Project.MODULES.stream().map(Project::sources).flatMap(List::stream).toList());
+    private static final List<ParsedSource> SOURCES = ParsedSource.of(Project.MODULES);
 
     @Test
     void filesAndMethodsFitOnAFewScreens() {
         assertThat(SOURCES).hasSizeGreaterThan(200);
-        assertThat(SOURCES.stream().filter(source -> source.lines() > FILE).map(source -> Project.name(source.file())))
+        assertThat(SOURCES.stream().filter(source -> source.lines().size() > FILE)
+                .map(source -> Project.name(source.file())))
                 .isEmpty();
         assertThat(SOURCES.stream().flatMap(source -> source.methods().stream()
                 .filter(method -> method.lines() > METHOD)
@@ -28,7 +28,7 @@ class SizesTest {
 
     @Test
     void linesFitOnAScreen() {
-        Stream<String> wide = SOURCES.stream().filter(source -> Project.read(source.file()).lines()
+        Stream<String> wide = SOURCES.stream().filter(source -> source.lines().stream()
                 .anyMatch(line -> line.length() > COLUMNS && !line.contains("@Setting") && !line.contains("\"")
                         && !line.startsWith(TEXT)))
                 .map(source -> Project.name(source.file()));

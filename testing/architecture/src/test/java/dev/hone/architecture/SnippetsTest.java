@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import module java.base;
 import module java.compiler;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -14,6 +15,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 class SnippetsTest {
     private static final Pattern SNIPPET = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
     private static final Pattern TYPE = Pattern.compile("(?<![.\\w])[A-Z]\\w*[a-z]\\w*");
+    private static final JavaCompiler COMPILER = ToolProvider.getSystemJavaCompiler();
+    /** All snippets share it, because it keeps the jars of the class path open and indexed. */
+    @AutoClose
+    private static final StandardJavaFileManager FILES = COMPILER.getStandardFileManager(null, null, null);
 
     @TempDir
     Path folder;
@@ -61,12 +66,9 @@ class SnippetsTest {
                 } }
                 """.formatted(imports(snippet + " RewardInput"), snippet));
         StringWriter messages = new StringWriter();
-        JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
-        try (StandardJavaFileManager files = compiler.getStandardFileManager(null, null, null)) {
-            boolean compiled = compiler.getTask(messages, files, null, List.of("-proc:none", "-d", folder.toString(),
-                    "-cp", System.getProperty("java.class.path")), null, files.getJavaFileObjects(source)).call();
-            assertThat(compiled).as(messages::toString).isTrue();
-        }
+        boolean compiled = COMPILER.getTask(messages, FILES, null, List.of("-proc:none", "-d", folder.toString()), null,
+                FILES.getJavaFileObjects(source)).call();
+        assertThat(compiled).as(messages::toString).isTrue();
     }
 
     private static String imports(String snippet) {
