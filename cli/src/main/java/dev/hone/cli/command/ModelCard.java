@@ -3,6 +3,7 @@ package dev.hone.cli.command;
 import module java.base;
 import dev.hone.hub.Hub;
 import dev.hone.model.AdapterFolder;
+import dev.hone.model.StoredManifest;
 import dev.hone.train.checkpoint.CheckpointJson;
 import dev.hone.train.checkpoint.RunFiles;
 import dev.hone.train.checkpoint.RunFolder;
@@ -31,9 +32,10 @@ record ModelCard(String name, boolean adapter, String autoClass, JsonNode run, S
     static ModelCard of(Path folder, String name) {
         RunFolder run = new RunFolder(
                 Objects.requireNonNullElse(folder.toAbsolutePath().normalize().getParent(), folder));
-        JsonNode manifest = json(run.manifest(), text -> text);
-        return new ModelCard(name, AdapterFolder.isAdapter(folder), autoClass(folder), manifest.path("configuration"),
-                manifest.path("command").path(0).asString(""),
+        StoredManifest manifest = StoredManifest.read(run.root());
+        return new ModelCard(name, AdapterFolder.isAdapter(folder), autoClass(folder),
+                CheckpointJson.MAPPER.valueToTree(manifest.settings()),
+                manifest.method().orElse(""),
                 json(run.metrics(), text -> text.lines().toList().getLast()));
     }
 

@@ -1,19 +1,14 @@
 package dev.hone.cli.pipeline;
 
 import module java.base;
-import dev.hone.train.checkpoint.CheckpointJson;
+import dev.hone.model.StoredManifest;
 import dev.hone.train.checkpoint.FileDigest;
-import tools.jackson.core.JacksonException;
-import tools.jackson.databind.JsonNode;
 
 /**
  * Compares a stage with its last run, possibly by an older version of Hone. A setting that this version did not have,
  * or had another default for, counts as unchanged unless the user sets it now.
  */
 record FormerStage(PipelineStage stage, PipelineState.Entry entry) {
-    /** Renamed settings. */
-    private static final Map<String, String> RENAMED = Map.of("steps_per_generation", "num_mini_batches");
-
     /** @param before digests of earlier stages */
     boolean isSame(Map<String, String> before) {
         return changed().isEmpty()
@@ -23,13 +18,13 @@ record FormerStage(PipelineStage stage, PipelineState.Entry entry) {
     /** The changed settings. */
     Set<String> changed() {
         Map<String, String> former = new HashMap<>();
-        entry.settings().forEach((name, value) -> former.put(RENAMED.getOrDefault(name, name), value));
+        entry.settings().forEach((name, value) -> former.put(StoredManifest.currentName(name), value));
         Map<String, String> now = stage.settings();
-        JsonNode manifest = manifest();
+        StoredManifest manifest = StoredManifest.read(stage.folder());
         Set<String> changed = new TreeSet<>();
         now.forEach((name, value) -> {
-            boolean given = stage.config().origins().containsKey(name) || manifest.path("origins").has(name)
-                    || former.containsKey(name) && !manifest.has("configuration");
+            boolean given = stage.config().origins().containsKey(name) || manifest.origins().containsKey(name)
+                    || former.containsKey(name) && !manifest.hasSettings();
             if (given && !same(value, former.getOrDefault(name, ""))) { changed.add(name); }
         });
         return changed;
@@ -50,21 +45,11 @@ record FormerStage(PipelineStage stage, PipelineState.Entry entry) {
      * files in the working directory.
      */
     private boolean hasSameData() {
-        JsonNode manifest = manifest();
-        return manifest.has("data") && !manifest.has("origins") && manifest.get("data").valueStream().allMatch(file -> {
-            Path path = Path.of(file.path("path").asString(""));
-            return Files.isRegularFile(path) && FileDigest.of(path).sha256().equals(file.path("sha256").asString(""));
+        StoredManifest manifest = StoredManifest.read(stage.folder());
+        Map<String, String> digests = manifest.digests();
+        return !digests.isEmpty() && !manifest.hasOrigins() && digests.entrySet().stream().allMatch(file -> {
+            Path path = Path.of(file.getKey());
+            return Files.isRegularFile(path) && FileDigest.of(path).sha256().equals(file.getValue());
         });
-    }
-
-    private JsonNode manifest() {
-        Path file = stage.folder().resolve("manifest.json");
-        try {
-            return Files.isRegularFile(file)
-                    ? CheckpointJson.MAPPER.readTree(Files.readAllBytes(file))
-                    : CheckpointJson.MAPPER.createObjectNode();
-        } catch (IOException | JacksonException damaged) {
-            return CheckpointJson.MAPPER.createObjectNode();
-        }
     }
 }

@@ -5,6 +5,7 @@ import dev.hone.config.Config;
 import dev.hone.config.ConfigException;
 import dev.hone.config.ConfigReader;
 import dev.hone.model.ModelException;
+import dev.hone.model.StoredManifest;
 import dev.hone.model.hub.GpuWeights;
 import dev.hone.model.hub.Models;
 import dev.hone.model.hub.ParameterCount;
@@ -14,8 +15,6 @@ import dev.hone.tensor.Device;
 import dev.hone.tensor.Machine;
 import dev.hone.text.DataException;
 import dev.hone.text.data.ClassColumns;
-import dev.hone.train.checkpoint.CheckpointJson;
-import dev.hone.train.checkpoint.RunFolder;
 import dev.hone.train.plan.RunPlan;
 import dev.hone.train.run.SettingRules.ModelProfile;
 import dev.hone.train.settings.AdapterSettings;
@@ -27,8 +26,6 @@ import dev.hone.train.settings.RunSettings;
 import dev.hone.train.task.DataCheck;
 import dev.hone.train.task.Task;
 import dev.hone.train.task.TaskReader;
-import tools.jackson.core.JacksonException;
-import tools.jackson.databind.JsonNode;
 
 /**
  * The method and the settings that {@code hone train} chooses. A resumed run gets the settings that it has stored.
@@ -100,19 +97,11 @@ public record TrainingChoice(Task task, Map<String, String> settings) {
     /** The values that a resumed run has set; empty for a new run. */
     private static Optional<Map<String, String>> stored(RunSettings run) {
         if (!run.resume()) { return Optional.empty(); }
-        try {
-            JsonNode manifest = CheckpointJson.MAPPER.readTree(Files.readAllBytes(new RunFolder(run.out()).manifest()));
-            Map<String, String> values = new HashMap<>();
-            for (String key : SettingRules.KEYS) {
-                JsonNode value = manifest.path("configuration").path(key);
-                if (manifest.path("origins").has(key) && value.isValueNode()) {
-                    values.put(key, value.isNumber() ? MainSettings.formatValue(value.asDouble()) : value.asString());
-                }
-            }
-            return Optional.of(values);
-        } catch (IOException | JacksonException missing) {
-            return Optional.empty(); // a checkpoint still refuses settings that differ from its run's
-        }
+        StoredManifest manifest = StoredManifest.read(run.out());
+        Map<String, String> values = new HashMap<>();
+        manifest.settings().forEach((key, value) -> values.put(key, MainSettings.formatValue(value)));
+        values.keySet().retainAll(manifest.origins().keySet());
+        return Optional.of(values).filter(_ -> manifest.hasSettings());
     }
 
     private static ModelProfile profile(ModelSettings model, AdapterSettings adapter) {

@@ -3,13 +3,10 @@ package dev.hone.train.settings;
 import module java.base;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.Defaults;
-import dev.hone.train.checkpoint.CheckpointJson;
-import dev.hone.train.checkpoint.RunFolder;
+import dev.hone.model.StoredManifest;
 import dev.hone.train.optim.LearningSettings;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
-import tools.jackson.core.JacksonException;
-import tools.jackson.databind.JsonNode;
 
 /**
  * The defaults of one method, from {@code defaults.yaml}. LoRA has a higher learning rate. If {@code out} contains a
@@ -49,12 +46,11 @@ final class MethodDefaults implements Defaults {
     @Override public Map<String, String> of(Function<String, Optional<String>> given) {
         Map<String, String> defaults = new LinkedHashMap<>(forTrainMode(given));
         if (defaults.isEmpty()) { return defaults; }
-        JsonNode former = given.apply("out").filter(folder -> !isTrue(given.apply("overwrite")))
-                .map(MethodDefaults::manifest).orElseGet(CheckpointJson.MAPPER::createObjectNode);
+        StoredManifest former = given.apply("out").filter(folder -> !isTrue(given.apply("overwrite")))
+                .map(MethodDefaults::manifest).orElse(StoredManifest.NONE);
+        Set<String> stated = former.origins().keySet();
         defaults.replaceAll((key, text) -> {
-            if (former.has("configuration") && !former.path("origins").has(key)) {
-                return former.get("configuration").path(key).asString("");
-            }
+            if (former.hasSettings() && !stated.contains(key)) { return former.text(key); }
             return applies(key, given) ? text : "";
         });
         defaults.values().removeIf(String::isEmpty); // these keep the default of their record
@@ -89,15 +85,11 @@ final class MethodDefaults implements Defaults {
 
     private static boolean isTrue(Optional<String> value) { return value.filter("true"::equalsIgnoreCase).isPresent(); }
 
-    /** Empty if there is no run or its file is damaged; the run itself reports damage. */
-    private static JsonNode manifest(String out) {
+    private static StoredManifest manifest(String out) {
         try {
-            Path file = new RunFolder(Path.of(out)).manifest();
-            return Files.isRegularFile(file)
-                    ? CheckpointJson.MAPPER.readTree(Files.readAllBytes(file))
-                    : CheckpointJson.MAPPER.createObjectNode();
-        } catch (IOException | JacksonException | InvalidPathException unreadable) {
-            return CheckpointJson.MAPPER.createObjectNode();
+            return StoredManifest.read(Path.of(out));
+        } catch (InvalidPathException notAPath) {
+            return StoredManifest.NONE; // the setting reports it
         }
     }
 }

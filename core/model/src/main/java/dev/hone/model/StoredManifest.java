@@ -1,0 +1,111 @@
+package dev.hone.model;
+
+import module java.base;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/**
+ * Reads the {@code manifest.json} of a run, whichever version wrote it. A missing or damaged file is an empty manifest,
+ * because the run's checkpoints report damage when they are opened.
+ */
+public final class StoredManifest {
+    public static final String FILE = "manifest.json";
+    public static final StoredManifest NONE = new StoredManifest(JsonMapper.shared().createObjectNode());
+    private static final Map<String, String> RENAMED = Map.of("steps_per_generation", "num_mini_batches");
+
+    private final JsonNode json;
+
+    private StoredManifest(JsonNode json) { this.json = json; }
+
+    /** @param run the folder of a run */
+    public static StoredManifest read(Path run) {
+        Path file = run.resolve(FILE);
+        try {
+            return Files.isRegularFile(file)
+                    ? new StoredManifest(JsonMapper.shared().readTree(Files.readAllBytes(file)))
+                    : NONE;
+        } catch (IOException | JacksonException damaged) {
+            return NONE;
+        }
+    }
+
+    /** Today's name of a stored setting. */
+    public static String currentName(String key) { return RENAMED.getOrDefault(key, key); }
+
+    public boolean isEmpty() { return json.isEmpty(); }
+
+    /** Whether Hone wrote the file. Other programs use its name too. */
+    public boolean isOfRun() { return json.path("versions").has("hone"); }
+
+    /** The arguments of the command line; empty if a program started the run. */
+    public List<String> command() {
+        return json.path("command").valueStream().map(word -> word.asString("")).toList();
+    }
+
+    /** The name of the command; empty if a program started the run. */
+    public Optional<String> method() { return command().stream().findFirst(); }
+
+    /** All settings by today's names, including the defaults. Numbers, lists and maps are as a JSON parser gives them. */
+    public Map<String, Object> settings() {
+        Map<String, Object> values = new LinkedHashMap<>();
+        json.path("configuration").forEachEntry((key, value) -> {
+            if (!value.isNull()) { values.put(currentName(key), JsonMapper.shared().treeToValue(value, Object.class)); }
+        });
+        return values;
+    }
+
+    public boolean hasSettings() { return json.path("configuration").isObject(); }
+
+    /** A setting with a single value as text; empty if there is none. */
+    public String text(String key) { return setting(key).asString(""); }
+
+    /** A setting that is a number; 0 if there is none. */
+    public double number(String key) { return setting(key).asDouble(0); }
+
+    private JsonNode setting(String key) {
+        return json.path("configuration").propertyStream().filter(each -> currentName(each.getKey()).equals(key))
+                .map(Map.Entry::getValue).findFirst().orElseGet(JsonMapper.shared()::missingNode);
+    }
+
+    /** Whether the manifest tells given settings from defaults. The first version did not. */
+    public boolean hasOrigins() { return json.has("origins"); }
+
+    /** The source of each setting that was not left to its default. */
+    public Map<String, String> origins() { return texts("origins", StoredManifest::currentName); }
+
+    /** The versions of Hone and its libraries. */
+    public Map<String, String> versions() { return texts("versions", UnaryOperator.identity()); }
+
+    private Map<String, String> texts(String section, UnaryOperator<String> name) {
+        Map<String, String> texts = new LinkedHashMap<>();
+        json.path(section).forEachEntry((key, value) -> texts.put(name.apply(key), value.asString("")));
+        return texts;
+    }
+
+    /** The description of the machine, for display. */
+    public JsonNode machine() { return json.path("machine").deepCopy(); }
+
+    /** The description of the data's format. */
+    public String schema() { return json.path("schema").asString(""); }
+
+    /** The SHA-256 of each data file, by its path. */
+    public Map<String, String> digests() {
+        Map<String, String> digests = new LinkedHashMap<>();
+        for (JsonNode file : json.path("data")) {
+            digests.put(file.path("path").asString(""), file.path("sha256").asString(""));
+        }
+        return digests;
+    }
+
+    public Optional<Instant> started() {
+        try {
+            return json.path("started").stringValueOpt().map(Instant::parse);
+        } catch (DateTimeException damaged) {
+            return Optional.empty();
+        }
+    }
+
+    /** Whether the run has finished or was stopped. A run that was killed has no end. */
+    public boolean hasEnded() { return json.has("ended"); }
+}
