@@ -91,7 +91,11 @@ public record LoadedModel<M extends Model>(M model, ModelText text) implements A
 
     public PromptEncoder prompts() { return new PromptEncoder(tokenizer(), template()); }
 
-    public ExampleEncoder encoder(EncodeOptions options) { return ExampleEncoder.of(tokenizer(), template(), options); }
+    public ExampleEncoder encoder(EncodeOptions options) {
+        return model instanceof RewardModel
+                ? ExampleEncoder.forScores(tokenizer(), template(), options)
+                : ExampleEncoder.of(tokenizer(), template(), options);
+    }
 
     public int positions() { return model.backbone().longest(); }
 

@@ -1,10 +1,10 @@
 package dev.hone.text.encode;
 
 import module java.base;
+import dev.hone.config.Internal;
 import dev.hone.config.io.RowList;
 import dev.hone.text.DataException;
 import dev.hone.text.Message;
-import dev.hone.text.RenderedText;
 import dev.hone.text.Span;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Dataset;
@@ -15,8 +15,8 @@ import dev.hone.text.data.file.Origin;
 import dev.hone.text.image.ImageTokens;
 import dev.hone.text.template.ChatTemplate;
 import dev.hone.text.template.ConversationRenderer;
+import dev.hone.text.template.PromptedReply;
 import dev.hone.text.template.ReplySpans;
-import dev.hone.text.tokenizer.TokenSpans;
 import dev.hone.text.tokenizer.Tokenizer;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +25,10 @@ import org.jspecify.annotations.Nullable;
  * place of a rendered reply), not from searching for markers or padding tokens. The end token of a reply is always
  * trained. Instances are thread-safe.
  *
- * <p>Demonstrations are encoded as a whole, and the options select the trained tokens. Labelled answers become one row
+ * <p>Demonstrations are encoded as a whole, and the options select the trained tokens. The last trained reply follows
+ * the tokens of its generation prompt, even if the template writes a whole conversation differently.
+ *
+ * <p>Labelled answers become one row
  * each: the prompt, the answer and its end token, with weight 1 for the answer. The prompt has the same tokens before
  * each of its answers: it is tokenized separately, and answers as its continuation. If a token would cross the
  * boundary, the answer is tokenized separately too.
@@ -48,7 +51,7 @@ public final class ExampleEncoder {
         this.renderer = renderer.orElse(null);
         this.options = options;
         this.plain = new PlainTokens(tokenizer);
-        this.parts = new PartsEncoder(tokenizer, this.renderer, plain);
+        this.parts = new PartsEncoder(tokenizer, this.renderer, plain, PromptRule.current());
         this.plainTurns = renderer.<UnaryOperator<Sample>>map(one -> new RewrittenSamples(one)::plain)
                 .orElse(UnaryOperator.identity());
     }
@@ -56,6 +59,13 @@ public final class ExampleEncoder {
     /** Uses a chat template if there is one. */
     public static ExampleEncoder of(Tokenizer tokenizer, Optional<ChatTemplate> template, EncodeOptions options) {
         return new ExampleEncoder(tokenizer, template.map(ConversationRenderer::ofTexts), options);
+    }
+
+    /** For a model with a score head, which reads a conversation as the template writes it and never gets a prompt. */
+    @Internal
+    public static ExampleEncoder forScores(Tokenizer tokenizer, Optional<ChatTemplate> template,
+            EncodeOptions options) {
+        return PromptRule.CONVERSATION.during(() -> of(tokenizer, template, options));
     }
 
     /**
@@ -129,7 +139,7 @@ public final class ExampleEncoder {
         return whole;
     }
 
-    private Sample prepared(Sample given) {
+    Sample prepared(Sample given) {
         parts.requireSupport(given.prompt());
         given.answers().forEach(parts::requireSupport);
         return plainTurns.apply(given);
@@ -161,17 +171,19 @@ public final class ExampleEncoder {
     }
 
     private Encoded rendered(List<Message> messages, ConversationRenderer with) {
-        RenderedText rendered = with.render(messages, false);
-        if (options.loss() == LossMode.ALL) {
-            int[] ids = tokenizer.encode(rendered.text());
-            return new Encoded(ids, weightFrom(1, ids.length));
-        }
-        ReplySpans replies = new ReplySpans(with, messages, rendered);
-        List<Span> spans = options.loss() == LossMode.COMPLETION_ONLY ? replies.last() : replies.all();
-        TokenSpans tokens = tokenizer.encodeWithSpans(rendered.text());
-        float[] weight = new SpanWeights(rendered.text(), tokens, tokenizer.vocabulary()).of(spans,
-                with.marksGeneration());
-        return new Encoded(tokens.ids(), weight);
+        ReplySpans replies = new ReplySpans(with, messages, with.render(messages, false));
+        List<Span> spans = switch (options.loss()) {
+            case ALL -> List.of();
+            case COMPLETION_ONLY -> replies.last();
+            case ASSISTANT_ONLY -> replies.all();
+        };
+        Optional<PromptedReply> prompted = parts.rule() == PromptRule.GENERATION
+                ? PromptedReply.last(replies)
+                : Optional.empty();
+        Encoded whole = prompted.isPresent()
+                ? parts.continued(prompted.get(), spans, with.marksGeneration())
+                : parts.weighted(replies.rendered().text(), spans, with.marksGeneration());
+        return options.loss() == LossMode.ALL ? new Encoded(whole.ids(), weightFrom(1, whole.length())) : whole;
     }
 
     /** Whether truncation would remove tokens of an image. */

@@ -13,7 +13,9 @@ import dev.hone.text.data.Sample;
 import dev.hone.text.data.file.Origin;
 import dev.hone.text.template.ChatTemplate;
 import dev.hone.text.template.ConversationRenderer;
+import dev.hone.text.template.PromptedReply;
 import dev.hone.text.template.ReplyFormat;
+import dev.hone.text.template.ReplySpans;
 
 /** Finds words in the data that the chat template does not write, so that the model cannot learn them. */
 public final class LostWords {
@@ -43,10 +45,11 @@ public final class LostWords {
         if (template.isEmpty()) { return Optional.empty(); }
         ConversationRenderer renderer = ConversationRenderer.ofTexts(template.get());
         RewrittenSamples samples = new RewrittenSamples(renderer);
+        PromptRule rule = PromptRule.current();
         int looked = Math.min(dataset.size(), MOST_ROWS);
         List<List<Loss>> rows = IntStream.range(0, looked).parallel()
                 .mapToObj(i -> dataset.samples().get((int) ((long) i * dataset.size() / looked)))
-                .map(sample -> of(samples.plain(sample), renderer)).filter(losses -> !losses.isEmpty()).toList();
+                .map(sample -> of(samples.plain(sample), renderer, rule)).filter(losses -> !losses.isEmpty()).toList();
         if (rows.isEmpty()) { return Optional.empty(); }
         Set<Kind> kinds = new TreeSet<>();
         rows.forEach(losses -> losses.forEach(loss -> kinds.add(loss.kind())));
@@ -69,7 +72,7 @@ public final class LostWords {
                 : line.substring(0, line.offsetByCodePoints(0, EXCERPT_LENGTH / 2)) + "…";
     }
 
-    private static List<Loss> of(Sample sample, ConversationRenderer renderer) {
+    private static List<Loss> of(Sample sample, ConversationRenderer renderer, PromptRule rule) {
         if (!(sample.prompt() instanceof Passage.Dialogue prompt)) { return List.of(); }
         List<List<Message>> answers = sample.answers().isEmpty()
                 ? List.of(List.of())
@@ -79,7 +82,12 @@ public final class LostWords {
             List<Message> turns = Stream.concat(prompt.messages().stream(), answer.stream()).toList();
             try {
                 RenderedText text = prompt.renderer(renderer).render(turns, answer.isEmpty());
-                losses(turns, text).forEach((kind, words) -> losses.add(new Loss(sample.origin(), kind, words)));
+                Map<Kind, String> lost = losses(turns, text, text.text());
+                if (!lost.isEmpty() && rule == PromptRule.GENERATION) { // the encoder may put them back
+                    lost = PromptedReply.last(new ReplySpans(prompt.renderer(renderer), turns, text))
+                            .map(reply -> losses(turns, text, reply.text())).orElse(lost);
+                }
+                lost.forEach((kind, words) -> losses.add(new Loss(sample.origin(), kind, words)));
             } catch (TemplateException refused) {
                 return List.of(); // the encoder reports it
             }
@@ -87,8 +95,12 @@ public final class LostWords {
         return losses;
     }
 
-    /** The first lost words of each kind. */
-    private static Map<Kind, String> losses(List<Message> turns, RenderedText text) {
+    /**
+     * The first lost words of each kind.
+     *
+     * @param trained the text that is encoded
+     */
+    private static Map<Kind, String> losses(List<Message> turns, RenderedText text, String trained) {
         List<Field> fields = text.sources().fields();
         Map<Integer, BitSet> written = new HashMap<>();
         Set<Integer> present = new HashSet<>();
@@ -106,7 +118,7 @@ public final class LostWords {
             if (!reply && present.contains(field.message())) { continue; } // some templates read other fields
             Optional<Kind> kind = kind(field, reply, field.message() < lastQuestion);
             String words = missing(field.text(), written.getOrDefault(i, new BitSet()));
-            if (kind.isPresent() && !words.isEmpty() && !text.text().contains(words)) {
+            if (kind.isPresent() && !words.isEmpty() && !trained.contains(words)) {
                 losses.putIfAbsent(kind.get(), words);
             }
         }

@@ -11,13 +11,17 @@ import dev.hone.text.image.ImageTokenizer;
 import dev.hone.text.image.ImageTokens;
 import dev.hone.text.template.ChatTemplate;
 import dev.hone.text.template.ConversationRenderer;
+import dev.hone.text.template.PromptedReply;
 import dev.hone.text.template.ReplySpans;
 import dev.hone.text.tokenizer.TokenSpans;
 import dev.hone.text.tokenizer.Tokenizer;
 import org.jspecify.annotations.Nullable;
 
 /** Converts a prompt and its answers to tokens, with a chat template if they are dialogues. */
-record PartsEncoder(Tokenizer tokenizer, @Nullable ConversationRenderer renderer, PlainTokens plain) {
+record PartsEncoder(Tokenizer tokenizer, @Nullable ConversationRenderer renderer, PlainTokens plain, PromptRule rule) {
+    /** Texts that end a token, to stand before a continuation. Without one, some tokenizers add a blank. */
+    private static final List<String> ANCHORS = List.of("0", "\n");
+
     /** The tokens of a prompt and its answers; the prompt has the same tokens before each answer. */
     Parts encode(Passage prompt, List<Passage> answers) {
         if (renderer != null && prompt instanceof Passage.Dialogue dialogue
@@ -52,31 +56,68 @@ record PartsEncoder(Tokenizer tokenizer, @Nullable ConversationRenderer renderer
     }
 
     private Parts rendered(List<Message> prompt, List<List<Message>> answers, ConversationRenderer with) {
-        Rendered texts = Rendered.of(prompt, answers, with);
+        Rendered texts = Rendered.of(prompt, answers, with, rule);
         int[] ids = tokenizer.encode(texts.prompt());
         return new Parts(ids, IntStream.range(0, answers.size()).mapToObj(i -> answer(texts, i, ids)).toList(), false);
     }
 
     /** The tokens of an answer: the rest of the complete text if its tokens begin with those of the prompt. */
     private Parts.Answer answer(Rendered texts, int index, int[] promptIds) {
-        String whole = texts.wholes().get(index).text();
-        int from = texts.prompt().length();
-        TokenSpans tokens = tokenizer.encodeWithSpans(whole);
-        if (PlainTokens.startsWith(tokens.ids(), promptIds)) {
-            float[] weight = new SpanWeights(whole, tokens, tokenizer.vocabulary()).of(texts.replies().get(index),
-                    texts.marked());
-            return new Parts.Answer(Arrays.copyOfRange(tokens.ids(), promptIds.length, tokens.size()),
-                    Arrays.copyOfRange(weight, promptIds.length, weight.length));
+        String text = texts.wholes().get(index);
+        List<Span> replies = texts.replies().get(index);
+        Encoded whole = weighted(text, replies, texts.marked());
+        return PlainTokens.startsWith(whole.ids(), promptIds)
+                ? Parts.Answer.after(promptIds.length, whole)
+                : rest(text, texts.prompt().length(), replies, texts.marked());
+    }
+
+    /**
+     * The tokens of a conversation, which begin with the tokens of a reply's prompt.
+     *
+     * @param rendered the trained ranges of the conversation as the template has written it
+     */
+    Encoded continued(PromptedReply reply, List<Span> rendered, boolean marked) {
+        String text = reply.text();
+        List<Span> spans = reply.spans(rendered);
+        Encoded whole = weighted(text, spans, marked);
+        if (PlainTokens.startsWith(whole.ids(), tokenizer.encode(reply.prompt()))) { return whole; }
+        Encoded prompt = weighted(reply.prompt(), spans, marked);
+        Parts.Answer rest = rest(text, reply.prompt().length(), spans, marked);
+        int[] ids = PlainTokens.concat(prompt.ids(), rest.ids());
+        float[] weight = Arrays.copyOf(prompt.weight(), ids.length);
+        System.arraycopy(rest.weight(), 0, weight, prompt.length(), rest.weight().length);
+        return new Encoded(ids, weight);
+    }
+
+    /** The tokens of a text, with weight 1 in some ranges; see {@link SpanWeights}. */
+    Encoded weighted(String text, List<Span> spans, boolean marked) {
+        TokenSpans tokens = tokenizer.encodeWithSpans(text);
+        return new Encoded(tokens.ids(), new SpanWeights(text, tokens, tokenizer.vocabulary()).of(spans, marked));
+    }
+
+    /** Tokenizes the text after a prompt separately, because a token of the whole text crosses the boundary. */
+    private Parts.Answer rest(String text, int from, List<Span> spans, boolean marked) {
+        String rest = text.substring(from);
+        for (String anchor : rule == PromptRule.GENERATION ? ANCHORS : List.<String>of()) {
+            int[] before = tokenizer.encode(anchor);
+            Encoded anchored = weighted(anchor + rest, moved(spans, from, anchor.length()), marked);
+            if (before.length > 0 && PlainTokens.startsWith(anchored.ids(), before)) {
+                return Parts.Answer.after(before.length, anchored);
+            }
         }
-        String rest = whole.substring(from);
-        List<Span> replies = texts.replies().get(index).stream()
-                .map(span -> new Span(span.start() - from, span.end() - from)).toList();
-        TokenSpans restTokens = tokenizer.encodeWithSpans(rest);
-        float[] weight = new SpanWeights(rest, restTokens, tokenizer.vocabulary()).of(replies, texts.marked());
-        if (weight.length > 0 && !replies.isEmpty() && replies.getFirst().start() < restTokens.ends()[0]) {
+        List<Span> replies = moved(spans, from, 0);
+        TokenSpans tokens = tokenizer.encodeWithSpans(rest);
+        float[] weight = new SpanWeights(rest, tokens, tokenizer.vocabulary()).of(replies, marked);
+        if (weight.length > 0 && !replies.isEmpty() && replies.getFirst().start() < tokens.ends()[0]) {
             weight[0] = 1; // it follows the prompt's last token
         }
-        return new Parts.Answer(restTokens.ids(), weight);
+        return new Parts.Answer(tokens.ids(), weight);
+    }
+
+    /** The parts of ranges after an index, moved so that this index becomes another one. */
+    private static List<Span> moved(List<Span> spans, int from, int to) {
+        return spans.stream().filter(span -> span.end() > from)
+                .map(span -> new Span(Math.max(from, span.start()) - from + to, span.end() - from + to)).toList();
     }
 
     /** Plain text with the tokenizer's begin token. */
@@ -101,6 +142,12 @@ record PartsEncoder(Tokenizer tokenizer, @Nullable ConversationRenderer renderer
          * @param weight [T] weight of each token in the loss
          */
         public record Answer(int[] ids, float[] weight) {
+            /** The tokens of a text without its first ones. */
+            static Answer after(int tokens, Encoded text) {
+                return new Answer(Arrays.copyOfRange(text.ids(), tokens, text.length()),
+                        Arrays.copyOfRange(text.weight(), tokens, text.length()));
+            }
+
             static Answer whole(int[] ids) {
                 float[] weight = new float[ids.length];
                 Arrays.fill(weight, 1);
@@ -162,21 +209,26 @@ record PartsEncoder(Tokenizer tokenizer, @Nullable ConversationRenderer renderer
     }
 
     /**
-     * A prompt and its answers rendered by a chat template. The prompt ends where the answer's first word begins, so
-     * that its text is the same for all answers.
+     * A prompt and its answers rendered by a chat template. The prompt is the generation prompt if all answers
+     * can continue it. Otherwise it ends where the answers begin to differ.
      *
      * @param prompt common beginning of all texts
      * @param wholes text of the prompt with each answer
      * @param replies ranges of the assistant's text in each answer
      * @param marked whether the template marks them
      */
-    record Rendered(String prompt, List<RenderedText> wholes, List<List<Span>> replies, boolean marked) {
-        static Rendered of(List<Message> prompt, List<List<Message>> answers, ConversationRenderer renderer) {
+    record Rendered(String prompt, List<String> wholes, List<List<Span>> replies, boolean marked) {
+        static Rendered of(List<Message> prompt, List<List<Message>> answers, ConversationRenderer renderer,
+                PromptRule rule) {
             List<List<Message>> conversations = answers.stream()
                     .map(answer -> Stream.concat(prompt.stream(), answer.stream()).toList()).toList();
             List<RenderedText> wholes = conversations.stream().map(turns -> renderer.render(turns, false)).toList();
             List<ReplySpans> spans = IntStream.range(0, answers.size())
                     .mapToObj(i -> new ReplySpans(renderer, conversations.get(i), wholes.get(i))).toList();
+            List<PromptedReply> prompted = rule == PromptRule.GENERATION
+                    ? spans.stream().flatMap(whole -> PromptedReply.of(whole, prompt.size()).stream()).toList()
+                    : List.of();
+            if (!prompted.isEmpty() && prompted.size() == answers.size()) { return of(prompted, spans, prompt.size()); }
             boolean replies = answers.stream().allMatch(answer -> answer.getFirst().role() == Role.ASSISTANT);
             List<Supplier<String>> candidates = new ArrayList<>(); // each requires a rendering
             if (!prompt.isEmpty()) { candidates.add(() -> renderer.render(prompt, replies).text()); }
@@ -189,9 +241,22 @@ record PartsEncoder(Tokenizer tokenizer, @Nullable ConversationRenderer renderer
                             "the chat template writes the prompt differently for different answers, so the prompt"
                                     + " cannot be separated; choose another template with chat_template, in which later messages do not"
                                     + " change earlier text"));
-            return new Rendered(start, wholes, spans.stream().map(
+            return new Rendered(start, wholes.stream().map(RenderedText::text).toList(), spans.stream().map(
                     all -> all.from(prompt.size(), start.length()).stream().filter(span -> span.length() > 0).toList())
                     .toList(), renderer.marksGeneration());
+        }
+
+        /** @param first index of the first message of each answer */
+        private static Rendered of(List<PromptedReply> answers, List<ReplySpans> conversations, int first) {
+            String prompt = answers.getFirst().prompt();
+            List<List<Span>> replies = new ArrayList<>();
+            for (int i = 0; i < answers.size(); i++) {
+                List<Span> spans = answers.get(i).spans(conversations.get(i).from(first, 0));
+                replies.add(moved(spans, prompt.length(), prompt.length()).stream().filter(span -> span.length() > 0)
+                        .toList());
+            }
+            return new Rendered(prompt, answers.stream().map(PromptedReply::text).toList(), replies,
+                    conversations.getFirst().renderer().marksGeneration());
         }
     }
 }

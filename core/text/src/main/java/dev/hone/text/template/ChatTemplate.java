@@ -232,16 +232,23 @@ public final class ChatTemplate {
     /** The source without the trained system prompt and variables. They are not part of the template's format. */
     String body() { return TemplateDefaults.read(source).body(); }
 
+    /** Records the system message of all training rows for {@link #withDefaults}; empty if there is none. */
+    @Internal
+    public ChatTemplate withTrainedSystemPrompt(String text) {
+        return text.isEmpty() ? this : withVariables(Map.of(TemplateDefaults.SYSTEM, text));
+    }
+
     /**
      * Writes a system prompt and the {@linkplain #withVariables variables} into the source, as defaults. Every program
      * that runs the source then renders the same prompts.
      *
-     * @param systemPrompt for conversations without a system message; empty keeps the current default
+     * @param systemPrompt for conversations without a system message; empty keeps the current default. One
+     *         from {@link #withTrainedSystemPrompt} has priority
      */
     @Internal
     public ChatTemplate withDefaults(String systemPrompt) {
         Map<String, Object> variables = new LinkedHashMap<>(defaults);
-        if (!systemPrompt.isEmpty()) { variables.put(TemplateDefaults.SYSTEM, systemPrompt); }
+        if (!systemPrompt.isEmpty()) { variables.putIfAbsent(TemplateDefaults.SYSTEM, systemPrompt); }
         if (variables.isEmpty()) { return this; }
         boolean inParts = form.inParts(Message.system("Text")).extras().containsKey("content");
         String written = TemplateDefaults.read(source).with(variables).source(inParts);
@@ -263,6 +270,9 @@ public final class ChatTemplate {
     /** Removes the templates of a model folder, for a model that reads plain text. */
     @Internal
     public static void remove(Path folder) { new ChatTemplateFolder(folder).remove(); }
+
+    /** Whether {@link #withVariables} has set a variable. */
+    boolean hasVariable(String name) { return defaults.containsKey(name); }
 
     /** Whether the source contains the name of a variable. */
     boolean mentions(String variable) {

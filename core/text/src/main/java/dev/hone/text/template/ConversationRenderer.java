@@ -1,6 +1,7 @@
 package dev.hone.text.template;
 
 import module java.base;
+import dev.hone.config.Internal;
 import dev.hone.text.Message;
 import dev.hone.text.RenderedText;
 import dev.hone.text.TemplateException;
@@ -42,6 +43,10 @@ public interface ConversationRenderer {
 
     /** The text around a plain reply. */
     default ReplyFrame replyFrame() { return ReplyFrame.of(this); }
+
+    /** The format in which replies have their reasoning and tool calls. */
+    @Internal
+    default ReplyFormat replyFormat() { return ReplyFormat.DEFAULT; }
 
     /**
      * Renders texts with a chat template, even if the template supports only content in parts, like those for images.

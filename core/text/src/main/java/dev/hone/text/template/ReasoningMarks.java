@@ -23,7 +23,18 @@ record ReasoningMarks(List<Tags> tags, Optional<String> answerHeader, boolean ex
     static final List<String> MESSAGE_ENDS = List.of("<|end|>", "<|eom|>", "<|eot|>", "<|call|>", "<|return|>");
     private static final List<String> IN_HEADERS = List.of(HEADER_START, HEADER_END, "<|channel|>", "<|constrain|>");
 
-    record Tags(String open, String close) {}
+    record Tags(String open, String close) {
+        /** The length of the opening tag at the start of a reply, with the blanks around it; 0 if there is none. */
+        int openingLength(String reply) { return lengthAt(reply, 0, open); }
+
+        /** The length of a block without reasoning at the start of a reply, with or without its opening tag. */
+        int emptyBlockLength(String reply) { return lengthAt(reply, openingLength(reply), close); }
+
+        private static int lengthAt(String reply, int from, String tag) {
+            int at = Marks.afterSpaces(reply, from);
+            return reply.startsWith(tag, at) ? Marks.afterSpaces(reply, at + tag.length()) : 0;
+        }
+    }
 
     boolean hasChannels() { return answerHeader.isPresent(); }
 
@@ -31,6 +42,12 @@ record ReasoningMarks(List<Tags> tags, Optional<String> answerHeader, boolean ex
     Optional<Tags> openedBy(String prompt) {
         String end = prompt.stripTrailing();
         return tags.stream().filter(pair -> end.endsWith(pair.open)).findFirst();
+    }
+
+    /** The tags whose second one ends a prompt. */
+    Optional<Tags> closedBy(String prompt) {
+        String end = prompt.stripTrailing();
+        return tags.stream().filter(pair -> end.endsWith(pair.close)).findFirst();
     }
 
     /** The opening tag that the prompt of a reply must have ended with; empty if there was none. */

@@ -61,6 +61,8 @@ public final class ReplyFormat {
                 valid);
     }
 
+    ReasoningMarks reasoning() { return reasoning; }
+
     /** Treats the marks of reasoning as text. */
     public ReplyFormat withoutReasoning() { return new ReplyFormat(ReasoningMarks.NONE, calls, tools, valid); }
 

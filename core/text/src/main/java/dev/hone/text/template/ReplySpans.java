@@ -5,6 +5,7 @@ import dev.hone.text.Message;
 import dev.hone.text.RenderedText;
 import dev.hone.text.Role;
 import dev.hone.text.Span;
+import dev.hone.text.TextSources;
 
 /**
  * Finds the assistant's replies in a rendered conversation, each with its end token: by the template's generation
@@ -85,6 +86,18 @@ public record ReplySpans(ConversationRenderer renderer, List<Message> messages, 
         int words = conversations.getFirst().finder().wordsBefore(index);
         return shared.length() < words ? conversations.getFirst().opening(index) : shared;
     }
+
+    /** The range of a reply, if the words of all earlier messages stand before it, and none of its own. */
+    Optional<Span> separate(int index) {
+        TextSources sources = rendered.sources();
+        int words = sources.pieces().stream().filter(piece -> sources.message(piece) == index)
+                .mapToInt(piece -> piece.span().start()).min().orElse(rendered.text().length());
+        return found(message -> message == index).stream().findFirst()
+                .filter(reply -> wordsBefore(index) <= reply.start() && reply.start() <= words);
+    }
+
+    /** The end of the words of all messages before a given one. */
+    int wordsBefore(int index) { return finder().wordsBefore(index); }
 
     private ReplyFinder finder() { return new ReplyFinder(renderer, messages, rendered); }
 

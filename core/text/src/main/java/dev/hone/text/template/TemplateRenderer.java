@@ -28,6 +28,8 @@ record TemplateRenderer(ChatTemplate template, List<?> tools, Map<String, Object
                 any -> ConversationRenderer.super.replyFrame());
     }
 
+    @Override public ReplyFormat replyFormat() { return template.replyFormat(); }
+
     @Override public ConversationRenderer withTools(List<?> other) {
         return other.isEmpty() ? this : new TemplateRenderer(template, other, variables, fits, frames);
     }

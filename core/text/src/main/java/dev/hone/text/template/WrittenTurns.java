@@ -19,6 +19,8 @@ public final class WrittenTurns {
     private static final Pattern SYSTEM = Pattern.compile("\\A\\s*<<SYS>>\\s*(.*?)\\s*<</SYS>>\\s*", Pattern.DOTALL);
     private static final Pattern PREAMBLE = Pattern
             .compile("\\A(?:Below is an instruction that describes|A chat between a curious)[^#]*?(?=###|USER:)");
+    /** Words that neither a template nor its system prompt contains. */
+    private static final List<String> PROBES = List.of("Question7f3a", "Answer7f3a", "Another7f3a", "Last7f3a");
     private static final List<Marks> FAMILIES = List.of(
             new Marks("<|im_start|>system", "<|im_start|>user", "<|im_start|>assistant"),
             new Marks("<|start_header_id|>system<|end_header_id|>", "<|start_header_id|>user<|end_header_id|>",
@@ -82,16 +84,15 @@ public final class WrittenTurns {
 
     /** The markers of a template: its text between the words of two questions and their answers. */
     private static Optional<Marks> templateMarks(ConversationRenderer renderer) {
-        List<String> words = List.of("Question", "Answer", "Another", "Last");
-        List<Message> turns = IntStream.range(0, words.size())
-                .mapToObj(i -> new Message(i % 2 == 0 ? Role.USER : Role.ASSISTANT, words.get(i))).toList();
+        List<Message> turns = IntStream.range(0, PROBES.size())
+                .mapToObj(i -> new Message(i % 2 == 0 ? Role.USER : Role.ASSISTANT, PROBES.get(i))).toList();
         try {
             String text = renderer.render(turns, false).text();
-            int[] places = words.stream().mapToInt(text::indexOf).toArray();
-            if (IntStream.of(places).anyMatch(place -> place < 0) || places[1] > places[2]) { return Optional.empty(); }
+            int[] places = PROBES.stream().mapToInt(text::indexOf).toArray();
+            if (places[0] < 0 || places[0] > places[1] || places[1] > places[2]) { return Optional.empty(); }
             ReplyFrame frame = renderer.replyFrame();
-            String toAnswer = text.substring(places[0] + words.getFirst().length(), places[1]);
-            String toQuestion = text.substring(places[1] + words.get(1).length(), places[2]);
+            String toAnswer = text.substring(places[0] + PROBES.getFirst().length(), places[1]);
+            String toQuestion = text.substring(places[1] + PROBES.get(1).length(), places[2]);
             String assistant = frame.header().isBlank() ? toAnswer : frame.header();
             String user = toQuestion.startsWith(frame.end()) ? toQuestion.substring(frame.end().length()) : toQuestion;
             return user.isBlank() || assistant.isBlank()

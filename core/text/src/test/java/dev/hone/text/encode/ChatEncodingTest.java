@@ -6,6 +6,7 @@ import module java.base;
 import dev.hone.testkit.Golden;
 import dev.hone.text.Message;
 import dev.hone.text.Role;
+import dev.hone.text.data.Passage;
 import dev.hone.text.data.Sample;
 import dev.hone.text.data.TestTurns;
 import dev.hone.text.data.file.JsonText;
@@ -13,6 +14,7 @@ import dev.hone.text.data.file.Origin;
 import dev.hone.text.data.file.Row;
 import dev.hone.text.template.ChatTemplate;
 import dev.hone.text.template.ConversationRenderer;
+import dev.hone.text.template.PromptedReply;
 import dev.hone.text.tokenizer.HubTokenizer;
 import dev.hone.text.tokenizer.HubTokenizerTest;
 import dev.hone.text.tokenizer.Tokenizer;
@@ -59,10 +61,19 @@ class ChatEncodingTest {
         String name = conversation.get("name").asString();
         Sample row = row(conversation);
         List<Message> messages = row.messages();
-        ExampleEncoder encoder = new ExampleEncoder(tokenizer,
-                Optional.of(renderer(template, conversation.get("kwargs"))),
-                EncodeOptions.of(LossMode.ASSISTANT_ONLY, 100_000));
-        Encoded encoded = encoder.encode(row);
+        ConversationRenderer renderer = renderer(template, conversation.get("kwargs"));
+        Supplier<Encoded> encode = () -> new ExampleEncoder(tokenizer, Optional.of(renderer),
+                EncodeOptions.of(LossMode.ASSISTANT_ONLY, 100_000)).encode(row);
+        Encoded encoded = PromptRule.CONVERSATION.during(encode);
+        for (int reply : PromptedReply.trained(messages).reversed().stream().limit(1).toList()) {
+            int[] prompt = tokenizer.encode(((Passage.Dialogue) row.prompt()).renderer(renderer)
+                    .render(messages.subList(0, reply), true).text());
+            if (PlainTokens.startsWith(encoded.ids(), prompt)) {
+                assertThat(encode.get()).as(name).usingRecursiveComparison().isEqualTo(encoded);
+            } else { // Python's tokens lack a part of the prompt
+                assertThat(encode.get().ids()).as(name).startsWith(prompt);
+            }
+        }
         assertThat(encoded.ids()).as(name).isEqualTo(HubTokenizerTest.ints(conversation.get("input_ids")));
         if (conversation.hasNonNull("assistant_masks")) {
             int[] mask = HubTokenizerTest.ints(conversation.get("assistant_masks"));

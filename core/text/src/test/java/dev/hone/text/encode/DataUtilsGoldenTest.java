@@ -134,9 +134,9 @@ class DataUtilsGoldenTest {
         }
         if (!prompt.isEmpty() && prompt.getLast().role() == Role.ASSISTANT) { return; }
         List<List<Message>> answers = sides.stream().map(side -> TestTurns.read(row(in), side)).toList();
-        PartsEncoder.Rendered texts = PartsEncoder.Rendered.of(prompt, answers, renderer);
+        PartsEncoder.Rendered texts = PartsEncoder.Rendered.of(prompt, answers, renderer, PromptRule.GENERATION);
         for (int i = 0; i < sides.size(); i++) {
-            assertThat(texts.wholes().get(i).text())
+            assertThat(texts.wholes().get(i))
                     .isEqualTo(out.path("prompt").asString("") + out.get(sides.get(i)).stringValue());
         }
         if (in.has("prompt")) { assertThat(texts.prompt()).isEqualTo(out.get("prompt").stringValue()); }

@@ -169,10 +169,13 @@ class ExampleEncoderTest {
             @Override public boolean marksGeneration() { return false; }
         };
         for (LossMode loss : List.of(LossMode.ASSISTANT_ONLY, LossMode.COMPLETION_ONLY)) {
-            assertThat(
-                    new ExampleEncoder(tokenizer, Optional.of(thinks), EncodeOptions.of(loss, WINDOW)).encode(TALK)
-                            .weight())
-                    .isEqualTo(encoder(tokenizer, TestRenderer.Marks.NONE, loss).encode(TALK).weight());
+            Encoded found = new ExampleEncoder(tokenizer, Optional.of(thinks), EncodeOptions.of(loss, WINDOW))
+                    .encode(TALK);
+            Encoded usual = encoder(tokenizer, TestRenderer.Marks.NONE, loss).encode(TALK);
+            assertThat(found.ids()).startsWith(tokenizer.encode(thinks.render(TALK.prompt().messages(), true).text()));
+            assertThat(IntStream.range(0, found.length()).filter(i -> found.weight()[i] > 0).map(i -> found.ids()[i]))
+                    .isEqualTo(IntStream.range(0, usual.length()).filter(i -> usual.weight()[i] > 0)
+                            .mapToObj(i -> usual.ids()[i]).toList());
         }
         Sample begun = Sample.dialogue(Message.assistant("Hello."));
         assertThat(encoder(tokenizer, TestRenderer.Marks.NONE, LossMode.ASSISTANT_ONLY).encode(begun).weight())

@@ -32,6 +32,15 @@ class WrittenTurnsTest {
                 .collect(Collectors.joining(" | "))).isEqualTo(turns);
     }
 
+    @ParameterizedTest
+    @CsvSource({"Answer briefly.", "Last Another Answer Question"})
+    void aSavedSystemPromptDoesNotHideTheMarkers(String system) {
+        ChatTemplate template = ChatTemplate.parse("{% for m in messages %}<{{ m.role }}>{{ m.content }}<stop>{% endfor"
+                + " %}{% if add_generation_prompt %}<assistant>{% endif %}").withDefaults(system);
+        assertThat(WrittenTurns.of(ConversationRenderer.of(template)).read("<user>Hi<stop><assistant>Yes<stop>"))
+                .contains(List.of(Message.user("Hi"), Message.assistant("Yes")));
+    }
+
     private static String shown(Message turn) { return turn.role().text() + ": " + turn.content(); }
 
     @ParameterizedTest

@@ -81,7 +81,7 @@ public final class TextClassifier implements AutoCloseable {
 
     /** One array [classes] for each text. */
     public List<double[]> probabilities(List<String> texts) {
-        ExampleEncoder encoder = ExampleEncoder.of(text.tokenizer(), text.template(), EncodeOptions.of(window));
+        ExampleEncoder encoder = ExampleEncoder.forScores(text.tokenizer(), text.template(), EncodeOptions.of(window));
         List<Encoded> rows = texts.stream()
                 .map(each -> encoder.encode(sample(each, 0, text.tokenizer(), window), DataKind.GRADED).sequence(0))
                 .toList();

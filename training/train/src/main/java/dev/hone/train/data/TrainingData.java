@@ -19,6 +19,9 @@ import dev.hone.text.encode.Example;
 import dev.hone.text.encode.ExampleEncoder;
 import dev.hone.text.encode.LossMode;
 import dev.hone.text.encode.Packer;
+import dev.hone.text.encode.PromptCheck;
+import dev.hone.text.encode.PromptDefaults;
+import dev.hone.text.encode.PromptRule;
 import dev.hone.text.image.ImageTokens;
 import dev.hone.text.template.ChatTemplate;
 import dev.hone.text.tokenizer.Tokenizer;
@@ -35,16 +38,21 @@ import dev.hone.train.settings.LabelledSettings;
  * @param report the output of {@code hone data} for the training examples, with warnings
  * @param reportSamples samples for comparing completions before and after training; held-out samples if available
  * @param learned the tokens of demonstrations that have a loss
+ * @param trainingSamples the samples that the places of {@code training} refer to
+ * @param defaults that follow from the rows; the template of {@code modelText} has them
  */
 public record TrainingData(DataKind kind, ModelText modelText, EncodedDataset training,
         SampleOrder order, Optional<EncodedDataset> evaluation, DataReport report, List<Sample> reportSamples,
-        LossMode learned) {
+        LossMode learned, List<Sample> trainingSamples, PromptDefaults defaults) {
     /**
      * Bytes of heap per character of text in {@link #look}. The tokens take several times as much memory as the text.
      */
     private static final int LOOK = 48;
 
-    public TrainingData { reportSamples = RowList.copyOf(reportSamples); }
+    public TrainingData {
+        reportSamples = RowList.copyOf(reportSamples);
+        trainingSamples = RowList.copyOf(trainingSamples);
+    }
 
     /** @deprecated Use {@link #reportSamples}. */
     @Deprecated
@@ -84,8 +92,22 @@ public record TrainingData(DataKind kind, ModelText modelText, EncodedDataset tr
     /** Loads texts with named classes. */
     @Internal
     public static TrainingData classes(NamedClasses classes, Path model, DataSettings data, LabelledSettings labelled) {
-        return load(DataKind.GRADED, model, data, labelled, SampleOrder.Reads.ALL, Long.MAX_VALUE,
-                Optional.of(classes));
+        return PromptRule.CONVERSATION.during(() -> load(DataKind.GRADED, model, data, labelled, SampleOrder.Reads.ALL,
+                Long.MAX_VALUE, Optional.of(classes)));
+    }
+
+    /** Loads rows for a model with a score head; see {@link ExampleEncoder#forScores}. */
+    @Internal
+    public static TrainingData forScores(DataKind kind, Path model, DataSettings data, LabelledSettings labelled,
+            SampleOrder.Reads reads) {
+        return PromptRule.CONVERSATION.during(() -> load(kind, model, data, labelled, reads));
+    }
+
+    /** How the rows were read, in one line. */
+    @Internal
+    public String describe() {
+        return report.schema().describe() + order.mixture().map(mixture -> "; " + mixture).orElse("")
+                + defaults.describe().map(text -> "; " + text).orElse("");
     }
 
     /** Whether a row for training or evaluation has an image. */
@@ -122,26 +144,37 @@ public record TrainingData(DataKind kind, ModelText modelText, EncodedDataset tr
                 ? EncodeOptions.of(lossMode(data, split.training()), window).withTruncation(data.truncationMode())
                 : labelled.options(window, kind == DataKind.PROMPTS && data.skipBadRows(),
                         reading.dialogueFormat(), split.training().schema());
-        ExampleEncoder encoder = ExampleEncoder.of(tokenizer, template, options);
         Dataset training = CallArguments
                 .fit(data.withInstructions(changed(split.training(), kind, labelled), template), template);
+        boolean prompted = template.isPresent() && PromptRule.current() == PromptRule.GENERATION;
+        PromptDefaults shared = PromptDefaults.shared(training.samples(), template);
+        PromptDefaults defaults = prompted && kind != DataKind.PROMPTS
+                ? shared.withThinkingOf(training.samples(), template.orElseThrow())
+                : shared;
+        ModelText trained = new ModelText(modelText.folder(), tokenizer, template.map(defaults::applyTo));
+        Optional<ChatTemplate> encoding = prompted ? trained.template() : template;
+        ExampleEncoder encoder = ExampleEncoder.of(tokenizer, encoding, options);
         SampleOrder.Encoded encoded = SampleOrder.encode(training, data.parts(),
                 data.packing() ? SampleOrder.Reads.ALL : reads,
                 samples -> encoder.encode(samples, kind));
         DataReport report = DataReport.of(training, encoded.rows(), kind, tokenizer, options);
         Optional<Mixture> mixture = encoded.order().mixture();
         if (mixture.isPresent()) { report = report.fact("mixture", mixture.get().toString()); }
-        for (String warning : DataWarnings.of(split.training(), split.evaluation(), kind, template)) {
-            report = report.warning(warning);
+        if (defaults.describe().isPresent()) { report = report.fact("defaults", defaults.describe().orElseThrow()); }
+        List<String> warnings = new ArrayList<>(DataWarnings.of(split.training(), split.evaluation(), kind, encoding));
+        if (prompted) {
+            warnings.addAll(new PromptCheck(tokenizer, template.orElseThrow(), defaults, kind, options.loss())
+                    .warnings(training.samples()));
         }
-        Optional<String> longer = DataWarnings.beyondPositions(model, encoded.rows());
-        if (longer.isPresent()) { report = report.warning(longer.get()); }
+        DataWarnings.beyondPositions(model, encoded.rows()).ifPresent(warnings::add);
+        for (String warning : warnings) { report = report.warning(warning); }
         Optional<Dataset> held = split.evaluation()
                 .map(samples -> held(() -> CallArguments
                         .fit(data.withInstructions(changed(samples, kind, labelled), template), template)));
-        return new TrainingData(kind, modelText, encoded.rows(), encoded.order(),
+        return new TrainingData(kind, trained, encoded.rows(), encoded.order(),
                 held.map(samples -> held(() -> encoder.encode(samples, kind))), report,
-                held.orElse(training).samples(), demonstrations ? lossMode(data, split.training()) : LossMode.ALL);
+                held.orElse(training).samples(), demonstrations ? options.loss() : LossMode.ALL, training.samples(),
+                defaults);
     }
 
     private static TrainingData streams(ModelText text, Path model, DataSettings data, SampleOrder.Reads reads) {
@@ -154,7 +187,8 @@ public record TrainingData(DataKind kind, ModelText modelText, EncodedDataset tr
                 EncodeOptions.of(LossMode.ALL, window));
         return new TrainingData(DataKind.DEMONSTRATIONS, text, encoded.rows(), encoded.order(),
                 split.evaluation().map(streams::encode), report,
-                split.evaluation().orElse(split.training()).samples(), LossMode.ALL);
+                split.evaluation().orElse(split.training()).samples(), LossMode.ALL, split.training().samples(),
+                PromptDefaults.NONE);
     }
 
     /** Converts samples from other formats to the kind. */

@@ -10,6 +10,7 @@ import dev.hone.text.data.Sample;
 import dev.hone.text.encode.EncodeOptions;
 import dev.hone.text.encode.Example;
 import dev.hone.text.encode.ExampleEncoder;
+import dev.hone.text.template.ChatTemplate;
 import dev.hone.train.data.PromptRow;
 import dev.hone.train.data.PromptText;
 import dev.hone.train.settings.JobSettings;
@@ -22,10 +23,17 @@ import dev.hone.train.settings.TeacherSettings;
  * @param longer maps the student's prompt tokens to the teacher's
  */
 public record TeacherPrompts(Map<IntBuffer, int[]> longer) implements UnaryOperator<Example> {
-    /** @throws DataException if a row lacks the {@code privileged_context} column */
     static TeacherPrompts read(JobSettings settings, TeacherSettings named) {
+        return read(settings, named, settings.data().text(settings.text()).template());
+    }
+
+    /**
+     * @param template of the student's rows
+     * @throws DataException if a row lacks the {@code privileged_context} column
+     */
+    static TeacherPrompts read(JobSettings settings, TeacherSettings named, Optional<ChatTemplate> template) {
         PromptText text = PromptText.load(settings.text(), settings.data());
-        ExampleEncoder encoder = ExampleEncoder.of(text.tokenizer(), text.template(),
+        ExampleEncoder encoder = ExampleEncoder.of(text.tokenizer(), template,
                 EncodeOptions.of(Integer.MAX_VALUE));
         Map<IntBuffer, int[]> longer = new HashMap<>();
         for (PromptRow row : Stream.concat(text.training().stream(), text.evaluation().stream()).toList()) {
@@ -35,7 +43,7 @@ public record TeacherPrompts(Map<IntBuffer, int[]> longer) implements UnaryOpera
                         + ", which privileged_context names as the teacher's additional input; the columns are "
                         + new TreeSet<>(row.prompt().fields().keySet()));
             }
-            longer.put(IntBuffer.wrap(row.ids()),
+            longer.put(IntBuffer.wrap(encoder.encode(row.prompt(), DataKind.PROMPTS).packed().ids()),
                     encoder.encode(asking(row.prompt(), asked -> named.prompt(asked, context.get())), DataKind.PROMPTS)
                             .packed().ids());
         }

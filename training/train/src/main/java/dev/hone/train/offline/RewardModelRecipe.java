@@ -69,7 +69,8 @@ public final class RewardModelRecipe<S extends LossInputs> extends OfflineRecipe
         super(settings, classes.isPresent()
                 ? TrainingData.classes(classes.get(), settings.text(), settings.data(),
                         settings.own(LabelledSettings.class))
-                : labelled(settings, scores.data(),
+                : TrainingData.forScores(scores.data(), settings.text(), settings.data(),
+                        settings.own(LabelledSettings.class),
                         scores.data() == DataKind.PREFERENCES
                                 ? SampleOrder.Reads.of(settings)
                                 : SampleOrder.Reads.ALL));
