@@ -7,6 +7,7 @@ import dev.hone.model.vision.PortableProcessor;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensors;
 import dev.hone.tensor.collective.Collective;
+import dev.hone.text.DataException;
 import dev.hone.text.Image;
 import dev.hone.text.image.ImageProcessor;
 import dev.hone.text.image.ImageTokens.Tile;
@@ -21,6 +22,11 @@ import dev.hone.text.image.Prompt;
 record RankCommands(Collective ranks, int batch) {
     private enum Command {
         OPEN, READ, REPORT, DECODE, REPEAT, REMOVE, TRUNCATE, RESIZE, CLOSE, STAY, LEAVE
+    }
+
+    /** A command was not sent because an image is lost. The other ranks still wait for the next command. */
+    static final class UnsentException extends DataException {
+        UnsentException(DataException cause) { super(String.valueOf(cause.getMessage()), cause); }
     }
 
     void open(int slots, int capacity) { send(Command.OPEN, slots, capacity); }
@@ -65,9 +71,13 @@ record RankCommands(Collective ranks, int batch) {
         List<Source> images = tiles.stream().map(tile -> new Source(tile.image(), tile.processor())).distinct()
                 .toList();
         List<byte[]> parts = new ArrayList<>();
-        for (Source source : images) { // a file can be missing, which must not interrupt a message
-            parts.add(source.image.bytes());
-            parts.add(source.processor.bytes());
+        try { // a file can be missing, which must not interrupt a message
+            for (Source source : images) {
+                parts.add(source.image.bytes());
+                parts.add(source.processor.bytes());
+            }
+        } catch (DataException lost) {
+            throw new UnsentException(lost);
         }
         exchange(IntStream.concat(IntStream.of(command.ordinal(), batch, images.size()), IntStream.of(numbers))
                 .asLongStream().toArray());

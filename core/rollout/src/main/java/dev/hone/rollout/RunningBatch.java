@@ -103,7 +103,12 @@ final class RunningBatch implements AutoCloseable {
 
     private void requireRecoverable(Throwable failure) {
         if (failure instanceof Error fatal) { throw fatal; }
-        if (models.ranks().size() > 1) { throw (RuntimeException) failure; } // the other ranks wait for this one
+        if (!ranksCanContinue(failure)) { throw (RuntimeException) failure; }
+    }
+
+    /** After most failures, the other ranks wait for this one inside a forward pass. */
+    private boolean ranksCanContinue(Throwable failure) {
+        return models.ranks().size() == 1 || failure instanceof RankCommands.UnsentException;
     }
 
     /** Frees the room of a long row that has ended. A busy engine would otherwise keep its few, long slots. */
@@ -253,7 +258,7 @@ final class RunningBatch implements AutoCloseable {
             chooser.choose(added, scores, models.choosers());
             return added.size();
         } catch (RuntimeException | Error failure) {
-            if (failure instanceof DataException && next.count() > 1 && models.ranks().size() == 1) {
+            if (failure instanceof DataException && next.count() > 1 && ranksCanContinue(failure)) {
                 singleAdmissions = next.count();
                 next.all().reversed().forEach(this::putBack);
             } else {

@@ -133,6 +133,27 @@ class ImagePromptsTest {
     }
 
     @Test
+    void onSeveralRanksALostImageEndsOnlyItsRequest() throws Exception {
+        Path files = withTwoKeyHeads();
+        Path file = Files.write(folder.resolve("gone.png"), Pixels.filled(40, 24, 0x654321).png());
+        List<Request> requests = requests(files, "No image", Image.of(file) + "Lost?", image(0x00FF00) + "Which?");
+        Files.delete(file);
+        RankThreads.run(2, ranks -> {
+            try (Decoder model = model(files)) {
+                RolloutEngine engine = RolloutEngine.builder(model).ranks(ranks).build();
+                if (!ranks.isFirst()) {
+                    engine.drive(() -> false);
+                    return 0;
+                }
+                List<CompletableFuture<Rollout>> found = answers(engine, requests);
+                assertThat(found.get(1).exceptionNow()).hasMessageContainingAll("gone.png", "restore it");
+                assertAnswers(List.of(found.getFirst(), found.getLast()), model);
+                return 0;
+            }
+        });
+    }
+
+    @Test
     void aPromptInPiecesEqualsTheWholeOne() {
         List<Request> requests = requests(MODEL, "Hi", image(0x0000FF) + " or " + image(0xFF0000) + "?");
         try (Decoder model = model(MODEL)) {
