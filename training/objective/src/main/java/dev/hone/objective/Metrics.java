@@ -53,6 +53,8 @@ public final class Metrics {
         return add(name, MetricTotal.Kind.MAX, most, most);
     }
 
+    boolean has(String name) { return names.contains(name); }
+
     /** Copies all values to the host in one transfer. */
     public MetricTotals read() {
         if (names.isEmpty()) { return MetricTotals.NONE; }

@@ -1,6 +1,7 @@
 package dev.hone.objective;
 
 import module java.base;
+import dev.hone.config.Internal;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Segments;
 
@@ -21,6 +22,9 @@ import dev.hone.tensor.Segments;
 public record RolloutInputs(CompletionInputs completions, Tensor behaviour, Tensor advantages, Tensor weights,
         Optional<Tensor> entropy, List<Critic> critics, LossDivisors totals, int limit, List<Integer> groups,
         Optional<Taught> taught) implements LossInputs {
+    /** The metric for the change of the policy since it generated the completions, in nats per token. */
+    public static final String APPROXIMATE_KL = "policy/approxkl_avg";
+
     /** For a single prompt, without a teacher. */
     public RolloutInputs(CompletionInputs completions, Tensor behaviour, Tensor advantages, Tensor weights,
             Optional<Tensor> entropy, List<Critic> critics, LossDivisors totals, int limit) {
@@ -99,6 +103,14 @@ public record RolloutInputs(CompletionInputs completions, Tensor behaviour, Tens
     public Tensor referenceKl() {
         Tensor d = reference().sub(completions.logProbs());
         return Logistic.boundedExp(d).sub(d).sub(1);
+    }
+
+    /** Adds {@value #APPROXIMATE_KL}, ½·mean (log π − log π_old)², unless the metrics have it. */
+    @Internal
+    public Metrics withApproximateKl(Metrics metrics) {
+        return metrics.has(APPROXIMATE_KL)
+                ? metrics
+                : metrics.mean(APPROXIMATE_KL, logRatios().square().mul(0.5), weights());
     }
 
     public Tensor reference() { return Need.REFERENCE.in(completions.reference()); }

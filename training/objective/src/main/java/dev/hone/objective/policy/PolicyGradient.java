@@ -52,9 +52,7 @@ final class PolicyGradient {
 
     /** Metrics of the policy's change: the mean ratio and ½·mean (log π − log π_old)². */
     static Metrics moved(Metrics metrics, RolloutInputs s) {
-        Tensor logRatios = s.logRatios();
-        return metrics.mean("policy/approxkl_avg", logRatios.square().mul(0.5), s.weights()).mean("val/ratio",
-                Logistic.boundedExp(logRatios), s.weights());
+        return s.withApproximateKl(metrics).mean("val/ratio", Logistic.boundedExp(s.logRatios()), s.weights());
     }
 
     private static Metrics extremes(Metrics metrics, RolloutInputs s, Tensor below, Tensor above) {

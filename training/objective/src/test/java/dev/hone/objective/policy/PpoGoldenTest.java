@@ -10,6 +10,7 @@ import dev.hone.objective.Estimate;
 import dev.hone.objective.GoldenLosses;
 import dev.hone.objective.GoldenRollouts;
 import dev.hone.objective.KlEstimator;
+import dev.hone.objective.Metrics;
 import dev.hone.objective.RolloutInputs;
 import dev.hone.objective.LossDivisors;
 import dev.hone.objective.advantage.Experience;
@@ -114,6 +115,8 @@ class PpoGoldenTest {
                     places.read(golden.get(estimate + ".returns").to(ratio.dtype())));
             Tensor loss = objective.compute(policy).add(objective.compute(critic));
             GoldenLosses.assertLoss(loss, expected);
+            assertThat(policy.withApproximateKl(objective.metrics(policy)).read().totals()).as("a run counts it once")
+                    .containsAllEntriesOf(policy.withApproximateKl(new Metrics()).read().totals());
             loss.backward();
             GoldenLosses.assertGradient(logProbs, golden.get(name + ".grad_new_logps"));
             GoldenLosses.assertGradient(values, golden.get(name + ".grad_new_values"));

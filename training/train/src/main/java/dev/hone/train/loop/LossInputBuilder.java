@@ -31,4 +31,7 @@ public interface LossInputBuilder<S extends LossInputs> {
 
     /** Returns metrics of the model, in addition to the metrics of the objective. */
     default Metrics metrics(Outputs outputs, List<Example> rows) { return new Metrics(); }
+
+    /** Adds the metrics that the run needs and the objective lacks. */
+    default Metrics complete(Metrics ofObjective, S inputs, List<Example> rows) { return ofObjective; }
 }

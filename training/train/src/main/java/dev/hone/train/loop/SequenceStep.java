@@ -121,7 +121,8 @@ public final class SequenceStep<S extends LossInputs> implements TrainStep {
     }
 
     private MetricTotals read(S inputs, Outputs outputs, List<Example> rows) {
-        return objective.metrics(inputs).read().plus(builder.metrics(outputs, rows).read());
+        return builder.complete(objective.metrics(inputs), inputs, rows).read()
+                .plus(builder.metrics(outputs, rows).read());
     }
 
     @Override public Result evaluate(Batch batch) {

@@ -2,6 +2,7 @@ package dev.hone.train.online.step;
 
 import module java.base;
 import dev.hone.objective.MetricTotals;
+import dev.hone.objective.RolloutInputs;
 import dev.hone.tensor.autograd.Parameter;
 import dev.hone.train.checkpoint.StateDict;
 import dev.hone.train.data.Batch;
@@ -16,7 +17,7 @@ public final class KlLimit implements StepCallback {
     /** Metric for the KL divergence from the reference, in nats per completion. */
     public static final String DISTANCE = "objective/kl";
     static final String LEFT_OUT = "policy/left_out";
-    static final String APPROXIMATE = "policy/approxkl_avg";
+
     private static final String KEY = "kl_limit";
     private static final String GOOD = "good_step";
     private static final String ENDED = "ended_generation";
@@ -60,7 +61,7 @@ public final class KlLimit implements StepCallback {
 
     @Override public TrainStep.Result after(Batch batch, long step, TrainStep.Result result) {
         if (learns(step)) {
-            double moved = result.metrics().reported().getOrDefault(APPROXIMATE, 0.0);
+            double moved = result.metrics().reported().getOrDefault(RolloutInputs.APPROXIMATE_KL, 0.0);
             if (limits.generation() == 0 || moved <= SLACK * limits.generation()) { return result; }
             ended = step / limits.steps();
             batch.gradients().forget(parameters);

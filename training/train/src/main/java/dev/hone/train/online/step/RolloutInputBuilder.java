@@ -223,6 +223,11 @@ public record RolloutInputBuilder(ActorCritic model, ForwardOptions options, Rea
         return new LossDivisors(row.packed().sequences(), counted);
     }
 
+    /** {@link KlLimit} needs the change of the policy if completions are used again. */
+    @Override public Metrics complete(Metrics ofObjective, RolloutInputs inputs, List<Example> rows) {
+        return all(rows, Column.BEHAVIOUR) ? inputs.withApproximateKl(ofObjective) : ofObjective;
+    }
+
     @Override public Metrics metrics(Outputs outputs, List<Example> rows) {
         Metrics metrics = new Metrics().mean("entropy", outputs.get(Signal.ENTROPY).detach());
         List<TokenSet> supports = supports(rows);
@@ -230,12 +235,6 @@ public record RolloutInputBuilder(ActorCritic model, ForwardOptions options, Rea
             Tensor masked = outputs.get(Signal.LOG_PROBS).narrow(0, 0, supports.size()).detach();
             metrics.mean("mask/kept_mass", whole(outputs).sub(masked).exp())
                     .mean("mask/size", sizes(supports, masked.device()));
-        }
-        if (all(rows, Column.BEHAVIOUR)) { // KlLimit needs this metric, and some objectives lack it
-            Tensor behaviour = ReadTokens.column(rows, Column.BEHAVIOUR, outputs.device());
-            Tensor logRatios = outputs.get(Signal.LOG_PROBS).narrow(0, 0, behaviour.count()).detach().sub(behaviour);
-            metrics.mean(KlLimit.APPROXIMATE, logRatios.square().mul(0.5),
-                    ReadTokens.column(rows, Column.WEIGHT, outputs.device()));
         }
         if (all(rows, Column.SAMPLED)) {
             Tensor sampled = ReadTokens.column(rows, Column.SAMPLED, outputs.device());
