@@ -9,10 +9,15 @@ public final class References {
 
     /**
      * The texts of a column: the entries of a JSON list of texts and numbers, otherwise a single text; empty if the
-     * column is missing.
+     * column is missing or blank.
      */
     public static List<String> of(RewardInput input, String fact) {
-        return input.fact(fact).map(References::texts).orElse(List.of());
+        return text(input, fact).map(References::texts).orElse(List.of());
+    }
+
+    /** The text of a column; empty if the column is missing or blank, like an empty cell of a table. */
+    public static Optional<String> text(RewardInput input, String fact) {
+        return input.fact(fact).filter(text -> !text.isBlank());
     }
 
     /** The accepted answers in a value, see {@link ExpectedAnswer#texts}. */

@@ -1,12 +1,15 @@
 package dev.hone.reward;
 
 import module java.base;
+import dev.hone.config.Internal;
 import dev.hone.rollout.ReplyDecoder;
 import dev.hone.rollout.Rollout;
 import dev.hone.rollout.StopReason;
 import dev.hone.text.Message;
+import dev.hone.text.RowTexts;
 import dev.hone.text.data.Columns;
 import dev.hone.text.data.Passage;
+import dev.hone.text.data.file.JsonText;
 import dev.hone.text.template.ReplyFormat;
 import dev.hone.text.template.ReplyParts;
 
@@ -27,6 +30,7 @@ import dev.hone.text.template.ReplyParts;
  */
 public record RewardInput(List<Message> messages, String prompt, String completion, int[] completionIds,
         float[] logProbs, StopReason stop, Map<String, String> facts, int sample, String opening, ReplyParts parts) {
+    private static final String TOOLS = "tools";
     private static final Pattern OPENING = Pattern.compile("(?:</?[A-Za-z][\\w-]{0,40}+>\\s*+)++$");
     private static final Pattern TAG = Pattern.compile("<([A-Za-z][\\w-]*+)>\\s*+");
 
@@ -78,8 +82,27 @@ public record RewardInput(List<Message> messages, String prompt, String completi
                 ? replies.withTools(dialogue.tools())
                 : replies;
         return new RewardInput(input.messages, input.prompt, input.completion, input.completionIds, input.logProbs,
-                input.stop, facts, input.sample, opening(replies.promptEnd(rollout.promptIds())),
+                input.stop, withTools(facts, prompt), input.sample, opening(replies.promptEnd(rollout.promptIds())),
                 decoder.read(rollout));
+    }
+
+    /** The columns of a row, with the tools of its prompt under the name that {@link #tools} reads. */
+    @Internal
+    public static Map<String, String> withTools(Map<String, String> facts, Passage prompt) {
+        return prompt instanceof Passage.Dialogue dialogue && !dialogue.tools().isEmpty()
+                && !dialogue.tools().equals(tools(facts))
+                        ? RowTexts.with(facts, TOOLS, JsonText.MAPPER.writeValueAsString(dialogue.tools()))
+                        : facts;
+    }
+
+    /** The functions that the prompt offers, as JSON values: the list in the fact {@code tools}. */
+    public List<?> tools() { return tools(facts); }
+
+    private static List<?> tools(Map<String, String> facts) {
+        return JsonText.container(facts.getOrDefault(TOOLS, "")).map(JsonText::plain)
+                .orElse(null) instanceof List<?> list
+                        ? list
+                        : List.of();
     }
 
     /** A question with its answer, without tokens; sufficient for rules about text. */

@@ -87,9 +87,9 @@ final class CodeReward implements BatchReward, AutoCloseable {
 
     /** The share of passed tests, or 1 only for all. After a test that exceeds a limit the others have failed. */
     Score tested(RewardInput input, String fact, boolean all) {
-        Optional<String> column = input.fact(fact);
+        Optional<String> column = References.text(input, fact);
         if (column.isEmpty()) { return References.missing(fact); }
-        TestCases cases = TestCases.of(column.get(), input.fact("entry_point"));
+        TestCases cases = TestCases.of(column.get(), References.text(input, "entry_point"));
         cases.checks().forEach(test -> runner.requireFailure("", List.of(test)));
         if (!frame.isEmpty() && !cases.checks().isEmpty()) { runner.requireFailure(framed("", input), cases.checks()); }
         return source(input, String.join("\n", cases.checks())).map(source -> passed(source, cases))

@@ -50,13 +50,16 @@ public final class ModelReward implements BatchReward, AutoCloseable {
     private final RewardModel model;
     private final RewardScorer scorer;
     private final ExampleEncoder encoder;
+    /** Only a chat template can describe tools. */
+    private final boolean hasTemplate;
     private final Settings settings;
     private final Settings.Output output;
     private final int label;
     /** Whether a text can have several labels at once, so that their probabilities do not add up to 1. */
     private final boolean independent;
 
-    private ModelReward(RewardModel model, ExampleEncoder encoder, Settings settings) {
+    private ModelReward(RewardModel model, ExampleEncoder encoder, boolean hasTemplate, Settings settings) {
+        this.hasTemplate = hasTemplate;
         this.model = model;
         this.scorer = new RewardScorer(model, settings.microbatchTokens());
         this.encoder = encoder;
@@ -79,7 +82,7 @@ public final class ModelReward implements BatchReward, AutoCloseable {
             int window = settings.maxLength() > 0 ? settings.maxLength() : Math.max(2, model.backbone().longest());
             EncodeOptions options = EncodeOptions.of(window).withStepSeparator(model.meaning().stepSeparator());
             ExampleEncoder encoder = ExampleEncoder.of(text.tokenizer(), text.template(), options);
-            return new ModelReward(model, encoder, settings);
+            return new ModelReward(model, encoder, text.template().isPresent(), settings);
         } catch (RuntimeException e) {
             model.close();
             throw e;
@@ -161,7 +164,7 @@ public final class ModelReward implements BatchReward, AutoCloseable {
 
     /** Whether the label that the row expects has the highest score. */
     private Score matches(double[] scores, RewardInput input) {
-        Optional<String> expected = input.fact(settings.labelFact()).map(String::strip);
+        Optional<String> expected = References.text(input, settings.labelFact()).map(String::strip);
         if (expected.isEmpty()) { return References.missing(settings.labelFact()); }
         List<String> names = model.labelNames();
         int index = names.indexOf(expected.get());
@@ -172,7 +175,7 @@ public final class ModelReward implements BatchReward, AutoCloseable {
                 : Score.of(scores[index] == Arrays.stream(scores).max().orElseThrow());
     }
 
-    /** In a dialogue, the model reads the answer and its calls, but not the reasoning. */
+    /** In a dialogue, the model reads the tools, the answer and its calls, but not the reasoning. */
     private Sample sample(RewardInput input) {
         if (!settings.withPrompt()) {
             return Sample.labelled(new Passage.Plain(""), new Passage.Plain(input.answerWithCalls()), Label.SCORE, 0);
@@ -181,7 +184,8 @@ public final class ModelReward implements BatchReward, AutoCloseable {
         return input.messages().isEmpty()
                 ? Sample.labelled(new Passage.Plain(input.prompt()), new Passage.Plain(input.answer()), Label.SCORE,
                         0)
-                : Sample.labelled(new Passage.Dialogue(input.messages()), new Passage.Dialogue(List.of(answer)),
+                : Sample.labelled(new Passage.Dialogue(input.messages(), hasTemplate ? input.tools() : List.of()),
+                        new Passage.Dialogue(List.of(answer)),
                         Label.SCORE, 0);
     }
 

@@ -67,7 +67,7 @@ public final class Comet implements BatchReward, AutoCloseable {
     }
 
     private Optional<String> source(RewardInput input) {
-        return source.isEmpty() ? Optional.of(input.prompt()) : input.fact(source);
+        return source.isEmpty() ? Optional.of(input.prompt()) : References.text(input, source);
     }
 
     /** Returns the model's inputs for a row: one for each reference, and none if a column is missing. */

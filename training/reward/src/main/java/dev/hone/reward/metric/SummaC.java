@@ -88,7 +88,7 @@ public final class SummaC implements BatchReward, AutoCloseable {
         return inputs.stream().map(input -> {
             Optional<String> document = settings.fact().isEmpty()
                     ? Optional.of(input.prompt())
-                    : input.fact(settings.fact());
+                    : References.text(input, settings.fact());
             return document.map(text -> Score.of(score(text, input.answer())))
                     .orElse(References.missing(settings.fact()));
         }).toList();

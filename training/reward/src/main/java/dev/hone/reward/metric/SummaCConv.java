@@ -185,8 +185,9 @@ public final class SummaCConv implements BatchReward, AutoCloseable {
 
     @Override public List<Score> scoreAll(List<RewardInput> inputs) {
         String fact = settings.fact();
-        return inputs.stream().map(input -> (fact.isEmpty() ? Optional.of(input.prompt()) : input.fact(fact))
-                .map(document -> Score.of(score(document, input.answer()))).orElse(References.missing(fact)))
+        return inputs.stream()
+                .map(input -> (fact.isEmpty() ? Optional.of(input.prompt()) : References.text(input, fact))
+                        .map(document -> Score.of(score(document, input.answer()))).orElse(References.missing(fact)))
                 .toList();
     }
 

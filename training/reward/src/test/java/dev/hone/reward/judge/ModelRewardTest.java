@@ -30,6 +30,7 @@ import dev.hone.text.Message;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Dataset;
 import dev.hone.text.data.Label;
+import dev.hone.text.data.Passage;
 import dev.hone.text.data.ReadOptions;
 import dev.hone.text.encode.EncodeOptions;
 import dev.hone.text.encode.Encoded;
@@ -327,5 +328,21 @@ class ModelRewardTest {
                 .hasMessageContaining("/no/such/folder");
         assertThatThrownBy(() -> RewardRules.parse(List.of("model")))
                 .hasMessageContaining("model.path: found no value");
+    }
+
+    @Test
+    void readsTheToolsOfThePrompt() throws IOException {
+        Path template = Files.writeString(folder.resolve("tools.jinja"), "{% for tool in tools or [] %}{{ tool.name }}"
+                + "{% endfor %}{% for turn in messages %}{{ turn.role }}: {{ turn.content }}\n{% endfor %}");
+        Passage prompt = new Passage.Dialogue(List.of(Message.user("Weather?")), List.of(Map.of("name", "forecast")));
+        RewardInput offered = RewardInput.text("Weather?", "Sun", RewardInput.withTools(Map.of(), prompt));
+        RewardInput column = RewardInput.text("Weather?", "Sun", Map.of("tools", "[{\"name\": \"forecast\"}]"));
+        RewardInput without = RewardInput.text("Weather?", "Sun", Map.of());
+        String chat = ", chat_template='" + template + "'";
+        assertThat(score(chat, offered)).allMatch(Score::usable).isEqualTo(score(chat, column))
+                .isNotEqualTo(score(chat, without));
+        for (String unable : List.of(", chat_template=none", ", chat_template=alpaca")) {
+            assertThat(score(unable, offered)).allMatch(Score::usable).isEqualTo(score(unable, without));
+        }
     }
 }

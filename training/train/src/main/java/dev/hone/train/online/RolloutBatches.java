@@ -48,6 +48,7 @@ final class RolloutBatches implements BatchSource, AutoCloseable {
     private final RolloutSettings rollouts;
     private final int microbatchTokens;
     private final RunListener listener;
+    private final UnscoredCompletions unscored;
     private long current = -1;
     private long next;
     /** Prompts by which the position differs from that of a run whose generations always had their current size. */
@@ -76,6 +77,7 @@ final class RolloutBatches implements BatchSource, AutoCloseable {
         this.maker = maker;
         this.microbatchTokens = steps.microbatches().tokens();
         this.listener = listener;
+        this.unscored = new UnscoredCompletions(plan.prompts() * plan.samples());
         this.next = steps.from();
         List<GenerationsAhead.Place<Generation>> places = new ArrayList<>();
         for (CompletionSource source : background.sources()) {
@@ -177,6 +179,7 @@ final class RolloutBatches implements BatchSource, AutoCloseable {
             made = make(collected, generation);
         }
         if (made.rows().isEmpty()) {
+            listener.answers(step + 1, answers(step + 1, collected, ExperienceMaker.Result.NONE));
             throw new UnavailableException("no completion to learn from in " + MOST_TRIES
                     + " tries of " + plan.prompts() + " prompts: "
                     + cause(collected));
@@ -189,7 +192,8 @@ final class RolloutBatches implements BatchSource, AutoCloseable {
         collected.groups().stream().flatMap(group -> group.rollouts().stream())
                 .flatMapToInt(rollout -> collector.source().version(rollout).stream()).min()
                 .ifPresent(oldest -> generationMetrics.put(STALENESS, (double) generation - oldest));
-        listener.answers(step + 1, answers(step + 1, collected.groups(), made));
+        unscored.add(collected).ifPresent(listener::notice);
+        listener.answers(step + 1, answers(step + 1, collected, made));
     }
 
     private String cause(Generation collected) {
@@ -198,8 +202,7 @@ final class RolloutBatches implements BatchSource, AutoCloseable {
             return "every completion was truncated at max_completion_length, and mask_truncated_completions leaves"
                     + " such completions out. Raise max_completion_length";
         }
-        String reasons = collected.unusable().entrySet().stream().map(each -> each.getKey() + ": " + each.getValue())
-                .collect(Collectors.joining("; "));
+        String reasons = UnscoredCompletions.reasons(collected);
         return (reasons.isEmpty()
                 ? "all rewards of every group are equal"
                 : "the rewards were unusable: " + reasons) + ". Check the reward, or rollouts.jsonl";
@@ -207,7 +210,7 @@ final class RolloutBatches implements BatchSource, AutoCloseable {
 
     private ExperienceMaker.Result make(Generation collected, long generation) {
         return collected.groups().isEmpty()
-                ? new ExperienceMaker.Result(List.of(), Map.of(), List.of())
+                ? ExperienceMaker.Result.NONE
                 : maker.make(collected.groups(), new ExperienceMaker.Turn(generation, collected.attempts() - 1));
     }
 
@@ -222,8 +225,9 @@ final class RolloutBatches implements BatchSource, AutoCloseable {
         return result.value().with(metrics);
     }
 
-    /** The completions of the policy. If there is a rival, its completions follow each group. */
-    private List<Map<String, Object>> answers(long step, List<RolloutGroup> groups, ExperienceMaker.Result made) {
+    /** The completions of the policy. If there is a rival, its completions follow each group. Groups without scores come last. */
+    private List<Map<String, Object>> answers(long step, Generation collected, ExperienceMaker.Result made) {
+        List<RolloutGroup> groups = Stream.concat(collected.groups().stream(), collected.unscored().stream()).toList();
         List<Map<String, Object>> rows = new ArrayList<>();
         for (int g = 0; g < groups.size(); g++) {
             for (int i = 0; i < groups.get(g).rollouts().size(); i++) {
@@ -233,7 +237,7 @@ final class RolloutBatches implements BatchSource, AutoCloseable {
                         .ifPresent(version -> row.put("version", version));
                 rows.add(row);
             }
-            if (!made.rivals().isEmpty()) {
+            if (g < made.rivals().size()) {
                 RolloutGroup rivals = made.rivals().get(g);
                 for (int i = 0; i < rivals.rollouts().size(); i++) {
                     Map<String, Object> row = rivals.row(step, i, Map.of());

@@ -6,8 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import module java.base;
 import dev.hone.config.ConfigException;
 import dev.hone.reward.NamedReward;
+import dev.hone.reward.RewardFunction;
+import dev.hone.reward.Score;
 import dev.hone.train.checkpoint.Checkpoint;
 import dev.hone.train.checkpoint.CheckpointStore;
+import dev.hone.train.loop.RecipeRuns;
 import dev.hone.train.loop.RunLoop;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -130,6 +133,33 @@ class OnlineBoundsTest {
 
     private dev.hone.tensor.safetensors.SafetensorsFile model(String out) {
         return dev.hone.tensor.safetensors.SafetensorsFile.open(folder.resolve(out).resolve("model/model.safetensors"));
+    }
+
+    @Test
+    void completionsWithoutAScoreAreCountedAndLogged() {
+        RewardFunction half = input -> input.prompt().contains("plus 1")
+                ? Score.unusable("the row has no answer")
+                : Score.of(input.completionIds()[0] % 2);
+        runs.run("grpo", "half", NamedReward.of("half", half), "--max_steps", "2", "--num_generations", "4");
+        assertThat(runs.runs().told().toString()).containsOnlyOnce("have no score")
+                .contains("warning: 16 of 32 completions so far (50 %)", "half: the row has no answer");
+        assertThat(folder.resolve("half/rollouts.jsonl")).content().hasLineCount(64)
+                .contains("unusable: the row has no answer");
+    }
+
+    @Test
+    void rewardsGetTheToolsOfARow() {
+        Path rows = runs.runs().write("calls", List.of("""
+                {"messages": [{"role": "user", "content": "Weather?"}], "functions": [{"name": "forecast"}]}"""));
+        Set<Object> tools = ConcurrentHashMap.newKeySet();
+        RewardFunction reward = input -> {
+            tools.add(input.tools());
+            return Score.of(input.sample());
+        };
+        runs.run("grpo", () -> false, runs.runs().words("tools", RecipeRuns.POLICY, rows, "--max_steps", "1",
+                "--num_generations", "2", "--max_completion_length", "2", "--chat_template", "chatml"),
+                NamedReward.of("seen", reward), List.of());
+        assertThat(tools).containsExactly(List.of(Map.of("name", "forecast")));
     }
 
     @Test

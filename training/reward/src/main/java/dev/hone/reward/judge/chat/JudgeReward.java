@@ -5,6 +5,7 @@ import dev.hone.config.Checks;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
 import dev.hone.reward.BatchReward;
+import dev.hone.reward.References;
 import dev.hone.reward.RewardFunction;
 import dev.hone.reward.RewardInput;
 import dev.hone.reward.RewardSpec;
@@ -69,7 +70,7 @@ public final class JudgeReward implements BatchReward, AutoCloseable {
     }
 
     private Optional<String> reference(RewardInput input) {
-        return settings.fact().isEmpty() ? Optional.empty() : input.fact(settings.fact());
+        return settings.fact().isEmpty() ? Optional.empty() : References.text(input, settings.fact());
     }
 
     public Settings settings() { return settings; }

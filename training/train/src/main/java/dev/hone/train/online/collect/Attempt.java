@@ -96,7 +96,7 @@ public record Attempt(List<Rollout> rows, Optional<Score> reward, String turns, 
      */
     RewardInput input(PromptRow row, Optional<ReplyDecoder> replies) {
         Passage prompt = row.prompt().prompt();
-        Map<String, String> facts = facts(row.prompt().facts());
+        Map<String, String> facts = facts(RewardInput.withTools(row.prompt().facts(), prompt));
         List<Message> transcript = messages();
         if (transcript.isEmpty() && replies.isPresent()) {
             return RewardInput.of(prompt, whole(), facts, replies.get());

@@ -7,10 +7,16 @@ import module java.base;
  *
  * @param attempts number of attempts so far
  * @param unusable reasons for missing scores, by reward
+ * @param unscored the groups that were left out because none of their completions has a score
  */
 public record Generation(List<RolloutGroup> groups, int attempts, Map<String, Double> metrics,
-        Map<String, String> unusable) {
+        Map<String, String> unusable, List<RolloutGroup> unscored) {
     public static final Generation NONE = new Generation(List.of(), 0, Map.of(), Map.of());
+
+    public Generation(List<RolloutGroup> groups, int attempts, Map<String, Double> metrics,
+            Map<String, String> unusable) {
+        this(groups, attempts, metrics, unusable, List.of());
+    }
 
     /**
      * Adds an attempt. Times are summed; other metrics are those of the first attempt.
@@ -24,10 +30,13 @@ public record Generation(List<RolloutGroup> groups, int attempts, Map<String, Do
         Map<String, String> reasons = new LinkedHashMap<>(unusable);
         attempt.unusable().forEach((name, counts) -> reasons.put(name, String.join(", ", counts.keySet())));
         return new Generation(Stream.concat(groups.stream(), attempt.groups().stream().filter(wanted)).toList(),
-                attempts + 1, merged, reasons);
+                attempts + 1, merged, reasons,
+                Stream.concat(unscored.stream(), attempt.groups().stream().filter(group -> !group.usable())).toList());
     }
 
-    public Generation withoutGroups() { return new Generation(List.of(), attempts, metrics, unusable); }
+    public Generation withoutGroups() { return new Generation(List.of(), attempts, metrics, unusable, unscored); }
 
-    public Generation with(Map<String, Double> other) { return new Generation(groups, attempts, other, unusable); }
+    public Generation with(Map<String, Double> other) {
+        return new Generation(groups, attempts, other, unusable, unscored);
+    }
 }
