@@ -4,6 +4,7 @@ import static java.lang.foreign.ValueLayout.JAVA_INT;
 
 import module java.base;
 import dev.hone.train.report.Interrupts;
+import dev.hone.train.report.ProgressLine;
 
 /** The streams of a command: results go to {@code out}, all other messages to {@code err}, both in UTF-8. */
 public record Terminal(BufferedReader in, PrintStream out, PrintStream err, boolean interactive, boolean colours,
@@ -94,11 +95,7 @@ public record Terminal(BufferedReader in, PrintStream out, PrintStream err, bool
     }
 
     /** The stream for the progress line of a run. Other messages go elsewhere. */
-    public PrintStream steps() {
-        return new PrintStream(err, true, StandardCharsets.UTF_8) {
-            @Override public void println(String line) { if (line.startsWith("step ")) { super.println(line); } }
-        };
-    }
+    public PrintStream steps() { return new ProgressLine.StepsOnly(err); }
 
     /** Standard output was closed, as by {@code hone score … | head}. The command ends without an error. */
     public static final class ClosedException extends RuntimeException {

@@ -11,6 +11,7 @@ import dev.hone.serve.Json;
 import dev.hone.serve.Request;
 import dev.hone.serve.Response;
 import dev.hone.serve.Route;
+import dev.hone.serve.StoredWarnings;
 import dev.hone.serve.openai.ScoringModel;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -141,8 +142,7 @@ public final class Board {
     }
 
     private static Stream<String> warnings(ListedRun run) {
-        return log(run).lines().filter(line -> line.startsWith("warning: "))
-                .map(line -> line.substring("warning: ".length()));
+        return StoredWarnings.texts(run.folder().root(), () -> log(run)).stream();
     }
 
     /** The end of the log. Fine-tuning jobs have it one folder higher. */

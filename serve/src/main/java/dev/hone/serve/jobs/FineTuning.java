@@ -6,6 +6,7 @@ import dev.hone.reward.judge.grader.Grader;
 import dev.hone.reward.judge.grader.GraderException;
 import dev.hone.serve.ApiException;
 import dev.hone.serve.Fields;
+import dev.hone.serve.StoredWarnings;
 import dev.hone.serve.files.FileStore;
 import dev.hone.serve.files.Ids;
 import dev.hone.serve.files.Page;
@@ -264,7 +265,8 @@ public final class FineTuning implements AutoCloseable {
 
     /** Converts new metrics and warnings of the run to events. */
     private void look(Job job) {
-        RunProcess.warnings(job.folder()).forEach(warning -> job.events().warnOnce(forClients(job, warning)));
+        StoredWarnings.texts(job.run(), () -> RunProcess.log(job.folder()))
+                .forEach(warning -> job.events().warnOnce(forClients(job, warning)));
         List<MetricRow> rows = JobMetrics.rows(job.run().resolve("metrics.jsonl"));
         if (rows.isEmpty()) { return; }
         double epochs = job.json().path("hyperparameters").path("n_epochs").asDouble(1);
@@ -312,7 +314,7 @@ public final class FineTuning implements AutoCloseable {
         Optional<String> id = results.map(StoredFile::id);
         RunVerdict.read(job.run()).ifPresent(verdict -> {
             String message = forClients(job,
-                    "Verdict: " + verdict.verdict() + verdict.headline().replaceFirst("^\\w+", ""));
+                    "Verdict: " + verdict.headline());
             if (verdict.findings().isEmpty()) {
                 job.events().info(message);
             } else {

@@ -13,7 +13,6 @@ import tools.jackson.databind.JsonNode;
 final class RunProcess implements JobRun {
     private static final String FILE = "process.json";
     private static final String LOG = "log.txt";
-    private static final String WARNING = "warning: ";
 
     private final Process process;
     private final Path folder;
@@ -45,12 +44,10 @@ final class RunProcess implements JobRun {
                 .ifPresent(process -> process.onExit().join());
     }
 
-    /** Reads the warnings in a job's log. */
-    static List<String> warnings(Path folder) {
+    /** The output of a job's process. */
+    static String log(Path folder) {
         Path file = folder.resolve(LOG);
-        if (!Files.exists(file)) { return List.of(); }
-        return new String(AtomicFiles.read(file), StandardCharsets.UTF_8).lines()
-                .filter(line -> line.startsWith(WARNING)).map(line -> line.substring(WARNING.length())).toList();
+        return Files.exists(file) ? new String(AtomicFiles.read(file), StandardCharsets.UTF_8) : "";
     }
 
     @Override public boolean await(Duration time) throws InterruptedException {

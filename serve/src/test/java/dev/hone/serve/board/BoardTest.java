@@ -55,6 +55,18 @@ class BoardTest {
         assertThat(get("/board/about?run=one").path("settings").path("learning_rate").asDouble(0)).isEqualTo(0.1);
     }
 
+    @Test
+    void readsWarningsFromTheirFileOrFromTheLogOfAnEarlierVersion() throws IOException {
+        Path run = RunFixtures.run(folder.resolve("one"), 3, 0.1);
+        Files.writeString(run.resolve(RunFinder.LOG), "step 1\nwarning: from the log\n");
+        assertThat(get("/board/curves?run=one").path("warnings").valueStream().map(JsonNode::stringValue))
+                .containsExactly("from the log");
+        Files.writeString(run.resolve("warnings.jsonl"),
+                "{\"code\": \"data\", \"text\": \"two\\nlines\"}\n{\"code\": \"da");
+        assertThat(get("/board/curves?run=one").path("warnings").valueStream().map(JsonNode::stringValue))
+                .containsExactly("two\nlines");
+    }
+
     /** Names select from the list. They are no paths. */
     @Test
     void unknownAndDeletedRunsAreNotFound() throws IOException {

@@ -188,8 +188,11 @@ class FineTuningTest {
         assertThat(error(job, "code")).isEqualTo("server_error");
         assertThat(error(job, "message")).isEqualTo("found 3 MB free on run");
         assertThat(messages(job)).containsOnlyOnce("rows are cut");
+        Files.writeString(Files.createDirectories(job.run()).resolve("warnings.jsonl"),
+                "{\"code\": \"step_skipped\", \"text\": \"a step is skipped\"}\n");
         jobs.resume(job.id());
         started(2).finish();
+        await(() -> messages(job).contains("a step is skipped"));
         await(() -> job.status() == Job.Status.SUCCEEDED);
         assertThat(job.json().path("error").isNull()).isTrue();
     }

@@ -2,6 +2,7 @@ package dev.hone.train.checkpoint;
 
 import module java.base;
 import dev.hone.config.io.AtomicFiles;
+import dev.hone.config.io.Notice;
 
 /**
  * Reads the checkpoints of a run. It takes no lock and changes no files, so you can use it while the run is writing.
@@ -28,8 +29,9 @@ public record CheckpointFolder(Path folder, Consumer<String> warnings) {
         if (Files.isDirectory(folder)) {
             names().stream()
                     .filter(name -> name.startsWith(RunFiles.CHECKPOINT) && !RunFiles.aside(name)
+                            && !name.startsWith(RunFolder.HEALTHY)
                             && RunFiles.step(name).isEmpty())
-                    .sorted().forEach(name -> warnings.accept(folder.resolve(name) + " is ignored: its name is not "
+                    .sorted().forEach(name -> warn(folder.resolve(name) + " is ignored: its name is not "
                             + RunFiles.CHECKPOINT + "STEP with a whole number for STEP."));
         }
         return newest(checkpoint -> true);
@@ -64,9 +66,9 @@ public record CheckpointFolder(Path folder, Consumer<String> warnings) {
         try {
             String name = new String(Files.readAllBytes(file), StandardCharsets.UTF_8).strip();
             if (RunFiles.step(name).isPresent()) { return Optional.of(name); }
-            warnings.accept(file + " is ignored: it does not name a checkpoint.");
+            warn(file + " is ignored: it does not name a checkpoint.");
         } catch (IOException failure) {
-            warnings.accept(String.valueOf(RunFiles.unreadable(file, failure).getMessage()));
+            warn(String.valueOf(RunFiles.unreadable(file, failure).getMessage()));
         }
         return Optional.empty();
     }
@@ -90,13 +92,15 @@ public record CheckpointFolder(Path folder, Consumer<String> warnings) {
 
     private Optional<Checkpoint> open(Path checkpoint) {
         try {
-            return Optional.of(Checkpoint.open(checkpoint, damaged -> warnings.accept(checkpoint
+            return Optional.of(Checkpoint.open(checkpoint, damaged -> warn(checkpoint
                     + " is used without a damaged file that the run does not need: " + damaged)));
         } catch (CheckpointException e) {
-            warnings.accept(checkpoint + " is ignored: " + e.getMessage());
+            warn(checkpoint + " is ignored: " + e.getMessage());
             return Optional.empty();
         }
     }
+
+    private void warn(String text) { Notice.warning("damaged_checkpoint", text).sendTo(warnings); }
 
     private List<String> names() {
         try {

@@ -1,6 +1,7 @@
 package dev.hone.train.checkpoint;
 
 import module java.base;
+import dev.hone.config.io.Notice;
 
 /**
  * Locks a run folder against a second writer in any process. The operating system releases the lock if the process
@@ -58,8 +59,8 @@ public final class CheckpointLock implements AutoCloseable {
             try {
                 free = channel.tryLock() != null;
             } catch (IOException unsupported) {
-                warnings.accept(file + " cannot be locked (" + unsupported.getMessage()
-                        + "): make sure that no other run writes to this folder.");
+                Notice.warning("not_locked", file + " cannot be locked (" + unsupported.getMessage()
+                        + "): make sure that no other run writes to this folder.").sendTo(warnings);
             }
             if (!free) { throw taken(folder, holder(channel)); }
             channel.truncate(0);

@@ -2,6 +2,7 @@ package dev.hone.train.checkpoint;
 
 import module java.base;
 import dev.hone.config.Internal;
+import dev.hone.config.io.Notice;
 import dev.hone.model.HubFolder;
 import dev.hone.model.hub.ModelFolder;
 import dev.hone.tensor.collective.Collective;
@@ -71,6 +72,8 @@ public record RunFolder(Path root) {
 
     public Path verdict() { return root.resolve("verdict.json"); }
 
+    public Path warnings() { return root.resolve("warnings.jsonl"); }
+
     public Path rollouts() { return root.resolve("rollouts.jsonl"); }
 
     /** Memory-mapped file for {@code optim_offload}, deleted after the run. */
@@ -97,7 +100,8 @@ public record RunFolder(Path root) {
     }
 
     private List<Path> files() {
-        return List.of(metrics(), report(), verdict(), rollouts(), root.resolve(CheckpointFolder.BEST), manifest());
+        return List.of(metrics(), report(), verdict(), rollouts(), warnings(), root.resolve(CheckpointFolder.BEST),
+                manifest());
     }
 
     private List<Path> models() { return MODELS.stream().map(root::resolve).toList(); }
@@ -230,8 +234,10 @@ public record RunFolder(Path root) {
                 }
             }
         } catch (IOException | UncheckedIOException failure) {
-            warnings.accept("The temporary files of a killed run in " + root + " could not be deleted (" + failure
-                    + "): delete the .tmp files and folders there by hand.");
+            Notice.warning("unused_file",
+                    "The temporary files of a killed run in " + root + " could not be deleted (" + failure
+                            + "): delete the .tmp files and folders there by hand.")
+                    .sendTo(warnings);
         }
     }
 }

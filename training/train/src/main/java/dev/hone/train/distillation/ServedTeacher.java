@@ -1,6 +1,7 @@
 package dev.hone.train.distillation;
 
 import module java.base;
+import dev.hone.config.io.Notice;
 import dev.hone.reward.judge.HttpService;
 import dev.hone.tensor.collective.Collective;
 import dev.hone.text.DataException;
@@ -59,7 +60,7 @@ record ServedTeacher(TeacherServer settings, int best, Tokenizer tokenizer, Http
             throw new DataException("a row has an image, but teacher_url gets only token ids: use teacher_model");
         }
         HttpService.Reply reply = service.post(request(ids),
-                failure -> log.accept("waiting for the teacher: " + failure));
+                failure -> Notice.warning("teacher", "waiting for the teacher: " + failure).sendTo(log));
         if (reply.body().isEmpty()) {
             throw new UnavailableException("the teacher at " + settings.teacherUrl() + " does not answer: "
                     + reply.failure() + " (up to "

@@ -1,6 +1,7 @@
 package dev.hone.train.report;
 
 import module java.base;
+
 import dev.hone.hub.Hub;
 
 /**
@@ -56,6 +57,11 @@ public final class ProgressLine implements RunListener, MetricSink {
         return new ProgressLine(out, updatesInPlace(), 0, Duration.ofSeconds(3), 100, System::nanoTime);
     }
 
+    /** A stream on which a run prints only its steps and evaluations, and no messages. */
+    public static final class StepsOnly extends PrintStream {
+        public StepsOnly(OutputStream out) { super(out, true, StandardCharsets.UTF_8); }
+    }
+
     /** Whether standard error is a terminal on which a line can be updated. */
     public static boolean updatesInPlace() { return rewrites(onTerminal(), System.getenv()); }
 
@@ -103,7 +109,7 @@ public final class ProgressLine implements RunListener, MetricSink {
 
     @Override public void metrics(long step, Map<String, Double> values) {
         String evaluation = evaluation(step, values);
-        if (!evaluation.isEmpty()) { message(evaluation); }
+        if (!evaluation.isEmpty()) { print(evaluation); }
     }
 
     @Override public void step(long step, Map<String, Double> values) {
@@ -117,7 +123,9 @@ public final class ProgressLine implements RunListener, MetricSink {
     }
 
     /** Prints a message, such as a warning or a saved checkpoint, on a separate line above the progress line. */
-    @Override public void message(String message) {
+    @Override public void message(String message) { if (!(out instanceof StepsOnly)) { print(message); } }
+
+    private void print(String message) {
         String text = Hub.withNames(message);
         if (rewrite && !currentLine.isEmpty()) {
             out.print(CLEAR_LINE + text + System.lineSeparator() + currentLine);

@@ -1,6 +1,7 @@
 package dev.hone.train.report;
 
 import module java.base;
+import dev.hone.config.Internal;
 import dev.hone.config.io.Notice;
 import dev.hone.train.checkpoint.CheckpointState;
 import dev.hone.train.checkpoint.RunFolder;
@@ -10,6 +11,9 @@ import dev.hone.train.settings.RunSettings;
 public final class RunListeners implements RunListener {
     private final List<RunListener> listeners;
     private final Set<RunListener> failed = Collections.newSetFromMap(new IdentityHashMap<>());
+    /** The warnings before {@link #logWarnings}. */
+    private final Set<Notice> earlier = new LinkedHashSet<>();
+    private boolean logsWarnings;
     private final boolean retries;
     private final Consumer<String> warnings;
 
@@ -49,6 +53,19 @@ public final class RunListeners implements RunListener {
 
     public void add(RunListener listener) { listeners.add(listener); }
 
+    /**
+     * Writes all warnings to the run's folder, including the earlier ones. Call it when the run may change the folder.
+     *
+     * @param resumes whether to keep the warnings that the folder has
+     */
+    @Internal
+    public void logWarnings(RunFolder folder, boolean resumes) {
+        RunListener log = new RunListeners(List.of(WarningLog.open(folder, resumes)), warnings);
+        logsWarnings = true;
+        listeners.addFirst(log);
+        earlier.forEach(log::notice);
+    }
+
     @Override
     public void started(RunManifest run, long totalSteps) { each(listener -> listener.started(run, totalSteps)); }
 
@@ -67,7 +84,10 @@ public final class RunListeners implements RunListener {
         each(listener -> listener.answers(step, fixed));
     }
 
-    @Override public void notice(Notice notice) { each(listener -> listener.notice(notice)); }
+    @Override public void notice(Notice notice) {
+        if (notice.isWarning() && !logsWarnings) { earlier.add(notice); }
+        each(listener -> listener.notice(notice));
+    }
 
     @Override public void message(String text) { notice(Notice.info(text)); }
 

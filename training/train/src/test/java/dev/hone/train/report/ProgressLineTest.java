@@ -161,4 +161,14 @@ class ProgressLineTest {
         assertThat(ProgressLine.rewrites(true, Map.of("NO_COLOR", "1"))).isFalse();
         assertThat(ProgressLine.rewrites(true, Map.of("CI", "true"))).isFalse();
     }
+
+    @Test
+    void aStreamForStepsGetsNoMessages() {
+        ByteArrayOutputStream printed = new ByteArrayOutputStream();
+        try (ProgressLine line = ProgressLine.standard(new ProgressLine.StepsOnly(printed))) {
+            line.message("step 3 is a message");
+            line.step(1, Map.of("loss", 2.0));
+        }
+        assertThat(printed.toString(StandardCharsets.UTF_8)).contains("loss 2").doesNotContain("message");
+    }
 }
