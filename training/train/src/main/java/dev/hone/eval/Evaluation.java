@@ -33,6 +33,7 @@ import dev.hone.train.loop.Evaluator;
 import dev.hone.train.loop.ModelEvaluation;
 import dev.hone.train.offline.RewardQuality.Interval;
 import dev.hone.train.report.RunVerdict;
+import dev.hone.train.report.WarningLog;
 import dev.hone.train.settings.ComparisonSettings;
 import dev.hone.train.settings.DataSettings;
 import dev.hone.train.settings.ModelSettings;
@@ -60,6 +61,8 @@ public final class Evaluation {
     private final List<NamedMetric> textMetrics;
     /** The names of the checks with a negative weight, and of the cost. */
     private final Set<String> penalties = new HashSet<>();
+    /** The names of the checks with the weight 0, whose changes are neither better nor worse. */
+    private final Set<String> unweighted = new HashSet<>();
     /** The name of the judge's win rate, which differs from that of the reward {@code judge}. */
     private final String judgeScore;
 
@@ -92,6 +95,8 @@ public final class Evaluation {
         boolean checked = !names.isEmpty();
         chosen.stream().filter(each -> each.weight() < 0).forEach(each -> penalties.add(each.name()));
         given.stream().filter(each -> each.weight() < 0).forEach(each -> penalties.add(each.name()));
+        chosen.stream().filter(each -> each.weight() == 0).forEach(each -> unweighted.add(each.name()));
+        given.stream().filter(each -> each.weight() == 0).forEach(each -> unweighted.add(each.name()));
         if (!costs.isEmpty()) { penalties.add(Arena.COST); }
         boolean unique = names.size() == chosen.size() + given.size()
                 && (costs.isEmpty() || !names.contains(Arena.COST))
@@ -183,8 +188,10 @@ public final class Evaluation {
                 return switch (other.verdict()) {
                     case BETTER -> "The model became better: " + moved;
                     case WORSE -> "The model became worse: " + moved;
-                    case NO_DIFFERENCE -> "No difference found: " + name + " is " + value + " and was "
-                            + ScoreSummary.number(other.value());
+                    case NO_DIFFERENCE -> other.isUndirected()
+                            ? "Neither better nor worse: " + moved + ", but its weight is 0"
+                            : "No difference found: " + name + " is " + value + " and was "
+                                    + ScoreSummary.number(other.value());
                 };
             }).orElse(score.judged() == 0 ? "No question has a score" : "Result: " + name + " is " + value);
         }
@@ -233,7 +240,9 @@ public final class Evaluation {
      * @param notes receives progress messages
      * @throws GateException if a score is below its limit, after the results are written
      */
-    public Result run(Consumer<String> notes) {
+    public Result run(Consumer<String> notes) { return WarningLog.during(comparison.out(), notes, this::evaluate); }
+
+    private Result evaluate(Consumer<String> notes) {
         if (model.threads() > 0) { Engine.threads(model.threads()); }
         Optional<List<StoredAnswer>> earlier = settings.earlier().map(EvaluationFiles::read);
         List<AutoCloseable> owned = new ArrayList<>();
@@ -445,6 +454,7 @@ public final class Evaluation {
     private ScoreSummary summary(String name, List<Answer> answers, List<Optional<Answer>> others, Copies copies) {
         ScoreSummary score = ScoreSummary.of(name, scores(answers, name),
                 others.stream().map(other -> other.map(answer -> answer.score(name))).toList(), copies);
+        if (unweighted.contains(name)) { return score.undirected(); }
         ScoreSummary directed = penalties.contains(name) ? score.lowerIsBetter() : score;
         return losesScores(name, answers, others) ? directed.withoutGain() : directed;
     }
@@ -583,7 +593,8 @@ public final class Evaluation {
             score.other().filter(other -> other.verdict() == Verdict.WORSE)
                     .filter(other -> !isGroup.test(score) || Comparison.holdsAmong(other.interval(), groups))
                     .ifPresent(other -> faults.add(name(score, other)));
-            if (!isGroup.test(score) && losesScores(score.name(), result.answers(), result.others())) {
+            if (!isGroup.test(score) && !unweighted.contains(score.name())
+                    && losesScores(score.name(), result.answers(), result.others())) {
                 faults.add(score.name() + " could score fewer answers than before ("
                         + String.join("; ", score.missing().keySet()) + ")");
             }

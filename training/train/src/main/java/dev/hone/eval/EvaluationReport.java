@@ -62,9 +62,10 @@ final class EvaluationReport {
             row.put("before", number(other.value()));
             row.put("difference", (other.difference() > 0 ? "+" : "") + number(other.difference()) + " ("
                     + number(other.interval().low()) + " to " + number(other.interval().high()) + ")");
-            row.put("result", other.verdict() + (other.verdict() == Verdict.NO_DIFFERENCE && other.needed().isPresent()
-                    ? String.format(Locale.ROOT, "; %,d questions needed", other.needed().getAsLong())
-                    : ""));
+            row.put("result",
+                    other.conclusion() + (other.verdict() == Verdict.NO_DIFFERENCE && other.needed().isPresent()
+                            ? String.format(Locale.ROOT, "; %,d questions needed", other.needed().getAsLong())
+                            : ""));
         });
         if (!score.settings().isEmpty()) { row.put("settings", score.settings()); }
         return row;

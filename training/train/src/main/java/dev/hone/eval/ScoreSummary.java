@@ -32,7 +32,7 @@ public record ScoreSummary(String name, double value, Optional<Interval> interva
      * @param value the other score
      * @param difference this model's score minus the other score
      * @param interval of the difference, 95 %
-     * @param verdict conclusion from the interval
+     * @param verdict conclusion from the interval; never better or worse for a check with the weight 0
      * @param questions number of questions with both scores
      * @param needed number of questions that would show a difference of this size; empty if unknown
      * @param visible smallest difference that this number of questions can show; NaN if unknown
@@ -43,6 +43,15 @@ public record ScoreSummary(String name, double value, Optional<Interval> interva
             return new Other(value, found.difference(), found.interval(), found.verdict(), found.questions(),
                     found.questionsNeeded(), found.visible());
         }
+
+        /** Whether the score has changed, but has no direction that is better. */
+        boolean isUndirected() {
+            return verdict == Verdict.NO_DIFFERENCE && Double.isNaN(visible)
+                    && (interval.low() > 0 || interval.high() < 0);
+        }
+
+        /** The conclusion in words. */
+        String conclusion() { return !isUndirected() ? verdict.toString() : difference > 0 ? "higher" : "lower"; }
     }
 
     ScoreSummary named(String changed) {
@@ -150,6 +159,16 @@ public record ScoreSummary(String name, double value, Optional<Interval> interva
                 other.filter(each -> each.verdict() != Verdict.BETTER), settings);
     }
 
+    /** Returns a copy for a score whose changes are neither better nor worse. */
+    ScoreSummary undirected() {
+        return new ScoreSummary(name, value, interval, questions, missing,
+                other.map(each -> each.verdict() == Verdict.NO_DIFFERENCE
+                        ? each
+                        : new Other(each.value(), each.difference(), each.interval(), Verdict.NO_DIFFERENCE,
+                                each.questions(), OptionalLong.empty(), Double.NaN)),
+                settings);
+    }
+
     /** Returns a copy for a score whose lower values are better. */
     ScoreSummary lowerIsBetter() {
         return new ScoreSummary(name, value, interval, questions, missing, other.map(each -> new Other(each.value(),
@@ -198,7 +217,7 @@ public record ScoreSummary(String name, double value, Optional<Interval> interva
             ObjectNode compared = json.putObject("compared");
             compared.put("before", before.value()).put("difference", before.difference())
                     .put("low", before.interval().low()).put("high", before.interval().high())
-                    .put("verdict", before.verdict().toString()).put("questions", before.questions());
+                    .put("verdict", before.conclusion()).put("questions", before.questions());
             before.needed().ifPresent(needed -> compared.put("questions_needed", needed));
         });
     }
@@ -206,7 +225,7 @@ public record ScoreSummary(String name, double value, Optional<Interval> interva
     private static String sentence(Other other) {
         String difference = String.format(Locale.ROOT, "%s before, difference %s (%s to %s): %s", number(other.value()),
                 signed(other.difference()), signed(other.interval().low()), signed(other.interval().high()),
-                other.verdict());
+                other.conclusion());
         if (other.verdict() != Verdict.NO_DIFFERENCE) { return difference; }
         return difference
                 + (other.needed().isPresent()

@@ -6,13 +6,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import module java.base;
 import com.sun.net.httpserver.HttpServer;
 import dev.hone.config.ConfigException;
+import dev.hone.config.io.Notice;
 import dev.hone.eval.statistics.Comparison.Verdict;
+import dev.hone.reward.NamedReward;
+import dev.hone.reward.RewardFunction;
 import dev.hone.reward.Score;
 import dev.hone.testkit.Golden;
 import dev.hone.text.Message;
 import dev.hone.text.data.Sample;
 import dev.hone.train.data.PromptRow;
 import dev.hone.train.report.RunVerdict;
+import dev.hone.train.report.WarningLog;
 import dev.hone.train.run.Recipes;
 import dev.hone.train.run.RunSummary;
 import dev.hone.train.run.TrainingJob;
@@ -88,6 +92,23 @@ class EvaluationTest {
                 .anyMatch(each -> each.count() == 2 && each.what().matches(".*other model.*not JSON.*"));
         assertThat(RunVerdict.read(folder.resolve("out")).orElseThrow().verdict())
                 .isEqualTo(RunVerdict.Outcome.UNCHECKED);
+    }
+
+    @Test
+    void aCheckWithTheWeightZeroIsNeitherBetterNorWorse() throws IOException {
+        Files.write(questions,
+                IntStream.range(0, 12).mapToObj(i -> "{\"question\": \"Where is boat " + i + "?\"}").toList());
+        Set<String> seen = ConcurrentHashMap.newKeySet();
+        List<NamedReward> checks = List.of(new NamedReward("same", (RewardFunction) _ -> Score.of(1), 1),
+                new NamedReward("watched", (RewardFunction) input -> Score.of(seen.add(input.prompt())), 0));
+        String model = Golden.path("runs", "init").toString();
+        Evaluation.Result found = new Evaluate(Map.of("model", model, "before", model, "data", questions.toString(),
+                "out", folder.resolve("out").toString(), "max_completion_length", 2, "dtype", "fp32", "fail_if_worse",
+                true), checks).run();
+        assertThat(found.score("watched").lines().getLast()).contains("−1.000").endsWith(": lower");
+        assertThat(folder.resolve("out/evaluation.json")).content().contains("\"lower\"").doesNotContain("worse");
+        assertThat(WarningLog.read(folder.resolve("out")).orElseThrow()).extracting(Notice::code)
+                .contains("evaluation");
     }
 
     @Test
