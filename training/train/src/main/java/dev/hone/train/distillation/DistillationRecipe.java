@@ -165,7 +165,7 @@ public final class DistillationRecipe extends OfflineRecipe<Decoder> {
     @Override public Reading reading() {
         Reading read = super.reading();
         return new Reading(read.tokenizer(), read.template(), read.schema(),
-                Stream.concat(read.warnings().stream(), warnings.stream()).toList());
+                Stream.concat(read.warnings().stream(), warnings.stream()).toList(), read.wholeTexts());
     }
 
     @Override

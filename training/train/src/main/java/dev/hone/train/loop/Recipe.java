@@ -49,8 +49,15 @@ public interface Recipe<M extends Model> {
      * Information about the text data.
      *
      * @param schema description of the detected data format
+     * @param wholeTexts whether the rows are texts without prompts
      */
-    record Reading(Tokenizer tokenizer, Optional<ChatTemplate> template, String schema, List<String> warnings) {
+    record Reading(Tokenizer tokenizer, Optional<ChatTemplate> template, String schema, List<String> warnings,
+            boolean wholeTexts) {
         public Reading { warnings = List.copyOf(warnings); }
+
+        /** For rows with prompts. */
+        public Reading(Tokenizer tokenizer, Optional<ChatTemplate> template, String schema, List<String> warnings) {
+            this(tokenizer, template, schema, warnings, false);
+        }
     }
 }

@@ -7,6 +7,7 @@ import dev.hone.model.backbone.Model;
 import dev.hone.model.head.PrefixSharing;
 import dev.hone.rollout.sampling.LogitsProcessor;
 import dev.hone.text.data.DataKind;
+import dev.hone.text.data.Shape;
 import dev.hone.text.encode.EncodedDataset;
 import dev.hone.text.encode.Example;
 import dev.hone.train.data.SampleOrder;
@@ -36,7 +37,7 @@ public abstract class OfflineRecipe<M extends Model> implements Recipe<M> {
     @Override public Reading reading() {
         return new Reading(data.tokenizer(), data.template(), data.report().schema().describe()
                 + data.order().mixture().map(mixture -> "; " + mixture).orElse(""),
-                data.report().warnings());
+                data.report().warnings(), data.report().schema().shape() == Shape.TEXT);
     }
 
     @Override public boolean hasImages() { return data.hasImages(); }
