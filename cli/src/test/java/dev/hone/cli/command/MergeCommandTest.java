@@ -54,6 +54,29 @@ class MergeCommandTest {
         assertThat(loss(folder.resolve("other"), rows)).isNotCloseTo(loss, within(1e-4));
     }
 
+    @Test
+    void qloraOnAMergedQloraModelWarns() throws IOException {
+        Path rows = Files.writeString(folder.resolve("rows.jsonl"), "{\"text\": \"The ferry leaves at nine.\"}\n");
+        String warning = "was merged after QLoRA";
+        assertThat(trainAndMerge(BASE, rows, "qlora", "first")).doesNotContain(warning);
+        assertThat(trainAndMerge(folder.resolve("first/model"), rows, "qlora", "second")).contains(warning,
+                folder.resolve("first/model-adapter").toString());
+
+        Path moved = Files.move(folder.resolve("first/model"), folder.resolve("moved"));
+        assertThat(trainAndMerge(moved, rows, "lora", "third")).doesNotContain(warning);
+        Path later = Files.move(folder.resolve("third/model"), folder.resolve("later"));
+        assertThat(trainAndMerge(later, rows, "qlora", "fourth")).contains(warning);
+    }
+
+    /** @return the messages of the run */
+    private String trainAndMerge(Path model, Path rows, String mode, String out) {
+        Cli run = Cli.run("sft", "--model", model.toString(), "--dtype", "fp32", "--data", rows.toString(), "--out",
+                folder.resolve(out).toString(), "--train_mode", mode, "--merge_adapter", "true", "--max_steps", "1",
+                "--chat_template", "none", "--samples", "0");
+        assertThat(run.code()).as(run.err()).isZero();
+        return run.err();
+    }
+
     /** The held-out loss before the first step of another run. */
     private double loss(Path model, Path rows) {
         Path run = folder.resolve("measured");

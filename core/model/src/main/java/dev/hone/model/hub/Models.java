@@ -62,7 +62,9 @@ public final class Models {
 
     /** Like {@link #decoder(Path, DType, Device)}, for a model that only answers. */
     public static Decoder decoder(Path folder, DType dtype, Device device, WeightFormat format) {
-        return decoder(folder, dtype, device, format.of(folder, device));
+        Quantisation quantisation = format.of(folder, device);
+        MergedQlora.warning(folder, quantisation).ifPresent(warning -> Log.notice(Notice.warning("model", warning)));
+        return decoder(folder, dtype, device, quantisation);
     }
 
     /** Like {@link #decoder(Path, DType, Device)}, with quantised layer matrices. */
@@ -227,7 +229,7 @@ public final class Models {
         }
         HubFolder.copy(adapter, out, QValueHeads.FILE);
         copyText(adapter, base, out, scores);
-        TrainingRecord.of(Map.of(), Optional.empty()).write(out);
+        TrainingRecord.of(MergedQlora.record(base, codes), Optional.empty()).write(out);
         if (warnings(adapter, base, codes).isEmpty()) {
             ModelProbe.read(adapter).ifPresent(probe -> probe.roundedTo(format.dtype()).write(out));
         }
