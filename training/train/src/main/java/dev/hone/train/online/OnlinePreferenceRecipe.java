@@ -63,7 +63,7 @@ public final class OnlinePreferenceRecipe extends OnlineRecipe<Decoder> {
                 .serving(objective));
         return new Training(batches(run, sources, maker, steps), step, evaluation(sources.of(policy)),
                 subject(sources, policy))
-                .with(inLoss.map(model -> new ChosenAlarm())).with(klLimit(run, policy));
+                .with(inLoss.map(model -> new ChosenAlarm())).with(klLimit(policy));
     }
 
     @SuppressWarnings("unchecked") // the input class is the type argument of the objective

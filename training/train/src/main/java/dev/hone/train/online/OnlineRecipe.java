@@ -1,7 +1,6 @@
 package dev.hone.train.online;
 
 import module java.base;
-import dev.hone.config.io.Notice;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.backbone.Model;
 import dev.hone.model.hub.Models;
@@ -218,13 +217,7 @@ public abstract class OnlineRecipe<M extends Model> implements Recipe<M> {
                         steps.microbatches(), run.placement());
     }
 
-    KlLimit klLimit(Run run, M model) {
-        if (rollouts.generationKlLimit() > 0 && online.gradient().filter(each -> each.opponent().isEmpty()).isEmpty()) {
-            run.listener()
-                    .notice(Notice.warning("unused_setting",
-                            "generation_kl_limit has no effect, because this method does not compare"
-                                    + " the policy with the one that generated the completions. Use kl_limit instead"));
-        }
+    KlLimit klLimit(M model) {
         return new KlLimit(model.parameters(),
                 new KlLimit.Limits(online.klLimit(), rollouts.generationKlLimit(), rollouts.steps()));
     }

@@ -155,7 +155,7 @@ public final class PolicyGradientRecipe extends OnlineRecipe<ActorCritic> {
         if (!demonstrationRows.isEmpty()) { step = mixed(step, policy, steps); }
         return new Training(batches, step, evaluation(sources.of(policy)), subject(sources, policy)).with(following)
                 .with(mask)
-                .with(check(policy)).with(klLimit(run, model)).with(new TrustRegionStep.RejectionWarning())
+                .with(check(policy)).with(klLimit(model)).with(new TrustRegionStep.RejectionWarning())
                 .with(gradient.critic().map(critic -> new CriticUpdates(model, critic)))
                 .endingWith(() -> new Training.FinalMetrics(Map.of(), List.of(), warning.get().stream().toList()));
     }
