@@ -7,8 +7,6 @@ import dev.hone.config.io.Notice;
 import dev.hone.eval.judge.Judge;
 import dev.hone.eval.judge.JudgeSettings;
 import dev.hone.eval.judge.PairJudge;
-import dev.hone.eval.statistics.Comparison;
-import dev.hone.eval.statistics.Comparison.Verdict;
 import dev.hone.eval.statistics.Sample;
 import dev.hone.hub.Hub;
 import dev.hone.reward.NamedReward;
@@ -456,16 +454,7 @@ public final class Evaluation {
                 others.stream().map(other -> other.map(answer -> answer.score(name))).toList(), copies);
         if (unweighted.contains(name)) { return score.undirected(); }
         ScoreSummary directed = penalties.contains(name) ? score.lowerIsBetter() : score;
-        return losesScores(name, answers, others) ? directed.withoutGain() : directed;
-    }
-
-    /** Whether significantly fewer answers have a score than those of the other model. */
-    private static boolean losesScores(String name, List<Answer> answers, List<Optional<Answer>> others) {
-        Function<Answer, Score> scored = answer -> Score.of(answer.score(name).usable());
-        return ScoreSummary
-                .of(name, answers.stream().map(scored).toList(),
-                        others.stream().map(other -> other.map(scored)).toList())
-                .other().filter(other -> other.verdict() == Verdict.WORSE).isPresent();
+        return Regressions.losesScores(name, answers, others) ? directed.withoutGain() : directed;
     }
 
     private List<Finding> findings(List<Question> questions, PromptText text) {
@@ -576,34 +565,11 @@ public final class Evaluation {
                     .filter(score -> score.interval().map(interval -> interval.high() < 0.5).orElse(false))
                     .forEach(score -> faults.add("the judge prefers the previous answers: win rate "
                             + ScoreSummary.number(score.value())));
-            faults.addAll(regressions(result));
+            faults.addAll(Regressions.of(result, !settings.groupBy().isEmpty(), unweighted));
         }
         if (!faults.isEmpty()) {
             throw new GateException("the evaluation failed: " + String.join("; ", faults) + ". See "
                     + comparison.out().resolve("report.html"));
         }
-    }
-
-    /** The scores that became worse. All groups share one error rate, since chance makes one of many groups look worse. */
-    private List<String> regressions(Result result) {
-        Predicate<ScoreSummary> isGroup = score -> !settings.groupBy().isEmpty() && score.name().contains("/");
-        int groups = (int) result.scores().stream().filter(isGroup).filter(score -> score.other().isPresent()).count();
-        List<String> faults = new ArrayList<>();
-        for (ScoreSummary score : result.scores()) {
-            score.other().filter(other -> other.verdict() == Verdict.WORSE)
-                    .filter(other -> !isGroup.test(score) || Comparison.holdsAmong(other.interval(), groups))
-                    .ifPresent(other -> faults.add(name(score, other)));
-            if (!isGroup.test(score) && !unweighted.contains(score.name())
-                    && losesScores(score.name(), result.answers(), result.others())) {
-                faults.add(score.name() + " could score fewer answers than before ("
-                        + String.join("; ", score.missing().keySet()) + ")");
-            }
-        }
-        return faults;
-    }
-
-    private static String name(ScoreSummary score, ScoreSummary.Other other) {
-        return score.name() + " became worse: " + ScoreSummary.number(score.value()) + ", before "
-                + ScoreSummary.number(other.value());
     }
 }
