@@ -30,7 +30,8 @@ import dev.hone.text.template.ReplyParts;
  */
 public record RewardInput(List<Message> messages, String prompt, String completion, int[] completionIds,
         float[] logProbs, StopReason stop, Map<String, String> facts, int sample, String opening, ReplyParts parts) {
-    private static final String TOOLS = "tools";
+    /** The fact with the tools of a prompt, if the column {@code tools} lacks them or has another form. */
+    private static final String TOOLS = "prompt_tools";
     private static final Pattern OPENING = Pattern.compile("(?:</?[A-Za-z][\\w-]{0,40}+>\\s*+)++$");
     private static final Pattern TAG = Pattern.compile("<([A-Za-z][\\w-]*+)>\\s*+");
 
@@ -95,11 +96,11 @@ public record RewardInput(List<Message> messages, String prompt, String completi
                         : facts;
     }
 
-    /** The functions that the prompt offers, as JSON values: the list in the fact {@code tools}. */
+    /** The functions that the prompt offers, as JSON values; empty if it offers none. */
     public List<?> tools() { return tools(facts); }
 
     private static List<?> tools(Map<String, String> facts) {
-        return JsonText.container(facts.getOrDefault(TOOLS, "")).map(JsonText::plain)
+        return JsonText.container(facts.getOrDefault(TOOLS, facts.getOrDefault("tools", ""))).map(JsonText::plain)
                 .orElse(null) instanceof List<?> list
                         ? list
                         : List.of();

@@ -159,7 +159,7 @@ class OnlineBoundsTest {
         runs.run("grpo", () -> false, runs.runs().words("tools", RecipeRuns.POLICY, rows, "--max_steps", "1",
                 "--num_generations", "2", "--max_completion_length", "2", "--chat_template", "chatml"),
                 NamedReward.of("seen", reward), List.of());
-        assertThat(tools).containsExactly(List.of(Map.of("name", "forecast")));
+        assertThat(tools).containsExactly(List.of(Map.of("type", "function", "function", Map.of("name", "forecast"))));
     }
 
     @Test
