@@ -81,7 +81,7 @@ public final class ModelReward implements BatchReward, AutoCloseable {
         try {
             int window = settings.maxLength() > 0 ? settings.maxLength() : Math.max(2, model.backbone().longest());
             EncodeOptions options = EncodeOptions.of(window).withStepSeparator(model.meaning().stepSeparator());
-            ExampleEncoder encoder = ExampleEncoder.of(text.tokenizer(), text.template(), options);
+            ExampleEncoder encoder = ExampleEncoder.forScores(text.tokenizer(), text.template(), options);
             return new ModelReward(model, encoder, text.template().isPresent(), settings);
         } catch (RuntimeException e) {
             model.close();

@@ -132,7 +132,7 @@ public final class DistillationRecipe extends OfflineRecipe<Decoder> {
         this.warnings = warnings;
         this.prompts = named.privilegedContext().isEmpty()
                 ? Optional.empty()
-                : Optional.of(TeacherPrompts.read(settings, named));
+                : Optional.of(TeacherPrompts.read(settings, named, data.template()));
         if (named.writes() || prompts.isPresent()) { requirePrompts(); }
     }
 

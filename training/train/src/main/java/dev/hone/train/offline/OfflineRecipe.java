@@ -35,8 +35,7 @@ public abstract class OfflineRecipe<M extends Model> implements Recipe<M> {
     }
 
     @Override public Reading reading() {
-        return new Reading(data.tokenizer(), data.template(), data.report().schema().describe()
-                + data.order().mixture().map(mixture -> "; " + mixture).orElse(""),
+        return new Reading(data.tokenizer(), data.template(), data.describe(),
                 data.report().warnings(), data.report().schema().shape() == Shape.TEXT);
     }
 

@@ -13,6 +13,7 @@ import dev.hone.reward.judge.ModelReward;
 import dev.hone.reward.registry.RewardRules;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.file.DataFolder;
+import dev.hone.train.data.SampleOrder;
 import dev.hone.train.data.TrainingData;
 import dev.hone.train.loop.FrozenModels;
 import dev.hone.train.loop.Resources;
@@ -79,7 +80,10 @@ public record RewardFunctions(Rewards rewards, Optional<Rewards> costs, List<Bac
                         + " completions.")
                 .done();
         RewardQuality.of(new RewardScorer(reward.model(), SCORED_TOGETHER),
-                TrainingData.load(DataKind.PREFERENCES, folder, files, LabelledSettings.defaults()).training()
+                TrainingData
+                        .forScores(DataKind.PREFERENCES, folder, files, LabelledSettings.defaults(),
+                                SampleOrder.Reads.ALL)
+                        .training()
                         .examples())
                 .requireAccuracy(settings.gateAccuracy(), folder, "gate_accuracy");
     }
