@@ -1,4 +1,4 @@
-"""Holds a conversation with a tool call through Anthropic's Python client, whole and streamed.
+"""Holds a conversation with a tool call through Anthropic's Python client, whole and streamed, and counts tokens.
 
     hone serve --model MODEL --served_model_name local      # its chat template must support tools
     python testing/checks/clients/anthropic_client.py http://127.0.0.1:8000 local
@@ -36,11 +36,31 @@ def converse(client: anthropic.Anthropic, model: str, streams: bool) -> list[obj
     return [call.input, second.content[-1].text, second.stop_reason, second.usage.output_tokens]
 
 
+def use_options(client: anthropic.Anthropic, model: str) -> None:
+    """Sends the options of a coding agent, and compares the reply's prompt tokens with their count."""
+    request: dict[str, Any] = {
+        "model": model,
+        "messages": [{"role": "user", "content": "What is the weather in Oslo?"}],
+        "thinking": {"type": "adaptive"},
+        "output_config": {"effort": "high"},
+        "context_management": {"edits": [{"type": "clear_thinking_20251015", "keep": "all"}]},
+    }
+    with client.beta.messages.stream(max_tokens=20, **request) as stream:
+        reply = stream.get_final_message()
+    assert all(block.signature for block in reply.content if block.type == "thinking"), reply
+    count = client.beta.messages.count_tokens(**request)
+    assert count.input_tokens == reply.usage.input_tokens, (count, reply)
+    plain = client.messages.create(model=model, max_tokens=20, messages=request["messages"])
+    assert all(block.type != "thinking" for block in plain.content), plain
+    print("blocks with and without thinking:", [[block.type for block in each.content] for each in (reply, plain)])
+
+
 def main(url: str, model: str) -> None:
     client = anthropic.Anthropic(base_url=url, api_key=os.environ.get("HONE_API_KEY", "none"))
     whole = converse(client, model, streams=False)
     streamed = converse(client, model, streams=True)
     assert whole == streamed, (whole, streamed)
+    use_options(client, model)
     print(f"anthropic {anthropic.__version__}: passed with {whole}")
 
 

@@ -36,7 +36,9 @@ public final class ChatRoute {
     public record Answerer(String name, Optional<String> adapter, Function<ChatRequest, Replies> ask,
             IntFunction<byte[]> bytes, Consumer<Replies.Finished> finished) {
         static Answerer of(ServedModels.Served served) {
-            return new Answerer(served.name(), served.adapter(), served.model()::ask, served.model()::bytes,
+            return new Answerer(served.name(), served.adapter(),
+                    chat -> TemplateOptions.explained(chat, served.model()::ask, served.model()::tokens),
+                    served.model()::bytes,
                     reply -> {});
         }
     }

@@ -11,7 +11,9 @@ final class MessagesBody {
     private static final Set<String> TRANSLATED = Set.of("messages", "system", "stop_sequences", "tools", "tool_choice",
             "thinking",
             "output_config");
-    private static final Set<String> HARMLESS = Set.of("metadata", "service_tier", "cache_control", "inference_geo");
+    /** Fields for Anthropic's billing, routing and caches, and for shortening a conversation. */
+    private static final Set<String> HARMLESS = Set.of("metadata", "service_tier", "cache_control", "inference_geo",
+            "context_management", "diagnostics", "speed", "billing_policy", "fallbacks", "fallback_credit_token");
 
     private MessagesBody() {}
 
@@ -36,12 +38,18 @@ final class MessagesBody {
         });
         body.object("thinking").ifPresent(thinking -> chat.put("chat_template_kwargs", variables(thinking)));
         body.object("output_config").ifPresent(output -> {
-            output.requireOnly(Set.of("effort", "format"), Map.of());
+            output.requireOnly(Set.of("effort", "format", "task_budget"), Map.of()); // the budget is only advice
             output.text("effort").ifPresent(effort -> chat.put("reasoning_effort", effort));
             output.object("format")
                     .ifPresent(format -> chat.put("json_schema", format.requiredObject("schema").json()));
         });
         return Fields.of(Json.MAPPER.valueToTree(chat), "");
+    }
+
+    /** Whether a request asks for thinking. Other clients take the first block of a reply as its answer. */
+    static boolean wantsThinking(Fields body) {
+        return body.object("thinking").filter(thinking -> !thinking.requiredText("type").equals("disabled"))
+                .isPresent();
     }
 
     /** Adds the tool results of a turn as messages, and then the rest of the turn. */

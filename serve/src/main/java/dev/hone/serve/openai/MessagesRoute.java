@@ -16,6 +16,8 @@ import tools.jackson.databind.node.NullNode;
 public final class MessagesRoute {
     private static final String TEXT = "text";
     private static final String THINKING = "thinking";
+    /** Clients send thinking back only if it has a signature. This server does not check it. */
+    private static final String SIGNATURE = "unsigned";
 
     private final Answering answering;
 
@@ -26,8 +28,9 @@ public final class MessagesRoute {
         Fields translated = MessagesBody.toChat(body);
         ChatRequest chat = ChatBody.read(translated, model.adapter());
         boolean streams = body.flag("stream").orElse(false);
-        List<Replies> replies = List.of(Answering.begun(() -> model.ask().apply(chat)));
-        MessageWriter writer = new MessageWriter(translated, model, replies.getFirst().promptTokens());
+        List<Replies> replies = List.of(Answering.begun(() -> TemplateOptions.withNearestEffort(chat, model.ask())));
+        MessageWriter writer = new MessageWriter(translated, model, replies.getFirst().promptTokens(),
+                MessagesBody.wantsThinking(body));
         if (!streams) { return answering.whole(replies, (_, event) -> writer.add(event), () -> writer.message); }
         return Answering.events(replies, stream -> {
             writer.begin(stream);
@@ -36,10 +39,19 @@ public final class MessagesRoute {
         });
     }
 
+    /** Counts the tokens of a request's prompt. */
+    static Response count(Fields body, ServedModels.Served served) {
+        ChatRequest chat = ChatBody.read(MessagesBody.toChat(body), served.adapter());
+        int[] ids = Answering.begun(() -> TemplateOptions.withNearestEffort(chat,
+                each -> TemplateOptions.explained(each, served.model()::tokens, served.model()::tokens)));
+        return Response.json(Json.object("input_tokens", ids.length));
+    }
+
     /** Builds the message of one reply, and sends each change if there is a stream. */
     private static final class MessageWriter {
         private final Fields chat;
         private final ChatRoute.Answerer model;
+        private final boolean sendsThinking;
         private final List<Map<String, Object>> blocks = new ArrayList<>();
         private final Map<String, Object> usage;
         private final Map<String, Object> message;
@@ -47,7 +59,8 @@ public final class MessagesRoute {
         /** The text of the last block. */
         private StringBuilder text = new StringBuilder();
 
-        MessageWriter(Fields chat, ChatRoute.Answerer model, int promptTokens) {
+        MessageWriter(Fields chat, ChatRoute.Answerer model, int promptTokens, boolean sendsThinking) {
+            this.sendsThinking = sendsThinking;
             this.chat = chat;
             this.model = model;
             this.usage = Json.object("input_tokens", promptTokens, "output_tokens", 0);
@@ -75,7 +88,7 @@ public final class MessagesRoute {
         }
 
         private void append(String type, String piece) throws IOException {
-            if (piece.isEmpty()) { return; }
+            if (piece.isEmpty() || type.equals(THINKING) && !sendsThinking) { return; }
             if (blocks.isEmpty() || !type.equals(blocks.getLast().get("type"))) {
                 text = new StringBuilder();
                 Map<String, Object> block = Json.object("type", type, type, text);
@@ -123,7 +136,12 @@ public final class MessagesRoute {
         }
 
         private void stopBlock() throws IOException {
-            if (!blocks.isEmpty()) { send("content_block_stop", "index", blocks.size() - 1); }
+            if (blocks.isEmpty()) { return; }
+            if (THINKING.equals(blocks.getLast().get("type"))) {
+                blocks.getLast().put("signature", SIGNATURE);
+                sendDelta("signature_delta", "signature", SIGNATURE);
+            }
+            send("content_block_stop", "index", blocks.size() - 1);
         }
 
         private void sendDelta(String type, String field, String piece) throws IOException {

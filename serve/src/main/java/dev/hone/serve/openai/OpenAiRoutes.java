@@ -27,6 +27,10 @@ public final class OpenAiRoutes {
                     Fields body = request.json();
                     return messages.answer(body, ChatRoute.Answerer.of(models.requested(body)));
                 }),
+                Route.post("/v1/messages/count_tokens", "Counts the prompt tokens of such a request.", request -> {
+                    Fields body = request.json();
+                    return MessagesRoute.count(body, models.requested(body));
+                }),
                 Route.post("/v1/completions", "Continues plain texts. With `echo` and `logprobs`, scores given texts.",
                         new CompletionRoute(models, new Answering(metrics))::answer),
                 Route.get("/v1/models/{name...}", "Describes a model.", request -> {

@@ -19,6 +19,7 @@ class MessagesRouteTest {
     private static final String CALL = "<think>Look.</think>Wait.\n<tool_call>\n"
             + "{\"name\": \"weather\", \"arguments\": {\"city\": \"Oslo\"}}\n</tool_call>";
     private static final String TOOLS = "'tools': [{'name': 'weather', 'input_schema': {'type': 'object'}}], ";
+    private static final String THINKING = "'thinking': {'type': 'adaptive'}, ";
     private static final String QUESTION = "'messages': [{'role': 'user', 'content': 'Weather?'}";
 
     private final ScriptedModel model = new ScriptedModel();
@@ -42,7 +43,7 @@ class MessagesRouteTest {
     @Test
     void aCallAndItsResultBecomeChatMessages() throws IOException {
         model.willSay(CALL, "It rains.");
-        JsonNode first = ask(TOOLS + QUESTION + "]");
+        JsonNode first = ask(THINKING + TOOLS + QUESTION + "]");
         assertThat(first.path("content").findValuesAsString("type")).containsExactly("thinking", "text", "tool_use");
         assertThat(first.toString()).contains("\"stop_reason\":\"tool_use\"", "\"input\":{\"city\":\"Oslo\"}");
         JsonNode second = ask(TOOLS + "'system': [{'type': 'text', 'text': 'Be brief.'}], " + QUESTION
@@ -58,12 +59,35 @@ class MessagesRouteTest {
     @Test
     void aStreamOpensAndClosesEachBlock() throws IOException {
         model.willSay(CALL);
-        String stream = post("/v1/messages", "secret", "'stream': true, " + TOOLS + QUESTION + "]");
+        String stream = post("/v1/messages", "secret", "'stream': true, " + THINKING + TOOLS + QUESTION + "]");
         assertThat(stream.lines().filter(line -> line.startsWith("event:")).collect(Collectors.joining())
                 .replace("event:", ""))
                 .matches(
                         " message_start( content_block_start( content_block_delta)+ content_block_stop){3} message_delta message_stop");
         assertThat(stream).contains("\"input\":{}", "input_json_delta", "Oslo");
+        assertThat(stream).containsOnlyOnce("signature_delta").containsSubsequence("thinking_delta",
+                "\"signature_delta\",\"signature\":\"unsigned\"", "content_block_stop", "text_delta");
+    }
+
+    @Test
+    void thinkingIsSentOnlyOnRequest() throws IOException {
+        for (String thinking : List.of("", "'thinking': {'type': 'disabled'}, ")) {
+            model.willSay(CALL, CALL);
+            assertThat(ask(thinking + TOOLS + QUESTION + "]").path("content").findValuesAsString("type"))
+                    .containsExactly("text", "tool_use");
+            assertThat(post("/v1/messages", "secret", "'stream': true, " + thinking + TOOLS + QUESTION + "]"))
+                    .contains("\"index\":0,\"content_block\":{\"type\":\"text\"")
+                    .doesNotContain("thinking", "signature");
+        }
+    }
+
+    @Test
+    void fieldsForAnthropicsServiceAreIgnored() throws IOException {
+        model.willSay("Rain.");
+        assertThat(ask("'context_management': {'edits': []}, 'diagnostics': {}, 'speed': 'fast', " + QUESTION + "]")
+                .at("/content/0/text").asString()).isEqualTo("Rain.");
+        assertThat(ask("'mcp_servers': [{'name': 'a'}], " + QUESTION + "]").toString())
+                .contains("invalid_request_error", "mcp_servers");
     }
 
     @Test

@@ -171,6 +171,15 @@ class OpenAiRoutesTest {
         assertThat(end.get("tokens")).hasSize(1);
     }
 
+    @Test
+    void anthropicsCountIsThatOfTheReply() throws IOException {
+        String request = "{" + HI + ",'system':'Be brief.'";
+        assertThat(server.json("/v1/messages/count_tokens?beta=true", request + "}").get("input_tokens"))
+                .isEqualTo(server.json("/v1/messages", request + ",'max_tokens':1}").at("/usage/input_tokens"));
+        assertThat(server.post("/v1/messages/count_tokens", "{'model':'small'}").body())
+                .contains("\"type\":\"error\"", "messages is missing");
+    }
+
     /** A message cannot end its turn or begin another one by spelling the marks of the template. */
     @Test
     void specialTokensInMessagesAreText() throws IOException {
