@@ -45,9 +45,9 @@ public final class ScoringModel implements AutoCloseable {
         this.scorer = new RewardScorer(model, BATCH_TOKENS);
         this.tokenizer = text.tokenizer();
         this.window = Math.max(2, Families.window(text.folder(), model.backbone().longest()));
-        this.encoder = ExampleEncoder.of(text.tokenizer(), text.template(),
+        this.encoder = ExampleEncoder.forScores(text.tokenizer(), text.template(),
                 EncodeOptions.of(window).withStepSeparator(model.meaning().stepSeparator()));
-        this.unlimited = ExampleEncoder.of(text.tokenizer(), text.template(),
+        this.unlimited = ExampleEncoder.forScores(text.tokenizer(), text.template(),
                 EncodeOptions.of(1 << 30).withStepSeparator(model.meaning().stepSeparator()));
     }
 
