@@ -19,6 +19,10 @@ final class CellText {
             .compile("\"([^\"]*)\"|\\\\(.)|\\[\\$([^]-]*)[^]]*]|([\\p{Sc}% ()-])|\\[[^]]*]|[_*].");
     private static final Pattern TIME = Pattern.compile("(?i)[hs]");
     private static final Pattern DATE = Pattern.compile("(?i)[yd]|mmm");
+    /** A month, a weekday or the year of an era alone, as in {@code m"月"}. Next to hours or seconds, m is minutes. */
+    private static final Pattern PART_OF_DATE = Pattern.compile("(?i)[^hs#0?]*(m|aaa|e)[^hs#0?]*");
+    private static final Pattern ISO_DATE = Pattern
+            .compile("(\\d{4}-\\d\\d-\\d\\d)?T?(?:(\\d\\d:\\d\\d)(?::(\\d\\d(?:\\.\\d+)?))?)?Z?");
     private static final Pattern DURATION = Pattern.compile("(?i)\\[[hms]+]");
 
     private CellText() {}
@@ -36,16 +40,17 @@ final class CellText {
     }
 
     private static String numeric(Cell cell, double value) {
-        String format = format(cell).split(";", -1)[0].replaceAll("(?i)General", "#");
+        String format = format(cell, value).split(";", -1)[0].replaceAll("(?i)General", "#");
         String codes = LITERAL.matcher(format).replaceAll("");
-        boolean date = DATE.matcher(codes).find();
-        if (date && value >= 0 && value < END_OF_DATES) {
+        boolean date = DATE.matcher(codes).find() || PART_OF_DATE.matcher(codes).matches();
+        boolean timeOnly = value > 0 && value < 1 && TIME.matcher(codes).find(); // the days begin with 1
+        if (date && !timeOnly && value >= 0 && value < END_OF_DATES) {
             LocalDateTime moment = cell.asDate().plusNanos(500_000_000);
             int seconds = moment.toLocalTime().toSecondOfDay();
             return moment.toLocalDate() + (TIME.matcher(codes).find() && seconds > 0 ? " " + time(seconds, codes) : "");
         }
         boolean duration = DURATION.matcher(format).find();
-        if (!date && (duration || TIME.matcher(codes).find())) {
+        if (timeOnly || !date && (duration || TIME.matcher(codes).find())) {
             long seconds = Math.round(Math.abs(value) * SECONDS_PER_DAY);
             return (value < 0 ? "-" : "") + time(duration ? seconds : seconds % SECONDS_PER_DAY, codes);
         }
@@ -56,12 +61,32 @@ final class CellText {
                 : number.stripTrailingZeros().toPlainString());
     }
 
-    /** Files do not store the built-in formats of East Asian dates and times. */
-    private static String format(Cell cell) {
+    /**
+     * Files do not store the built-in formats of East Asian dates and times. Some numbers mean a date in one country and
+     * a time in another, so the value decides.
+     */
+    private static String format(Cell cell, double value) {
         if (cell.getDataFormatString() != null) { return cell.getDataFormatString(); }
         int id = Objects.requireNonNullElse(cell.getDataFormatId(), 0);
-        if (id == 32 || id == 33) { return "h:mm"; }
-        return id >= 27 && id <= 36 || id >= 50 && id <= 58 ? "yyyy-mm-dd" : "";
+        return switch (id) {
+            case 32, 33 -> "h:mm";
+            case 34, 35, 52, 53, 55, 56 -> value < 1 ? "h:mm" : "yyyy-mm-dd h:mm";
+            case 27, 28, 29, 30, 31, 36, 50, 51, 54, 57, 58 -> "yyyy-mm-dd";
+            default -> "";
+        };
+    }
+
+    /** The text of a cell that stores its date or time in ISO 8601 instead of a number. */
+    static String ofIsoDate(String value) {
+        Matcher parts = ISO_DATE.matcher(value.strip());
+        if (!parts.matches() || parts.group(2) == null) { return value.strip(); }
+        long seconds = LocalTime.parse(parts.group(2)).toSecondOfDay()
+                + Math.round(Double.parseDouble(Objects.requireNonNullElse(parts.group(3), "0")));
+        if (parts.group(1) == null || parts.group(1).startsWith("1899-12-3")) { // Excel's day 0
+            return time(seconds % SECONDS_PER_DAY, "");
+        }
+        return LocalDate.parse(parts.group(1)).plusDays(seconds / SECONDS_PER_DAY)
+                + (seconds % SECONDS_PER_DAY > 0 ? " " + time(seconds % SECONDS_PER_DAY, "") : "");
     }
 
     private static String time(long seconds, String codes) {

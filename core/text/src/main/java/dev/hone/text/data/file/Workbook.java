@@ -34,7 +34,10 @@ final class Workbook {
         try (ZipFile zip = new ZipFile(file.toFile())) {
             requireSize(file, zip);
             boolean styled = zip.stream().anyMatch(entry -> entry.getName().matches("(?i).*/styles\\d*\\.xml"));
-            ReadableWorkbook workbook = new ReadableWorkbook(file.toFile(), new ReadingOptions(styled, true));
+            ReadingOptions reading = new ReadingOptions(styled, true);
+            ReadableWorkbook workbook = PlainCells.areNeeded(zip)
+                    ? new ReadableWorkbook(PlainCells.copy(zip), reading)
+                    : new ReadableWorkbook(file.toFile(), reading);
             try {
                 Sheet sheet = sheet(workbook, path);
                 String main = target(zip, "", "Type", type -> type.endsWith("/officeDocument"));
@@ -130,17 +133,22 @@ final class Workbook {
         throw new ZipException("a link between its parts is missing");
     }
 
+    /** A parser that opens no other file. */
+    static XMLStreamReader xml(InputStream in) throws XMLStreamException {
+        XMLInputFactory factory = XMLInputFactory.newFactory();
+        factory.setProperty(XMLInputFactory.SUPPORT_DTD, false);
+        factory.setProperty(XMLInputFactory.IS_SUPPORTING_EXTERNAL_ENTITIES, false);
+        return factory.createXMLStreamReader(in);
+    }
+
     /** The attributes of all elements with a name. The library reports neither merged cells nor calculation options. */
     private static List<Map<String, String>> elements(ZipFile zip, String part, String name)
             throws IOException, XMLStreamException {
         ZipEntry entry = zip.stream().filter(each -> each.getName().equalsIgnoreCase(part)).findFirst()
                 .orElseThrow(() -> new ZipException(part + " is missing"));
-        XMLInputFactory factory = XMLInputFactory.newFactory();
-        factory.setProperty(XMLInputFactory.SUPPORT_DTD, false);
-        factory.setProperty(XMLInputFactory.IS_SUPPORTING_EXTERNAL_ENTITIES, false);
         List<Map<String, String>> found = new ArrayList<>();
         try (InputStream in = zip.getInputStream(entry)) {
-            XMLStreamReader xml = factory.createXMLStreamReader(in);
+            XMLStreamReader xml = xml(in);
             while (xml.hasNext()) {
                 if (xml.next() != XMLStreamConstants.START_ELEMENT || !xml.getLocalName().equals(name)) { continue; }
                 Map<String, String> attributes = new HashMap<>();

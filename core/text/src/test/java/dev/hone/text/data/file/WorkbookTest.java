@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import module java.base;
+import java.nio.file.FileSystem;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code testing/fixtures/workbooks.py} writes the workbooks. */
 class WorkbookTest {
@@ -79,5 +82,42 @@ class WorkbookTest {
                 .hasMessageContaining("unpacks to 513 MiB, expected at most 512 MiB");
         Files.write(file, zip.putInt(firstSize, 10).array());
         assertThatThrownBy(() -> TestRows.read(file)).hasMessageContaining("exceeds its declared size");
+    }
+
+    /** A workbook with the header {@code text} and one cell, whose style 1 has a number format. */
+    private Path withCell(String cell, String format) throws IOException {
+        Path file = workbook("faq.xlsx");
+        try (FileSystem zip = FileSystems.newFileSystem(file)) {
+            Files.writeString(zip.getPath("xl/worksheets/sheet1.xml"),
+                    "<worksheet xmlns='urn:sheet'><sheetData><row r='1'>"
+                            + "<c r='A1' t='inlineStr'><is><t>text</t></is></c></row><row r='2'><c r='A2' s='1' " + cell
+                            + "</c></row></sheetData></worksheet>");
+            Files.writeString(zip.getPath("xl/styles.xml"),
+                    "<styleSheet><numFmts><numFmt numFmtId='164' formatCode='" + format
+                            + "'/></numFmts><cellXfs><xf numFmtId='0'/><xf numFmtId='"
+                            + (format.matches("\\d+") ? format : "164")
+                            + "'/></cellXfs></styleSheet>");
+        }
+        return file;
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            ><v>0.395833333333</v>                 | 55            | 09:30
+            ><v>0</v>                              | 34            | 00:00
+            ><v>45323</v>                          | 55            | 2024-02-01
+            ><v>45323.5</v>                        | 35            | 2024-02-01 12:00
+            ><v>0.5</v>                            | yyyy/m/d h:mm | 12:00
+            ><v>45323</v>                          | m"月"         | 2024-02-01
+            ><v>45323</v>                          | [$-804]aaaa   | 2024-02-01
+            ><v>1500</v>                           | 0.0E+00       | 1500
+            t='d'><v>2024-02-01T00:00:00</v>       | 14            | 2024-02-01
+            t='d'><v>2024-02-01T09:29:59.999Z</v>  | 22            | 2024-02-01 09:30
+            t='d'><v>09:30:15</v>                  | 21            | 09:30:15
+            t='inlineStr'> <is> <r> <t>a &amp; </t> </r> <r><rPr><b/></rPr><t>😀</t></r> </is> | 0 | a & 😀
+            t='inlineStr'><is><t>東京</t><rPh sb='0' eb='2'><t>トウキョウ</t></rPh></is>       | 0 | 東京
+            """)
+    void cellsOfOtherProgramsAndCountriesKeepTheirMeaning(String cell, String format, String text) throws IOException {
+        assertThat(TestRows.read(withCell(cell, format))).containsExactly("{\"text\":\"" + text + "\"}");
     }
 }
