@@ -68,6 +68,7 @@
     <duckdb.version>2.0.0.1</duckdb.version>
     <zstd.version>1.5.7-28</zstd.version>
     <fastexcel.version>0.20.2</fastexcel.version>
+    <icu.version>78.3</icu.version>
     <twelvemonkeys.version>3.15.2</twelvemonkeys.version>
     <jackson.version>3.2.4</jackson.version>
     <snakeyaml.version>3.0.1</snakeyaml.version>
@@ -170,6 +171,7 @@
       <dependency><groupId>org.duckdb</groupId><artifactId>duckdb_jdbc</artifactId><version>${duckdb.version}</version><classifier>${natives.duckdb}</classifier></dependency>
       <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>${zstd.version}</version><classifier>${natives.zstd}</classifier></dependency>
       <dependency><groupId>org.dhatim</groupId><artifactId>fastexcel-reader</artifactId><version>${fastexcel.version}</version></dependency>
+      <dependency><groupId>com.ibm.icu</groupId><artifactId>icu4j</artifactId><version>${icu.version}</version></dependency>
       <dependency><groupId>com.twelvemonkeys.imageio</groupId><artifactId>imageio-webp</artifactId><version>${twelvemonkeys.version}</version></dependency>
       <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-databind</artifactId><version>${jackson.version}</version></dependency>
       <dependency><groupId>tools.jackson.dataformat</groupId><artifactId>jackson-dataformat-yaml</artifactId><version>${jackson.version}</version></dependency>

@@ -42,7 +42,7 @@ final class QuestionReport {
         Set<String> unseen = questions.stream().map(QuestionReport::dialogue)
                 .collect(Collectors.toCollection(HashSet::new));
         if (!training.isEmpty()) {
-            List<String> paths = DataPart.all("train_data", training).stream().map(DataPart::path).toList();
+            List<String> paths = DataPart.all("train_data", training).stream().map(DataPart::input).toList();
             for (Path file : DataFiles.find(DataFolder.forTraining(paths))) {
                 readPrompts(file, data, prompts, unseen::remove);
             }

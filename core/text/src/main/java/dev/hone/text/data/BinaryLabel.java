@@ -6,22 +6,35 @@ import tools.jackson.databind.JsonNode;
 /** Values for good and bad answers, as people and programs write them. */
 enum BinaryLabel {
     GOOD("true|1|1.0|+1|yes|y|t|good|up|thumbs_up|thumbsup|thumb_up|like|liked|positive|correct|right|accept|accepted|approve"
-            + "|approved|desirable|chosen|preferred|pass|passed|helpful|👍|✅|✔|✓|☑"),
+            + "|approved|desirable|chosen|preferred|pass|passed|helpful|👍|✅|✔|✓|☑",
+            "是|好|对|對|正确|正確|赞|讚|はい|예"),
     BAD("false|0|0.0|_1|_1.0|no|n|f|bad|down|thumbs_down|thumbsdown|thumb_down|dislike|disliked|negative|incorrect|wrong"
-            + "|reject|rejected|undesirable|not_preferred|fail|failed|unhelpful|👎|❌|✘|✗|✖");
+            + "|reject|rejected|undesirable|not_preferred|fail|failed|unhelpful|👎|❌|✘|✗|✖",
+            "否|坏|壞|差|不好|错|錯|错误|錯誤|踩|いいえ|아니오|아니요");
 
     /** Skin tones, and the variation selector for emojis. */
     private static final Pattern VARIANTS = Pattern.compile("[\\x{1F3FB}-\\x{1F3FF}\\uFE0F]");
 
     private final Set<String> words;
 
-    BinaryLabel(String words) { this.words = Set.of(words.split("\\|")); }
+    private final Set<String> translations;
+
+    BinaryLabel(String words, String translations) {
+        this.words = Set.of(words.split("\\|"));
+        this.translations = Set.of(translations.split("\\|"));
+    }
+
+    /** Whether a value counts as the score of a text. Words in other languages stay names of classes there. */
+    static boolean isScore(JsonNode value) {
+        return of(value).filter(label -> !label.translations.contains(single(value).asString("").strip())).isPresent();
+    }
 
     static Optional<BinaryLabel> of(JsonNode value) {
         JsonNode one = single(value);
         if (!one.isString() && !one.isNumber() && !one.isBoolean()) { return Optional.empty(); }
         String word = Part.normal(VARIANTS.matcher(one.isString() ? one.stringValue() : one.toString()).replaceAll(""));
-        return Arrays.stream(values()).filter(verdict -> verdict.words.contains(word)).findFirst();
+        return Arrays.stream(values())
+                .filter(verdict -> verdict.words.contains(word) || verdict.translations.contains(word)).findFirst();
     }
 
     /** The value in a list of one element or an object with one field, as exported by labelling tools. */

@@ -39,7 +39,7 @@ public record ClassColumns(String text, String label) {
                 .or(() -> TEXTS.stream().flatMap(name -> columns.named(name).stream()).findFirst());
         List<String> rest = new ArrayList<>(columns.all());
         Stream.concat(label.stream(), text.stream()).forEach(rest::remove);
-        rest.removeIf(column -> Part.normal(column).matches("|(.*_)?(id|idx|index)"));
+        rest.removeIf(column -> Part.english(column).matches("|(.*_)?(id|idx|index)"));
         if (certain && label.isEmpty() && rest.size() == (text.isPresent() ? 1 : 2)) {
             label = rest.stream().filter(column -> hasNames(columns, column, true)).min(Comparator.comparingInt(
                     column -> columns.values(column).distinct().mapToInt(value -> value.toString().length()).sum()));

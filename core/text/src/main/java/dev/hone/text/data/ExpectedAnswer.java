@@ -19,6 +19,7 @@ import tools.jackson.databind.JsonNode;
  * <li>the last reply of a dialogue
  * <li>the answer with the highest score in a list
  * </ol>
+ * The reasoning before an answer is not a part of it.
  */
 public final class ExpectedAnswer {
     /** The name under which rewards get the expected answer. */
@@ -37,7 +38,7 @@ public final class ExpectedAnswer {
     private final Row row;
     private final Schema schema;
     private final String question;
-    /** The columns outside the prompt, by their normalised names. */
+    /** The columns outside the prompt, by their normalised and translated names. */
     private final Map<String, String> columns = new HashMap<>();
 
     /** @param question the last message of the prompt */
@@ -47,6 +48,9 @@ public final class ExpectedAnswer {
         this.question = question.strip();
         for (String column : row.fields().propertyNames()) {
             if (!schema.prompt().contains(column)) { columns.putIfAbsent(Part.normal(column), column); }
+        }
+        for (String column : row.fields().propertyNames()) {
+            if (!schema.prompt().contains(column)) { columns.putIfAbsent(Part.english(column), column); }
         }
     }
 
@@ -75,8 +79,7 @@ public final class ExpectedAnswer {
         JsonNode value = parsed(column);
         if (TurnReader.endsWithReply(value) && isTurns(value)) { return reply(value, column); }
         if (Part.ANSWERS.isNamed(column) && !best().isEmpty()) { return best(); }
-        if (column.equals(FACT)) { return text(value); }
-        if (!value.isString()) { return value.isArray() && value.isEmpty() ? "" : text(value); }
+        if (!value.isString()) { return value.isArray() && value.isEmpty() && !column.equals(FACT) ? "" : text(value); }
         return withoutReasoning(Part.CHOSEN.isNamed(column) ? afterPrompt(value.stringValue()) : value.stringValue());
     }
 
@@ -130,7 +133,9 @@ public final class ExpectedAnswer {
     private static String withoutReasoning(String reply) { return ReplyFormat.DEFAULT.read(reply).answer(); }
 
     private static String text(JsonNode value) {
-        return value.isMissingNode() || value.isNull() ? "" : value.isString() ? value.stringValue() : value.toString();
+        return value.isMissingNode() || value.isNull()
+                ? ""
+                : value.isString() ? withoutReasoning(value.stringValue()) : value.toString();
     }
 
     /**

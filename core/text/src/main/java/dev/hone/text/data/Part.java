@@ -1,10 +1,11 @@
 package dev.hone.text.data;
 
 import module java.base;
+import dev.hone.text.data.file.ColumnNames;
 
 /**
  * The possible contents of a column, with the names that datasets use, the most common one first. Names are compared
- * without case; blanks and hyphens count as underscores.
+ * without case; blanks and hyphens count as underscores. {@link ColumnNames} translates names in other languages.
  */
 enum Part {
     /** A complete dialogue as a list of turns. */
@@ -60,7 +61,7 @@ enum Part {
 
     List<String> names() { return names; }
 
-    boolean isNamed(String column) { return names.contains(normal(column)); }
+    boolean isNamed(String column) { return names.contains(english(column)); }
 
     /** Whether two columns are the better and the worse answer of a pair. */
     static boolean arePair(String chosen, String rejected) {
@@ -72,9 +73,12 @@ enum Part {
         return column.strip().toLowerCase(Locale.ROOT).replaceAll("[\\s-]+", "_");
     }
 
+    /** The normalised name of a column, translated if it is a usual name in another language. */
+    static String english(String column) { return ColumnNames.english(normal(column)); }
+
     /** Whether the name of a column suggests training data. */
     static boolean counts(String column) {
-        String name = normal(column);
+        String name = english(column);
         return !name.matches(".*(^|_)(ids?|hash|source)")
                 && Arrays.stream(name.split("_")).anyMatch(COUNTING::contains);
     }

@@ -7,7 +7,7 @@ import tools.jackson.databind.JsonNode;
 /** The columns of some rows and the types of their values. */
 final class SampledColumns {
     private final List<Row> rows;
-    /** Normalised names and the names in the file. */
+    /** Normalised and translated names, and the names in the file. */
     private final Map<String, String> names = new LinkedHashMap<>();
 
     SampledColumns(List<Row> rows) {
@@ -16,6 +16,7 @@ final class SampledColumns {
         rows.forEach(row -> all.addAll(row.fields().propertyNames()));
         all.forEach(name -> names.putIfAbsent(Part.normal(name), name));
         all.forEach(name -> names.putIfAbsent(name, name));
+        all.forEach(name -> names.putIfAbsent(Part.english(name), name));
     }
 
     List<String> all() { return names.values().stream().distinct().toList(); }

@@ -108,7 +108,7 @@ final class ShapeReader {
                     && note(Schema.Note.NEUTRAL, isSigned(columns.values(fields.getOrDefault("label", ""))));
             case GRADED -> answer(distinct(Part.TEXT.names(), Part.COMPLETION.names()))
                     && (take("score", Part.SCORE.names(), SampledColumns::isNumber) || take("score",
-                            List.of("label", "class"), value -> BinaryLabel.of(value).isPresent()))
+                            List.of("label", "class"), BinaryLabel::isScore))
                     && withPrompt();
             case SCORED -> several() && numbers("scores", Part.SCORES) && withPrompt();
             case RANKED -> ranked();
@@ -330,7 +330,7 @@ final class ShapeReader {
         apart.or(() -> columns.values(answers).map(value -> value.path(0)).flatMap(answer -> answer.propertyStream()
                 .filter(field -> SampledColumns.isNumber(field.getValue()))
                 .map(field -> answers + "." + field.getKey())).findFirst())
-                .filter(name -> !NEUTRAL.matcher(Part.normal(name)).find()).ifPresent(name -> {
+                .filter(name -> !NEUTRAL.matcher(Part.english(name)).find()).ifPresent(name -> {
                     throw new DataException(where + ": the column " + answers + " has several answers and " + name
                             + " has a number for each, which can be a score or a rank: rename it to scores (higher"
                             + " is better) or ranks (1 is the best), name it with --columns (scores=" + name

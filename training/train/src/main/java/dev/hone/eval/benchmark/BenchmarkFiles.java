@@ -34,7 +34,7 @@ final class BenchmarkFiles {
     List<Row> read(String key, List<String> entries, UnaryOperator<List<String>> files) {
         List<DataPart> parts = DataPart.all(key, entries);
         List<Row> rows = new ArrayList<>();
-        for (Path file : DataFiles.find(files.apply(parts.stream().map(DataPart::path).toList()))) {
+        for (Path file : DataFiles.find(files.apply(parts.stream().map(DataPart::input).toList()))) {
             try (RowReader reader = DataFiles.openWithoutHeader(file, MMLU, BenchmarkFiles::isMmlu)
                     .orElseGet(() -> DataFiles.open(file, false))) {
                 while (readNext(reader, rows)) {}

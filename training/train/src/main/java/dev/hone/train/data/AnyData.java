@@ -30,7 +30,7 @@ public final class AnyData {
         List<DataPart> parts = DataPart.all(key, entries);
         new Checks().require(parts.stream().noneMatch(DataPart::isStream), key, entries, "rows",
                 "Only hone sft reads binidx files and streams.").done();
-        List<String> inputs = parts.stream().map(DataPart::path).toList();
+        List<String> inputs = parts.stream().map(DataPart::input).toList();
         DataFolder.notes(inputs).forEach(notes);
         Dataset read = Dataset.readAny(DataFolder.forTraining(inputs), options);
         read.schema().warnings().forEach(warning -> Notice.warning("data", warning).sendTo(notes));

@@ -46,8 +46,9 @@ final class TokenStreams {
     /** The rows of some files, as texts for reports. */
     Dataset read(List<String> inputs) {
         List<Sample> rows = new RowList<>();
-        for (Path file : DataFiles.find(inputs)) {
-            long size = files.computeIfAbsent(file, this::open).size();
+        for (Path found : DataFiles.find(inputs)) {
+            Path file = DataFiles.onDisk(found);
+            long size = files.computeIfAbsent(file, _ -> open(found)).size();
             if (size < 2) { throw new DataException(file + " has " + size + " tokens, expected at least two"); }
             for (long row = 0; row * (window - 1) < size - 1; row++) {
                 Origin origin = new Origin(file, row + 1, "row");

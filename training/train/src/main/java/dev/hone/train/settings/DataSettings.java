@@ -26,7 +26,7 @@ public record DataSettings(
                 "dataset_name",
                 "dataset"}, doc = "Files, folders or globs: .jsonl, .json, .csv, .xlsx, .parquet; text files also as .gz"
                         + " or .zst. Options select the rows of an epoch: (share=0.2), (size=1000), (weight=2),"
-                        + " (priority=COLUMN).")
+                        + " (priority=COLUMN). (encoding=gbk) replaces the detected encoding.")
         List<String> data,
         @Setting(names = Setting.Names.DATASET, doc = "Files for evaluation; empty = eval_split of the data.")
         List<String> evalData,
@@ -107,10 +107,10 @@ public record DataSettings(
     /** The evaluation data sets with their options. They are sampled once. */
     public List<DataPart> evalParts() { return DataPart.all("eval_data", evalData); }
 
-    /** Files, folders and globs of the training data, without options. */
-    public List<String> inputs() { return parts().stream().map(DataPart::path).toList(); }
+    /** Files, folders and globs of the training data, without options other than their encoding. */
+    public List<String> inputs() { return parts().stream().map(DataPart::input).toList(); }
 
-    public List<String> evalInputs() { return evalParts().stream().map(DataPart::path).toList(); }
+    public List<String> evalInputs() { return evalParts().stream().map(DataPart::input).toList(); }
 
     /** Whether a data set is a running sequence of tokens, which only demonstrations can be. */
     public boolean hasStreams() {

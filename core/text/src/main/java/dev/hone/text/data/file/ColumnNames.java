@@ -7,7 +7,7 @@ import dev.hone.text.DataException;
  * Usual names of columns in datasets. The readers use them to find the header of a table and the rows of a JSON
  * document; the meaning of columns is not decided here.
  */
-final class ColumnNames {
+public final class ColumnNames {
     private static final Set<String> USUAL = Set
             .of(("accepted answer best worst answers article better candidates category chat choice chosen "
                     + "chosen_response class comparison completion completions content context conversation "
@@ -21,6 +21,30 @@ final class ColumnNames {
                     + "solution source stars steps summaries summary system system_message system_prompt target "
                     + "targets text thumb thumbs thumbs_up tools turns user_input user_prompt verdict vote weight "
                     + "winner").split(" "));
+    /** English names, each with its Chinese (simplified and traditional), Japanese and Korean ones. */
+    private static final Map<String, String> ENGLISH = byTranslation("""
+            question 问题 問題 提问 提問 问句 問句 题目 題目 问 問 質問 질문 문제
+            answer 答案 回答 解答 答 답변 정답 답 대답
+            response 回复 回覆 回復 答复 答覆 回应 回應 応答 返答 응답
+            prompt 提示词 提示詞 プロンプト 프롬프트
+            instruction 指令 指示 지시문 지시
+            input 输入 輸入 入力 입력
+            output 输出 輸出 出力 출력
+            context 上下文 文脈 문맥
+            background 背景 배경
+            system 系统提示 系統提示 系统提示词 系統提示詞 システムプロンプト
+            summary 摘要 要約 요약
+            text 文本 正文 テキスト 本文 텍스트 본문
+            content 内容 內容 내용
+            sentence 句子 문장
+            review 评论 評論 レビュー 리뷰
+            label 标签 標籤 標簽 ラベル 라벨 레이블
+            category 类别 類別 分类 分類 カテゴリ カテゴリー 분류 카테고리
+            intent 意图 意圖 意図 의도
+            sentiment 情感 感情 감정
+            score 分数 分數 得分 评分 評分 スコア 点数 점수
+            id 序号 序號 编号 編號 番号 번호
+            """);
     /** Columns whose value is a list in a single row. */
     private static final Set<String> LISTS = Set.of("messages", "conversation", "conversations", "dialogue", "answers",
             "responses", "completions", "replies", "output", "outputs", "scores", "rewards", "labels", "steps", "tools",
@@ -28,9 +52,23 @@ final class ColumnNames {
     private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9]*([_.-][a-z0-9]+)*");
 
     /** A sentence, which few columns have as their name. */
-    private static final Pattern TEXT = Pattern.compile("[.?!]$|\\n|.{60}");
+    private static final Pattern TEXT = Pattern.compile("[.?!。？！]$|\\n|.{60}");
 
     private ColumnNames() {}
+
+    private static Map<String, String> byTranslation(String table) {
+        Map<String, String> english = new HashMap<>();
+        for (String line : table.lines().toList()) {
+            String[] names = line.split(" ");
+            Stream.of(names).skip(1).forEach(name -> english.put(name, names[0]));
+        }
+        return Map.copyOf(english);
+    }
+
+    /** The English name for a usual name in another language. Other names do not change. */
+    public static String english(String name) { return ENGLISH.getOrDefault(name, name); }
+
+    static boolean isTranslated(String cell) { return ENGLISH.containsKey(clean(cell)); }
 
     /** The names in the cells of a header; empty for a column without a name. */
     static List<String> ofHeader(List<String> cells, Origin origin) {
@@ -64,7 +102,7 @@ final class ColumnNames {
     }
 
     static boolean isUsual(String cell) {
-        String name = clean(cell).toLowerCase(Locale.ROOT).replaceAll("[\\s-]+", "_");
+        String name = english(clean(cell)).toLowerCase(Locale.ROOT).replaceAll("[\\s-]+", "_");
         return USUAL.contains(name) || USUAL.contains(name.replaceFirst("_?\\d$|_[a-z]$", "")); // answer_1, response_b
     }
 
@@ -77,6 +115,12 @@ final class ColumnNames {
     static boolean mayBeHeader(List<String> cells) {
         return areHeader(cells) || names(cells).count() > 1 && names(cells).anyMatch(ColumnNames::isUsual)
                 && names(cells).allMatch(name -> NAME.matcher(name).matches());
+    }
+
+    /** Whether cells can be names of any kind: there are several, and none is a sentence or a number. */
+    static boolean mayBeNames(List<String> cells) {
+        return names(cells).count() > 1 && names(cells)
+                .allMatch(name -> !TEXT.matcher(name).find() && name.codePoints().anyMatch(Character::isLetter));
     }
 
     private static Stream<String> names(List<String> cells) {

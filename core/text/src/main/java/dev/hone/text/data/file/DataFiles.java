@@ -1,6 +1,7 @@
 package dev.hone.text.data.file;
 
 import module java.base;
+import dev.hone.config.Described;
 import dev.hone.config.Internal;
 import dev.hone.text.DataException;
 import tools.jackson.core.JacksonException;
@@ -19,11 +20,16 @@ public final class DataFiles {
     private static final Set<String> NOTES = Set.of("dataset_infos.json", "dataset_info.json", "dataset_dict.json",
             "state.json", "dataset-metadata.json", "datapackage.json", "croissant.json");
 
+    private static final String ENCODING = "encoding";
+
     private DataFiles() {}
 
     /**
      * The data files in some inputs: files, folders (all data files below them except hidden ones) and globs such as
      * {@code data/train-*.parquet}. They are sorted by name within each input, without duplicates.
+     *
+     * <p>An input can name the encoding of its text files: {@code faq.csv(encoding=gbk)}. Their paths then end in this
+     * option too, which {@link #open} reads and {@link #onDisk} removes.
      *
      * @throws DataException if an input matches no file, or a file of an unknown type
      */
@@ -33,6 +39,51 @@ public final class DataFiles {
     }
 
     private static List<Path> find(String input) {
+        List<Path> files = files(withoutEncoding(input));
+        if (encoding(input).isEmpty()) { return files; }
+        if (files.stream().noneMatch(DataFiles::isText)) {
+            throw new DataException("data " + input + " has no text file, so it needs no encoding: remove this option");
+        }
+        return files.stream().map(file -> withEncodingOf(input, file)).toList();
+    }
+
+    private static boolean isText(Path file) {
+        Matcher name = matched(file);
+        return name.matches() && name.group(2) != null;
+    }
+
+    /** The file, folder or glob of an input. */
+    static String withoutEncoding(String input) {
+        Described given = Described.of(input);
+        return given.options().keySet().equals(Set.of(ENCODING)) ? given.name() : input;
+    }
+
+    private static Optional<Charset> encoding(String input) {
+        return withoutEncoding(input).equals(input)
+                ? Optional.empty()
+                : Optional.of(Encodings.named(Described.of(input).options().getOrDefault(ENCODING, ""), input));
+    }
+
+    /** A file of an input, with the encoding that the input names. */
+    static Path withEncodingOf(String input, Path file) {
+        return encoding(input).filter(_ -> isText(file))
+                .map(charset -> file.resolveSibling(withEncoding(String.valueOf(file.getFileName()), charset.name())))
+                .orElse(file);
+    }
+
+    /** The input for {@link #find} that names the encoding of a file, a folder or a glob. An empty one is detected. */
+    @Internal
+    public static String withEncoding(String input, String encoding) {
+        return encoding.isEmpty() ? input : new Described(input, Map.of(ENCODING, encoding)).toString();
+    }
+
+    /** @param found a result of {@link #find} */
+    private static TextFile textFile(Path found) {
+        Path file = onDisk(found);
+        return new TextFile(file, String.valueOf(name(file).group(3)), encoding(found.toString()));
+    }
+
+    private static List<Path> files(String input) {
         if (isFolder(input)) { return below(Path.of(input)); }
         List<Path> files = path(input).filter(path -> Files.isRegularFile(onDisk(path))).stream().toList();
         if (files.isEmpty()) {
@@ -81,7 +132,10 @@ public final class DataFiles {
 
     /** The file that holds a result of {@link #find}. For the sheet {@code faq.xlsx#Prices}, this is the workbook. */
     @Internal
-    public static Path onDisk(Path found) { return Workbook.file(found); }
+    public static Path onDisk(Path found) {
+        String name = String.valueOf(found.getFileName());
+        return withoutEncoding(name).equals(name) ? Workbook.file(found) : found.resolveSibling(withoutEncoding(name));
+    }
 
     private static List<Path> matching(String glob, int firstWildcard) {
         int start = glob.lastIndexOf('/', firstWildcard) + 1;
@@ -136,27 +190,30 @@ public final class DataFiles {
                             + " a name ending in " + KNOWN);
         }
         if (Workbook.isNamed(file)) { return Workbook.open(file); }
-        Matcher name = name(file);
+        Matcher name = name(onDisk(file));
         if (name.group(1) != null) { return new ParquetRows(file); }
-        String kind = name.group(2);
-        TextFile text = new TextFile(file, String.valueOf(name.group(3)));
+        return open(textFile(file), name.group(2), ranked);
+    }
+
+    /** @param kind the ending of the name */
+    private static RowReader open(TextFile text, String kind, boolean ranked) {
+        Path file = text.file();
         if (text.isParquet()) { return new ParquetRows(file); }
-        String head = text.head();
-        JsonForm form = JsonForm.of(head, switch (kind) {
+        JsonForm form = JsonForm.of(text.head(), switch (kind) {
             case "json" -> JsonForm.DOCUMENT;
             case "jsonl", "ndjson" -> JsonForm.LINES;
             default -> JsonForm.NONE;
         });
         if (form == JsonForm.DOCUMENT) { return document(text); }
-        Lines lines = new Lines(file, text.open());
-        if (form == JsonForm.LINES) { return LineRows.objects(file, lines); }
+        if (form == JsonForm.LINES) { return LineRows.objects(file, new Lines(file, text.open())); }
+        if (kind.equals("txt") && !TableForm.isTable(text.firstLines())) {
+            return LineRows.texts(file, new Lines(file, text.open()));
+        }
+        if (ranked && kind.equals("tsv") && !TableForm.hasHeader(text.firstLines())) {
+            return LineRows.rankings(file, new Lines(file, text.open()));
+        }
         // A table in a text file is separated by tabs if it comes from a spreadsheet.
-        char separator = kind.equals("csv") ? ',' : '\t';
-        List<String> first = head.lines().limit(TableForm.LOOK).toList();
-        if (kind.equals("txt") && !TableForm.isTable(first)) { return LineRows.texts(file, lines); }
-        return ranked && kind.equals("tsv") && !TableForm.hasHeader(first)
-                ? LineRows.rankings(file, lines)
-                : new CsvRows(file, lines, separator);
+        return new CsvRows(file, new Lines(file, text.open()), kind.equals("csv") ? ',' : '\t');
     }
 
     /** Whether a name is that of a binidx file, which has tokens instead of rows. */
@@ -167,11 +224,11 @@ public final class DataFiles {
         if (Workbook.isNamed(file)) {
             throw new DataException(file + " is a workbook, expected a running text: remove stream=true");
         }
-        try (InputStream in = new TextFile(file, String.valueOf(name(file).group(3))).open()) {
+        try (InputStream in = textFile(file).open()) {
             return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(in.readAllBytes())).toString();
         } catch (CharacterCodingException other) {
-            throw new DataException(file + " is not UTF-8 text: convert it, or remove the other bytes with iconv -c -f"
-                    + " UTF-8 -t UTF-8", other);
+            throw new DataException(file + " is not UTF-8 text: name its encoding as in (stream=true, encoding=gbk), or"
+                    + " remove the other bytes with iconv -c -f UTF-8 -t UTF-8", other);
         } catch (IOException e) {
             throw RowReader.unreadable(file, e);
         }
@@ -180,7 +237,8 @@ public final class DataFiles {
     /** Whether the name of a file is that of a table, whose cells are all text. */
     public static boolean isTable(Path file) {
         return Workbook.isNamed(file)
-                || file.getFileName() != null && TABLE.matcher(file.getFileName().toString()).matches();
+                || file.getFileName() != null
+                        && TABLE.matcher(withoutEncoding(file.getFileName().toString())).matches();
     }
 
     /**
@@ -194,10 +252,10 @@ public final class DataFiles {
     public static Optional<RowReader> openWithoutHeader(Path file, List<String> columns,
             Predicate<List<String>> isRow) {
         if (!isTable(file) || Workbook.isNamed(file)) { return Optional.empty(); }
-        TextFile text = new TextFile(file, String.valueOf(name(file).group(3)));
+        TextFile text = textFile(file);
         if (text.isParquet()) { return Optional.empty(); }
-        return HeaderlessTable.of(text.head().lines().toList(), columns, isRow)
-                .map(table -> new CsvRows(file, new Lines(file, text.open()), table));
+        return HeaderlessTable.of(text.firstLines(), columns, isRow)
+                .map(table -> new CsvRows(text.file(), new Lines(text.file(), text.open()), table));
     }
 
     private static RowReader document(TextFile text) {

@@ -38,15 +38,20 @@ public final class DataFolder {
     }
 
     private static List<String> files(List<String> inputs, Function<DataFolder, List<Path>> chosen) {
-        return inputs.stream().flatMap(input -> DataFiles.isFolder(input)
-                ? chosen.apply(new DataFolder(Path.of(input))).stream().map(Path::toString)
-                : Stream.of(input)).toList();
+        return inputs.stream().flatMap(input -> of(input)
+                .map(folder -> chosen.apply(folder).stream()
+                        .map(file -> DataFiles.withEncodingOf(input, file).toString()))
+                .orElseGet(() -> Stream.of(input))).toList();
+    }
+
+    private static Optional<DataFolder> of(String input) {
+        return Optional.of(DataFiles.withoutEncoding(input)).filter(DataFiles::isFolder).map(Path::of)
+                .map(DataFolder::new);
     }
 
     /** Messages about the inputs: training files and ignored files of each folder, and unusual headers of tables. */
     public static List<String> notes(List<String> inputs) {
-        Stream<String> folders = inputs.stream().filter(DataFiles::isFolder).map(Path::of).map(DataFolder::new)
-                .map(DataFolder::note);
+        Stream<String> folders = inputs.stream().flatMap(input -> of(input).stream()).map(DataFolder::note);
         return Stream.concat(folders, unusual(inputs).stream()).toList();
     }
 
@@ -55,7 +60,7 @@ public final class DataFolder {
         try {
             for (Path file : DataFiles.find(forTraining(inputs)).stream().limit(LISTED_FILES).toList()) {
                 try (RowReader rows = DataFiles.open(file, false)) {
-                    if (!rows.note().isEmpty()) { notes.add(file + ": reading a table: " + rows.note()); }
+                    if (!rows.note().isEmpty()) { notes.add(rows.file + ": reading a table: " + rows.note()); }
                 }
             }
         } catch (DataException e) {

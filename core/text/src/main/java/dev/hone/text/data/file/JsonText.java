@@ -26,7 +26,9 @@ public final class JsonText {
         String message = String.valueOf(e.getOriginalMessage())
                 .replaceAll("\\s*\\(start marker at .*\\)|\\s+at \\[Source.*]", "");
         return "not valid JSON" + column + " (" + message + ")"
-                + (message.contains("UTF-8") ? ": the file is not UTF-8 text, save it as UTF-8" : "");
+                + (message.contains("UTF-8")
+                        ? ": the file is not UTF-8 text; save it as UTF-8, or name its encoding as in \"rows.jsonl(encoding=gbk)\""
+                        : "");
     }
 
     /** The list or object in a text, in the syntax of JSON or Python; empty for other texts. */

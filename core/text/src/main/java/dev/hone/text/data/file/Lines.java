@@ -4,18 +4,20 @@ import module java.base;
 import dev.hone.text.DataException;
 import org.jspecify.annotations.Nullable;
 
-/** The lines of a text file in UTF-8 or Windows-1252, which end in LF, CR or both, with a look ahead. */
+/** The lines of a text file in UTF-8 or a detected {@link Encoding}, which end in LF, CR or both, with a look ahead. */
 final class Lines implements AutoCloseable {
     /** Number of characters used to detect the encoding. */
     private static final int LOOK = 1 << 16;
 
     private final Path file;
     private final BufferedReader in;
-    private final Deque<String> ahead = new ArrayDeque<>();
+    private final List<String> ahead = new ArrayList<>();
     private long number;
     /** The first line beyond ASCII, at which the encoding is detected. */
     private String sample = "";
-    private boolean windows1252;
+    /** Empty for UTF-8, and if the encoding is unclear. */
+    private Optional<Encoding> encoding = Optional.empty();
+    private List<Encoding> possible = List.of();
 
     Lines(Path file, InputStream in) {
         this.file = file;
@@ -51,7 +53,7 @@ final class Lines implements AutoCloseable {
     /** The next line in ISO 8859-1, which has a character for each byte; null at the end. */
     @Nullable
     String bytes() {
-        String line = ahead.isEmpty() ? read() : ahead.remove();
+        String line = ahead.isEmpty() ? read() : ahead.removeFirst();
         number += line == null ? 0 : 1;
         return line;
     }
@@ -61,51 +63,74 @@ final class Lines implements AutoCloseable {
     String text() {
         String line = bytes();
         if (line == null || Encodings.isAscii(line)) { return line; }
-        detectEncoding(line);
-        if (!windows1252) { return decoded(line); }
-        return Encodings.windows1252(line).orElseThrow(() -> new DataException(here()
-                + ": the line is not in Windows-1252, as earlier lines are; save the whole file as UTF-8"));
+        if (sample.isEmpty()) { detectEncoding(Stream.concat(Stream.of(line), ahead.stream()).toList()); }
+        if (encoding.isEmpty()) { return decoded(line); }
+        Encoding known = encoding.get();
+        return known.decode(line).orElseThrow(() -> new DataException(here() + ": the line is not in " + known
+                + ", as the lines from \"" + example(known) + "\" on seem to be; name the encoding as in "
+                + Encodings.option(file, "NAME") + ", or save the whole file as UTF-8"));
     }
 
-    private void detectEncoding(String line) {
-        if (!sample.isEmpty()) { return; }
-        sample = line;
-        ByteBuffer bytes = ByteBuffer.wrap(line.getBytes(StandardCharsets.ISO_8859_1));
-        windows1252 = StandardCharsets.UTF_8.newDecoder().decode(bytes, CharBuffer.allocate(line.length()), true)
-                .isError()
-                && Encodings.isWindows1252(Stream.concat(Stream.of(line), ahead(LOOK).stream()).toList());
-    }
-
-    /** A message with an example if the first lines are in Windows-1252, since similar encodings look the same. */
-    String encodingNote() {
-        ahead(LOOK).stream().filter(line -> !Encodings.isAscii(line)).findFirst().ifPresent(this::detectEncoding);
-        if (!windows1252) { return ""; }
-        String words = Stream.of(Encodings.windows1252(sample).orElse("").split("[\\s,;\"]+"))
-                .filter(word -> !Encodings.isAscii(word)).collect(Collectors.joining(" "));
-        return "read as Windows-1252; if \"" + CellReader.shortened(words) + "\" looks wrong, save the file as UTF-8";
-    }
-
-    /** Decodes a line that {@link #bytes} returned. */
-    String decoded(String line) {
-        byte[] bytes = line.getBytes(StandardCharsets.ISO_8859_1);
-        try {
-            return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
-        } catch (CharacterCodingException e) {
-            throw new DataException(here() + ": " + Encodings.problem(bytes)
-                    + "; save the file as UTF-8 (in Excel \"CSV UTF-8\"), or convert it with iconv", e);
-        }
-    }
-
-    /** The next lines as {@link #bytes} returns them, until they have some number of characters. */
-    List<String> ahead(int characters) {
-        int found = ahead.stream().mapToInt(String::length).sum();
-        while (found < characters) {
-            String line = read();
+    /** @param next the lines that were read, from the first one beyond ASCII on */
+    private void detectEncoding(List<String> next) {
+        sample = next.getFirst();
+        List<String> lines = new ArrayList<>();
+        int length = 0;
+        for (int i = 0; length < LOOK; i++) {
+            String line = i < next.size() ? next.get(i) : readAhead();
             if (line == null) { break; }
-            ahead.add(line);
+            length += line.length() + 1;
+            if (!Encodings.isAscii(line)) { lines.add(line); }
+        }
+        // A short line in another encoding can be valid UTF-8 by chance.
+        long unicode = lines.stream().filter(line -> Encodings.decode(line, StandardCharsets.UTF_8).isPresent())
+                .count();
+        if (unicode * 2 >= lines.size()) { return; }
+        EncodingDetector detector = new EncodingDetector(lines);
+        encoding = detector.detect();
+        if (encoding.isEmpty()) { possible = detector.possible(); }
+    }
+
+    /** A message with an example if the first lines are not in UTF-8, since similar encodings look the same. */
+    String encodingNote() {
+        ahead(LOOK);
+        return encoding.map(known -> "read as " + known + "; if \"" + example(known) + "\" looks wrong, name the"
+                + " encoding as in " + Encodings.option(file, "NAME")).orElse("");
+    }
+
+    private String example(Encoding known) {
+        return CellReader
+                .shortened(EncodingDetector.words(known.decode(sample).orElse("")).collect(Collectors.joining(" ")));
+    }
+
+    /** Decodes a line that {@link #bytes} returned as UTF-8. */
+    String decoded(String line) {
+        return Encodings.decode(line, StandardCharsets.UTF_8)
+                .orElseThrow(() -> new DataException(here() + ": " + Encodings.problem(file, line, possible)));
+    }
+
+    /** The next lines, until they have some number of characters. A line that cannot be decoded keeps its bytes. */
+    List<String> ahead(int characters) {
+        List<String> texts = new ArrayList<>();
+        int found = 0;
+        for (int i = 0; found < characters && (i < ahead.size() || readAhead() != null); i++) {
+            String line = ahead.get(i);
+            if (!Encodings.isAscii(line)) {
+                if (sample.isEmpty()) { detectEncoding(List.copyOf(ahead.subList(i, ahead.size()))); }
+                line = (encoding.isPresent()
+                        ? encoding.get().decode(line)
+                        : Encodings.decode(line, StandardCharsets.UTF_8)).orElse(line);
+            }
+            texts.add(line);
             found += line.length() + 1;
         }
-        return List.copyOf(ahead);
+        return texts;
+    }
+
+    private @Nullable String readAhead() {
+        String line = read();
+        if (line != null) { ahead.add(line); }
+        return line;
     }
 
     private @Nullable String read() {

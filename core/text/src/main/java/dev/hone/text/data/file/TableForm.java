@@ -101,12 +101,32 @@ record TableForm(char separator, int above, boolean spaced) {
         return !lines.isEmpty() && ColumnNames.mayBeHeader(cells(lines.getFirst(), '\t'));
     }
 
-    /** Whether lines of a text file are a table: usual names of columns, and below them a row of as many cells. */
-    static boolean isTable(List<String> lines) {
-        return separators(lines).anyMatch(separator -> {
+    /**
+     * Whether the first lines of a text file are a table. It has usual names of columns and below them a row of as many
+     * cells. Or it has any names, and as many tabs in each row.
+     */
+    static boolean isTable(List<String> all) {
+        List<String> lines = all.stream().limit(LOOK).toList();
+        return !lines.isEmpty() && (isTabbed(lines) || separators(lines).anyMatch(separator -> {
             List<String> header = cells(lines.getFirst(), separator);
             return ColumnNames.areHeader(header) && header.stream().allMatch(ColumnNames::isUsual)
                     && lines.stream().skip(1).anyMatch(line -> cells(line, separator).size() == header.size());
-        });
+        }));
+    }
+
+    private static boolean isTabbed(List<String> lines) {
+        Queue<String> rest = new ArrayDeque<>(lines);
+        List<List<String>> rows = new ArrayList<>();
+        while (!rest.isEmpty()) {
+            CellReader.Cells row = new CellReader('\t', Quotes.DOUBLED, false).read(rest.remove(), rest::poll);
+            if (!row.areEmpty() && !row.isOpen()) { rows.add(row.texts()); }
+        }
+        if (rows.stream().map(List::size).distinct().count() != 1) { return false; }
+        int header = headerRow(rows);
+        List<String> names = filled(rows.get(header));
+        List<List<String>> below = rows.subList(header + 1, rows.size());
+        // Without a header, the class in the first row comes again.
+        return !below.isEmpty() && (ColumnNames.areHeader(names) || ColumnNames.mayBeNames(names)
+                && below.stream().flatMap(List::stream).noneMatch(names::contains));
     }
 }

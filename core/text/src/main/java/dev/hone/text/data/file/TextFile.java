@@ -9,8 +9,9 @@ import tools.jackson.core.JsonParser;
  * Opens a text file as UTF-8, from any supported compression and encoding.
  *
  * @param compression the ending of its name, {@code gz} or {@code zst}, or any other text if it has none
+ * @param encoding the one that the user has named
  */
-record TextFile(Path file, String compression) {
+record TextFile(Path file, String compression, Optional<Charset> encoding) {
     private static final int BUFFER = 1 << 16;
     private static final int HEAD = 1 << 18;
 
@@ -28,7 +29,7 @@ record TextFile(Path file, String compression) {
         try {
             BufferedInputStream raw = new BufferedInputStream(Files.newInputStream(file), BUFFER);
             try {
-                return Encodings.utf8(new BufferedInputStream(decompressed(raw), BUFFER));
+                return Encodings.utf8(new BufferedInputStream(decompressed(raw), BUFFER), file, encoding);
             } catch (IOException | RuntimeException e) {
                 raw.close();
                 throw e;
@@ -63,6 +64,15 @@ record TextFile(Path file, String compression) {
     String head() {
         try (InputStream in = open()) {
             return new String(in.readNBytes(HEAD), StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            throw RowReader.unreadable(file, e);
+        }
+    }
+
+    /** The lines at the beginning of the text. */
+    List<String> firstLines() {
+        try (Lines lines = new Lines(file, open())) {
+            return lines.ahead(HEAD);
         } catch (IOException e) {
             throw RowReader.unreadable(file, e);
         }
