@@ -10,6 +10,7 @@ import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
 import dev.hone.tensor.safetensors.SafetensorsEntry;
+import dev.hone.text.tokenizer.TokenizerFile;
 import tools.jackson.core.json.JsonWriteFeature;
 import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
@@ -95,6 +96,7 @@ public final class HubFolder {
     public static void copyCompanions(Path from, Path to) {
         create(to);
         COMPANIONS.forEach(name -> copy(from, to, name));
+        TokenizerFile.convertSentencePiece(from, to);
     }
 
     /** Copies a file between folders without its permissions. Does nothing if the source has no such file. */

@@ -11,7 +11,7 @@ public enum TokenRules {
     FIRST,
     /**
      * Follows the scores of a SentencePiece model, applies {@code suppress_tokens}, and reads a GGUF file's end tokens,
-     * name and sampling settings as llama.cpp does.
+     * name and sampling settings as llama.cpp does. Trains a reply after the tokens of its generation prompt.
      */
     SECOND;
 

@@ -1,6 +1,7 @@
 package dev.hone.text.tokenizer;
 
 import module java.base;
+import dev.hone.text.TokenRules;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -36,15 +37,31 @@ public final class ScoredBpe {
         }
         steps.addObject().put("type", "Replace").put("content", SPACE).putObject("pattern").put("String", " ");
         ArrayNode merges = root.withObject("/model").put("unk_token", tokens.get(unknown)).putArray("merges");
-        Set<String> known = new HashSet<>(tokens);
-        IntStream.range(0, tokens.size()).boxed().sorted(Comparator.comparing(scores::get, Comparator.reverseOrder()))
-                .map(tokens::get).forEach(token -> {
-                    for (int end = 1; end < token.length(); end++) {
-                        if (known.contains(token.substring(0, end)) && known.contains(token.substring(end))) {
-                            merges.addArray().add(token.substring(0, end)).add(token.substring(end));
-                        }
-                    }
-                });
+        merges(tokens, scores).forEach(merge -> merges.addArray().add(merge.left).add(merge.right));
         return root;
+    }
+
+    private record Merge(String left, String right, float score) {}
+
+    /**
+     * Among equal scores, SentencePiece takes the leftmost pair. A run of spaces therefore grows from its start, which a
+     * list reproduces if it prefers the longer left side.
+     */
+    private static List<Merge> merges(List<String> tokens, List<Float> scores) {
+        Set<String> known = new HashSet<>(tokens);
+        List<Merge> merges = new ArrayList<>();
+        for (int id = 0; id < tokens.size(); id++) {
+            String token = tokens.get(id);
+            for (int end = 1; end < token.length(); end++) {
+                Merge merge = new Merge(token.substring(0, end), token.substring(end), scores.get(id));
+                if (known.contains(merge.left) && known.contains(merge.right)) { merges.add(merge); }
+            }
+        }
+        Comparator<Merge> rising = Comparator.comparingDouble(Merge::score);
+        if (TokenRules.current() != TokenRules.FIRST) {
+            rising = rising.thenComparingInt(merge -> merge.left.length());
+        }
+        merges.sort(rising.reversed());
+        return merges;
     }
 }

@@ -9,9 +9,10 @@ import dev.hone.text.DataException;
  * @param pieces by id
  * @param unknown id of the piece for unknown text
  * @param characters the precompiled table; can be empty
+ * @param spaced whether a space is added before each text ({@code add_dummy_prefix})
  * @see <a href="https://github.com/google/sentencepiece/blob/master/src/sentencepiece_model.proto">the format</a>
  */
-record SentencePieceModel(List<Piece> pieces, int unknown, byte[] characters) {
+record SentencePieceModel(List<Piece> pieces, int unknown, byte[] characters, boolean spaced) {
     static final int UNIGRAM = 1;
     static final int BPE = 2;
     private static final int TYPE_UNKNOWN = 2;
@@ -30,12 +31,16 @@ record SentencePieceModel(List<Piece> pieces, int unknown, byte[] characters) {
         List<Piece> pieces = new ArrayList<>();
         byte[] characters = new byte[0];
         int kind = UNIGRAM;
+        boolean spaced = true;
         try {
             for (Fields fields = new Fields(ByteBuffer.wrap(Files.readAllBytes(file))); fields.next();) {
                 switch (fields.number) {
                     case 1 -> pieces.add(piece(new Fields(fields.bytes)));
                     case 2 -> kind = kind(new Fields(fields.bytes));
-                    case 3 -> characters = characters(new Fields(fields.bytes));
+                    case 3 -> {
+                        characters = characters(new Fields(fields.bytes.duplicate()));
+                        spaced = spaced(new Fields(fields.bytes));
+                    }
                     default -> {
                     }
                 }
@@ -52,7 +57,7 @@ record SentencePieceModel(List<Piece> pieces, int unknown, byte[] characters) {
                     + ", expected a " + (expected == BPE ? "BPE" : "unigram")
                     + " model of SentencePiece; use the tokenizer.json of the published model");
         }
-        return new SentencePieceModel(List.copyOf(pieces), unknown, characters);
+        return new SentencePieceModel(List.copyOf(pieces), unknown, characters, spaced);
     }
 
     private static Piece piece(Fields fields) {
@@ -88,6 +93,13 @@ record SentencePieceModel(List<Piece> pieces, int unknown, byte[] characters) {
             }
         }
         return characters;
+    }
+
+    /** {@code add_dummy_prefix} of the normaliser's settings. */
+    private static boolean spaced(Fields normalizer) {
+        boolean spaced = true;
+        while (normalizer.next()) { if (normalizer.number == 3) { spaced = normalizer.value != 0; } }
+        return spaced;
     }
 
     /** The fields of a message, one after the other. */

@@ -2,6 +2,7 @@ package dev.hone.text.tokenizer;
 
 import module java.base;
 import dev.hone.text.DataException;
+import dev.hone.text.TokenRules;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -12,8 +13,8 @@ import tools.jackson.databind.node.ObjectNode;
 /**
  * Converts the vocabulary files of older models ("slow tokenizers") to a {@code tokenizer.json} in memory: {@code
  * vocab.txt} of BERT, {@code vocab.json} with {@code merges.txt} of GPT-2 and RoBERTa, {@code spiece.model} of T5, {@code
- * tokenizer.model} of Llama, Gemma and ChatGLM. The result equals that of transformers 5.
- * The special tokens in a vocabulary determine its type.
+ * tokenizer.model} of Llama, Gemma and ChatGLM. The result equals that of transformers 5, except that merges
+ * and the space before a text follow the SentencePiece model, as in pretraining. The special tokens in a vocabulary determine its type.
  */
 final class SlowTokenizer {
     private static final JsonMapper JSON = new JsonMapper();
@@ -69,6 +70,18 @@ final class SlowTokenizer {
      * @throws DataException if it is damaged or belongs to an unsupported tokenizer
      */
     static byte[] read(Path file) {
+        // Hone now saves a tokenizer.json with its models. One without it was trained with the first rules.
+        boolean trainedEarlier = Files.exists(file.resolveSibling("hone.json"));
+        return (trainedEarlier ? TokenRules.FIRST : TokenRules.current()).during(() -> convert(file));
+    }
+
+    /** Whether transformers converts a file by other rules, so that a saved model needs Hone's conversion. */
+    static boolean isConverted(Path file) {
+        return file.endsWith(SCORED)
+                && !CONVERSIONS.getString(kind(Objects.requireNonNull(file.getParent()))).equals("added_roles");
+    }
+
+    private static byte[] convert(Path file) {
         SlowTokenizer tokenizer = new SlowTokenizer(Objects.requireNonNull(file.getParent()));
         try {
             switch (file.getFileName().toString()) {
@@ -211,8 +224,9 @@ final class SlowTokenizer {
             case "added_roles" -> glm(pieces);
             case "plain" -> bpe(pieces, false, "<bos>", "<eos>");
             default -> {
-                boolean spaced = !config.hasNonNull("add_prefix_space")
-                        || config.path("add_prefix_space").asBoolean(true);
+                boolean spaced = config.hasNonNull("add_prefix_space")
+                        ? config.path("add_prefix_space").asBoolean(true)
+                        : pieces.spaced() || TokenRules.current() == TokenRules.FIRST;
                 bpe(pieces, spaced, "<s>", "</s>");
                 root.putNull("normalizer").putObject("pre_tokenizer").put("type", "Metaspace")
                         .put("replacement", "\u2581").put("split", false)
@@ -222,10 +236,12 @@ final class SlowTokenizer {
         }
     }
 
-    /** transformers orders the merges by the ids of their results, not by the scores. */
+    /** The first rules order the merges by the ids of their results, as transformers does. */
     private void bpe(SentencePieceModel pieces, boolean spaced, String usualBegin, String usualEnd) {
         List<String> tokens = pieces.pieces().stream().map(SentencePieceModel.Piece::text).toList();
-        root.setAll(ScoredBpe.json(tokens, Collections.nCopies(tokens.size(), 0f), pieces.unknown(), spaced));
+        boolean byIds = TokenRules.current() == TokenRules.FIRST;
+        root.setAll(ScoredBpe.json(tokens, pieces.pieces().stream().map(piece -> byIds ? 0f : piece.score()).toList(),
+                pieces.unknown(), spaced));
         ObjectNode ids = root.withObject("/model").putObject("vocab");
         addListed(); // their flags have priority
         for (int id = 0; id < tokens.size(); id++) {
@@ -257,8 +273,9 @@ final class SlowTokenizer {
 
     private void glm(SentencePieceModel pieces) {
         List<String> tokens = pieces.pieces().stream().map(SentencePieceModel.Piece::text).toList();
-        root.setAll(ScoredBpe.json(tokens, pieces.pieces().stream().map(SentencePieceModel.Piece::score).toList(),
-                pieces.unknown(), true));
+        List<Float> scores = pieces.pieces().stream().map(SentencePieceModel.Piece::score).toList();
+        // A saved model does not record the rules for this file, so they never change.
+        root.setAll(TokenRules.FIRST.during(() -> ScoredBpe.json(tokens, scores, pieces.unknown(), true)));
         ObjectNode ids = root.withObject("/model").putObject("vocab");
         for (int id = 0; id < tokens.size(); id++) { ids.put(tokens.get(id), id); }
         List.of("<unk>", "<s>", "</s>").forEach(token -> special(ids, token));

@@ -1,6 +1,7 @@
 package dev.hone.text.tokenizer;
 
 import module java.base;
+import dev.hone.config.Internal;
 import dev.hone.text.DataException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -31,6 +32,26 @@ public final class TokenizerFile {
 
     /** @throws DataException if the folder has no tokenizer that {@link Tokenizer#json} can read */
     public static TokenizerFile read(Path folder) { return new TokenizerFile(folder); }
+
+    /**
+     * Completes the copy of a tokenizer that has only a {@code tokenizer.model} with its {@code tokenizer.json}. Other
+     * programs and later versions of Hone then get the same tokens. Does nothing for other tokenizers.
+     */
+    @Internal
+    public static void convertSentencePiece(Path from, Path copy) {
+        if (Tokenizer.file(from).filter(SlowTokenizer::isConverted).isEmpty()) { return; }
+        byte[] converted = Tokenizer.json(from);
+        try {
+            if (Files.isSameFile(from, copy)) { return; }
+            Files.write(copy.resolve(NAME), converted);
+        } catch (IOException e) {
+            throw new DataException("cannot write the tokenizer to " + copy + ": " + e.getMessage(), e);
+        }
+        if (JsonMapper.shared().readTree(converted).at("/pre_tokenizer/prepend_scheme").asString("").equals("never")) {
+            // transformers rebuilds this step from the configuration
+            AddedTokens.change(copy.resolve("tokenizer_config.json"), config -> config.put("add_prefix_space", false));
+        }
+    }
 
     /** Makes each digit from 0 to 9 a separate token, as Open-Assistant's {@code per_digit_tokens} does. */
     public void splitDigits() {

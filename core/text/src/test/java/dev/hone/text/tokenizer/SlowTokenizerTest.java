@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import module java.base;
 import dev.hone.testkit.Golden;
 import dev.hone.text.DataException;
+import dev.hone.text.TokenRules;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,6 +35,49 @@ class SlowTokenizerTest {
                     .isEqualTo(HubTokenizerTest.ints(string.path("ids_with_special")));
             assertThat(tokenizer.decode(ids)).as(text).isEqualTo(string.path("decoded").asString());
         }
+    }
+
+    /** Like Llama 2's file: runs of spaces have early ids, but the lowest score. Returns the folder. */
+    private Path llama(boolean spaced) throws IOException {
+        ByteBuffer model = ByteBuffer.allocate(512).order(ByteOrder.LITTLE_ENDIAN);
+        List<String> pieces = List.of("<unk>", "▁▁", "▁r", "▁▁▁▁", "▁▁▁", "▁", "r");
+        for (String piece : pieces) {
+            byte[] text = piece.getBytes(StandardCharsets.UTF_8);
+            model.put(new byte[]{0x0A, (byte) (text.length + 9), 0x0A, (byte) text.length}).put(text).put((byte) 0x15)
+                    .putFloat(piece.startsWith("▁▁") ? -1e9f : -pieces.indexOf(piece))
+                    .put(new byte[]{0x18, (byte) (piece.equals("<unk>") ? 2 : 1)});
+        }
+        model.put(new byte[]{0x12, 2, 0x18, SentencePieceModel.BPE, 0x1A, 2, 0x18, (byte) (spaced ? 1 : 0)});
+        Files.write(folder.resolve("tokenizer.model"), Arrays.copyOf(model.array(), model.position()));
+        Files.writeString(folder.resolve("config.json"), "{\"model_type\": \"llama\"}");
+        return folder;
+    }
+
+    private static String pieces(Path folder, String text) {
+        Tokenizer tokenizer = Tokenizer.load(folder);
+        return IntStream.of(tokenizer.encode(text)).mapToObj(id -> tokenizer.vocabulary().token(id).orElseThrow())
+                .collect(Collectors.joining(" "));
+    }
+
+    @Test
+    void mergesAndTheFirstSpaceFollowTheModelOfSentencePiece() throws IOException {
+        assertThat(pieces(llama(true), "r    r")).isEqualTo("▁r ▁▁▁ ▁r");
+        assertThat(pieces(llama(false), "r        r")).isEqualTo("r ▁▁▁▁ ▁▁▁ ▁r");
+    }
+
+    @Test
+    void runsAndSavedModelsKeepTheTokensOfTheirTraining(@TempDir Path saved) throws IOException {
+        String first = "▁r ▁▁▁▁ r";
+        Path base = llama(false);
+        assertThat(TokenRules.FIRST.during(() -> pieces(base, "r    r"))).isEqualTo(first);
+        Files.writeString(saved.resolve("hone.json"), "{}");
+        TokenizerFile.convertSentencePiece(base, saved);
+        assertThat(pieces(saved, "r    r")).isEqualTo("r ▁▁▁ ▁r");
+        assertThat(saved.resolve("tokenizer_config.json")).content().contains("\"add_prefix_space\" : false");
+        Files.writeString(base.resolve("hone.json"), "{}"); // saved without a tokenizer.json
+        assertThat(pieces(base, "r    r")).isEqualTo(first);
+        TokenizerFile.convertSentencePiece(base, saved);
+        assertThat(pieces(saved, "r    r")).isEqualTo(first);
     }
 
     @Test
