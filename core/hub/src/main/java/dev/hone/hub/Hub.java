@@ -8,6 +8,7 @@ import dev.hone.config.Internal;
 import dev.hone.config.Setting;
 import dev.hone.config.io.Log;
 import dev.hone.config.io.Notice;
+import dev.hone.config.io.Notices;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -61,7 +62,9 @@ public final class Hub {
      * @param lines receives messages about downloads
      */
     public static Hub here(Consumer<String> lines) {
-        return new Hub(() -> HubSettings.here(false), Duration.ofSeconds(1), line -> lines.accept("hone: " + line));
+        return new Hub(() -> HubSettings.here(false), Duration.ofSeconds(1),
+                (Notices) notice -> (notice.isWarning() ? notice : Notice.info("hone: " + notice.text()))
+                        .sendTo(lines));
     }
 
     /**
@@ -217,7 +220,9 @@ public final class Hub {
             files = Selection.withShards(files, name, listing, snapshot.resolve(index.get()));
         }
         fetch(files, settings, download);
-        return name.part().isEmpty() ? List.of(snapshot) : files.stream().map(snapshot::resolve).toList();
+        if (name.part().isEmpty()) { return List.of(snapshot); }
+        // the first part of a split file stands for all
+        return files.stream().limit(wanted == Setting.Names.MODEL ? 1 : files.size()).map(snapshot::resolve).toList();
     }
 
     private List<Path> dataFiles(Listing listing, HubSettings settings, Download download) {

@@ -8,7 +8,7 @@ import module java.base;
  * @param repository with its owner, which a few old repositories lack
  * @param revision a branch, tag or commit
  * @param part of a data set: a split, a configuration and a split ({@code main/test}), or a file; empty = train. Of a
- *     model: a GGUF file
+ *     model: a GGUF file, or its type ({@code Q4_K_M})
  */
 public record HubName(String repository, String revision, String part) {
     static final String MAIN = "main";

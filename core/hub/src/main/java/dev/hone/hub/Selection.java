@@ -19,6 +19,10 @@ record Selection(HubName name, List<String> files) {
             "pytorch_model.bin", "pytorch_model.bin" + INDEX);
     private static final String WEIGHTS = "(adapter_model|ilql_heads)\\.safetensors";
     private static final String OTHER_WEIGHTS = ".*\\.(safetensors|bin|pt|pth|ckpt|h5|msgpack|gguf)";
+    /** A part of a split GGUF file, with the beginning of its name and the number of parts. */
+    private static final Pattern PART = Pattern.compile("(.*)-\\d{5}-of-(?!00000)(\\d{5})\\.gguf");
+    /** Projectors and draft heads have the same types as the models next to them. */
+    private static final Pattern NO_MODEL = Pattern.compile("mmproj|(^|/)(mtp|eagle3|dflash|dspark)-");
 
     /** @throws HubException if the repository has no usable files */
     static List<String> of(Setting.Names wanted, HubName name, Listing listing) {
@@ -45,7 +49,7 @@ record Selection(HubName name, List<String> files) {
                 + (others.isEmpty() ? "no weights" : "weights only as " + String.join(", ", others))
                 + ", expected " + String.join(" or ", FORMS) + ": look for a revision with safetensors, such as "
                 + name.repository() + "@refs/pr/1, or name a file of GGUF or RWKV as " + name.repository()
-                + ":FILE.gguf or :FILE.pth");
+                + ":FILE.gguf or :FILE.pth, or a GGUF type such as :Q4_K_M");
     }
 
     /** Adds the weight files that the model's index lists. */
@@ -64,14 +68,40 @@ record Selection(HubName name, List<String> files) {
                 + " names: look for another revision, or ask the model's author");
     }
 
+    /** The file that the name gives, or the GGUF file of the type that it gives. A split file has several parts. */
     private List<String> file() {
-        List<String> files = matching(".*\\.(gguf|pth)");
-        if (files.contains(name.part())) { return List.of(name.part()); }
-        throw new HubException(name + " names a file that is not there, expected "
-                + (files.isEmpty()
+        List<String> choices = matching(".*\\.(gguf|pth)");
+        if (choices.contains(name.part())) { return parts(name.part()); }
+        Pattern type = Pattern.compile("(?i)(^|[-._/])" + Pattern.quote(name.part()) + "[-.]");
+        Map<String, String> models = new TreeMap<>(); // by the name of the whole file, which is preferred to its parts
+        for (String file : matching(".*\\.gguf")) {
+            if (!type.matcher(file).find() || NO_MODEL.matcher(file).find()) { continue; }
+            models.merge(PART.matcher(file).replaceFirst("$1.gguf"), file,
+                    (known, next) -> PART.matcher(next).matches() ? known : next);
+        }
+        if (models.size() == 1) { return parts(models.values().iterator().next()); }
+        if (models.size() > 1) {
+            throw new HubException(name + " matches several files, expected one: name one of "
+                    + String.join(", ", models.values()) + " after the colon");
+        }
+        throw new HubException(name + " names a file or type that is not there, expected "
+                + (choices.isEmpty()
                         ? "a repository with GGUF files or the .pth files of RWKV"
-                        : "one of " + String.join(", ", files))
+                        : "one of " + String.join(", ", choices))
                 + ": correct or remove the part after the colon");
     }
 
+    private List<String> parts(String file) {
+        Matcher split = PART.matcher(file);
+        if (!split.matches()) { return List.of(file); }
+        List<String> parts = IntStream.rangeClosed(1, Integer.parseInt(split.group(2)))
+                .mapToObj(
+                        part -> String.format(Locale.ROOT, "%s-%05d-of-%s.gguf", split.group(1), part, split.group(2)))
+                .toList();
+        parts.stream().filter(part -> !files.contains(part)).findFirst().ifPresent(missing -> {
+            throw new HubException(name + " is a split file, but the repository lacks its part " + missing
+                    + ": choose another type or revision, or ask the model's author");
+        });
+        return parts;
+    }
 }

@@ -284,6 +284,27 @@ class HubTest {
     }
 
     @Test
+    void aTypeSelectsItsFileWithAllParts() {
+        Map<String, byte[]> files = new HashMap<>();
+        Stream.of("a-Q4_K.gguf", "a.q4_k_m.gguf", "a.q4_k_m-00001-of-00002.gguf", "a-BF16.gguf", "a-F16.gguf",
+                "mmproj-a-F16.gguf", "Q8_0/a-Q8_0-00001-of-00002.gguf", "Q8_0/a-Q8_0-00002-of-00002.gguf",
+                "a-Q6_K-00001-of-00002.gguf", "a-Q2_K.gguf", "a-UD-Q2_K.gguf")
+                .forEach(file -> files.put(file, bytes(file)));
+        server.put("models/org/types", Access.ALL, files);
+        Map.of("Q4_K_M", "a.q4_k_m.gguf", "q4_k", "a-Q4_K.gguf", "F16", "a-F16.gguf")
+                .forEach((type, file) -> assertThat(
+                        hub().fetch(Names.MODEL, name("org/types:" + type)).getFirst()).hasFileName(file));
+        for (String part : List.of("Q8_0", "Q8_0/a-Q8_0-00002-of-00002.gguf")) {
+            List<Path> found = hub().fetch(Names.MODEL, name("org/types:" + part));
+            assertThat(found).map(file -> file.getFileName().toString()).containsExactly("a-Q8_0-00001-of-00002.gguf");
+            assertThat(found.getFirst().resolveSibling("a-Q8_0-00002-of-00002.gguf")).exists();
+        }
+        refused(Names.MODEL, "org/types:Q6_K", "lacks its part a-Q6_K-00002-of-00002.gguf", "another type");
+        refused(Names.MODEL, "org/types:Q2_K", "several files", "a-Q2_K.gguf, a-UD-Q2_K.gguf");
+        assertThat(server.requests()).noneMatch(request -> request.contains("Q6_K") || request.contains("Q2_K"));
+    }
+
+    @Test
     void oneFileOfARepositoryWithSeveralModels() {
         server.put("models/org/small", Access.ALL, Map.of("a-Q8_0.gguf", WEIGHTS, "a-Q4_K.gguf", bytes("other")));
         assertThat(hub().fetch(Names.MODEL, name("org/small:a-Q8_0.gguf")).getFirst()).hasBinaryContent(WEIGHTS);
