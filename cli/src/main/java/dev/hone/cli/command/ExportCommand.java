@@ -25,7 +25,10 @@ public final class ExportCommand extends Command {
                     + " q5_k_m, q4_k_m. q4_k has 4.5 bits per weight in all layers.")
             GgufExport.Kind type,
             @Setting(value = "true", doc = "Also write the projector file of a model that sees.")
-            boolean images) {}
+            boolean images,
+            @Setting(value = "true", doc = "Convert the chat template to a TEMPLATE in the Modelfile. Without one,"
+                    + " Ollama 0.30 or newer runs the model's own template.")
+            boolean ollamaTemplate) {}
 
     public ExportCommand() { super("export", List.of(Settings.class)); }
 
@@ -39,7 +42,8 @@ public final class ExportCommand extends Command {
                 settings.images());
         terminal.note(String.format(Locale.ROOT, "%.1f MB; log-probs of tokens differ from the %s by %.4f on average",
                 report.written().bytes() / 1e6, report.stored() ? "run's" : "model's", report.written().difference()));
-        Modelfile modelfile = Modelfile.of(settings.out(), report.projector(), text, architecture);
+        Modelfile modelfile = Modelfile.of(settings.out(), report.projector(), text, architecture,
+                settings.ollamaTemplate());
         Stream.concat(report.warnings().stream(), modelfile.warnings().stream())
                 .forEach(warning -> terminal.note(Notice.warning("export", warning).line()));
         Path modelfilePath = settings.out().resolveSibling(settings.out().getFileName() + ".Modelfile");

@@ -15,15 +15,12 @@ import dev.hone.text.tokenizer.Tokenizer;
  * @see <a href="https://docs.ollama.com/modelfile">Modelfile reference</a>
  */
 record Modelfile(String text, List<String> warnings) {
-    static Modelfile of(Path gguf, Optional<Path> projector, ModelText model, GgufArchitecture architecture) {
+    /** @param converts whether the chat template becomes a Go template */
+    static Modelfile of(Path gguf, Optional<Path> projector, ModelText model, GgufArchitecture architecture,
+            boolean converts) {
         StringBuilder text = new StringBuilder("FROM ./" + gguf.getFileName() + "\n");
         List<String> warnings = new ArrayList<>();
-        if (projector.isPresent() && OllamaTemplate.readsProjector(architecture)) {
-            text.append("FROM ./").append(projector.get().getFileName()).append('\n');
-        } else if (projector.isPresent()) {
-            warnings.add("Ollama opens no projector file for this family, so the model reads only text there. Use"
-                    + " llama.cpp for images");
-        }
+        projector.ifPresent(file -> text.append("FROM ./").append(file.getFileName()).append('\n'));
         Sampling sampling = model.defaults().sampling();
         Map<String, Number> parameters = new LinkedHashMap<>();
         parameters.put("temperature", sampling.temperature());
@@ -36,7 +33,7 @@ record Modelfile(String text, List<String> warnings) {
         model.endTokens().stream().sorted().map(model.tokenizer().vocabulary()::token).flatMap(Optional::stream)
                 .forEach(token -> text.append("PARAMETER stop \"").append(token).append("\"\n"));
         model.template().ifPresent(template -> {
-            OllamaTemplate converted = new OllamaTemplate(template, begin(model.tokenizer()), architecture);
+            OllamaTemplate converted = new OllamaTemplate(template, begin(model.tokenizer()), architecture, converts);
             text.append(converted.instructions());
             warnings.addAll(converted.warnings());
         });

@@ -66,13 +66,16 @@ public enum GgufArchitecture {
     private static final String NAME = "general.architecture";
     private static final String WORDS = "token_embd.weight";
     private static final String EXPERT_COUNT = "expert_count";
+    private static final String BLOCKS = "block_count";
+    private static final String PREDICTION_LAYERS = "nextn_predict_layers";
+    private static final Pattern BLOCK = Pattern.compile("blk\\.(\\d{1,9})\\.");
     /** GPT-2's folders store these matrices as [I, O]. */
     private static final Pattern IN_OUT = Pattern.compile("transformer\\.h\\..*\\.c_(attn|proj|fc)\\.weight");
     private static final Map<String, String> GPT2_KEYS = Map.of("hidden_size", "n_embd", "num_hidden_layers", "n_layer",
             "num_attention_heads", "n_head", "intermediate_size", "n_inner", "max_position_embeddings", "n_positions");
     /** GGUF keys with their equivalents in {@code config.json}. */
     private static final Map<String, String> KEYS = Map.ofEntries(Map.entry("embedding_length", "hidden_size"),
-            Map.entry("block_count", "num_hidden_layers"), Map.entry("feed_forward_length", "intermediate_size"),
+            Map.entry(BLOCKS, "num_hidden_layers"), Map.entry("feed_forward_length", "intermediate_size"),
             Map.entry("context_length", "max_position_embeddings"),
             Map.entry("attention.head_count", "num_attention_heads"),
             Map.entry("attention.head_count_kv", "num_key_value_heads"), Map.entry("attention.key_length", "head_dim"),
@@ -220,12 +223,6 @@ public enum GgufArchitecture {
 
     /** Builds the {@code config.json} of a GGUF file. */
     public ObjectNode config(GgufFile file) {
-        int parts = file.metadata().path("split.count").asInt(1);
-        if (parts > 1) {
-            throw new ModelException(file.path() + " is part " + (file.metadata().path("split.no").asInt(0) + 1)
-                    + " of " + parts + ", expected a whole model: join the parts with llama-gguf-split --merge, or use"
-                    + " the model's safetensors release");
-        }
         Map<String, long[]> shapes = file.tensors().stream()
                 .collect(Collectors.toMap(GgufFile.Entry::name, GgufFile.Entry::shape));
         if (!shapes.containsKey(WORDS)) {
@@ -249,10 +246,10 @@ public enum GgufArchitecture {
         String family = families.getFirst();
         ObjectNode config = JSON.createObjectNode().put("model_type", family);
         config.set("architectures", DefaultConfigs.of(family).path("architectures"));
-        new TreeMap<>(KEYS).forEach((from, to) -> {
-            JsonNode value = keys.path(title + "." + from);
-            if (!value.isMissingNode()) { config.set(to, value); }
-        });
+        Function<String, JsonNode> key = name -> withoutPredictionLayers(keys, name);
+        new TreeMap<>(KEYS)
+                .forEach((from, to) -> key.apply(from).asOptional().ifPresent(value -> config.set(to, value)));
+        if (config.path("sliding_window").asInt(-1) == 0) { removeWindow(config); }
         config.put("vocab_size", Objects.requireNonNull(shapes.get(WORDS))[0]);
         config.put("tie_word_embeddings", !shapes.containsKey("output.weight"));
         config.put("attention_bias", shapes.containsKey("blk.0.attn_output.bias"));
@@ -261,7 +258,6 @@ public enum GgufArchitecture {
             JsonNode id = keys.path("tokenizer.ggml." + role + "_token_id");
             if (!id.isMissingNode()) { config.set(role + "_token_id", id); }
         }
-        Function<String, JsonNode> key = name -> keys.path(title + "." + name);
         if (key.apply(EXPERT_COUNT).asInt(0) > 0) { expertConfig(config, key); }
         mixed().ifPresent(mixed -> mixed.config(config, key, shapes.keySet(), () -> factors.apply(GgufRope.FACTORS)));
         if (this == GPT2) {
@@ -285,6 +281,36 @@ public enum GgufArchitecture {
         }
         if (!scaling.isEmpty()) { config.set("rope_scaling", scaling); }
         return config;
+    }
+
+    /** A key of this architecture. Files count the layers for multi-token prediction among the blocks, as the last ones. */
+    private JsonNode withoutPredictionLayers(ObjectNode keys, String name) {
+        JsonNode value = keys.path(title + "." + name);
+        int blocks = keys.path(title + "." + BLOCKS).asInt(0);
+        int layers = blocks - Math.max(0, keys.path(title + "." + PREDICTION_LAYERS).asInt(0));
+        if (layers == blocks) { return value; }
+        if (name.equals(BLOCKS)) { return JSON.getNodeFactory().numberNode(layers); }
+        return value.isArray() && value.size() == blocks
+                ? JSON.createArrayNode().addAll(value.valueStream().limit(Math.max(0, layers)).toList())
+                : value;
+    }
+
+    /** Whether a tensor belongs to a layer for multi-token prediction, which Hone does not compute. */
+    @Internal
+    public boolean isOfPredictionLayer(GgufFile file, String tensor) {
+        Matcher block = BLOCK.matcher(tensor);
+        return file.metadata().path(title + "." + PREDICTION_LAYERS).asInt(0) > 0 && block.lookingAt()
+                && Integer.parseInt(block.group(1)) >= withoutPredictionLayers(file.metadata(), BLOCKS).asInt(0);
+    }
+
+    /** In GGUF, a window of 0 means full attention. */
+    private void removeWindow(ObjectNode config) {
+        if (this != GEMMA3) {
+            config.putNull("sliding_window");
+            return;
+        }
+        config.remove("sliding_window");
+        config.put("sliding_window_pattern", 1);
     }
 
     private void expertConfig(ObjectNode config, Function<String, JsonNode> key) {
@@ -339,7 +365,7 @@ public enum GgufArchitecture {
         BiConsumer<String, Object> put = (key, value) -> keys.set(title + "." + key, JSON.valueToTree(value));
         put.accept("context_length", spec.size().positions());
         put.accept("embedding_length", spec.size().hidden());
-        put.accept("block_count", spec.size().layers());
+        put.accept(BLOCKS, spec.size().layers());
         put.accept("feed_forward_length", spec.feedForward().width());
         put.accept("attention.head_count", attention.heads());
         put.accept("attention.head_count_kv", attention.keyHeads());

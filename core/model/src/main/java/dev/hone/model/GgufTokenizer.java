@@ -3,6 +3,7 @@ package dev.hone.model;
 import module java.base;
 import dev.hone.config.Internal;
 import dev.hone.text.DataException;
+import dev.hone.text.TokenRules;
 import dev.hone.text.tokenizer.BpeTrainer;
 import dev.hone.text.tokenizer.ScoredBpe;
 import dev.hone.text.tokenizer.Tokenizer;
@@ -33,6 +34,11 @@ public final class GgufTokenizer {
     private static final int USER_DEFINED = 4;
     private static final int UNUSED = 5;
     private static final int BYTES = 6;
+
+    private static final String SPACE = "\u2581";
+    /** Gemma 4's marks for reasoning and calls. llama-server's parser sees them only as user-defined tokens. */
+    private static final Set<String> VISIBLE = Set.of("<|channel>", "<channel|>", "<|tool_call>", "<tool_call|>",
+            "<|tool_response>", "<tool_response|>", "<|\"|>");
 
     private static final String GPT2 = "'s|'t|'re|'ve|'m|'ll|'d| ?\\p{L}+| ?\\p{N}+| ?[^\\s\\p{L}\\p{N}]+|\\s+(?!\\S)|\\s+";
     private static final String DIGIT = "\\p{N}";
@@ -107,8 +113,9 @@ public final class GgufTokenizer {
             vocabulary.put(tokens.get(id), id);
             if (type == UNKNOWN || type == CONTROL || type == USER_DEFINED) {
                 added.addObject().put("id", id).put("content", tokens.get(id)).put("single_word", false)
-                        .put("lstrip", false).put("rstrip", false).put("normalized", false)
-                        .put("special", type != USER_DEFINED);
+                        .put("lstrip", false).put("rstrip", GgufStripping.strips(keys, tokens.get(id)))
+                        .put("normalized", false)
+                        .put("special", isSpecial(keys, id));
             }
         }
         ObjectNode config = JSON.createObjectNode().put("tokenizer_class", "PreTrainedTokenizerFast")
@@ -129,6 +136,14 @@ public final class GgufTokenizer {
         } catch (IOException e) {
             throw new DataException("cannot write the tokenizer into " + folder + ": " + e.getMessage(), e);
         }
+    }
+
+    /** Whether replies leave a token of a GGUF file out. */
+    static boolean isSpecial(ObjectNode keys, int id) {
+        int type = keys.path(KEYS + "token_type").path(id).asInt(NORMAL);
+        if (type != USER_DEFINED) { return type == UNKNOWN || type == CONTROL; }
+        return TokenRules.current() != TokenRules.FIRST
+                && VISIBLE.contains(keys.path(KEYS + "tokens").path(id).asString(""));
     }
 
     private static Cut cut(ObjectNode keys) {
@@ -193,7 +208,8 @@ public final class GgufTokenizer {
     /**
      * The GGUF keys for the tokenizer of a model folder.
      *
-     * @param rows of the model's embedding; a row without a token gets a placeholder name
+     * @param rows of the model's embedding; a row without a token gets a placeholder name, and a special token without
+     *     a row is left out
      * @throws DataException if llama.cpp has no equivalent tokenizer; the message names the difference
      */
     public static ObjectNode keys(Path folder, int rows) { return keys(folder, rows, GgufArchitecture.LLAMA); }
@@ -204,11 +220,8 @@ public final class GgufTokenizer {
         Tokenizer tokenizer = Tokenizer.load(folder);
         Vocabulary vocabulary = tokenizer.vocabulary();
         Path file = Tokenizer.file(folder).orElseThrow();
-        if (!file.endsWith("tokenizer.json") || vocabulary.size() > rows) {
-            throw new DataException(file + " has " + vocabulary.size() + " tokens, but the model has " + rows
-                    + " embedding rows: expected a tokenizer.json with at most one token per row");
-        }
-        ObjectNode root = JSON.readTree(file.toFile()).asObject();
+        requireRows(vocabulary, rows, file);
+        ObjectNode root = JSON.readTree(Tokenizer.json(folder)).asObject();
         boolean pieces = root.path("model").path("byte_fallback").asBoolean(false);
         boolean spacedDigits = !pieces && cut(root, file).patterns().contains(BpeTrainer.SPLIT);
         Predicate<String> digit = token -> spacedDigits && SPACED_DIGIT.matcher(token).matches();
@@ -222,16 +235,18 @@ public final class GgufTokenizer {
         }
         boolean listed = pieces && architecture == GgufArchitecture.GEMMA4 && !prepends(root, file);
         if (listed) { keys.put(KEYS + "model", "gemma4").remove(KEYS + "pre"); }
-        if (listed || !pieces) {
-            ArrayNode list = keys.putArray(KEYS + "merges");
-            merges.stream().filter(merge -> !digit.test(String.join("", merge)))
-                    .forEach(merge -> list.add(String.join(" ", merge)));
-        }
         Map<String, Integer> ranks = new HashMap<>();
         for (List<String> merge : merges) { ranks.putIfAbsent(String.join("", merge), ranks.size()); }
-        Map<Integer, Integer> added = new HashMap<>();
-        root.path("added_tokens").forEach(token -> added.put(token.path("id").asInt(),
-                token.path("special").asBoolean(false) ? CONTROL : USER_DEFINED));
+        Map<Integer, Integer> added = addedTypes(root, token -> pieces && ranks.containsKey(token));
+        // llama.cpp finds and prints user-defined tokens as they are, so they need real spaces
+        Set<String> spaced = added.entrySet().stream().filter(type -> pieces && type.getValue() == USER_DEFINED)
+                .flatMap(type -> vocabulary.token(type.getKey()).stream()).filter(token -> token.contains(SPACE))
+                .collect(Collectors.toSet());
+        if (listed || !pieces) {
+            ArrayNode list = keys.putArray(KEYS + "merges");
+            merges.stream().filter(merge -> !digit.or(spaced::contains).test(String.join("", merge))
+                    && merge.stream().noneMatch(spaced::contains)).forEach(merge -> list.add(String.join(" ", merge)));
+        }
         ArrayNode tokens = keys.putArray(KEYS + "tokens");
         ArrayNode scores = pieces ? keys.putArray(KEYS + "scores") : JSON.createArrayNode();
         ArrayNode types = keys.putArray(KEYS + "token_type");
@@ -242,7 +257,8 @@ public final class GgufTokenizer {
                 types.add(USER_DEFINED);
                 continue;
             }
-            tokens.add(token.orElse("[PAD" + id + "]"));
+            tokens.add(token.map(text -> spaced.contains(text) ? text.replace(SPACE, " ") : text)
+                    .orElse("[PAD" + id + "]"));
             scores.add((float) -ranks.getOrDefault(token.orElse(""), ranks.size()));
             boolean unknown = pieces && vocabulary.unk().equals(OptionalInt.of(id));
             types.add(token.isEmpty()
@@ -252,7 +268,7 @@ public final class GgufTokenizer {
                             : added.getOrDefault(id,
                                     pieces && BYTE.matcher(token.get()).matches() ? BYTES : NORMAL));
         }
-        ROLES.forEach((role, key) -> Optional.ofNullable(vocabulary.roles().get(role))
+        ROLES.forEach((role, key) -> Optional.ofNullable(vocabulary.roles().get(role)).filter(id -> id < rows)
                 .ifPresent(id -> keys.put(KEYS + key + "_token_id", id)));
         int[] around = tokenizer.encodeWithSpecialTokens("");
         keys.put(KEYS + "add_bos_token", around.length > 0 && vocabulary.bos().equals(OptionalInt.of(around[0])));
@@ -260,6 +276,32 @@ public final class GgufTokenizer {
                 && vocabulary.eos().equals(OptionalInt.of(around[around.length - 1]))
                 && !vocabulary.eos().equals(vocabulary.bos()));
         return keys;
+    }
+
+    private static void requireRows(Vocabulary vocabulary, int rows, Path file) {
+        IntStream.range(rows, vocabulary.size()).filter(id -> !vocabulary.isSpecial(id)).mapToObj(vocabulary::token)
+                .flatMap(Optional::stream).findFirst().ifPresent(token -> {
+                    throw new DataException(file + " has " + vocabulary.size() + " tokens, but the model has " + rows
+                            + " embedding rows: expected a row for the ordinary token '" + token
+                            + "'. Use the tokenizer of this model");
+                });
+    }
+
+    /**
+     * The types of the added tokens, by id. Gemma's runs of spaces are added tokens, but texts reach them only through
+     * merges. As normal tokens they keep this behaviour, and llama.cpp prints their spaces.
+     *
+     * @param merged whether a token is the result of a merge of SentencePiece
+     */
+    private static Map<Integer, Integer> addedTypes(ObjectNode root, Predicate<String> merged) {
+        Map<Integer, Integer> types = new HashMap<>();
+        for (JsonNode token : root.path("added_tokens")) {
+            String text = token.path("content").asString("");
+            boolean control = token.path("special").asBoolean(false) && !VISIBLE.contains(text);
+            boolean normal = text.contains(SPACE) && merged.test(text) && !token.path("normalized").asBoolean(false);
+            types.put(token.path("id").asInt(), control ? CONTROL : normal ? NORMAL : USER_DEFINED);
+        }
+        return types;
     }
 
     private static List<String> pair(JsonNode merge) {
@@ -289,11 +331,7 @@ public final class GgufTokenizer {
         List<String> patterns = new ArrayList<>();
         for (JsonNode step : steps(root, "pre_tokenizer")) {
             switch (step.path("type").asString("")) {
-                case "Split" -> patterns.add(step.path("pattern").path("Regex").asString("")
-                        + (step.path("behavior").asString("").equals("Isolated")
-                                ? ""
-                                : " with a behavior other than"
-                                        + " Isolated"));
+                case "Split" -> patterns.add(pattern(step));
                 case "Digits" -> patterns.add(step.path("individual_digits").asBoolean(false) ? DIGIT : DIGIT + "+");
                 case "ByteLevel" -> {
                     if (step.path("use_regex").asBoolean(true)) { patterns.add(GPT2); }
@@ -311,6 +349,19 @@ public final class GgufTokenizer {
                         ? "splits text with the pattern " + String.join(" and ", patterns)
                         : "has the type " + root.path("model").path("type").asString("") + " with the normalizer "
                                 + root.path("normalizer").path("type").asString("none")));
+    }
+
+    /**
+     * The pattern of a split that makes each match a piece. To remove the text between the matches is the same if
+     * there is none, as with all known patterns but that for digits.
+     */
+    private static String pattern(JsonNode split) {
+        String pattern = split.path("pattern").path("Regex").asString("");
+        String behavior = split.path("behavior").asString("");
+        boolean keepsMatches = behavior.equals("Removed") && split.path("invert").asBoolean(false);
+        return behavior.equals("Isolated") || keepsMatches && !pattern.equals(DIGIT)
+                ? pattern
+                : pattern + " with the behavior " + behavior;
     }
 
     private static List<JsonNode> steps(ObjectNode root, String key) {

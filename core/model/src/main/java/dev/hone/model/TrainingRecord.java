@@ -3,6 +3,7 @@ package dev.hone.model;
 import module java.base;
 import dev.hone.config.io.AtomicFiles;
 import dev.hone.config.io.Sha256;
+import dev.hone.tensor.gguf.GgufFile;
 import dev.hone.text.template.ChatTemplate;
 import dev.hone.text.template.TemplateVariables;
 import dev.hone.text.tokenizer.Tokenizer;
@@ -50,13 +51,13 @@ public record TrainingRecord(HubConfig settings, Optional<String> baseFingerprin
     /** Whether a folder has the file. */
     public static boolean isIn(Path folder) { return Files.isRegularFile(folder.resolve(FILE)); }
 
-    private static TrainingRecord ofManifest(Optional<HubConfig> manifest) {
-        return new TrainingRecord(manifest.orElseGet(() -> HubConfig.parse("{}")).section("configuration"),
+    private static TrainingRecord ofManifest(Optional<StoredManifest> manifest) {
+        return new TrainingRecord(settings(manifest.orElse(StoredManifest.NONE)),
                 Optional.empty());
     }
 
     /** The manifest of the run whose folder contains an adapter without a record. */
-    private static Optional<HubConfig> earlierManifest(Path folder) {
+    private static Optional<StoredManifest> earlierManifest(Path folder) {
         if (isIn(folder) || !AdapterFolder.isAdapter(folder)) { return Optional.empty(); }
         try {
             Path real = folder.toRealPath();
@@ -68,13 +69,12 @@ public record TrainingRecord(HubConfig settings, Optional<String> baseFingerprin
         }
     }
 
-    private static Optional<HubConfig> manifest(Path run) {
-        try {
-            return Optional.of(run.resolve("manifest.json")).filter(Files::isRegularFile).map(HubConfig::readFile)
-                    .filter(manifest -> manifest.has("versions.hone"));
-        } catch (ModelException foreign) { // other programs use this file name too
-            return Optional.empty();
-        }
+    private static Optional<StoredManifest> manifest(Path run) {
+        return Optional.of(StoredManifest.read(run)).filter(StoredManifest::isOfRun);
+    }
+
+    private static HubConfig settings(StoredManifest manifest) {
+        return HubConfig.of(JsonMapper.shared().valueToTree(manifest.settings()), StoredManifest.FILE);
     }
 
     public void write(Path folder) {
@@ -93,7 +93,7 @@ public record TrainingRecord(HubConfig settings, Optional<String> baseFingerprin
      */
     public static Optional<ChatTemplate> template(Path model, Vocabulary vocabulary, String name) {
         Path text = AdapterFolder.text(model);
-        Optional<HubConfig> manifest = name.isEmpty() ? earlierManifest(model) : Optional.empty();
+        Optional<StoredManifest> manifest = name.isEmpty() ? earlierManifest(model) : Optional.empty();
         return manifest.isEmpty()
                 ? ChatTemplate.of(text, vocabulary, name)
                 : template(manifest.get(), model, text, vocabulary);
@@ -101,16 +101,17 @@ public record TrainingRecord(HubConfig settings, Optional<String> baseFingerprin
 
     /** Writes the template that only the manifest of an adapter's run describes into a folder with its other files. */
     public static void completeTemplate(Path adapter, Path folder, Vocabulary vocabulary) {
-        Optional<HubConfig> manifest = earlierManifest(adapter);
+        Optional<StoredManifest> manifest = earlierManifest(adapter);
         if (manifest.isEmpty()) { return; }
         template(manifest.get(), adapter, folder, vocabulary)
                 .ifPresentOrElse(template -> template.save(folder), () -> ChatTemplate.remove(folder));
     }
 
-    private static Optional<ChatTemplate> template(HubConfig manifest, Path model, Path text, Vocabulary vocabulary) {
-        HubConfig settings = manifest.section("configuration");
+    private static Optional<ChatTemplate> template(StoredManifest manifest, Path model, Path text,
+            Vocabulary vocabulary) {
+        HubConfig settings = settings(manifest);
         String trained = settings.text("chat_template").orElse("");
-        if (readsPlainText(trained, manifest.text("schema").orElse(""))) { return Optional.empty(); }
+        if (readsPlainText(trained, manifest.schema())) { return Optional.empty(); }
         // Of these folders, only the final model has the template of its run.
         boolean hasTemplate = Tokenizer.file(model).isPresent() && !Files.exists(model.resolve("state.json"));
         boolean available = ChatTemplate.names().contains(trained) || trained.contains("{{")
@@ -154,11 +155,13 @@ public record TrainingRecord(HubConfig settings, Optional<String> baseFingerprin
     public static String fingerprint(Path model) {
         MessageDigest digest = Sha256.newDigest();
         List<Path> pickled = HubFolder.pickledWeights(model);
-        List<Path> files = GgufFolder.weights(model).map(List::of).orElseGet(() -> AtomicFiles.names(model).stream()
-                .filter(name -> name.matches("config\\.json|model.*\\.safetensors")
-                        || pickled.contains(model.resolve(name)))
-                .sorted().map(model::resolve)
-                .toList());
+        List<Path> files = GgufFolder.weights(model).map(GgufFile::parts)
+                .map(parts -> parts.stream().filter(Files::exists).toList())
+                .orElseGet(() -> AtomicFiles.names(model).stream()
+                        .filter(name -> name.matches("config\\.json|model.*\\.safetensors")
+                                || pickled.contains(model.resolve(name)))
+                        .sorted().map(model::resolve)
+                        .toList());
         for (Path file : files) {
             try (RandomAccessFile content = new RandomAccessFile(file.toFile(), "r")) {
                 long size = content.length();

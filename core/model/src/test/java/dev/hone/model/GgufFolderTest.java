@@ -12,11 +12,14 @@ import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.TestDevice;
 import dev.hone.tensor.autograd.Tape;
+import dev.hone.tensor.gguf.GgmlType;
+import dev.hone.tensor.gguf.GgufFile;
 import dev.hone.tensor.gguf.GgufWriter;
 import dev.hone.tensor.safetensors.Fixture;
 import dev.hone.testkit.Golden;
 import dev.hone.text.Message;
 import dev.hone.text.TemplateException;
+import dev.hone.text.TokenRules;
 import dev.hone.text.encode.Packed;
 import dev.hone.text.template.ChatTemplate;
 import dev.hone.text.tokenizer.Tokenizer;
@@ -29,6 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** A GGUF file is a model like any other: its numbers and tokens are those that transformers and its makers have. */
 @Tag("golden")
@@ -130,8 +134,74 @@ class GgufFolderTest {
                 .hasMessageContaining("no tensor token_embd.weight, expected a whole model");
         assertThatThrownBy(() -> GgufFolder.of(
                 file("{\"general.architecture\": \"llama\", \"split.count\": 3, \"split.no\": 1}")))
-                .hasMessageContaining("is part 2 of 3, expected a whole model");
+                .hasMessageContaining("is part 2 of 3 of a split model, expected a name that ends in -00002-of-00003");
         assertThat(cache.resolve("hone/gguf")).isEmptyDirectory();
+    }
+
+    /** Writes some tensors of the golden model in float32, with other keys. */
+    private Path copy(String name, UnaryOperator<ObjectNode> keys, Predicate<String> tensors) {
+        try (GgufFile golden = GgufFile.open(Golden.path("gguf", "llama_bpe", "model.gguf"))) {
+            GgufWriter.write(cache.resolve(name), keys.apply(golden.metadata()), golden.tensors().stream()
+                    .filter(entry -> tensors.test(entry.name())).map(entry -> new GgufWriter.Entry(GgmlType.F32,
+                            HubFolder.entry(entry.name(), DType.FLOAT32, entry.shape(), () -> golden.values(entry))))
+                    .toList());
+        }
+        return cache.resolve(name);
+    }
+
+    private Path part(int number, Predicate<String> tensors) {
+        return copy("a-0000" + number + "-of-00003.gguf", keys -> (number == 1 ? keys : keys.removeAll())
+                .put("split.no", number - 1).put("split.count", 3), tensors);
+    }
+
+    private static double[] logits(Path file) {
+        try (Decoder model = Models.decoder(GgufFolder.of(file), DType.FLOAT32, TestDevice.HERE);
+                Scope scope = Scope.open()) {
+            return logits(model, new int[]{5, 6, 7}).toDoubles();
+        }
+    }
+
+    @Test
+    void aSplitFileIsReadFromAnyOfItsParts() throws IOException {
+        Path first = part(1, _ -> false);
+        Path last = part(3, name -> !name.contains("attn"));
+        assertThatThrownBy(() -> GgufFolder.of(first)).hasMessageContaining("is part 1 of 3")
+                .hasMessageContaining("lacks a-00002-of-00003.gguf: download all parts");
+        Files.copy(last, cache.resolve("a-00002-of-00003.gguf"));
+        assertThatThrownBy(() -> GgufFolder.of(first)).hasMessageContaining("is part 3 of 3, expected part 2 of 3");
+        part(2, _ -> true);
+        assertThatThrownBy(() -> GgufFolder.of(first)).hasMessageContaining("repeats the tensor");
+        Path second = part(2, name -> name.contains("attn"));
+        assertThat(GgufFolder.of(last)).isEqualTo(GgufFolder.of(first));
+        assertThat(logits(last)).isEqualTo(logits(copy("whole.gguf", keys -> keys, _ -> true)));
+        String fingerprint = TrainingRecord.fingerprint(GgufFolder.of(first));
+        Files.delete(second);
+        assertThat(TrainingRecord.fingerprint(GgufFolder.of(first))).isNotEqualTo(fingerprint);
+        assertThatThrownBy(() -> logits(first)).hasMessageContaining("lacks a-00002-of-00003.gguf");
+    }
+
+    @Test
+    void layersForMultiTokenPredictionAreLeftOut() {
+        assertThat(
+                logits(copy("both.gguf", keys -> keys.put("llama.block_count", 2).put("llama.nextn_predict_layers", 1),
+                        _ -> true)))
+                .isEqualTo(logits(copy("one.gguf", keys -> keys.put("llama.block_count", 1),
+                        name -> !name.startsWith("blk.1."))));
+    }
+
+    @Test
+    void aResumedRunKeepsTheTokensOfTheFirstRules() {
+        Path folder = GgufFolder.of(copy("phi.gguf", keys -> {
+            keys.putArray("tokenizer.ggml.suppress_tokens").add(7);
+            return keys.put("general.name", "Phi3").put("general.sampling.temp", 0.7);
+        }, _ -> true));
+        Path earlier = TokenRules.FIRST.during(() -> AdapterFolder.text(folder));
+        assertThat(AdapterFolder.text(folder)).isEqualTo(folder);
+        assertThat(folder.resolve("tokenizer.json")).content().contains("\"rstrip\":true");
+        assertThat(earlier.resolve("tokenizer.json")).content().doesNotContain("\"rstrip\":true");
+        assertThat(GgufGeneration.read(folder).tokenIds("suppress_tokens")).containsExactly(7);
+        assertThat(GgufGeneration.read(earlier).json().propertyNames()).containsExactly("eos_token_id");
+        assertThat(earlier.resolve("config.json")).hasSameTextualContentAs(folder.resolve("config.json"));
     }
 
     /** Templates are not trusted wherever they come from. */

@@ -8,11 +8,13 @@ import dev.hone.testkit.Golden;
 import dev.hone.text.tokenizer.BpeSettings;
 import dev.hone.text.tokenizer.BpeTrainer;
 import dev.hone.text.tokenizer.Tokenizer;
+import dev.hone.text.tokenizer.Vocabulary;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -83,6 +85,96 @@ class GgufTokenizerTest {
                     folder);
             assertThat(Tokenizer.load(folder).encode("aB12")).as(cut).containsExactly(0, 1, 3, 4);
         }
+    }
+
+    /** A golden tokenizer with changes. */
+    private Path changed(String name, Consumer<ObjectNode> change) {
+        Path source = folder.resolve("source");
+        HubFolder.copyCompanions(Golden.path("tokenizers", name), source);
+        ObjectNode root = Golden.json(source.resolve("tokenizer.json")).asObject();
+        change.accept(root);
+        HubFolder.write(source.resolve("tokenizer.json"), root);
+        return source;
+    }
+
+    /** Returns the entry of a new added token, which is also in the vocabulary. */
+    private static ObjectNode add(ObjectNode root, String text, boolean special) {
+        ObjectNode vocabulary = root.withObject("/model/vocab");
+        root.path("added_tokens").forEach(token -> vocabulary.set(token.path("content").asString(), token.path("id")));
+        int id = vocabulary.path(text).asInt(vocabulary.size());
+        vocabulary.put(text, id);
+        return root.withArray("/added_tokens").addObject().put("id", id).put("content", text).put("single_word", false)
+                .put("lstrip", false).put("rstrip", false).put("normalized", false).put("special", special);
+    }
+
+    private static Map<String, Integer> types(ObjectNode keys) {
+        Map<String, Integer> types = new HashMap<>();
+        for (int id = 0; id < keys.path("tokenizer.ggml.tokens").size(); id++) {
+            types.put(keys.path("tokenizer.ggml.tokens").path(id).asString(),
+                    keys.path("tokenizer.ggml.token_type").path(id).asInt());
+        }
+        return types;
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"GEMMA3", "GEMMA4"})
+    void addedRunsOfSpacesKeepTheirTokensAndTheirText(GgufArchitecture architecture) {
+        Path source = changed("gemma_spm_bytefallback", root -> {
+            add(root, "▁▁", false);
+            root.withArray("/model/merges").addArray().add("▁").add("▁");
+            add(root, "<a▁b>", false).put("normalized", true);
+            add(root, "<|\"|>", true);
+        });
+        ObjectNode keys = GgufTokenizer.keys(source, 530, architecture);
+        assertThat(types(keys)).containsEntry("▁▁", 1).containsEntry("<a b>", 4).containsEntry("<|\"|>", 4);
+        GgufTokenizer.write(keys, folder);
+        String code = "if x:\n     return <a b> <|\"|>";
+        int[] ids = Tokenizer.load(source).encode(code);
+        Tokenizer read = Tokenizer.load(folder);
+        assertThat(read.encode(code)).isEqualTo(ids);
+        assertThat(read.decode(ids)).isEqualTo(code);
+        assertThat(read.vocabulary().isSpecial(ids[ids.length - 1])).isTrue();
+    }
+
+    @Test
+    void onlySpecialTokensMayLackARow() {
+        Path source = changed("gemma_spm_bytefallback", root -> add(root, "<image>", true));
+        int rows = Vocabulary.read(source).size() - 1;
+        assertThat(types(GgufTokenizer.keys(source, rows))).hasSize(rows).doesNotContainKey("<image>");
+        assertThatThrownBy(() -> GgufTokenizer.keys(source, 300)).hasMessageContaining("a row for the ordinary token");
+    }
+
+    @Test
+    void removingTheTextBetweenMatchesEqualsIsolatingThem() {
+        Function<Boolean, Path> removing = invert -> changed("llama3_bytelevel",
+                root -> root.withObject("/pre_tokenizer/pretokenizers/0").put("behavior", "Removed").put("invert",
+                        invert));
+        assertThat(GgufTokenizer.keys(removing.apply(true), 520))
+                .isEqualTo(GgufTokenizer.keys(Golden.path("tokenizers", "llama3_bytelevel"), 520));
+        assertThatThrownBy(() -> GgufTokenizer.keys(removing.apply(false), 520))
+                .hasMessageContaining("with the behavior Removed");
+    }
+
+    @Test
+    void theNameDecidesWhetherTokensRemoveWhiteSpace() {
+        List<String> warnings = new ArrayList<>();
+        assertThat(GgufStripping.name("my-phi-3", Golden.path("tokenizers", "llama_spm_bytefallback"), warnings::add))
+                .isEqualTo("my-phi_3");
+        Path source = changed("llama_spm_bytefallback", root -> {
+            add(root, "<|endoftext|>", true);
+            add(root, "<|user|>", true);
+            root.path("added_tokens").forEach(token -> token.asObject().put("rstrip",
+                    !token.path("content").asString().matches("<unk>|<s>|<.endoftext.>")));
+        });
+        String name = GgufStripping.name("chat", source, warnings::add);
+        assertThat(warnings).isEmpty();
+        GgufTokenizer.write(GgufTokenizer.keys(source, 530).put(GgufStripping.NAME, name), folder);
+        Tokenizer read = Tokenizer.load(folder);
+        assertThat(read.encode("<|user|>\nHi")).isEqualTo(read.encode("<|user|>Hi"));
+        assertThat(read.encode("<s>\nHi")).isNotEqualTo(read.encode("<s>Hi"));
+        Path other = changed("llama3_bytelevel", root -> add(root, "<|im_sep|>", true).put("rstrip", true));
+        assertThat(GgufStripping.name("chat", other, warnings::add)).isEqualTo("chat");
+        assertThat(warnings).singleElement().asString().contains("next to <|im_sep|> differently");
     }
 
     @Test

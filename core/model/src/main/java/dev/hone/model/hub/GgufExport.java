@@ -6,6 +6,8 @@ import dev.hone.config.io.AtomicFiles;
 import dev.hone.model.AdapterFolder;
 import dev.hone.model.GgufArchitecture;
 import dev.hone.model.GgufFolder;
+import dev.hone.model.GgufGeneration;
+import dev.hone.model.GgufStripping;
 import dev.hone.model.GgufTokenizer;
 import dev.hone.model.HubConfig;
 import dev.hone.model.HubFolder;
@@ -87,6 +89,9 @@ public final class GgufExport {
      */
     public record Report(Written written, boolean stored, Optional<Path> projector, List<String> warnings) {}
 
+    private static final Set<GgufArchitecture> NEWER_PROJECTORS = Set.of(GgufArchitecture.QWEN3,
+            GgufArchitecture.QWEN35, GgufArchitecture.QWEN35MOE, GgufArchitecture.GEMMA4);
+
     private final Path folder;
     private final Path text;
     private final Kind kind;
@@ -120,10 +125,8 @@ public final class GgufExport {
      * @throws dev.hone.text.DataException if llama.cpp does not support the tokenizer
      */
     public static Written write(Path folder, Path out, Kind kind) {
-        Path generation = AdapterFolder.text(folder).resolve("generation_config.json");
         Report report = write(folder, out, kind,
-                Files.isRegularFile(generation) ? HubConfig.readFile(generation).tokenIds("eos_token_id") : List.of(),
-                true);
+                GgufGeneration.read(AdapterFolder.text(folder)).tokenIds("eos_token_id"), true);
         report.warnings.forEach(warning -> System.getLogger("dev.hone").log(System.Logger.Level.WARNING, warning));
         return report.written;
     }
@@ -145,7 +148,8 @@ public final class GgufExport {
         Path aside = out.resolveSibling(out.getFileName() + ".tmp");
         try {
             Files.deleteIfExists(projectorOf(aside));
-            ModelProbe expected = writeFiles(aside, endTokens);
+            ModelProbe expected = writeFiles(aside, out.getFileName().toString().replaceFirst("\\.gguf$", ""),
+                    endTokens);
             Written written = new Written(Files.size(aside), difference(aside, expected));
             Optional<Path> projector = Optional.of(projectorOf(out)).filter(any -> Files.exists(projectorOf(aside)));
             if (projector.isPresent()) { AtomicFiles.rename(projectorOf(aside), projector.get()); }
@@ -162,7 +166,7 @@ public final class GgufExport {
     private static Path projectorOf(Path file) { return file.resolveSibling("mmproj-" + file.getFileName()); }
 
     /** Dense layers stay in their files until they are read. Returns the outputs that the new file must give. */
-    private ModelProbe writeFiles(Path file, Collection<Integer> endTokens) {
+    private ModelProbe writeFiles(Path file, String name, Collection<Integer> endTokens) {
         try (Decoder model = CheckpointSource.leaving(new ArrayList<>(),
                 () -> Models.decoder(folder, DType.FLOAT32, Device.CPU));
                 StoredTensors base = StoredTensors.ofModel(AdapterFolder.weights(folder))) {
@@ -173,14 +177,15 @@ public final class GgufExport {
             boolean positions = projector.filter(ProjectorFile::hasImagePositions).isPresent();
             TextFile language = new TextFile(HubConfig.parse(saved.toString()),
                     positions ? architecture.withImagePositions() : architecture, tensors);
-            if (positions && architecture == GgufArchitecture.QWEN3) {
-                warnings.add(
-                        "Ollama 0.24 cannot run this family with a projector file: use llama.cpp, or export the text"
-                                + " side for Ollama with --images false");
+            if (projector.isPresent() && NEWER_PROJECTORS.contains(architecture)) {
+                warnings.add("Ollama runs this family with a projector file only from version 0.30: for an older one,"
+                        + " export the text side with --images false");
             }
             projector.ifPresent(tower -> tower.complete(language.keys()));
             language.keys().put("general.file_type", kind.fileType).put("general.quantization_version", 2)
-                    .setAll(tokenizerKeys(model.vocabulary(), endTokens));
+                    .setAll(tokenizerKeys(model.vocabulary(), endTokens))
+                    .setAll(GgufGeneration.keys(text, model.vocabulary()))
+                    .put(GgufStripping.NAME, GgufStripping.name(name, text, warnings::add));
             warnOfLosses(language);
             ModelProbe measured = ModelProbe.measure(model, tokenizer);
             stored.flatMap(run -> run.mismatch(measured)).ifPresent(mismatch -> {
@@ -195,12 +200,15 @@ public final class GgufExport {
 
     private ObjectNode tokenizerKeys(int rows, Collection<Integer> endTokens) {
         ObjectNode keys = GgufTokenizer.keys(text, rows, architecture);
-        Iterator<Integer> others = endTokens.stream().sorted()
-                .filter(id -> !tokenizer.vocabulary().eos().equals(OptionalInt.of(id))).iterator();
+        Set<Integer> recognised = GgufGeneration.endsByName(keys);
+        Deque<Integer> others = endTokens.stream().sorted()
+                .filter(id -> id < rows && !tokenizer.vocabulary().eos().equals(OptionalInt.of(id)))
+                .collect(Collectors.toCollection(ArrayDeque::new));
+        if (others.size() > 2) { others.removeAll(recognised); }
         for (String role : List.of("eot", "eom")) { // beside the end of a text: that of a turn and of a message
-            if (others.hasNext()) { keys.put("tokenizer.ggml." + role + "_token_id", others.next()); }
+            if (!others.isEmpty()) { keys.put("tokenizer.ggml." + role + "_token_id", others.pop()); }
         }
-        others.forEachRemaining(id -> warnings.add("GGUF names at most three end tokens, so llama.cpp may not stop at "
+        others.forEach(id -> warnings.add("GGUF names at most three end tokens, so llama.cpp may not stop at "
                 + tokenizer.vocabulary().token(id).orElse("token " + id) + ": give it as a stop string there"));
         TrainingRecord.template(folder, tokenizer.vocabulary(), "").ifPresent(template -> {
             keys.put("tokenizer.chat_template", template.source());
@@ -220,8 +228,8 @@ public final class GgufExport {
         if ((architecture == GgufArchitecture.GEMMA3 || architecture == GgufArchitecture.GEMMA4)
                 && language.keys().path("tokenizer.ggml.model").asString("").equals("gpt2")) {
             warnings.add(
-                    "Ollama expects a SentencePiece tokenizer for this family and would encode texts wrongly: run the"
-                            + " file with llama.cpp");
+                    "Ollama before 0.30 expects a SentencePiece tokenizer for this family and would encode texts"
+                            + " wrongly: run the file with a newer Ollama or with llama.cpp");
         }
         if (architecture != GgufArchitecture.PHI3 && !language.spec().attention().windows().contains(0)) {
             warnings.add(

@@ -26,6 +26,7 @@ final class GgufTensors implements StoredTensors {
         this.architecture = GgufArchitecture.of(config);
         this.file = GgufFile.open(path);
         for (GgufFile.Entry entry : file.tensors()) {
+            if (architecture.isOfPredictionLayer(file, entry.name())) { continue; }
             if (names.isStacked(entry.name()) && entry.shape().length > 1) {
                 for (int expert = 0; expert < entry.shape()[0]; expert++) {
                     entries.put(names.inModel(entry.name(), expert), entry.select(expert));

@@ -7,8 +7,8 @@ import dev.hone.text.TemplateException;
 import dev.hone.text.template.ChatTemplate;
 
 /**
- * A chat template as the instructions of a Modelfile. Ollama does not run Jinja: it takes a Go template, or the name of
- * a renderer that is built into it.
+ * A chat template as the instructions of a Modelfile. Every version of Ollama takes a Go template, or the name of
+ * a renderer that is built into it. From version 0.30, it runs the Jinja template of the GGUF file if it has neither.
  *
  * @see <a href="https://docs.ollama.com/modelfile">Modelfile reference</a>
  */
@@ -29,8 +29,11 @@ public final class OllamaTemplate {
     private final Set<String> warnings = new LinkedHashSet<>();
     private Optional<Function<List<String>, String>> callText = Optional.empty();
 
-    /** @param begin the token that Ollama puts before each prompt; empty if there is none */
-    public OllamaTemplate(ChatTemplate template, String begin, GgufArchitecture architecture) {
+    /**
+     * @param begin the token that Ollama puts before each prompt; empty if there is none
+     * @param converts whether to write a Go template; if not, Ollama needs version 0.30
+     */
+    public OllamaTemplate(ChatTemplate template, String begin, GgufArchitecture architecture, boolean converts) {
         this.template = template.withClock(clock);
         this.begin = begin;
         this.inParts = !Dialogue.hasMarker(prompt("u")); // some templates for images read only lists of parts
@@ -42,17 +45,13 @@ public final class OllamaTemplate {
                     thinks ? "gemma4" : "gemma4-no-thinking");
         } else if (architecture == GgufArchitecture.GEMMA4) {
             warnings.add("Ollama ignores this chat template, because it uses its own for every Gemma 4" + REMEDY);
+        } else if (!converts) {
+            addSystemPrompt(); // the Jinja template also has it
         } else if (offer.contains("<function>\n<name>") && !thinks() && ToolSyntax.list(offer).isEmpty()) {
             renderer("qwen3-coder", "qwen3-coder");
         } else {
             convert(question, offer);
         }
-    }
-
-    /** Whether Ollama opens a model of this architecture together with a separate projector file. */
-    public static boolean readsProjector(GgufArchitecture architecture) {
-        return !Set.of(GgufArchitecture.QWEN35, GgufArchitecture.QWEN35MOE, GgufArchitecture.GEMMA4)
-                .contains(architecture);
     }
 
     /** The lines for the Modelfile. */
@@ -84,14 +83,14 @@ public final class OllamaTemplate {
                 return;
             } catch (TemplateException unknown) {
                 warnings.add("the Modelfile has no tools, because their part of the chat template cannot be converted: "
-                        + unknown.getMessage() + REMEDY);
+                        + unknown.getMessage() + ". For Ollama 0.30 or newer, export with --ollama_template false");
             }
         }
         try {
             addTemplate(trace(Optional.empty()), "");
         } catch (TemplateException unknown) {
-            warnings.add("the Modelfile has no TEMPLATE, so Ollama will send other prompts than the model has learned."
-                    + " The chat template cannot be converted: " + unknown.getMessage() + REMEDY);
+            warnings.add("the Modelfile has no TEMPLATE, because the chat template cannot be converted: "
+                    + unknown.getMessage() + ". Use Ollama 0.30 or newer, which runs the model's own template");
         }
     }
 

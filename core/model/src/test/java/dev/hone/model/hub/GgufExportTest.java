@@ -7,9 +7,11 @@ import module java.base;
 import dev.hone.model.DefaultConfigs;
 import dev.hone.model.GgufArchitecture;
 import dev.hone.model.GgufFolder;
+import dev.hone.model.HubConfig;
 import dev.hone.model.HubFolder;
 import dev.hone.model.TrainingRecord;
 import dev.hone.model.backbone.Decoder;
+import dev.hone.model.family.Families;
 import dev.hone.model.hub.GgufExport.Kind;
 import dev.hone.model.layer.Quantisation;
 import dev.hone.model.layer.StoredTensors;
@@ -108,6 +110,22 @@ class GgufExportTest {
                 .containsExactly(expected.split(" ", -1));
     }
 
+    @ParameterizedTest
+    @CsvSource({"phi3, phi3", "gemma3_text, gemma3"})
+    void aWindowOfZeroMeansFullAttention(String family, String architecture) {
+        Path file = folder.resolve(family + ".gguf");
+        Map<String, String> keys = family.equals("phi3")
+                ? Map.of()
+                : Map.of("num_hidden_layers", "6", "head_dim", "32",
+                        "query_pre_attn_scalar", "32", "sliding_window", "8");
+        GgufExport.write(model(family, 128, keys), file, Kind.F16);
+        try (GgufFile read = GgufFile.open(file)) {
+            read.metadata().put(architecture + ".attention.sliding_window", 0);
+            HubConfig config = HubConfig.of(GgufArchitecture.of(read).config(read), "the file");
+            assertThat(Families.decoder(config).spec().apply(config).attention().windows()).containsOnly(0);
+        }
+    }
+
     @Test
     void expertsWithASeparateGateStayQuantised() {
         Path file = folder.resolve("experts.gguf");
@@ -142,6 +160,8 @@ class GgufExportTest {
     void aModelThatSeesGetsAProjectorFile(String name, String type, String tensor) throws IOException {
         GgufExport.Report report = GgufExport.write(seeing(name), folder.resolve(name + ".gguf"), Kind.F16, List.of(),
                 true);
+        assertThat(report.warnings().stream().anyMatch(warning -> warning.contains("only from version 0.30")))
+                .isEqualTo(name.startsWith("qwen3") || name.startsWith("gemma4"));
         assertThat(report.projector()).as("%s", report.warnings()).contains(folder.resolve("mmproj-" + name + ".gguf"));
         try (GgufFile file = GgufFile.open(report.projector().orElseThrow())) {
             assertThat(file.metadata().path("clip.projector_type").asString()).isEqualTo(type);

@@ -17,7 +17,8 @@ class OllamaTemplateTest {
 
     private static OllamaTemplate convert(String source, String begin) {
         return new OllamaTemplate(ChatTemplate.parse(source)
-                .withSpecialTokens(Map.of("bos_token", begin, "eos_token", "</s>")), begin, GgufArchitecture.LLAMA);
+                .withSpecialTokens(Map.of("bos_token", begin, "eos_token", "</s>")), begin, GgufArchitecture.LLAMA,
+                true);
     }
 
     private static String complete(String name, String source) throws IOException {
@@ -72,6 +73,14 @@ class OllamaTemplateTest {
             if (name.equals("t5")) { continue; } // encoder-decoders are not exported
             assertThat(complete("built-in-" + name, ChatTemplate.named(name).source())).contains("{{ .Content }}");
         }
+    }
+
+    @Test
+    void withoutConversionOllamaRunsTheTemplateOfTheFile() {
+        OllamaTemplate kept = new OllamaTemplate(ChatTemplate.parse(TURNS).withDefaults("Be brief."), "",
+                GgufArchitecture.LLAMA, false);
+        assertThat(kept.instructions()).isEqualTo("SYSTEM \"\"\"Be brief.\"\"\"\n");
+        assertThat(kept.warnings()).isEmpty();
     }
 
     @Test

@@ -16,7 +16,8 @@ import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A GGUF file (llama.cpp's format, version 2 or 3), mapped into memory read-only. Counts, lengths, shapes and offsets
- * are checked against the file size before memory is allocated.
+ * are checked against the file size before memory is allocated. A split file is read as a whole: it has the keys of its
+ * first part and the tensors of all parts.
  *
  * @see <a href="https://github.com/ggml-org/ggml/blob/master/docs/gguf.md">the format</a>
  */
@@ -31,6 +32,8 @@ public final class GgufFile implements AutoCloseable {
     private static final int MOST_TENSORS = 1 << 20;
     private static final int MOST_DIMENSIONS = 4;
     private static final int PIECE = 1 << 16;
+    private static final Pattern PART = Pattern.compile("(.*)-(\\d{5})-of-(\\d{5})\\.gguf");
+
     private static final String AGAIN = ". The file is damaged or truncated: download it again";
     private static final ValueLayout.OfShort SHORT = little(ValueLayout.JAVA_SHORT_UNALIGNED);
     private static final ValueLayout.OfInt INT = little(ValueLayout.JAVA_INT_UNALIGNED);
@@ -41,6 +44,8 @@ public final class GgufFile implements AutoCloseable {
     private final MemorySegment all;
     private final ObjectNode metadata = JsonNodeFactory.instance.objectNode();
     private final Map<String, Entry> tensors = new LinkedHashMap<>();
+    /** The parts after the first, by the offset at which their tensor data begins. */
+    private final NavigableMap<Long, GgufFile> laterParts = new TreeMap<>();
     private long at;
     private int entries;
 
@@ -48,7 +53,7 @@ public final class GgufFile implements AutoCloseable {
      * The header entry of a tensor.
      *
      * @param shape outermost dimension first
-     * @param begin offset in bytes from the start of the tensor data
+     * @param begin offset in bytes from the start of the tensor data, which runs through all parts
      */
     public record Entry(String name, GgmlType type, long[] shape, long begin) {
         public Entry { shape = shape.clone(); }
@@ -94,8 +99,36 @@ public final class GgufFile implements AutoCloseable {
         }
     }
 
-    /** @throws GgufException if the file is missing or invalid, or contains a tensor of an unsupported type */
+    /**
+     * The parts of a split file according to the name of one part, such as {@code model-00001-of-00003.gguf}. They need
+     * not exist. Any other file is its only part.
+     */
+    public static List<Path> parts(Path path) {
+        Matcher name = PART.matcher(String.valueOf(path.getFileName()));
+        int count = name.matches() ? Integer.parseInt(name.group(3)) : 1;
+        if (count <= 1) { return List.of(path); }
+        return IntStream.rangeClosed(1, count)
+                .mapToObj(part -> path.resolveSibling(name.group(1) + ending(part, count)))
+                .toList();
+    }
+
+    private static String ending(int part, int count) {
+        return String.format(Locale.ROOT, "-%05d-of-%05d.gguf", part, count);
+    }
+
+    /**
+     * @param path of a whole file, or of any part of a split one
+     * @throws GgufException if the file or a part is missing or invalid, or contains a tensor of an unsupported type
+     */
     public static GgufFile open(Path path) {
+        GgufFile named = openPart(path);
+        if (named.partCount() <= 1) { return named; }
+        try (named) {
+            return joined(named.requireParts());
+        }
+    }
+
+    private static GgufFile openPart(Path path) {
         GgufFile file = new GgufFile(path);
         try {
             file.read();
@@ -103,6 +136,63 @@ public final class GgufFile implements AutoCloseable {
         } catch (RuntimeException | Error e) {
             file.close();
             throw e;
+        }
+    }
+
+    private int partCount() { return metadata.path("split.count").asInt(1); }
+
+    /** Counts from 1. */
+    private int partNumber() { return metadata.path("split.no").asInt(0) + 1; }
+
+    private List<Path> requireParts() {
+        List<Path> parts = parts(path);
+        String place = path + " is part " + partNumber() + " of " + partCount() + " of a split model";
+        if (parts.size() != partCount()) {
+            throw new GgufException(place + ", expected a name that ends in " + ending(partNumber(), partCount())
+                    + ", so that the other parts can be found: give all parts their original names");
+        }
+        List<String> missing = parts.stream().filter(part -> !Files.exists(part))
+                .map(part -> String.valueOf(part.getFileName())).toList();
+        if (missing.isEmpty()) { return parts; }
+        throw new GgufException(place + ", but its folder lacks " + missing.getFirst()
+                + (missing.size() > 1 ? " and " + (missing.size() - 1) + " more" : "")
+                + ": download all parts into this folder, and keep their names");
+    }
+
+    private static GgufFile joined(List<Path> parts) {
+        GgufFile whole = openPart(parts.getFirst());
+        try {
+            whole.requireNumber(1, parts.size());
+            long offset = whole.all.byteSize();
+            for (int number = 2; number <= parts.size(); number++) {
+                GgufFile part = openPart(parts.get(number - 1));
+                whole.laterParts.put(offset, part);
+                part.requireNumber(number, parts.size());
+                for (Entry entry : part.tensors()) {
+                    Entry moved = new Entry(entry.name(), entry.type(), entry.shape(), offset + entry.begin());
+                    part.requireOfModel(whole.tensors.putIfAbsent(entry.name(), moved) == null,
+                            "repeats the tensor " + printable(entry.name()) + " of an earlier part");
+                }
+                offset += part.all.byteSize();
+            }
+            int expected = whole.metadata.path("split.tensors.count").asInt(whole.tensors.size());
+            whole.requireOfModel(expected == whole.tensors.size(),
+                    "and its other parts have " + whole.tensors.size() + " tensors, expected " + expected);
+            return whole;
+        } catch (RuntimeException | Error e) {
+            whole.close();
+            throw e;
+        }
+    }
+
+    private void requireNumber(int number, int count) {
+        requireOfModel(partNumber() == number && partCount() == count,
+                "is part " + partNumber() + " of " + partCount() + ", expected part " + number + " of " + count);
+    }
+
+    private void requireOfModel(boolean right, String problem) {
+        if (!right) {
+            throw new GgufException(path + " " + problem + ". The parts do not belong together: download them again");
         }
     }
 
@@ -243,10 +333,16 @@ public final class GgufFile implements AutoCloseable {
 
     /** As {@link #blocks(String)}, also for {@linkplain Entry#select a part} of a tensor. */
     public Tensor blocks(Entry entry) {
-        MemorySegment from = all.asSlice(at + entry.begin(), entry.bytes());
+        MemorySegment from = data(entry);
         Tensor blocks = Tensors.copyOf(from, DType.UINT8, entry.shape()[0], entry.bytes() / entry.shape()[0]);
         CLibrary.giveBack(from);
         return blocks;
+    }
+
+    private MemorySegment data(Entry entry) {
+        Map.Entry<Long, GgufFile> later = laterParts.floorEntry(entry.begin());
+        GgufFile part = later == null ? this : later.getValue();
+        return part.all.asSlice(part.at + entry.begin() - (later == null ? 0 : later.getKey()), entry.bytes());
     }
 
     private Entry entry(String name) {
@@ -268,7 +364,7 @@ public final class GgufFile implements AutoCloseable {
         MemorySegment to = values.memory();
         long blocks = entry.values() / entry.type().count();
         int step = PIECE / entry.type().count();
-        MemorySegment from = all.asSlice(at + entry.begin(), entry.bytes());
+        MemorySegment from = data(entry);
         ParallelFor.each(Math.toIntExact(Math.ceilDiv(blocks, step)), piece -> {
             long first = (long) piece * step;
             int count = (int) Math.min(step, blocks - first);
@@ -283,5 +379,8 @@ public final class GgufFile implements AutoCloseable {
     }
 
     /** Unmaps the file. Calling it again has no effect. */
-    @Override public void close() { if (arena.scope().isAlive()) { arena.close(); } }
+    @Override public void close() {
+        laterParts.values().forEach(GgufFile::close);
+        if (arena.scope().isAlive()) { arena.close(); }
+    }
 }

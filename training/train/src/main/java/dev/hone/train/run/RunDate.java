@@ -1,6 +1,7 @@
 package dev.hone.train.run;
 
 import module java.base;
+import dev.hone.model.StoredManifest;
 import dev.hone.tensor.collective.Collective;
 import dev.hone.text.TokenRules;
 import dev.hone.text.template.ChatTemplate;
@@ -63,8 +64,8 @@ record RunDate(OffsetDateTime began, SplitRule split, TokenRules tokens) {
                 checkpoints.steps().stream().flatMap(
                         step -> stored(checkpoints.path(step).resolve(RunIdentity.FILE), "date",
                                 OffsetDateTime::parse)),
-                stored(out.resolve("manifest.json"), "started",
-                        text -> Instant.parse(text).atZone(ZoneId.systemDefault()).toOffsetDateTime()))
+                StoredManifest.read(out).started().map(time -> time.atZone(ZoneId.systemDefault()).toOffsetDateTime())
+                        .stream())
                 .findFirst();
     }
 
