@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
 import dev.hone.cli.main.Cli;
+import dev.hone.model.GgufFolder;
+import dev.hone.rollout.GenerationDefaults;
 import dev.hone.tensor.gguf.GgufFile;
 import dev.hone.testkit.Golden;
+import dev.hone.text.tokenizer.Tokenizer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -48,6 +51,26 @@ class ExportCommandTest {
         assertThat(folder.resolve("whole.gguf.Modelfile")).content().startsWith("FROM ./whole.gguf\nPARAMETER");
         assertThat(folder.toFile().list()).containsExactlyInAnyOrder("adapter", "hf", "whole.gguf",
                 "whole.gguf.Modelfile");
+    }
+
+    @Test
+    void generationSettingsGoThroughATrainedModelAndItsFile() throws IOException {
+        Path base = folder.resolve("base");
+        Cli.run("new", "--out", base.toString(), "--tokenizer", Golden.path("slow_tokenizers", "llama").toString(),
+                "--hidden_size", "32", "--num_hidden_layers", "1", "--num_attention_heads", "2");
+        int kept = Tokenizer.load(base).encode("z")[1];
+        Files.writeString(base.resolve("generation_config.json"), "{\"do_sample\": true, \"temperature\": 0.7, "
+                + "\"suppress_tokens\": " + IntStream.range(0, 400).filter(id -> id != kept).boxed().toList() + "}");
+        Path data = Files.writeString(folder.resolve("a.jsonl"), "{\"prompt\": \"a\", \"completion\": \" b\"}\n");
+        Cli.run("sft", "--model", base.toString(), "--data", data.toString(), "--out", folder.resolve("run").toString(),
+                "--max_steps", "1", "--train_mode", "lora", "--chat_template", "chatml", "--samples", "0");
+        Path file = folder.resolve("z.gguf");
+        Cli.run("export", "--model", folder.resolve("run/model").toString(), "--out", file.toString(),
+                "--ollama_template", "false");
+        assertThat(answer(file)).contains("z".repeat(12)).isEqualTo(answer(folder.resolve("run/model")));
+        assertThat(GenerationDefaults.read(GgufFolder.of(file)).sampling())
+                .isEqualTo(GenerationDefaults.read(base).sampling());
+        assertThat(folder.resolve("z.gguf.Modelfile")).content().doesNotContain("TEMPLATE");
     }
 
     @Test

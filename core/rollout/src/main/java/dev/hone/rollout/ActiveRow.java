@@ -101,13 +101,12 @@ final class ActiveRow {
     /** As {@link #question(TokenSet)}, for the token after some proposed ones. */
     Sampler.Question question(TokenSet allowed, int[] proposed) {
         int position = count + proposed.length;
-        boolean early = position < rules.generation().support().minNewTokens();
         int[] seen = rules.sampler().penalises()
                 ? IntStream
                         .concat(prompt.text(), IntStream.concat(Arrays.stream(ids, 0, count), Arrays.stream(proposed)))
                         .toArray()
                 : new int[0];
-        return new Sampler.Question(allowed, early ? rules.ends() : TokenSet.of(), seen,
+        return new Sampler.Question(allowed, rules.banned(position), seen,
                 Uniform.of(rules.generation().sampling().seed(), key.prompt(), key.sample(), key.drawn() + position));
     }
 

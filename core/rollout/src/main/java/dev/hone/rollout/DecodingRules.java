@@ -17,11 +17,12 @@ import dev.hone.text.tokenizer.TokenSet;
  *
  * @param device samples on the device; empty if sampling needs more than the scores
  * @param ends tokens that end a completion
+ * @param suppressed tokens that the model must not write
  * @param batch identifies requests that can run in the same batch
  */
 record DecodingRules(GenerationConfig generation, DecodingStrategy decoding, Sampler sampler,
         Optional<DeviceSampler> device, StopRule stop,
-        TokenSet ends, BatchKey batch) {
+        TokenSet ends, TokenSet suppressed, BatchKey batch) {
     /**
      * The properties that all requests of a batch share.
      *
@@ -35,7 +36,7 @@ record DecodingRules(GenerationConfig generation, DecodingStrategy decoding, Sam
     /** @param usual the engine's way to draw tokens */
     static DecodingRules of(GenerationConfig generation, DecodingStrategy usual, Optional<TokenText> text,
             boolean onDevice,
-            Optional<Adapter> adapter) {
+            Optional<Adapter> adapter, TokenSet suppressed) {
         LogitsProcessor constraint = generation.support().constraint();
         DecodingStrategy decoding = constraint.decoding().orElse(usual);
         List<Decoder> guides = Stream.of(decoding.draft().map(DecodingStrategy.Draft::model), constraint.guide())
@@ -50,11 +51,18 @@ record DecodingRules(GenerationConfig generation, DecodingStrategy decoding, Sam
                                 ? Optional.of(new DeviceSampler(generation.sampling(), generation.support().kept()))
                                 : Optional.empty(),
                 new StopRule(generation.stop(), text),
-                TokenSet.of(generation.stop().tokens().stream().mapToInt(Integer::intValue).toArray()),
+                TokenSet.of(generation.stop().tokens().stream().mapToInt(Integer::intValue).toArray()), suppressed,
                 new BatchKey(guides.stream().findFirst(), constraint.reader().map(any -> constraint), adapter));
     }
 
     LogitsProcessor constraint() { return generation.support().constraint(); }
+
+    /** The tokens that cannot be chosen at a position of the completion. */
+    TokenSet banned(int position) {
+        return position < generation.support().minNewTokens()
+                ? TokenSet.of(IntStream.concat(IntStream.of(ends.ids()), IntStream.of(suppressed.ids())).toArray())
+                : suppressed;
+    }
 
     /** Whether the sampler alone chooses the tokens. */
     boolean onlySamples() { return constraint() == LogitsProcessor.NONE && decoding == DecodingStrategy.STANDARD; }

@@ -1,8 +1,13 @@
 package dev.hone.rollout;
 
 import module java.base;
+import dev.hone.config.Internal;
+import dev.hone.model.GgufGeneration;
 import dev.hone.model.HubConfig;
+import dev.hone.model.backbone.Decoder;
 import dev.hone.rollout.sampling.Sampling;
+import dev.hone.text.TokenRules;
+import dev.hone.text.tokenizer.TokenSet;
 
 /**
  * The default generation settings of a model from its {@code generation_config.json}. Missing values have the defaults
@@ -35,6 +40,24 @@ public record GenerationDefaults(Sampling sampling, Set<Integer> endTokens, Opti
     /** The settings of a model that only has a {@code config.json}. */
     public static GenerationDefaults of(HubConfig config) {
         return new GenerationDefaults(Sampling.GREEDY, ends(config.tokenIds("eos_token_id")), Optional.empty());
+    }
+
+    /**
+     * The tokens that a model must never write: {@code suppress_tokens} in the folder of its weights. As in transformers,
+     * ids beyond the vocabulary have no effect.
+     *
+     * @throws dev.hone.model.ModelException if the list is invalid or leaves no token
+     */
+    @Internal
+    public static TokenSet suppressed(Decoder model) {
+        Optional<Path> folder = model.config().folder();
+        if (folder.isEmpty() || TokenRules.current() == TokenRules.FIRST) { return TokenSet.of(); }
+        HubConfig config = GgufGeneration.read(folder.get());
+        int vocabulary = model.vocabulary();
+        TokenSet tokens = TokenSet.of(config.tokenIds(GgufGeneration.SUPPRESSED).stream().mapToInt(Integer::intValue)
+                .filter(id -> id < vocabulary).toArray());
+        if (tokens.size(vocabulary) < vocabulary) { return tokens; }
+        throw config.wrong(GgufGeneration.SUPPRESSED, "the whole vocabulary", "a list that leaves a token to write");
     }
 
     /** Stopping criteria with the end tokens. */

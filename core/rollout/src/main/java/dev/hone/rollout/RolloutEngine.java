@@ -15,6 +15,7 @@ import dev.hone.tensor.collective.Collective;
 import dev.hone.text.image.ImageTokens;
 import dev.hone.text.image.Prompt;
 import dev.hone.text.image.TileIndex;
+import dev.hone.text.tokenizer.TokenSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>{@link #generate} completes a list of prompts. {@link #submit} accepts single requests from any thread; they are
  * computed while a thread runs {@link #drive} or {@code generate}. All requests share the running batch. Each has
- * separate settings for length, sampling, seed, stopping and constraint.
+ * separate settings for length, sampling, seed, stopping and constraint. No request gets a token that {@code
+ * suppress_tokens} in the model's {@code generation_config.json} lists, unless its constraint allows no other.
  *
  * <p>The engine uses native memory only while a thread drives it, except for open {@linkplain #converse conversations}.
  * A model can be used by one thread at a time.
@@ -44,12 +46,14 @@ public final class RolloutEngine {
     private final Optional<RemoteSampler> remote;
     private final boolean int8;
     private final DecodingStrategy decoding;
+    private final TokenSet suppressed;
 
     private RolloutEngine(Builder builder) {
         this.model = builder.model;
         this.text = builder.text;
         this.remote = builder.remote;
         this.decoding = builder.decoding;
+        this.suppressed = GenerationDefaults.suppressed(model);
         this.limits = builder.limits.orElseGet(() -> EngineLimits.of(builder.model.device()));
         this.fillsGpu = builder.limits.isEmpty() && builder.model.device().kind() == Device.Kind.CUDA;
         this.joint = builder.ranks.filter(ranks -> ranks.size() > 1);
@@ -215,7 +219,7 @@ public final class RolloutEngine {
             GenerationListener listener) {
         queue.requireNotDriving("generate");
         requireFirst();
-        DecodingRules rules = DecodingRules.of(generation, decoding, text, onDevice, Optional.empty());
+        DecodingRules rules = DecodingRules.of(generation, decoding, text, onDevice, Optional.empty(), suppressed);
         List<ActiveRow> rows = new ArrayList<>();
         for (PromptTokens prompt : prompts) {
             Prompt accepted = accept(prompt.index(), prompt.ids());
@@ -306,7 +310,8 @@ public final class RolloutEngine {
                     + " request: activate the adapter for all requests before calling drive");
         }
         if (room < generation.maxNewTokens()) { listener.onShortened(room); }
-        ActiveRow row = new ActiveRow(DecodingRules.of(generation, decoding, text, onDevice, request.adapter()), prompt,
+        ActiveRow row = new ActiveRow(
+                DecodingRules.of(generation, decoding, text, onDevice, request.adapter(), suppressed), prompt,
                 request.key(), Math.min(generation.limit(request.key().prompt(), request.key().sample()), room),
                 request.reported(), listener, conversation, queue);
         queue.add(List.of(row), limits.waiting());
