@@ -65,6 +65,8 @@ class NumericMatchTest {
         assertThat(Rule.of("numeric_match").score(Rule.input("42")))
                 .isEqualTo(Score.unusable("the row has no answer to compare with"));
         assertThat(Rule.of("numeric_match(fact=gold)").score(RewardInput.text("p", "42", Map.of("gold", ""))))
+                .isEqualTo(Score.unusable("the row has no gold to compare with"));
+        assertThat(Rule.of("numeric_match(fact=gold)").score(RewardInput.text("p", "42", Map.of("gold", "[\"\"]"))))
                 .isEqualTo(Score.unusable("the reference in gold is empty or has an unknown form"));
     }
 
