@@ -23,10 +23,6 @@ import dev.hone.train.settings.TeacherSettings;
  * @param longer maps the student's prompt tokens to the teacher's
  */
 public record TeacherPrompts(Map<IntBuffer, int[]> longer) implements UnaryOperator<Example> {
-    static TeacherPrompts read(JobSettings settings, TeacherSettings named) {
-        return read(settings, named, settings.data().text(settings.text()).template());
-    }
-
     /**
      * @param template of the student's rows
      * @throws DataException if a row lacks the {@code privileged_context} column

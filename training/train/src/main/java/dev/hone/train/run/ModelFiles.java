@@ -25,7 +25,8 @@ final class ModelFiles {
     private final JobSettings settings;
     private final Recipe.Reading reading;
     private final Path text;
-    private final Map<String, Object> adapterSettings;
+    /** The settings for the {@link TrainingRecord}. */
+    private final Map<String, Object> recorded;
     /** Of the base of each part with an adapter, at the start of the run. */
     private final Map<Model, String> fingerprints = new IdentityHashMap<>();
 
@@ -33,7 +34,8 @@ final class ModelFiles {
         this.settings = settings;
         this.reading = reading;
         this.text = settings.text();
-        this.adapterSettings = settings.adapterRecord();
+        this.recorded = new HashMap<>(settings.adapterRecord());
+        settings.run().answerSchema().ifPresent(schema -> recorded.put("answer_schema", schema));
         for (Model.Part part : policy.parts()) {
             Model model = part.model();
             if (model.adapter().isEmpty()) { continue; }
@@ -59,16 +61,14 @@ final class ModelFiles {
         ProcessorConfig.changedFiles(folder, settings.data().imageProcessor())
                 .forEach((name, content) -> RunFiles.replace(folder.resolve(name), content));
         reading.template().ifPresent(template -> template.withDefaults(settings.data().systemPrompt()).save(folder));
-        if (TrainingRecord.readsPlainText(settings.data().chatTemplate(), reading.schema())) {
-            ChatTemplate.remove(folder);
-        }
+        if (settings.data().chatTemplate().equals("none") && !reading.wholeTexts()) { ChatTemplate.remove(folder); }
         if (model instanceof Decoder) {
             if (model.adapter().isPresent()) {
                 EndTokenFiles.inherit(folder, model.backbone().config().tokenIds("eos_token_id"));
             }
             nameEnd(folder);
         }
-        TrainingRecord.of(adapterSettings, Optional.ofNullable(fingerprints.get(model))).write(folder);
+        TrainingRecord.of(recorded, Optional.ofNullable(fingerprints.get(model))).write(folder);
     }
 
     /** Writes the trained end token to the configuration files, so that other programs stop at it. */
