@@ -8,15 +8,16 @@ import module java.base;
  *
  * @param tags pairs that can enclose reasoning at the start of a reply
  * @param answerHeader the header of an answer, up to its text; empty if the template has no channels
+ * @param channelChange the text between reasoning and an answer; empty if the template has no channels
  * @param expected whether the template itself knows reasoning
  */
-record ReasoningMarks(List<Tags> tags, Optional<String> answerHeader, boolean expected) {
+record ReasoningMarks(List<Tags> tags, Optional<String> answerHeader, String channelChange, boolean expected) {
     static final Tags THINK = new Tags("<think>", "</think>");
     /** Tags of templates that do not write reasoning in every kind of turn. */
     static final List<Tags> KNOWN = List.of(new Tags("<|channel>thought", "<channel|>"),
             new Tags("[THINK]", "[/THINK]"), THINK);
-    static final ReasoningMarks DEFAULT = new ReasoningMarks(List.of(THINK), Optional.empty(), false);
-    static final ReasoningMarks NONE = new ReasoningMarks(List.of(), Optional.empty(), false);
+    static final ReasoningMarks DEFAULT = new ReasoningMarks(List.of(THINK), Optional.empty(), "", false);
+    static final ReasoningMarks NONE = new ReasoningMarks(List.of(), Optional.empty(), "", false);
 
     static final String HEADER_START = "<|start|>";
     static final String HEADER_END = "<|message|>";
@@ -60,8 +61,11 @@ record ReasoningMarks(List<Tags> tags, Optional<String> answerHeader, boolean ex
         if (answerHeader.isPresent()) {
             return prompt.lastIndexOf(HEADER_END) > prompt.lastIndexOf(HEADER_START) ? "" : answerHeader.get();
         }
-        return openedBy(prompt).map(pair -> "\n" + pair.close + "\n\n").orElse("");
+        return openedBy(prompt).map(pair -> closing(pair.close)).orElse("");
     }
+
+    /** The text that ends reasoning and opens the answer; {@code tag} is ignored with channels. */
+    String closing(String tag) { return hasChannels() ? channelChange : "\n" + tag + "\n\n"; }
 
     boolean contains(String token) {
         return tags.stream().anyMatch(pair -> pair.open.contains(token) || pair.close.contains(token))

@@ -1,6 +1,7 @@
 package dev.hone.text.template;
 
 import module java.base;
+import dev.hone.config.Internal;
 import dev.hone.text.Message;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -94,6 +95,20 @@ public final class ReplyFormat {
 
     /** The text to add to a prompt so that the reply begins with its answer, without reasoning. */
     public String answerOpening(String prompt) { return reasoning.answerOpening(prompt); }
+
+    /**
+     * The text to add to a reply that stops inside its reasoning, so that the answer follows; empty for other replies.
+     *
+     * @param prompt the rendered prompt or its end
+     * @param reply with its marks
+     */
+    @Internal
+    public Optional<String> reasoningEnd(String prompt, String reply) {
+        ReplyParser parser = parser(prompt, List.of());
+        parser.add(reply);
+        parser.finish();
+        return parser.reasoningEnd();
+    }
 
     /** The prompt for {@link #parser} if the reply continues a message, which can end inside its reasoning. */
     public String continued(String prompt, Message begun) {

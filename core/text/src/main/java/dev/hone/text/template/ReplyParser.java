@@ -87,6 +87,11 @@ public final class ReplyParser {
                 problem.isPresent() ? List.of() : result.calls(), problem.or(result::problem));
     }
 
+    /** The text that ends the reasoning and opens the answer, if the reply is inside its reasoning. */
+    Optional<String> reasoningEnd() {
+        return state == State.REASONING ? Optional.of(marks.closing(ends.getFirst())) : Optional.empty();
+    }
+
     /** The number of characters from the first stop string to the end of the reply; 0 if there is no stop string. */
     public int stopLength() { return stopLength; }
 

@@ -13,6 +13,7 @@ final class TemplateProbe {
     private static final String REASONING = "Reasoning7f3a";
     private static final Pattern AROUND_REASONING = Pattern
             .compile("((?:" + Marks.TAG + ")\\w*?)\\s*+" + REASONING + "\\s*+(" + Marks.TAG + ")");
+    private static final Pattern BEFORE_ANSWER = Pattern.compile(REASONING + "(.*)" + TEXT, Pattern.DOTALL);
     private static final Pattern LAST_TAG = Pattern.compile("(?:" + Marks.TAG + ")\\s*+$");
     private static final List<?> TOOLS = List.of(Map.of("type", "function", "function", Map.of("name",
             CallFormats.NAME, "description", "Probe", "parameters", Map.of("type", "object", "properties", Map.of()))));
@@ -48,13 +49,19 @@ final class TemplateProbe {
     }
 
     private ReasoningMarks reasoning(String source) {
+        String reasoned = render(List.of(Message.assistant(TEXT).withReasoning(REASONING)));
         int text = plain.indexOf(TEXT);
         if (prompt.contains(ReasoningMarks.HEADER_START) && plain.contains(ReasoningMarks.HEADER_END + TEXT)
                 && plain.startsWith(prompt)) {
-            return new ReasoningMarks(List.of(), Optional.of(plain.substring(prompt.length(), text)), true);
+            String header = plain.substring(prompt.length(), text);
+            Matcher between = BEFORE_ANSWER.matcher(reasoned);
+            return new ReasoningMarks(List.of(), Optional.of(header), between.find()
+                    ? between.group(1)
+                    : ReasoningMarks.MESSAGE_ENDS.getFirst() + ReasoningMarks.HEADER_START + "assistant" + header,
+                    true);
         }
         Set<Tags> tags = new LinkedHashSet<>();
-        Matcher around = AROUND_REASONING.matcher(render(List.of(Message.assistant(TEXT).withReasoning(REASONING))));
+        Matcher around = AROUND_REASONING.matcher(reasoned);
         // a tag that also stands directly before a plain text is the header of the turn
         if (around.find() && !plain.substring(0, Math.max(0, text)).stripTrailing().endsWith(around.group(1))) {
             tags.add(new Tags(around.group(1), around.group(2)));
@@ -63,7 +70,7 @@ final class TemplateProbe {
                 .forEach(tags::add);
         boolean expected = !tags.isEmpty();
         tags.add(ReasoningMarks.THINK); // prompts can ask any model for these tags
-        return new ReasoningMarks(List.copyOf(tags), Optional.empty(), expected);
+        return new ReasoningMarks(List.copyOf(tags), Optional.empty(), "", expected);
     }
 
     private List<CallFormat> calls(ReasoningMarks reasoning) {

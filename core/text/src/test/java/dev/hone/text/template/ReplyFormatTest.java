@@ -156,4 +156,19 @@ class ReplyFormatTest {
                 .isEqualTo(message.toolCalls());
         assertThat(message.withToolCalls(List.of())).isEqualTo(Message.assistant(""));
     }
+
+    @Test
+    void reasoningThatWasCutOffCanBeClosed() {
+        assertThat(ReplyFormat.DEFAULT.reasoningEnd("", "<think>Well")).contains("\n</think>\n\n");
+        assertThat(ReplyFormat.DEFAULT.reasoningEnd("<think>\n", "Well")).contains("\n</think>\n\n");
+        assertThat(ReplyFormat.DEFAULT.reasoningEnd("<think>\n", "Well</think>Yes")).isEmpty();
+        ReplyFormat channels = ChatTemplate.parse("""
+                {%- for m in messages %}<|start|>{{ m.role }}
+                {%- if m.thinking %} to=self<|message|>{{ m.thinking }}<|eom|><|start|>assistant{% endif %}
+                {{- ' to=user<|message|>' + m.content }}<|eot|>{% endfor %}
+                {%- if add_generation_prompt %}<|start|>assistant{% endif %}""").replyFormat();
+        assertThat(channels.reasoningEnd("<|start|>assistant", " to=self<|message|>Well"))
+                .contains("<|eom|><|start|>assistant to=user<|message|>");
+        assertThat(channels.reasoningEnd("<|start|>assistant", " to=user<|message|>Yes")).isEmpty();
+    }
 }
