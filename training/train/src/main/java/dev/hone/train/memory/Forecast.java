@@ -5,11 +5,11 @@ import dev.hone.config.Checks;
 import dev.hone.model.AdapterFolder;
 import dev.hone.model.HubConfig;
 import dev.hone.model.backbone.TokenHead;
+import dev.hone.model.hub.GpuWeights;
 import dev.hone.model.hub.ParameterCount;
 import dev.hone.objective.registry.MethodKind;
 import dev.hone.rollout.RolloutEngine.EngineLimits;
 import dev.hone.tensor.Device;
-import dev.hone.tensor.Machine;
 import dev.hone.tensor.kernel.KvCache;
 import dev.hone.train.memory.StepMemory.Batch;
 import dev.hone.train.memory.StepMemory.Keeping;
@@ -23,7 +23,7 @@ import dev.hone.train.settings.ModelRole;
 import dev.hone.train.settings.TrainMode;
 
 /**
- * Estimates memory and step time of a run on each device from the configurations of model and run. Memory is listed by
+ * Estimates memory and step time of a run on each device from its plan and the configurations of its models. Memory is listed by
  * part for the moments of a step that can be the peak.
  */
 public final class Forecast {
@@ -32,8 +32,8 @@ public final class Forecast {
 
     private static final String HEADS = "heads for Q and V";
 
-    private final ForecastSettings settings;
-    private final ForecastSpeed speed;
+    private final ForecastRun run;
+    private final StepShape shape;
     private final RunPlan plan;
     private final Function<Path, ModelSize> sizes;
     private final List<ModelMemory> models;
@@ -48,77 +48,94 @@ public final class Forecast {
     private final RankPart part;
     private final ForecastCut cut;
 
-    /** Reads the configurations of the run's models. */
+    /** Reads the configurations of the run's models. It leaves out other models than the policy that do not exist. */
+    public static Forecast of(RunPlan plan, Hardware hardware, StepShape shape) {
+        RunPlan known = plan.keeping(model -> model.named().map(AdapterFolder::weights).map(GpuWeights::isWhole)
+                .orElse(true));
+        return new Forecast(ForecastRun.of(known, hardware, shape), sizes(Forecast::config), 0);
+    }
+
+    /** The forecast for the flags of {@code hone plan}. */
     public static Forecast of(ForecastSettings settings, ForecastSpeed speed) {
-        return of(settings, speed,
-                path -> Files.isDirectory(path)
-                        ? HubConfig.read(AdapterFolder.weights(path))
-                        : HubConfig.readFile(path));
+        return of(settings, speed, Forecast::config);
     }
 
     static Forecast of(ForecastSettings settings, ForecastSpeed speed, Function<Path, HubConfig> configs) {
+        return new Forecast(ForecastRun.of(RunPlan.of(settings), settings, speed), sizes(configs), 0).checked(settings);
+    }
+
+    private static HubConfig config(Path path) {
+        return Files.isRegularFile(path) ? HubConfig.readFile(path) : HubConfig.read(AdapterFolder.weights(path));
+    }
+
+    private static Function<Path, ModelSize> sizes(Function<Path, HubConfig> configs) {
         Map<Path, ModelSize> known = new HashMap<>();
-        return new Forecast(settings, speed, RunPlan.of(settings),
-                path -> known.computeIfAbsent(path, configs.andThen(ModelSize::of)), 0);
+        return path -> known.computeIfAbsent(path, configs.andThen(ModelSize::of));
     }
 
     /** The same run with other settings for its devices and for {@code max_staleness}. */
     public Forecast on(ForecastSettings other) {
-        return new Forecast(other, speed, other.maxStaleness() == settings.maxStaleness() ? plan : RunPlan.of(other),
+        RunPlan same = other.maxStaleness() == run.staleness() ? plan : RunPlan.of(other);
+        return new Forecast(ForecastRun.of(same, other, speed()), sizes, 0).checked(other);
+    }
+
+    /** The same run with other rows. */
+    public Forecast with(StepShape other) {
+        return new Forecast(new ForecastRun(plan, run.hardware(), other, run.sharding(), run.parallel(), run.placed()),
                 sizes, 0);
     }
 
-    /** @param neighbour index of the estimated device among the devices that process the same rows */
-    private Forecast(ForecastSettings settings, ForecastSpeed speed, RunPlan plan, Function<Path, ModelSize> sizes,
-            int neighbour) {
-        this.settings = settings;
-        this.speed = speed;
-        this.plan = plan;
-        this.sizes = sizes;
-        this.models = ModelMemory.of(plan, settings, sizes);
-        this.policy = models.getFirst().count();
-        this.heads = plan.kind() == MethodKind.OFFLINE_RL ? Optional.of(new ForecastHeads(policy)) : Optional.empty();
-        this.whole = settings.trainMode() == TrainMode.FULL;
-        this.bytes = settings.computed().bytes();
-        this.here = settings.placed().isEmpty() ? EnumSet.allOf(ModelRole.class) : settings.placed().get(neighbour);
-        this.peers = settings.devices() / Math.max(1, settings.placed().size());
-        this.rows = plan.trainedRows(settings.rows());
-        new Checks().require(settings.tensorParallelSize() <= mostParallel(), "tensor_parallel_size",
-                settings.tensorParallelSize(),
+    /** Refuses flags that the method's command does not have or would refuse. */
+    private Forecast checked(ForecastSettings settings) {
+        new Checks().require(run.parallel() <= mostParallel(), "tensor_parallel_size", run.parallel(),
                 "at most " + mostParallel() + " for this model, method and max_staleness",
                 "Tensor parallelism splits the key heads of a policy that generates completions.")
-                .require(settings.maxStaleness() == staleness(), "max_staleness", settings.maxStaleness(),
-                        "0 for this method",
-                        "Background generation works only for policy-gradient methods.")
+                .require(settings.maxStaleness() == run.staleness(), "max_staleness", settings.maxStaleness(),
+                        "0 for this method", "Background generation works only for policy-gradient methods.")
                 .done();
+        return this;
+    }
+
+    /** @param neighbour index of the estimated device among the devices that process the same rows */
+    private Forecast(ForecastRun run, Function<Path, ModelSize> sizes, int neighbour) {
+        this.run = run;
+        this.shape = run.shape();
+        this.plan = run.plan();
+        this.sizes = sizes;
+        this.models = ModelMemory.of(run, sizes);
+        this.policy = models.getFirst().count();
+        this.heads = plan.kind() == MethodKind.OFFLINE_RL ? Optional.of(new ForecastHeads(policy)) : Optional.empty();
+        this.whole = run.trainMode() == TrainMode.FULL;
+        this.bytes = run.bytes();
+        this.here = run.placed().isEmpty() ? EnumSet.allOf(ModelRole.class) : run.placed().get(neighbour);
+        this.peers = run.devices() / Math.max(1, run.placed().size());
+        this.rows = plan.trainedRows(shape.rows());
         this.part = part();
-        this.cut = ForecastCut.of(settings, rowTokens(), rowsHere(), layers(),
-                settings.gradientCheckpointing() || spread(),
+        this.cut = ForecastCut.of(run, rowTokens(), rowsHere(), layers(),
+                run.training().gradientCheckpointing().always() || spread(),
                 tried -> Math.max(ahead(tried).total(), behind(tried).total()) - StepMemory.PROCESS);
     }
 
     RunPlan plan() { return plan; }
 
     /** The model that the run starts from. */
-    public ParameterCount base() { return sizes.apply(settings.model()).count(); }
+    public ParameterCount base() { return sizes.apply(plan.settings().model().model()).count(); }
 
-    private int staleness() { return plan.online().map(OnlinePlan::staleness).orElse(0); }
+    private ForecastSpeed speed() { return run.hardware().speed().get(); }
 
     /** Maximum number of devices that can generate the same completions together. */
-    int mostParallel() { return plan.online().isPresent() && staleness() == 0 ? policy.parts() : 1; }
+    int mostParallel() { return plan.online().isPresent() && run.staleness() == 0 ? policy.parts() : 1; }
 
     private int rowsHere() { return Math.max(1, rows / peers); }
 
     /** Tokens of a training row, whose completions share their prompt. */
-    long rowTokens() {
-        return settings.maxLength() + (plan.completionsPerRow() - 1L) * settings.maxCompletionLength();
-    }
+    long rowTokens() { return shape.length() + (plan.completionsPerRow() - 1L) * shape.completion(); }
 
     /** Tokens of a row that the head reads. */
     private long headTokens() {
         return plan.online().isPresent() || plan.completionsPerRow() > 1
-                ? (long) plan.completionsPerRow() * settings.maxCompletionLength()
-                : settings.maxLength();
+                ? (long) plan.completionsPerRow() * shape.completion()
+                : shape.length();
     }
 
     private boolean predictsTokens() { return plan.kind() != MethodKind.REWARD_MODEL; }
@@ -138,6 +155,25 @@ public final class Forecast {
     /** The moment with the highest memory use on any device. */
     public Moment peak() { return most(Forecast::moments); }
 
+    /** Bytes that the fullest device needs with any data: weights, optimizer state and gradients. */
+    double leastBytes() {
+        return neighbours().stream().mapToDouble(each -> {
+            List<Part> parts = each.resident();
+            parts.addAll(each.gradients(new ForecastCut(each.rowsHere(), 0), bytes));
+            double embedding = whole
+                    ? Math.min(models.getFirst().trained(), (double) policy.tables()) * Float.BYTES
+                    : 0;
+            return new Moment("", parts).total() + embedding; // the embedding's gradient is float32
+        }).max().orElseThrow();
+    }
+
+    /** Bytes of optimizer state that a rank keeps outside its device. It has master weights for every number type. */
+    double offloadedBytes() {
+        if (!run.learning().optimOffload()) { return 0; }
+        return local().filter(ModelMemory::trains).mapToDouble(ModelMemory::trained).sum() * part.owned()
+                * stateBytes(OptimizerKind.of(run.learning().optim()), Short.BYTES);
+    }
+
     /** The moment with the highest memory use within a step. */
     Moment stepping() { return most(Forecast::steps); }
 
@@ -148,10 +184,10 @@ public final class Forecast {
 
     /** Forecasts for each of the devices that have different models. */
     private List<Forecast> neighbours() {
-        return settings.placed().size() < 2
+        return run.placed().size() < 2
                 ? List.of(this)
-                : IntStream.range(0, settings.placed().size())
-                        .mapToObj(each -> new Forecast(settings, speed, plan, sizes, each)).toList();
+                : IntStream.range(0, run.placed().size())
+                        .mapToObj(each -> new Forecast(run, sizes, each)).toList();
     }
 
     /** Models other than the policy that can be placed on separate devices. */
@@ -168,16 +204,19 @@ public final class Forecast {
     public Map<String, Double> seconds() {
         Map<String, Double> phases = new LinkedHashMap<>();
         List<Forecast> neighbours = neighbours();
-        if (plan.generatedShare() > 0) {
-            phases.put("rollout", plan.generatedShare() * (1 + rivals()) * time());
+        if (plan.generatedShare() > 0) { phases.put("rollout", plan.generatedShare() * (1 + rivals()) * time()); }
+        if (plan.generatedShare() > 0 || models.size() > 1) {
             phases.put("experience", models.size() > 1 ? slowest(neighbours, Forecast::reading) : 0);
         }
         phases.put("optimisation", slowest(neighbours, Forecast::learning));
-        if (settings.devices() > 1) {
-            phases.put("exchange", slowest(neighbours, each -> each.exchanged() / settings.link()));
+        if (run.devices() > 1) {
+            phases.put("exchange", slowest(neighbours, each -> each.exchanged() / run.hardware().link()));
         }
         return phases;
     }
+
+    /** Seconds in which the policy reads the rows of a step without learning. */
+    public double forwardSeconds() { return forward(models.getFirst()); }
 
     private static double slowest(List<Forecast> neighbours, ToDoubleFunction<Forecast> seconds) {
         return neighbours.stream().mapToDouble(seconds).max().orElseThrow();
@@ -199,20 +238,20 @@ public final class Forecast {
         ParameterCount count = model.count();
         double head = model.planned().use().scores() || !predictsTokens()
                 ? 0
-                : (double) count.vocabulary() * count.load().hidden();
+                : shape.headShare() * count.vocabulary() * count.load().hidden();
         double attention = count.load().state()
                 + (count.cachedPerToken() > 0 || count.load().state() == 0
-                        ? (double) count.load().layers() * count.load().hidden() * settings.maxLength()
+                        ? (double) count.load().layers() * count.load().hidden() * shape.length()
                         : 0);
         double part = model.isBranch()
-                ? settings.numValueLayersUnfrozen() / (double) count.load().layers()
+                ? run.valueLayers() / (double) count.load().layers()
                 : 1;
-        return 2 * tokens() * (part * (count.worked() + attention) + head) / speed.reached();
+        return 2 * tokens() * (part * (count.worked() + attention) + head) / speed().reached();
     }
 
     /** Seconds of the forward passes over the completions by all models on this device. */
     private double reading() {
-        return local().mapToDouble(model -> plan.readShare(model.planned(), settings.rows()) * forward(model)).sum();
+        return local().mapToDouble(model -> plan.readShare(model.planned(), shape.rows()) * forward(model)).sum();
     }
 
     private double learning() {
@@ -220,8 +259,9 @@ public final class Forecast {
             // Share of the weights for which backward computes a second product, next to the input's gradient.
             double share = !whole ? 0.5 : model.isPolicy() ? layers() / (double) policy.load().layers() : 1;
             double again = Math.min(1, 2 * share) * Math.min(1, cut.recomputed() / Math.max(1.0, layers()));
-            return (1 + 2 * share + again) * forward(model);
-        }).sum() + 2 * tokens() * heads.map(ForecastHeads::products).orElse(0.0) / speed.reached();
+            double adapter = run.trainMode().ranked() ? 2 * tokens() * model.trained() / speed().reached() : 0;
+            return (1 + 2 * share + again) * forward(model) + (3 + again) * adapter;
+        }).sum() + 2 * tokens() * heads.map(ForecastHeads::products).orElse(0.0) / speed().reached();
     }
 
     /**
@@ -232,8 +272,8 @@ public final class Forecast {
     private double exchanged() {
         double learned = local().filter(ModelMemory::trains).mapToDouble(ModelMemory::trained).sum() * bytes;
         double trained = models.stream().filter(ModelMemory::trains).mapToDouble(ModelMemory::trained).sum() * bytes;
-        double all = among(settings.devices());
-        if (settings.sharding() != Sharding.ZERO3) { return learned * among(peers) + trained * all; }
+        double all = among(run.devices());
+        if (run.sharding() != Sharding.ZERO3) { return learned * among(peers) + trained * all; }
         double passes = local().mapToDouble(model -> model.matrices() * (model.trains() ? 2 : 1)).sum();
         double generation = plan.generatedShare() > 0 ? models.getFirst().matrices() * (whole ? layerShare() : 1) : 0;
         return (learned + passes) * among(peers) + generation * all;
@@ -244,18 +284,14 @@ public final class Forecast {
 
     /** Decoding steps of the policy for all completions of a step. */
     private double decodeSteps() {
-        return Math.ceil(completions() / (double) slots(limits())) * settings.maxCompletionLength();
+        return Math.ceil(completions() / (double) slots(limits())) * shape.completion();
     }
 
     /** Completions that a device generates, including the ones it generates with other devices. */
-    private int completions() {
-        return Math.max(1, (int) ((long) settings.rows() * settings.tensorParallelSize() / settings.devices()));
-    }
+    private int completions() { return Math.max(1, (int) ((long) shape.rows() * run.parallel() / run.devices())); }
 
     /** The largest share of a layer that a device holds during generation. */
-    private double layerShare() {
-        return Math.ceilDiv(policy.parts(), settings.tensorParallelSize()) / (double) policy.parts();
-    }
+    private double layerShare() { return Math.ceilDiv(policy.parts(), run.parallel()) / (double) policy.parts(); }
 
     /** Elements of a sequence in the cache. */
     private static double cached(ParameterCount count, int tokens) {
@@ -266,14 +302,14 @@ public final class Forecast {
         int together = slots(limits());
         double others = policy.parameters() - policy.projected();
         double read = bytes * (others
-                + layerShare() * (policy.projected() + (double) together * cached(policy, settings.maxLength())));
-        double products = 2.0 * together * (others + layerShare() * policy.worked()) / speed.reached();
-        int parallel = settings.tensorParallelSize();
+                + layerShare() * (policy.projected() + (double) together * cached(policy, shape.length())));
+        double products = 2.0 * together * (others + layerShare() * policy.worked()) / speed().reached();
+        int parallel = run.parallel();
         double sum = parallel == 1
                 ? 0
                 : LATENCY + 2.0 * (parallel - 1) / parallel * together * policy.load().hidden() * bytes
-                        / settings.link();
-        return decodeSteps() * (Math.max(read / speed.reading(), products) + 2 * policy.load().layers() * sum);
+                        / run.hardware().link();
+        return decodeSteps() * (Math.max(read / speed().reading(), products) + 2 * policy.load().layers() * sum);
     }
 
     List<ModelMemory> models() { return models; }
@@ -284,7 +320,7 @@ public final class Forecast {
     private boolean isHere(ModelMemory model) { return here.contains(model.planned().role()); }
 
     List<Moment> moments() {
-        boolean opens = spread() && settings.trainMode() == TrainMode.QLORA;
+        boolean opens = spread() && run.trainMode() == TrainMode.QLORA;
         return Stream.concat(opens ? Stream.of(beginning()) : Stream.empty(), steps().stream()).toList();
     }
 
@@ -309,8 +345,8 @@ public final class Forecast {
 
     private Moment behind(ForecastCut cut) {
         List<Part> parts = resident();
-        parts.addAll(gradients(cut, several(cut) || settings.devices() > 1 ? Float.BYTES : bytes)); // sums are float32
-        if (settings.devices() > 1) { parts.add(new Part("gradient buffers for communication", part.moving())); }
+        parts.addAll(gradients(cut, several(cut) || run.devices() > 1 ? Float.BYTES : bytes)); // sums are float32
+        if (run.devices() > 1) { parts.add(new Part("gradient buffers for communication", part.moving())); }
         addLayer(parts);
         parts.add(new Part("work space of one layer for " + batch(cut).tokens() + " tokens", batch(cut).behind()));
         parts.addAll(background());
@@ -341,13 +377,13 @@ public final class Forecast {
 
     /** Bytes that generation has freed and that the activations reuse. Their blocks differ in size, which leaves gaps. */
     private long freedByGeneration(ForecastCut cut) {
-        if (plan.generatedShare() == 0 || staleness() > 0) { return 0; }
+        if (plan.generatedShare() == 0 || run.staleness() > 0) { return 0; }
         return Math.min(batch(cut).kept(), (long) generation().stream().mapToDouble(Part::bytes).sum());
     }
 
-    /** The limits of an engine. For this machine they follow from the memory that is free now. */
+    /** The limits of an engine. They follow from the memory that the models leave. */
     private EngineLimits limits() {
-        double free = (onHost() ? Machine.memoryAvailable() : settings.device().memory())
+        double free = run.hardware().memory()
                 - resident().stream().mapToDouble(Part::bytes).sum();
         return EngineLimits.of(models.getFirst().device(), Math.max(0, (long) free));
     }
@@ -361,13 +397,13 @@ public final class Forecast {
 
     /** Bytes of one sequence in the cache of a device. */
     private double cacheBytes() {
-        return layerShare() * cached(policy, KvCache.room(settings.maxLength() + models.getFirst().virtualTokens()))
+        return layerShare() * cached(policy, KvCache.room(shape.length() + models.getFirst().virtualTokens()))
                 * bytes;
     }
 
     /** Generations in the background use memory during the whole step. */
     private List<Part> background() {
-        int copies = staleness();
+        int copies = run.staleness();
         return copies == 0 ? List.of() : generation(copies, limits().sharedBy(2 * copies));
     }
 
@@ -385,13 +421,13 @@ public final class Forecast {
         List<Part> parts = new ArrayList<>();
         long slots = slots(limits);
         parts.add(new Part("KV cache of " + slots + " completions", decoders * slots * cacheBytes()));
-        parts.add(settings.tensorParallelSize() == 1
+        parts.add(run.parallel() == 1
                 ? new Part("weights gathered from other devices", decoders * remoteBytes(models.getFirst()))
                 : new Part("this device's shard of every layer", decoders * layerShare() * policy.projected() * bytes));
         double layout = models.getFirst().layoutBytes(layerShare());
         parts.add(new Part("copy of weights arranged for fast generation",
                 decoders * (layout <= limits.layoutBytes() ? layout : 0)));
-        long prompt = settings.maxLength() - settings.maxCompletionLength();
+        long prompt = shape.length() - shape.completion();
         long read = Math.min(Math.ceilDiv(slots, plan.samples()) * prompt, Math.max(prompt, limits.readTokens()));
         parts.add(new Part("work space for prefill and logits", models.getFirst().step().reading(read)
                 + (double) decoders * slots * policy.vocabulary() * bytes));
@@ -401,7 +437,7 @@ public final class Forecast {
     /**
      * Whether the model is in the memory of the process, together with the C library's heap and copies for checkpoints.
      */
-    private boolean onHost() { return settings.device() == ForecastSettings.DeviceKind.CPU; }
+    private boolean onHost() { return run.hardware().onHost(); }
 
     /** @param freed bytes that an earlier phase of the step has freed */
     private List<Part> ended(List<Part> parts, ForecastCut cut, long freed) {
@@ -426,7 +462,7 @@ public final class Forecast {
             if (model.hasAdapter()) { parts.add(new Part(model.name() + ": adapter", model.trained() * bytes)); }
             if (!isHere(model)) { continue; }
             if (model.trains()) {
-                double optimizer = model.trained() * state() * part.owned();
+                double optimizer = run.learning().optimOffload() ? 0 : model.trained() * state() * part.owned();
                 parts.add(new Part(model.name() + ": optimizer", optimizer));
                 copied += optimizer;
             }
@@ -434,30 +470,29 @@ public final class Forecast {
         }
         if (heads.isPresent()) {
             double weights = heads.get().weights();
-            double optimizer = heads.get().trained() * stateBytes(OptimizerKind.of(settings.optim()), Float.BYTES);
+            double optimizer = heads.get().trained()
+                    * stateBytes(OptimizerKind.of(run.learning().optim()), Float.BYTES);
             parts.add(new Part(HEADS + ": weights and target copies", weights));
             parts.add(new Part(HEADS + ": optimizer", optimizer));
             copied += weights + optimizer;
         }
-        if (settings.maxStaleness() > 0) {
+        if (run.staleness() > 0) {
             parts.add(new Part("copies of the policy for generation",
-                    settings.maxStaleness() * models.getFirst().trained() * bytes));
+                    run.staleness() * models.getFirst().trained() * bytes));
         }
-        if (settings.checkpoints() && onHost()) {
-            parts.add(new Part("checkpoint: copy of weights and optimizer", copied));
-        }
+        if (run.checkpoints() && onHost()) { parts.add(new Part("checkpoint: copy of weights and optimizer", copied)); }
         return parts;
     }
 
     /** Bytes of a model's matrices that are on other devices. */
     private double remoteBytes(ModelMemory model) {
-        if (settings.sharding() != Sharding.ZERO3) { return 0; }
+        if (run.sharding() != Sharding.ZERO3) { return 0; }
         double here = !isHere(model) ? 0 : peers == 1 ? 1 : model.trains() ? part.matrices() : 1.0 / peers;
         return model.matrices() * (1 - here);
     }
 
     /** Whether layer matrices are sharded over the devices that compute with them. */
-    private boolean spread() { return peers > 1 && settings.sharding() == Sharding.ZERO3; }
+    private boolean spread() { return peers > 1 && run.sharding() == Sharding.ZERO3; }
 
     /** The part of the device with the highest load among the devices that train the same models. */
     private RankPart part() {
@@ -465,12 +500,12 @@ public final class Forecast {
         List<Long> tables = trained.stream().flatMap(each -> Stream.of(each.tables(), each.head()))
                 .filter(numbers -> numbers > 0).toList();
         int dealing = trained.isEmpty() ? 1 : peers;
-        RankPart dealt = RankPart.of(settings.sharding(), dealing, tables,
+        RankPart dealt = RankPart.of(run.sharding(), dealing, tables,
                 trained.stream().flatMap(each -> each.matrices().stream()).toList(), whole ? state() : 0, bytes);
         return whole || dealing == 1
                 ? dealt
                 : dealt.adapting((long) local().filter(ModelMemory::trains).mapToDouble(ModelMemory::trained).sum(),
-                        settings.sharding(), dealing);
+                        run.sharding(), dealing);
     }
 
     /** Layers of the policy that the backward pass reaches. */
@@ -478,7 +513,7 @@ public final class Forecast {
 
     private List<Part> gradients(ForecastCut cut, int wide) {
         List<Part> parts = new ArrayList<>();
-        double kept = part.kept(several(cut));
+        double kept = run.training().optimFusedBackward() ? 1.0 / Math.max(1, layers()) : part.kept(several(cut));
         local().filter(ModelMemory::trains)
                 .forEach(model -> parts.add(new Part(model.name() + ": gradients", model.trained() * wide * kept)));
         heads.ifPresent(each -> parts.add(new Part(HEADS + ": gradients", each.trained() * ForecastHeads.BYTES)));
@@ -486,7 +521,7 @@ public final class Forecast {
     }
 
     /** Bytes of moments and master weight per trainable element. */
-    private double state() { return stateBytes(OptimizerKind.of(settings.optim()), bytes); }
+    private double state() { return stateBytes(OptimizerKind.of(run.learning().optim()), bytes); }
 
     /** @param bytes per weight */
     static double stateBytes(OptimizerKind optimizer, int bytes) {
@@ -509,11 +544,11 @@ public final class Forecast {
 
     private long head(ForecastCut cut) {
         if (!predictsTokens() || !isHere(models.getFirst())) { return 0; }
-        boolean trains = whole && (settings.numLayersUnfrozen() < 0 || policy.head() > 0); // tied = the embedding
+        boolean trains = whole && (run.learning().numLayersUnfrozen() < 0 || policy.head() > 0); // tied = the embedding
         StepMemory.Table table = new StepMemory.Table(policy.vocabulary(), policy.load().hidden(), bytes, trains,
                 several(cut), onHost(), onHost()
                         ? TokenHead.chunkBytes(Device.CPU)
-                        : TokenHead.chunkBytes((long) settings.device().memory()));
+                        : TokenHead.chunkBytes((long) run.hardware().memory()));
         return StepMemory.head(cut.rows() * headTokens(),
                 StepMemory.Table.of(table, 1 + heads.map(each -> ForecastHeads.QS).orElse(0)));
     }

@@ -1,32 +1,30 @@
 package dev.hone.train.memory;
 
 import module java.base;
-import dev.hone.train.settings.ForecastSettings;
+import dev.hone.train.settings.TrainingSettings;
 
 /**
- * How a forecast divides a step. On a GPU, it fills the memory as {@link MemoryPlan} does in the run.
+ * How a forecast divides a step. It fills the memory as {@link MemoryPlan} does in the run.
  *
  * @param rows per micro-batch
  * @param recomputed layers that backward computes again
  */
 record ForecastCut(long rows, int recomputed) {
-    /** The gigabytes in the name of a GPU are gibibytes. */
-    private static final double GIBIBYTES = (1L << 30) / 1e9;
-
     /**
      * @param again whether all layers are recomputed
      * @param bytes computes the peak of tensors in a step
      */
-    static ForecastCut of(ForecastSettings settings, long rowTokens, long rows, int layers, boolean again,
+    static ForecastCut of(ForecastRun run, long rowTokens, long rows, int layers, boolean again,
             ToDoubleFunction<ForecastCut> bytes) {
-        int asked = settings.microbatchTokens();
-        if (settings.device() == ForecastSettings.DeviceKind.CPU) {
-            return new ForecastCut(Math.clamp((asked > 0 ? asked : StepMemory.MOST_TOKENS) / rowTokens, 1, rows),
-                    again ? Integer.MAX_VALUE : 0);
-        }
-        double room = MemoryPlan.GPU_SHARE * GIBIBYTES * settings.device().memory();
-        long together = Math.clamp((asked > 0 ? asked : StepMemory.MOST_TOKENS_ON_GPU) / rowTokens, 1, rows);
+        TrainingSettings training = run.training();
+        long asked = training.optimFusedBackward() ? Long.MAX_VALUE : training.microbatchTokens();
+        double room = run.hardware().stepMemory();
+        long most = run.hardware().onHost() ? StepMemory.MOST_TOKENS : StepMemory.MOST_TOKENS_ON_GPU;
+        long together = Math.clamp((asked > 0 ? asked : most) / rowTokens, 1, rows);
         while (asked == 0 && together > 1 && bytes.applyAsDouble(new ForecastCut(together, 0)) > room) { together--; }
+        if (training.gradientCheckpointing().never() || training.gradientCheckpointingLayers() >= 0) {
+            return new ForecastCut(together, Math.max(0, training.gradientCheckpointingLayers()));
+        }
         int recomputed = again ? Integer.MAX_VALUE : 0;
         while (recomputed < layers && bytes.applyAsDouble(new ForecastCut(together, recomputed)) > room) {
             recomputed++;

@@ -3,8 +3,11 @@ package dev.hone.train.memory;
 import module java.base;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
+import dev.hone.tensor.Engine;
 import dev.hone.tensor.SelfTest;
 import dev.hone.train.settings.ForecastSettings;
+import dev.hone.train.settings.ForecastSettings.DeviceKind;
+import dev.hone.train.settings.ModelSettings;
 
 /**
  * The speed of a device, from which step times are estimated.
@@ -20,15 +23,33 @@ public record ForecastSpeed(double products, double efficiency, double reading, 
     private static final double REACHED_BY_GPU = 0.4;
     private static final Duration TIME = Duration.ofMillis(300);
 
+    /** Measurements by device, number type and threads. */
+    private static final Map<List<Object>, ForecastSpeed> MEASURED = new ConcurrentHashMap<>();
+
     /** Measures this machine's CPU in about a second; for GPUs it uses the manufacturer's figures. */
     public static ForecastSpeed of(ForecastSettings settings) {
-        DType dtype = settings.computed();
-        if (settings.device() != ForecastSettings.DeviceKind.CPU) {
-            return new ForecastSpeed(settings.device().products(dtype), REACHED_BY_GPU, settings.device().bandwidth(),
-                    "manufacturer's figures");
-        }
-        return new ForecastSpeed(SelfTest.rate(dtype, Device.CPU, TIME) * 1e9, REACHED,
-                SelfTest.reading(dtype, Device.CPU, TIME) * 1e9,
+        return settings.device() == DeviceKind.CPU
+                ? measure(settings.computed(), Device.CPU)
+                : published(settings.device(), settings.computed());
+    }
+
+    static ForecastSpeed published(DeviceKind gpu, DType dtype) {
+        return new ForecastSpeed(gpu.products(dtype), REACHED_BY_GPU, gpu.bandwidth(), "manufacturer's figures");
+    }
+
+    /** Measures the device of a run with its threads, once in a process. Ranks on a CPU share its speed. */
+    static ForecastSpeed measure(ModelSettings model, int ranks) {
+        Device device = model.place();
+        if (model.threads() > 0) { Engine.threads(model.threads()); }
+        ForecastSpeed whole = MEASURED.computeIfAbsent(List.of(device, model.computed(), model.threads()),
+                _ -> measure(model.computed(), device));
+        double sharers = device.isCpu() && model.threads() == 0 ? ranks : 1;
+        return new ForecastSpeed(whole.products / sharers, whole.efficiency, whole.reading / sharers, whole.source);
+    }
+
+    private static ForecastSpeed measure(DType dtype, Device device) {
+        return new ForecastSpeed(SelfTest.rate(dtype, device, TIME) * 1e9, device.isCpu() ? REACHED : REACHED_BY_GPU,
+                SelfTest.reading(dtype, device, TIME) * 1e9,
                 "measured now in " + dtype.name().toLowerCase(Locale.ROOT));
     }
 

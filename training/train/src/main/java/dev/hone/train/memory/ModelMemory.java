@@ -5,7 +5,6 @@ import dev.hone.model.hub.ParameterCount;
 import dev.hone.model.layer.CheckpointSource;
 import dev.hone.model.layer.Linear;
 import dev.hone.objective.registry.MethodKind;
-import dev.hone.objective.registry.Objectives;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.train.plan.PlannedModel;
@@ -13,7 +12,6 @@ import dev.hone.train.plan.PlannedModel.Updates;
 import dev.hone.train.plan.PlannedModel.Use;
 import dev.hone.train.plan.PlannedModel.Weights;
 import dev.hone.train.plan.RunPlan;
-import dev.hone.train.settings.ForecastSettings;
 import dev.hone.train.settings.TrainMode;
 
 /**
@@ -21,7 +19,7 @@ import dev.hone.train.settings.TrainMode;
  *
  * @param storedBytes per weight in its files
  */
-record ModelMemory(PlannedModel planned, ParameterCount count, int storedBytes, ForecastSettings settings) {
+record ModelMemory(PlannedModel planned, ParameterCount count, int storedBytes, ForecastRun run) {
     /** Bytes per weight in NF4 with block size 64 and double quantisation, arXiv 2305.14314 §3. */
     static final double NF4 = (4 + 8.0 / 64 + 32.0 / (64 * 256)) / 8;
 
@@ -29,17 +27,18 @@ record ModelMemory(PlannedModel planned, ParameterCount count, int storedBytes, 
     private static final double PACKED_NF4 = 0.5 + 4.0 / 64;
 
     /** The models that stay in memory. Those that only read the policy's weights are included, because they take time. */
-    static List<ModelMemory> of(RunPlan plan, ForecastSettings settings, Function<Path, ModelSize> sizes) {
+    static List<ModelMemory> of(ForecastRun run, Function<Path, ModelSize> sizes) {
+        RunPlan plan = run.plan();
         List<ModelMemory> all = new ArrayList<>();
         for (PlannedModel model : plan.models()) {
             boolean inPolicy = model.weights() == Weights.NONE;
             boolean onlyHead = inPolicy && model.updates() == Updates.OPTIMIZER
-                    && settings.numValueLayersUnfrozen() == 0;
+                    && run.valueLayers() == 0;
             if (model.updates() == Updates.CACHED || onlyHead) { continue; }
-            ModelSize size = sizes.apply(inPolicy ? settings.model() : plan.folder(model));
+            ModelSize size = sizes.apply(inPolicy ? plan.settings().model().model() : plan.folder(model));
             boolean scores = model.use().scores() && !inPolicy || plan.kind() == MethodKind.REWARD_MODEL;
             all.add(new ModelMemory(model, scores ? size.count().scoring() : size.count(), size.storedBytes(),
-                    settings));
+                    run));
         }
         return all;
     }
@@ -56,54 +55,58 @@ record ModelMemory(PlannedModel planned, ParameterCount count, int storedBytes, 
     /** Whether it is a shared critic's copy of the policy's top layers. */
     boolean isBranch() { return trains() && planned.weights() == Weights.NONE; }
 
-    boolean hasAdapter() { return changes() && settings.trainMode().adapts() && !isBranch(); }
+    boolean hasAdapter() { return changes() && run.trainMode().adapts() && !isBranch(); }
 
-    private int bytes() { return settings.computed().bytes(); }
+    private int bytes() { return run.bytes(); }
 
     /** Layers that the backward pass reaches. */
     int trainedLayers() {
-        if (isBranch()) { return settings.numValueLayersUnfrozen(); }
+        if (isBranch()) { return run.valueLayers(); }
         int all = count.load().layers();
-        return !isPolicy() || hasAdapter() || settings.numLayersUnfrozen() < 0
+        return !isPolicy() || hasAdapter() || run.learning().numLayersUnfrozen() < 0
                 ? all
-                : Math.min(all, settings.numLayersUnfrozen());
+                : Math.min(all, run.learning().numLayersUnfrozen());
     }
 
     /** Elements that train without an adapter. */
     private long unfrozen() {
-        return settings.numLayersUnfrozen() < 0 ? count.parameters() : count.top(settings.numLayersUnfrozen());
+        int drawn = run.learning().lisaActivatedLayers();
+        int layers = drawn > 0 ? drawn : run.learning().numLayersUnfrozen();
+        return layers < 0 ? count.parameters() : count.top(layers);
     }
 
     /** Elements that it shares with no other model. */
     private double elements() {
         return switch (planned.weights()) {
             case ALL -> count.parameters();
-            case TRAINED -> settings.trainMode().adapts() ? 0 : unfrozen();
-            case NONE -> isBranch() ? count.top(settings.numValueLayersUnfrozen()) - count.head() : 0;
+            case TRAINED -> run.trainMode().adapts() ? 0 : unfrozen();
+            case NONE -> isBranch() ? count.top(run.valueLayers()) - count.head() : 0;
         };
     }
 
     /** Elements that change. */
     double trained() {
         if (isBranch()) { return elements(); }
-        return switch (settings.trainMode()) {
+        return switch (run.trainMode()) {
             case FULL -> isPolicy() ? unfrozen() : count.parameters();
-            case LORA, QLORA -> count.adapter(settings.loraR());
+            case LORA, QLORA -> count.adapter(run.adapter().loraR());
             case PROMPT_TUNING -> (double) virtualTokens() * count.load().hidden();
             case PREFIX_TUNING -> (double) virtualTokens() * count.cachedPerToken();
             case STATE_TUNING -> count.load().state();
         };
     }
 
-    int virtualTokens() { return settings.trainMode().virtual() ? settings.numVirtualTokens() : 0; }
+    int virtualTokens() { return run.trainMode().virtual() ? run.adapter().numVirtualTokens() : 0; }
 
     private boolean isFrozen() { return planned.weights() == Weights.ALL && (hasAdapter() || !changes()); }
 
-    /** Whether {@code train_mode} quantises it. Reward models and named teachers have settings of their own. */
+    /** Reward models and named teachers do not follow {@code train_mode}. */
     boolean isQuantised() {
         boolean foreign = planned.use() == Use.REWARD || planned.use() == Use.TEACHER && planned.named().isPresent();
-        return settings.trainMode() == TrainMode.QLORA && !foreign;
+        return run.trainMode() == TrainMode.QLORA && !foreign || isFixedTeacher() && run.quantisesTeacher();
     }
+
+    private boolean isFixedTeacher() { return planned.use() == Use.TEACHER && !changes(); }
 
     private double projected() { return Math.min(elements(), count.projected()); }
 
@@ -116,13 +119,15 @@ record ModelMemory(PlannedModel planned, ParameterCount count, int storedBytes, 
         return projected() * (isFrozen() ? count.frozenBytes(isQuantised() ? codes : denseBytes()) : bytes());
     }
 
-    Device device() { return settings.device() == ForecastSettings.DeviceKind.CPU ? Device.CPU : Device.parse("cuda"); }
+    Device device() { return run.hardware().device(); }
 
     private boolean keepsStoredType() {
-        return isFrozen() && CheckpointSource.keepsStoredType(settings.computed(), device());
+        return isFrozen() && CheckpointSource.keepsStoredType(run.hardware().computed(), device());
     }
 
-    private int denseBytes() { return keepsStoredType() ? storedBytes : bytes(); }
+    private int denseBytes() {
+        return keepsStoredType() ? storedBytes : isFixedTeacher() ? run.teacherBytes() : bytes();
+    }
 
     /**
      * Bytes of the copy that generation makes of matrices that are not packed.
@@ -130,7 +135,7 @@ record ModelMemory(PlannedModel planned, ParameterCount count, int storedBytes, 
      * @param share of each layer on this device; a part of a layer is dense
      */
     double layoutBytes(double share) {
-        DType dtype = settings.computed();
+        DType dtype = run.hardware().computed();
         if (device().isCpu() ? keepsStoredType() && share == 1 : dtype != DType.BFLOAT16) { return 0; }
         long codes = share < 1 || !isFrozen() ? 0 : isQuantised() ? count.projected() : count.codes().count();
         long dense = (long) (share * count.projected()) - codes + (long) count.vocabulary() * count.load().hidden();
@@ -139,13 +144,13 @@ record ModelMemory(PlannedModel planned, ParameterCount count, int storedBytes, 
 
     /** The activations of its passes. */
     StepMemory step() {
-        boolean drops = settings.loraDropout() > 0 && settings.objective().equals(Objectives.DEMONSTRATIONS);
-        StepMemory.Adapting adapter = settings.trainMode().ranked()
-                ? StepMemory.Adapting.of(count.adapterActivations(settings.loraR(), drops), count.load(), bytes(),
+        boolean drops = run.drops();
+        StepMemory.Adapting adapter = run.trainMode().ranked()
+                ? StepMemory.Adapting.of(count.adapterActivations(run.adapter().loraR(), drops), count.load(), bytes(),
                         drops, isQuantised())
                 : StepMemory.Adapting.NONE;
         return new StepMemory(count.load(), adapter, bytes(),
-                new StepMemory.Sequences(settings.maxLength(), true, virtualTokens(), !device().isCpu()),
+                new StepMemory.Sequences(run.shape().length(), true, virtualTokens(), !device().isCpu()),
                 count.load().layers() - trainedLayers());
     }
 }

@@ -42,14 +42,20 @@ public record RunPlan(JobSettings settings, MethodKind kind, List<PlannedModel> 
         return of(settings, program, Optional.empty());
     }
 
-    /** The plan of the run that {@code hone plan} describes. Other settings have the defaults of the method. */
+    /** The plan of the run that the flags of {@code hone plan} describe. Other settings have the defaults of the method. */
     public static RunPlan of(ForecastSettings forecast) {
         List<Class<? extends Record>> records = Methods.settings(Objectives.find(forecast.objective())
                 .orElseThrow(() -> new IllegalArgumentException("objective is " + forecast.objective())));
         ConfigReader reader = ConfigReader.of(JobSettings.types(records));
         Map<String, Object> values = new HashMap<>(ConfigWriter.toMap(forecast));
         values.keySet().retainAll(Set.of("model", "train_mode", "num_generations", "max_staleness", "reward_model",
-                "critic", "value_model", "num_value_layers_unfrozen"));
+                "critic", "value_model", "num_value_layers_unfrozen", "optim", "microbatch_tokens"));
+        if (forecast.trainMode().ranked()) {
+            values.putAll(Map.of("lora_r", forecast.loraR(), "lora_dropout", forecast.loraDropout()));
+        }
+        if (forecast.trainMode().virtual()) { values.put("num_virtual_tokens", forecast.numVirtualTokens()); }
+        values.put("gradient_checkpointing", forecast.gradientCheckpointing() ? "on" : "auto");
+        values.put("save_strategy", forecast.checkpoints() ? "steps" : "no");
         forecast.rewardModel().ifPresent(folder -> values.put("teacher_model", folder.toString()));
         if (!forecast.trainMode().adapts()) { values.put("num_layers_unfrozen", forecast.numLayersUnfrozen()); }
         if (forecast.reference().isEmpty()) { values.put("kl_samples", Methods.klSamples(forecast.objective())); }
@@ -75,6 +81,43 @@ public record RunPlan(JobSettings settings, MethodKind kind, List<PlannedModel> 
             planner.addTeacher(distillation.get());
         } else if (compares) { planner.addReference(sync.isPresent()); }
         return new RunPlan(settings, kind, planner.models(), online, distillation, sync);
+    }
+
+    /**
+     * The plan with some other settings.
+     *
+     * @throws dev.hone.config.ConfigException if they do not fit the remaining ones
+     */
+    public RunPlan with(Map<String, ?> changes) {
+        return of(changed(settings, changes, "changed"),
+                online.map(each -> each.rewards().program()).orElse(ProgramInputs.NONE));
+    }
+
+    /**
+     * Settings with other values for some keys.
+     *
+     * @param origin the source of the new values, for messages and the manifest
+     */
+    public static JobSettings changed(JobSettings job, Map<String, ?> changes, String origin) {
+        Map<String, String> origins = new LinkedHashMap<>(job.origins());
+        changes.keySet().forEach(key -> origins.put(key, origin));
+        return new JobSettings(changed(job.model(), changes), changed(job.data(), changes),
+                changed(job.training(), changes), changed(job.learning(), changes), changed(job.adapter(), changes),
+                changed(job.run(), changes), job.own().stream().map(each -> changed(each, changes)).toList(), origins);
+    }
+
+    @SuppressWarnings("unchecked") // the class of a record instance
+    private static <R extends Record> R changed(R record, Map<String, ?> changes) {
+        Map<String, Object> values = new HashMap<>(ConfigWriter.toMap(record));
+        Map<String, Object> known = new HashMap<>(changes);
+        known.keySet().retainAll(ConfigReader.of(List.of(record.getClass())).keys());
+        values.putAll(known);
+        return known.isEmpty() ? record : ConfigReader.record((Class<R>) record.getClass(), values);
+    }
+
+    /** The plan with only some of its models. */
+    public RunPlan keeping(Predicate<PlannedModel> kept) {
+        return new RunPlan(settings, kind, models.stream().filter(kept).toList(), online, distillation, referenceSync);
     }
 
     /** @throws dev.hone.config.ConfigException with all conflicts that can be found without reading data */

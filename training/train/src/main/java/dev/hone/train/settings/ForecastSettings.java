@@ -4,6 +4,7 @@ import module java.base;
 import dev.hone.config.Checks;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.ConfigWriter;
+import dev.hone.config.Internal;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
 import dev.hone.tensor.ComputeDType;
@@ -11,7 +12,7 @@ import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.train.optim.OptimizerKind;
 
-/** Settings of a run whose memory and time are estimated. */
+/** The flags with which {@code hone plan} describes a run without its data. */
 @SettingGroup("Forecast")
 public record ForecastSettings(
         @Setting(names = Setting.Names.CONFIG, required = true, aliases = "model_name_or_path", doc = "Model folder or config.json; the"
@@ -149,6 +150,9 @@ public record ForecastSettings(
             this.busBandwidth = busBandwidth;
             this.source = source;
         }
+
+        @Internal
+        public double bytesPerSecond() { return 1e9 * busBandwidth; }
     }
 
     public ForecastSettings {
