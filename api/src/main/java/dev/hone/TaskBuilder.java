@@ -29,16 +29,16 @@ public final class TaskBuilder extends OfflineBuilder<TaskBuilder, Record> {
 
     @Override Choice choose(Map<String, Object> values) {
         TrainingChoice choice = TrainingChoice.of(values, false, Log.NOTICES);
-        Log.message("training on " + choice.supervision().title() + " by " + choice.method() + "; chosen settings: "
-                + choice.settings());
-        choice.task().kindNote().ifPresent(Log::message);
         if (hasExamples && choice.supervision() == Supervision.DEMONSTRATIONS && !values.containsKey("chat_template")
                 && lacksTemplate(values)) {
             Log.message("the model has no chat template, which answers need: using chatml");
             values.put("chat_template", "chatml");
+            choice = TrainingChoice.of(values, false, Log.NOTICES); // the template changes the lengths
         }
-        return new Choice(Objectives.find(choice.method()).orElseThrow(), choice.addedTo(values),
-                Optional.of(choice.task()));
+        Log.message("training on " + choice.supervision().title() + " by " + choice.method() + "; chosen settings: "
+                + choice.settings());
+        choice.report(Log.NOTICES);
+        return new Choice(choice.entry(), values, Optional.of(choice));
     }
 
     private static boolean lacksTemplate(Map<String, Object> values) {

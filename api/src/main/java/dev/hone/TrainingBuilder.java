@@ -16,14 +16,14 @@ import dev.hone.objective.registry.Objectives;
 import dev.hone.tensor.collective.Collective;
 import dev.hone.train.optim.OptimizerKind;
 import dev.hone.train.report.RunListener;
-import dev.hone.train.task.DataCheck;
-import dev.hone.train.task.Task;
 import dev.hone.train.run.Recipes;
 import dev.hone.train.run.RunSummary;
+import dev.hone.train.run.TrainingChoice;
 import dev.hone.train.run.TrainingJob;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.Methods;
 import dev.hone.train.settings.TrainMode;
+import dev.hone.train.task.DataCheck;
 
 /**
  * The settings and actions that all training methods have. A builder is mutable and not thread-safe. It can start
@@ -158,10 +158,13 @@ public abstract class TrainingBuilder<B extends TrainingBuilder<B>>
     Jobs jobs(Inputs.Files files) { return Recipes::job; }
 
     /** A method with its settings. */
-    record Choice(Objectives.Entry method, Map<String, Object> settings, Optional<Task> task) {
+    record Choice(Objectives.Entry method, Map<String, Object> settings, Optional<TrainingChoice> chosen) {
         Choice(Objectives.Entry method, Map<String, Object> settings) { this(method, settings, Optional.empty()); }
 
-        Config bind() { return Methods.reader(method).bind(settings, "Java program"); }
+        Config bind() {
+            return chosen.map(TrainingChoice::methodReader).orElseGet(() -> Methods.reader(method)).bind(settings,
+                    "Java program");
+        }
     }
 
     /** Checks the settings before the rows are read. */
@@ -212,7 +215,7 @@ public abstract class TrainingBuilder<B extends TrainingBuilder<B>>
             RunSummary summary = BuilderNames.in(getClass(),
                     () -> {
                         TrainingJob<?> job = jobs.job(resolve(config, choice.method()), context);
-                        return (choice.task().isPresent() ? job.on(choice.task().get()) : job).run();
+                        return (choice.chosen().isPresent() ? job.on(choice.chosen().get().task()) : job).run();
                     });
             files.removeEarlier();
             return new Trained(out, summary);

@@ -3,6 +3,7 @@ package dev.hone.cli;
 import module java.base;
 import dev.hone.config.Config;
 import dev.hone.config.ConfigReader;
+import dev.hone.tensor.collective.Rank;
 import dev.hone.train.settings.Methods;
 
 /**
@@ -60,17 +61,31 @@ public abstract class Command {
      */
     public Command meant(List<String> words, Commands commands, Consumer<String> notes) { return this; }
 
-    /** A command with its arguments, without its name. */
-    public record Invocation(Command command, List<String> arguments) {
-        /** The command's name and its arguments. */
+    /** @param caller the words before this command's name, such as {@code hone sweep} */
+    public Command meant(List<String> words, Commands commands, String caller, Consumer<String> notes) {
+        return meant(words, commands, notes);
+    }
+
+    /**
+     * A command with its arguments, without its name.
+     *
+     * @param chosen the flags for the settings that the command adds itself
+     */
+    public record Invocation(Command command, List<String> arguments, List<String> chosen) {
+        /** The equivalent command line: the command's name, its arguments and the chosen flags. */
         public List<String> words() {
-            return Stream.concat(Stream.of(command.name()), arguments.stream()).toList();
+            return Stream.of(List.of(command.name()), arguments, chosen).flatMap(List::stream).toList();
         }
     }
 
-    /** As {@link #meant}, with the settings that this command adds to the arguments. */
-    public Invocation resolve(List<String> words, Commands commands, Consumer<String> notes) {
-        return new Invocation(meant(words, commands, notes), words);
+    /** As {@link #meant}, with the settings that this command chooses for the ranks that this process belongs to. */
+    public final Invocation resolve(List<String> words, Commands commands, Consumer<String> notes) {
+        return resolve(words, commands, () -> RankProcess.here().rank().map(Rank::size).orElse(1), notes);
+    }
+
+    /** @param ranks the number of ranks that will run the command */
+    public Invocation resolve(List<String> words, Commands commands, IntSupplier ranks, Consumer<String> notes) {
+        return new Invocation(meant(words, commands, notes), words, List.of());
     }
 
     /** @return the exit code; mistakes of the user are exceptions */

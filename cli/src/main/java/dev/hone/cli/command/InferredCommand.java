@@ -6,7 +6,6 @@ import dev.hone.cli.Commands;
 import dev.hone.cli.Terminal;
 import dev.hone.config.Config;
 import dev.hone.model.hub.Models;
-import dev.hone.objective.registry.Objectives;
 import dev.hone.objective.registry.Supervision;
 import dev.hone.train.run.MethodChoice;
 import dev.hone.train.run.TrainingChoice;
@@ -17,24 +16,30 @@ public final class InferredCommand extends Command {
     public InferredCommand() { super("train", TrainingChoice.TYPES); }
 
     @Override public Command meant(List<String> words, Commands commands, Consumer<String> notes) {
+        return meant(words, commands, "hone", notes);
+    }
+
+    @Override public Command meant(List<String> words, Commands commands, String caller, Consumer<String> notes) {
         Config given = Methods.reader(MethodChoice.SETTINGS).pick(reader().given(words, bare(words)));
-        return announce(MethodChoice.of(Models.names(notes).resolve(given), false), words, commands, notes).command();
+        Supervision found = MethodChoice.of(Models.names(notes).resolve(given), false);
+        return announce(found, caller, new Invocation(commands.require(found.method()), words, List.of()), notes)
+                .command();
     }
 
-    @Override public Invocation resolve(List<String> words, Commands commands, Consumer<String> notes) {
-        TrainingChoice choice = TrainingChoice.of(words, bare(words), notes);
-        List<String> all = Stream.concat(words.stream(), choice.flags().stream()).toList();
-        announce(choice.supervision(), all, commands, notes);
-        choice.task().kindNote().ifPresent(notes);
-        return new Invocation(
-                new TrainCommand(Objectives.find(choice.method()).orElseThrow(), Optional.of(choice.task())), all);
+    @Override
+    public Invocation resolve(List<String> words, Commands commands, IntSupplier ranks, Consumer<String> notes) {
+        TrainingChoice choice = TrainingChoice.of(words, bare(words),
+                TrainingChoice.Site.local(ranks.getAsInt(), notes));
+        Invocation invocation = announce(choice.supervision(), "hone",
+                new Invocation(new TrainCommand(choice), words, choice.flags()), notes);
+        choice.report(notes);
+        return invocation;
     }
 
-    private static Invocation announce(Supervision found, List<String> words, Commands commands,
-            Consumer<String> notes) {
-        Invocation invocation = new Invocation(commands.require(found.method()), words);
+    static Invocation announce(Supervision found, String caller, Invocation invocation, Consumer<String> notes) {
         notes.accept(
-                "training on " + found.title() + "; equivalent command: hone " + Commands.typed(invocation.words()));
+                "training on " + found.title() + "; equivalent command: " + caller + " "
+                        + Commands.typed(invocation.words()));
         return invocation;
     }
 

@@ -2,6 +2,7 @@ package dev.hone.cli.command;
 
 import module java.base;
 import dev.hone.cli.Command;
+import dev.hone.cli.Commands;
 import dev.hone.cli.Terminal;
 import dev.hone.config.Checks;
 import dev.hone.model.hub.ParameterCount;
@@ -14,11 +15,15 @@ import dev.hone.train.memory.SamplerDivision;
 import dev.hone.train.settings.ForecastSettings;
 import dev.hone.train.settings.ModelRole;
 
-/** {@code hone plan}: estimates memory and time of a run before anything is loaded. */
+/** {@code hone plan}: estimates memory and time of a run from flags. {@link RunPlanCommand} plans a run with its data. */
 public final class PlanCommand extends Command {
     private static final Pattern RANGE = Pattern.compile("(\\d+)(?:…|\\.\\.+|-)(\\d+)");
 
     public PlanCommand() { super("plan", List.of(ForecastSettings.class)); }
+
+    @Override public Command meant(List<String> words, Commands commands, Consumer<String> notes) {
+        return RunPlanCommand.applies(words) ? new RunPlanCommand() : this;
+    }
 
     /** {@code --devices 8…1024} is {@code --devices 8 --max_devices 1024}. */
     @Override public List<String> arguments(List<String> words) {
@@ -54,9 +59,7 @@ public final class PlanCommand extends Command {
             return 0;
         }
         Forecast.Moment peak = forecast.peak();
-        peak.parts().forEach(part -> terminal.result(line(part.bytes(), part.name())));
-        terminal.result(line(peak.total(), "in all" + (settings.devices() > 1 ? ", on each device" : "") + ", "
-                + peak.name()));
+        memory(peak, settings.devices(), terminal);
         terminal.result(fit(settings, peak.total()));
         forecast.seconds().forEach((phase, seconds) -> terminal.result(
                 String.format(Locale.ROOT, "%9.2f s   %s of a step of %d rows", seconds, phase, settings.rows())));
@@ -71,6 +74,12 @@ public final class PlanCommand extends Command {
         if (division.applies()) { samplers(division, terminal); }
         terminal.result("times from " + speed.text());
         return 0;
+    }
+
+    /** Lists the parts of a device's memory. */
+    static void memory(Forecast.Moment peak, int devices, Terminal terminal) {
+        peak.parts().forEach(part -> terminal.result(line(part.bytes(), part.name())));
+        terminal.result(line(peak.total(), "in all" + (devices > 1 ? ", on each device" : "") + ", " + peak.name()));
     }
 
     private static void samplers(SamplerDivision division, Terminal terminal) {

@@ -16,10 +16,10 @@ import dev.hone.train.loop.RunLoop;
 import dev.hone.train.report.Interrupts;
 import dev.hone.train.run.Recipes;
 import dev.hone.train.run.RunSummary;
+import dev.hone.train.run.TrainingChoice;
 import dev.hone.train.run.TrainingJob;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.Methods;
-import dev.hone.train.task.Task;
 
 /** A command for each objective: {@code hone sft}, {@code hone dpo}, {@code hone reward}, {@code hone ppo} … */
 public final class TrainCommand extends StageCommand {
@@ -27,16 +27,18 @@ public final class TrainCommand extends StageCommand {
     private static final int ROLLED_BACK = 3;
 
     private final Objectives.Entry entry;
-    private final Optional<Task> task;
+    private final Optional<TrainingChoice> choice;
 
     public TrainCommand(Objectives.Entry entry) { this(entry, Optional.empty()); }
 
-    /** @param task the task for which {@code hone train} has chosen the method and its settings */
-    TrainCommand(Objectives.Entry entry, Optional<Task> task) {
+    /** The command that {@code hone train} has chosen, with its settings and its task. */
+    TrainCommand(TrainingChoice choice) { this(choice.entry(), Optional.of(choice)); }
+
+    private TrainCommand(Objectives.Entry entry, Optional<TrainingChoice> choice) {
         super(entry.name(), entry.kind() == MethodKind.REWARD_MODEL ? Makes.REWARD_MODEL : Makes.POLICY,
                 () -> JobSettings.types(Methods.settings(entry)));
         this.entry = entry;
-        this.task = task;
+        this.choice = choice;
     }
 
     @Override public Manual manual() {
@@ -51,7 +53,9 @@ public final class TrainCommand extends StageCommand {
         };
     }
 
-    @Override public ConfigReader reader() { return Methods.reader(entry); }
+    @Override public ConfigReader reader() {
+        return choice.map(TrainingChoice::methodReader).orElseGet(() -> Methods.reader(entry));
+    }
 
     @Override
     public void require(Config config) { Recipes.require(JobSettings.of(config, Methods.settings(entry))); }
@@ -79,7 +83,7 @@ public final class TrainCommand extends StageCommand {
             TrainingJob<?> job = Recipes.job(settings.on(process.device()), new TrainingJob.RunContext(call.words(),
                     terminal.err(), () -> interrupts.requested() || released.getAsBoolean(), ranks,
                     call.config().origins()));
-            RunSummary summary = (task.isPresent() ? job.on(task.get()) : job).run();
+            RunSummary summary = (choice.isPresent() ? job.on(choice.get().task()) : job).run();
             if (!ranks.isFirst()) { return interrupts.exitCode().orElse(0); }
             boolean rolledBack = summary.end() == RunLoop.End.ROLLED_BACK;
             if (summary.end() == RunLoop.End.INTERRUPTED) {

@@ -44,7 +44,8 @@ public final class LaunchCommand extends Command {
         Settings settings = call.get(Settings.class);
         RankProcess.requireTransport(settings.devices());
         List<String> rest = call.words().subList(1, call.words().size());
-        List<String> method = named(rest.subList(arguments(rest).size(), rest.size()), call.commands(), terminal);
+        List<String> method = named(rest.subList(arguments(rest).size(), rest.size()), call.commands(),
+                settings.devices(), terminal);
         Config config = config(method, call.commands());
         Path out = config.get(RunSettings.class).out();
         List<String> gpus = RankProcesses.gpus(settings.devices(),
@@ -65,10 +66,10 @@ public final class LaunchCommand extends Command {
     }
 
     /** Replaces hone train by the method and the settings that it selects. */
-    private static List<String> named(List<String> method, Commands commands, Terminal terminal) {
+    private static List<String> named(List<String> method, Commands commands, int ranks, Terminal terminal) {
         List<String> words = method.stream().skip(1).toList();
         return method.stream().limit(1).map(commands::require)
-                .flatMap(each -> each.resolve(words, commands, terminal::note).words().stream())
+                .flatMap(each -> each.resolve(words, commands, () -> ranks, terminal::note).words().stream())
                 .toList();
     }
 

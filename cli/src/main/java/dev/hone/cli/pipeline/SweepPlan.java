@@ -49,7 +49,7 @@ record SweepPlan(SweepCommand.Settings settings, Section base, RunSettings run,
                 .orElseThrow(() -> new ConfigException(new Problem("sweep", "no method", "a command that trains", "",
                         "For example: hone sweep sft --model …, or command: sft in the file.")));
         if (!(call.commands().require(name).meant(rest, call.commands(),
-                line -> terminal.note(line.replace(": hone ", ": hone sweep "))) instanceof StageCommand method
+                "hone sweep", terminal::note) instanceof StageCommand method
                 && method.settings().contains(RunSettings.class))) {
             throw new ConfigException(
                     new Problem("sweep", name, "a command that trains", "", "For example sft or dpo."));

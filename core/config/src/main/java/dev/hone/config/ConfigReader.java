@@ -11,11 +11,13 @@ public final class ConfigReader {
     private final Keys keys;
     private final Dialect dialect;
     private final Defaults defaults;
+    private final List<Raw> presets;
 
-    private ConfigReader(Keys keys, Dialect dialect, Defaults defaults) {
+    private ConfigReader(Keys keys, Dialect dialect, Defaults defaults, List<Raw> presets) {
         this.keys = keys;
         this.dialect = dialect;
         this.defaults = defaults;
+        this.presets = presets;
     }
 
     /**
@@ -25,14 +27,30 @@ public final class ConfigReader {
      *         bug in the program
      */
     public static ConfigReader of(List<? extends Class<? extends Record>> records) {
-        return new ConfigReader(new Keys(records), Dialect.NONE, Defaults.NONE);
+        return new ConfigReader(new Keys(records), Dialect.NONE, Defaults.NONE, List.of());
     }
 
     /** The same reader, which also accepts the keys of another tool. */
-    public ConfigReader with(Dialect other) { return new ConfigReader(keys, other, defaults); }
+    public ConfigReader with(Dialect other) { return new ConfigReader(keys, other, defaults, presets); }
 
     /** The same reader with defaults that replace those of the records. */
-    public ConfigReader with(Defaults other) { return new ConfigReader(keys, dialect, other); }
+    public ConfigReader with(Defaults other) { return new ConfigReader(keys, dialect, other, presets); }
+
+    /**
+     * The same reader with values that a program has chosen. All other sources override them. Unlike defaults, they
+     * have an {@linkplain Config#origins origin}.
+     */
+    @Internal
+    public ConfigReader preset(Map<String, ?> values, String origin) {
+        List<Raw> all = new ArrayList<>(presets);
+        values.forEach((key, value) -> all.add(new Raw(key, Value.of(value), origin)));
+        return new ConfigReader(keys, dialect, defaults, all);
+    }
+
+    private Binder binder(List<Problem> problems) {
+        Binder binder = new Binder(keys, dialect, defaults, problems);
+        return presets.isEmpty() ? binder : binder.take(presets);
+    }
 
     /** The keys for help texts, with the defaults that apply if the user sets no key. */
     Keys described() { return keys.with(defaults.of(name -> Optional.empty())); }
@@ -80,13 +98,13 @@ public final class ConfigReader {
      */
     public Config parse(List<String> args, List<String> bare) {
         Arguments arguments = Arguments.split(keys, args, bare);
-        Binder binder = new Binder(keys, dialect, defaults, arguments.problems());
+        Binder binder = binder(arguments.problems());
         boolean complete = binder.take(arguments.files(), arguments.blocks());
         return binder.take(arguments.flags()).bind(complete);
     }
 
     public Config read(Path file) {
-        Binder binder = new Binder(keys, dialect, defaults, List.of());
+        Binder binder = binder(List.of());
         return binder.bind(binder.take(List.of(file), List.of()));
     }
 
@@ -99,7 +117,7 @@ public final class ConfigReader {
     public Config bind(Map<String, ?> values, String where) {
         List<Raw> raws = new ArrayList<>();
         values.forEach((key, value) -> raws.add(new Raw(key, Value.of(value), where)));
-        return new Binder(keys, dialect, defaults, List.of()).take(raws).bind(true);
+        return binder(List.of()).take(raws).bind(true);
     }
 
     /**
@@ -107,7 +125,7 @@ public final class ConfigReader {
      * not know are ignored.
      */
     public Config bind(YamlFile.Section section, YamlFile.Section shared) {
-        return new Binder(keys, dialect, defaults, List.of())
+        return binder(List.of())
                 .take(shared.raws().stream().filter(raw -> keys.find(raw.name()).isPresent()).toList())
                 .take(section.raws()).bind(true);
     }

@@ -131,7 +131,7 @@ public final class Mixture {
     }
 
     /** Number of rows in an epoch. */
-    int size() { return parts.stream().mapToInt(Part::count).sum(); }
+    public int size() { return parts.stream().mapToInt(Part::count).sum(); }
 
     /** The rows of an epoch, shuffled or in the order of the files. */
     int[] rows(boolean shuffle, long seed, long epoch) {

@@ -36,9 +36,13 @@ public final class GpuFit {
     public static void require(RunPlan plan, Collective ranks) {
         Device device = plan.settings().model().place();
         if (device.kind() != Device.Kind.CUDA) { return; }
-        long free = Machine.memoryAvailable(device) / ranks.gpuSharers();
-        long hostFree = Machine.memoryAvailable() / ranks.localSize();
-        Hardware hardware = Hardware.local(plan.settings().model(), ranks.size());
+        require(plan, Hardware.local(plan.settings().model(), ranks.size()), device,
+                Machine.memoryAvailable(device) / ranks.gpuSharers(), Machine.memory(device) / ranks.gpuSharers(),
+                Machine.memoryAvailable() / ranks.localSize());
+    }
+
+    /** The sizes are the bytes for one rank: free on its GPU, of its GPU, and free in main memory. */
+    static void require(RunPlan plan, Hardware hardware, Device device, long free, long all, long hostFree) {
         Need need = Need.of(plan, hardware);
         if (need.device <= free && need.host <= hostFree) { return; }
         String remedy = remedy(plan, hardware, new Need(MemoryPlan.GPU_SHARE * free, (double) hostFree));
@@ -46,10 +50,9 @@ public final class GpuFit {
             throw new ModelException(String.format(Locale.ROOT,
                     "optim_offload needs %.1f GB of main memory%s, but %.1f GB are free. %s, or use a machine with"
                             + " more memory",
-                    need.host / 1e9, ranks.size() > 1 ? " for each rank" : "", hostFree / 1e9, remedy));
+                    need.host / 1e9, hardware.devices() > 1 ? " for each rank" : "", hostFree / 1e9, remedy));
         }
-        throw GpuWeights.refusal("this run needs at least", need.device, device, free,
-                Machine.memory(device) / ranks.gpuSharers(),
+        throw GpuWeights.refusal("this run needs at least", need.device, device, free, all,
                 remedy + ", or share the models among more GPUs: hone launch --devices N … --sharding zero3");
     }
 

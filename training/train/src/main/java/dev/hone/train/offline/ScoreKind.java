@@ -27,15 +27,15 @@ import dev.hone.text.encode.Example;
  * @param everyToken whether the loss reads scores at every token instead of one per completion
  * @param inputs converts [sequences, labels] or [tokens, labels] scores to the inputs of the objective
  */
-record ScoreKind<S extends LossInputs>(DataKind data, int labels, boolean everyToken, Inputs<S> inputs) {
+public record ScoreKind<S extends LossInputs>(DataKind data, int labels, boolean everyToken, Inputs<S> inputs) {
     /** Converts the scores of examples to the inputs of an objective. */
-    interface Inputs<S extends LossInputs> {
+    public interface Inputs<S extends LossInputs> {
         S of(Tensor scores, List<Example> rows, LossDivisors totals);
     }
 
     /** The kind for the inputs of an objective. */
     @SuppressWarnings("unchecked") // the input class is the type argument of the objective
-    static <S extends LossInputs> ScoreKind<S> of(Objective<S> objective) {
+    public static <S extends LossInputs> ScoreKind<S> of(Objective<S> objective) {
         Class<?> inputs = Objectives.inputs(objective.getClass());
         ScoreKind<?> kind;
         if (inputs == ScorePairInputs.class) {

@@ -36,8 +36,11 @@ public record RewardPlan(RewardSettings settings, List<RewardRules.Chosen> rewar
     }
 
     /** The folders of the reward and cost models that run in this process. */
-    public List<Path> models() {
-        return Stream.concat(rewards.stream(), costs.stream()).map(RewardRules.Chosen::settings)
+    public List<Path> models() { return models(Stream.concat(rewards.stream(), costs.stream()).toList()); }
+
+    /** The folders of the models among some rewards. */
+    public static List<Path> models(List<RewardRules.Chosen> rewards) {
+        return rewards.stream().map(RewardRules.Chosen::settings)
                 .filter(ModelReward.Settings.class::isInstance).map(each -> ((ModelReward.Settings) each).path())
                 .toList();
     }

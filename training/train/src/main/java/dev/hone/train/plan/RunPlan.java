@@ -88,17 +88,15 @@ public record RunPlan(JobSettings settings, MethodKind kind, List<PlannedModel> 
      *
      * @throws dev.hone.config.ConfigException if they do not fit the remaining ones
      */
-    public RunPlan with(Map<String, ?> changes) {
-        return of(changed(settings, changes, "changed"),
+    public RunPlan with(Map<String, ?> changes) { return with(changes, "estimate"); }
+
+    /** @param origin the source of the new values, for messages and the manifest */
+    public RunPlan with(Map<String, ?> changes, String origin) {
+        return of(changed(settings, changes, origin),
                 online.map(each -> each.rewards().program()).orElse(ProgramInputs.NONE));
     }
 
-    /**
-     * Settings with other values for some keys.
-     *
-     * @param origin the source of the new values, for messages and the manifest
-     */
-    public static JobSettings changed(JobSettings job, Map<String, ?> changes, String origin) {
+    private static JobSettings changed(JobSettings job, Map<String, ?> changes, String origin) {
         Map<String, String> origins = new LinkedHashMap<>(job.origins());
         changes.keySet().forEach(key -> origins.put(key, origin));
         return new JobSettings(changed(job.model(), changes), changed(job.data(), changes),
@@ -106,8 +104,9 @@ public record RunPlan(JobSettings settings, MethodKind kind, List<PlannedModel> 
                 changed(job.run(), changes), job.own().stream().map(each -> changed(each, changes)).toList(), origins);
     }
 
+    /** A record of settings with other values for those keys that it has. */
     @SuppressWarnings("unchecked") // the class of a record instance
-    private static <R extends Record> R changed(R record, Map<String, ?> changes) {
+    public static <R extends Record> R changed(R record, Map<String, ?> changes) {
         Map<String, Object> values = new HashMap<>(ConfigWriter.toMap(record));
         Map<String, Object> known = new HashMap<>(changes);
         known.keySet().retainAll(ConfigReader.of(List.of(record.getClass())).keys());

@@ -136,8 +136,8 @@ public record Hone(Map<String, Object> settings, List<NamedReward> rewards, List
         if (!choice.settings().isEmpty()) {
             context.out().println("chosen settings: " + String.join(" ", choice.flags()));
         }
-        choice.task().kindNote().ifPresent(context.out()::println);
-        JobSettings job = Methods.settings(choice.method(), choice.addedTo(settings));
+        choice.report(context.out()::println);
+        JobSettings job = JobSettings.of(choice.methodReader().bind(settings, ""), Methods.settings(choice.entry()));
         if (environments.isPresent()) {
             context = context.with(new EpisodePlayer(environments.get(), job.find(RolloutSettings.Environment.class)
                     .map(RolloutSettings.Environment::limits).orElse(EpisodeLimits.DEFAULT)));

@@ -2,14 +2,17 @@ package dev.hone.train.run;
 
 import module java.base;
 import dev.hone.config.ConfigWriter;
+import dev.hone.config.io.Notice;
 import dev.hone.model.adapter.Adapter;
 import dev.hone.model.adapter.LoraSpec;
+import dev.hone.model.hub.GpuWeights;
 import dev.hone.text.encode.LossMode;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.RolloutSettings;
+import dev.hone.train.task.TaskReader;
 
 /** Formats the most important settings at the start of a run, separated into chosen values and defaults. */
-final class MainSettings {
+public final class MainSettings {
     private static final List<String> OF_ALL = List.of("learning_rate", "num_train_epochs", "max_steps", "max_length");
     private static final List<String> OF_METHOD = List.of("loss_type", "beta", "simpo_gamma", "kl_coef", "lmbda",
             "num_generations", "max_completion_length", "max_new_tokens", "temperature", "num_iterations");
@@ -74,6 +77,22 @@ final class MainSettings {
                 : Optional.empty();
     }
 
+    /** A warning if the user's rate is usual for LoRA, but the run trains all weights of a model that is not tiny. */
+    public static Optional<Notice> loraRate(JobSettings settings) {
+        double rate = settings.learning().learningRate();
+        String origin = settings.origins().getOrDefault(SettingRules.RATE, TrainingChoice.ORIGIN);
+        if (origin.equals(TrainingChoice.ORIGIN) || rate < RuleNumber.USUAL_LORA_RATE.value()
+                || settings.adapter().trainMode().adapts() || settings.origins().containsKey("train_mode")
+                || !settings.learning().optim().contains("adam") || TaskReader.isEncoder(settings.model().model())
+                || GpuWeights.count(settings.model().model()).parameters() < RuleNumber.TINY_PARAMETERS.value()) {
+            return Optional.empty();
+        }
+        return Optional.of(Notice.warning("lora_rate", "learning_rate " + formatValue(rate) + " is usual for LoRA, but"
+                + " this run trains all weights, for which large models use about "
+                + formatValue(RuleNumber.PUBLISHED_FULL_RATE.value()) + ". Set train_mode lora, or train_mode full if"
+                + " you mean all weights."));
+    }
+
     private static String text(Map<String, String> values) {
         return values.entrySet().stream().map(each -> each.getKey() + " " + each.getValue())
                 .collect(Collectors.joining(", "));
@@ -85,6 +104,8 @@ final class MainSettings {
                 Long.toString(number.longValue());
             case Double number -> number.toString().replace(".0E", "e").replace('E', 'e');
             case List<?> list -> list.stream().map(String::valueOf).collect(Collectors.joining(","));
+            case Map<?, ?> map -> map.entrySet().stream().map(each -> each.getKey() + "=" + each.getValue())
+                    .collect(Collectors.joining(","));
             case null -> "none";
             default -> value.toString();
         };

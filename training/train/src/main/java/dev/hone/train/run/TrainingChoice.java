@@ -4,20 +4,15 @@ import module java.base;
 import dev.hone.config.Config;
 import dev.hone.config.ConfigException;
 import dev.hone.config.ConfigReader;
+import dev.hone.config.io.Notice;
 import dev.hone.model.ModelException;
-import dev.hone.model.StoredManifest;
-import dev.hone.model.hub.GpuWeights;
 import dev.hone.model.hub.Models;
-import dev.hone.model.hub.ParameterCount;
 import dev.hone.objective.registry.Objectives;
 import dev.hone.objective.registry.Supervision;
-import dev.hone.tensor.Device;
-import dev.hone.tensor.Machine;
 import dev.hone.text.DataException;
-import dev.hone.text.data.ClassColumns;
+import dev.hone.train.memory.Hardware;
 import dev.hone.train.plan.RunPlan;
 import dev.hone.train.run.SettingRules.ModelProfile;
-import dev.hone.train.settings.AdapterSettings;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.LabelledSettings;
 import dev.hone.train.settings.Methods;
@@ -28,30 +23,53 @@ import dev.hone.train.task.Task;
 import dev.hone.train.task.TaskReader;
 
 /**
- * The method and the settings that {@code hone train} chooses. A resumed run gets the settings that it has stored.
+ * The method and the settings that {@code hone train} chooses. A resumed run gets those that it has stored.
  *
- * @param settings values for the keys that the user has left open, as on the command line
+ * @param settings typed values for the keys that the user has left open
+ * @param sized whether {@code time_budget} has set the steps
+ * @param notices how the rows were taken, and what the user should know about the chosen values
+ * @param estimate empty if the run will refuse its settings or its data
  */
-public record TrainingChoice(Task task, Map<String, String> settings) {
+public record TrainingChoice(Objectives.Entry entry, Task task, Map<String, Object> settings, boolean sized,
+        List<Notice> notices,
+        Optional<RunEstimate> estimate) {
     /** The records of the settings that do not depend on the method. */
     public static final List<Class<? extends Record>> TYPES = List
             .copyOf(JobSettings.types(List.of(MethodChoice.Given.class, LabelledSettings.class)));
+    /** The origin of chosen settings, in messages and in the manifest. */
+    public static final String ORIGIN = "chosen by hone train";
+    private static final String COLUMNS = "columns";
 
-    public TrainingChoice { settings = Collections.unmodifiableMap(new LinkedHashMap<>(settings)); }
+    public TrainingChoice {
+        settings = Collections.unmodifiableMap(new LinkedHashMap<>(settings));
+        notices = List.copyOf(notices);
+    }
+
+    /**
+     * Where a run takes place.
+     *
+     * @param files replaces the hub names in a configuration by local paths
+     */
+    public record Site(UnaryOperator<Config> files, Function<ModelSettings, Hardware> hardware) {
+        /** @param notes receives messages about downloads */
+        public static Site local(int ranks, Consumer<String> notes) {
+            return new Site(config -> DataCheck.resolve(config, Models.names(notes)),
+                    model -> Hardware.local(model, ranks));
+        }
+    }
 
     /** A reader of {@link #TYPES}. */
     public static ConfigReader reader() { return Methods.reader(TYPES); }
 
-    /**
-     * Chooses for a command line.
-     *
-     * @param bare keys that words without a flag fill
-     * @param notes receives messages about downloads
-     */
+    /** Chooses for a command line that runs on one device. */
     public static TrainingChoice of(List<String> words, List<String> bare, Consumer<String> notes) {
-        Config common = DataCheck.resolve(Methods.reader(MethodChoice.SETTINGS).pick(reader().given(words, bare)),
-                Models.names(notes));
-        return choose(common, false, reader -> reader.parse(words, bare));
+        return of(words, bare, Site.local(1, notes));
+    }
+
+    /** @param bare keys that words without a flag fill */
+    public static TrainingChoice of(List<String> words, List<String> bare, Site site) {
+        Config common = site.files().apply(Methods.reader(MethodChoice.SETTINGS).pick(reader().given(words, bare)));
+        return choose(common, false, reader -> reader.parse(words, bare), site);
     }
 
     /**
@@ -60,7 +78,7 @@ public record TrainingChoice(Task task, Map<String, String> settings) {
      * @param rewarded whether the program adds a reward function or an environment
      */
     public static TrainingChoice of(Map<String, ?> given, boolean rewarded, Consumer<String> notes) {
-        return choose(common(given, notes), rewarded, reader -> reader.bind(given, ""));
+        return choose(common(given, notes), rewarded, reader -> reader.bind(given, ""), Site.local(1, notes));
     }
 
     /** Reads the settings that determine the method, and resolves hub names. */
@@ -71,107 +89,93 @@ public record TrainingChoice(Task task, Map<String, String> settings) {
         return DataCheck.resolve(Methods.reader(MethodChoice.SETTINGS).bind(known, ""), Models.names(notes));
     }
 
-    private static TrainingChoice choose(Config common, boolean rewarded, Function<ConfigReader, Config> read) {
-        TaskReader rows = MethodChoice.reader(common);
-        Supervision signal = MethodChoice.of(common, rewarded, rows);
-        ConfigReader reader = Methods.reader(Objectives.find(signal.method()).orElseThrow());
-        Config config = read.apply(reader);
-        Map<String, Object> given = new HashMap<>(config.toMap());
-        given.keySet().retainAll(config.origins().keySet());
-        ModelSettings model = common.get(ModelSettings.class);
-        RunSettings run = config.get(RunSettings.class);
-        Task task = rows.read(signal, model.text(), run);
-        Map<String, String> chosen = stored(run)
-                .map(values -> SettingRules.open(values, given.keySet()))
-                .orElseGet(() -> SettingRules.choose(task,
-                        profile(model, config.get(AdapterSettings.class)), given, run.hasVerdict()));
-        if (signal == Supervision.CLASSES && !given.containsKey("columns")) {
-            ClassColumns columns = rows.classes().orElseThrow();
-            chosen.put("columns", (given.containsKey("prompt_field") ? "" : "completion=" + columns.text() + ",")
-                    + "label=" + columns.label());
-        }
-        chosen.keySet().retainAll(reader.keys());
-        return new TrainingChoice(task, chosen);
+    private static TrainingChoice choose(Config common, boolean rewarded, Function<ConfigReader, Config> read,
+            Site site) {
+        Optional<StoredChoice> stored = StoredChoice.of(common.get(RunSettings.class));
+        TaskReader rows = MethodChoice.reader(withStoredColumns(common, stored));
+        Supervision signal = stored.flatMap(StoredChoice::supervision)
+                .orElseGet(() -> MethodChoice.of(common, rewarded, rows));
+        Objectives.Entry entry = stored.map(StoredChoice::method)
+                .orElseGet(() -> Objectives.find(signal.method()).orElseThrow());
+        Config config = site.files().apply(read.apply(Methods.reader(entry)));
+        ModelSettings model = config.get(ModelSettings.class);
+        Task task = rows.read(signal, model.text(), config.get(RunSettings.class));
+        SettingChoice choice = new SettingChoice(entry, task, config, site.hardware().apply(model),
+                values -> site.files().apply(read.apply(Methods.reader(entry).preset(values, ORIGIN))));
+        return stored.isPresent() ? choice.resumed(stored.get().settings()) : choice.fresh();
     }
 
-    /** The values that a resumed run has set; empty for a new run. */
-    private static Optional<Map<String, String>> stored(RunSettings run) {
-        if (!run.resume()) { return Optional.empty(); }
-        StoredManifest manifest = StoredManifest.read(run.out());
-        Map<String, String> values = new HashMap<>();
-        manifest.settings().forEach((key, value) -> values.put(key, MainSettings.formatValue(value)));
-        values.keySet().retainAll(manifest.origins().keySet());
-        return Optional.of(values).filter(_ -> manifest.hasSettings());
-    }
-
-    private static ModelProfile profile(ModelSettings model, AdapterSettings adapter) {
-        ParameterCount count = GpuWeights.count(model.model());
-        double frozen = weightBytes(count, model.computed().bytes());
-        double merging = weightBytes(count, Float.BYTES) + (model.place().isCpu() ? frozen : 0);
-        return new ModelProfile(count.parameters(), count.load().hidden(), TaskReader.isEncoder(model.model()), frozen,
-                Machine.memory(model.place()),
-                adapter.former(model).isPresent(), merging <= 0.8 * Machine.memory(Device.CPU));
-    }
-
-    private static double weightBytes(ParameterCount count, double each) {
-        return (count.parameters() - count.projected()) * each + count.projected() * count.frozenBytes(each);
+    private static Config withStoredColumns(Config common, Optional<StoredChoice> stored) {
+        Optional<Object> columns = stored.map(each -> each.settings().get(COLUMNS));
+        if (columns.isEmpty() || common.origins().containsKey(COLUMNS)) { return common; }
+        return common.map(record -> record instanceof LabelledSettings
+                ? RunPlan.changed(record, Map.of(COLUMNS, columns.get()))
+                : record);
     }
 
     /**
-     * The flags for rate and length that the rules choose for a run's model, data and {@code train_mode}. Empty if the
-     * run has these values already, or if the rules do not cover its method.
+     * The settings for rate and length that the rules choose for a run's model, task and {@code train_mode}, without
+     * those that the run has already. Empty if the model's files are gone.
      */
-    public static Optional<String> advice(JobSettings job) {
-        Optional<Supervision> signal = TaskReader.supervision(RunPlan.of(job).kind());
-        if (signal.isEmpty()) { return Optional.empty(); }
+    public static Map<String, Object> changes(JobSettings job, Task task) {
         Map<String, Object> values = job.toMap();
         Map<String, Object> kept = new HashMap<>(values);
         kept.keySet()
                 .removeAll(List.of(SettingRules.RATE, SettingRules.BATCH, SettingRules.EPOCHS, SettingRules.STEPS));
         kept.remove("gradient_accumulation_steps", 1);
         kept.remove("beta", 0.0);
-        Map<String, String> chosen;
-        Task task;
+        Map<String, Object> chosen;
         try {
-            task = new TaskReader(job.data(),
-                    job.find(LabelledSettings.class).orElseGet(LabelledSettings::defaults), false)
-                    .read(signal.get(), job.text(), job.run());
-            chosen = SettingRules.choose(task, profile(job.model(), job.adapter()), kept, job.run().hasVerdict());
+            ModelProfile profile = SettingChoice.profile(job.model(), job.adapter(), Hardware.local(job.model(), 1), 0);
+            chosen = SettingRules.choose(task, profile, kept, job.run().hasVerdict()).settings();
+        } catch (ModelException | ConfigException unreadable) {
+            return Map.of();
+        }
+        if (chosen.containsKey(SettingRules.EPOCHS)) { chosen.put(SettingRules.STEPS, -1); }
+        chosen.keySet().retainAll(values.keySet());
+        chosen.entrySet().removeIf(each -> MainSettings.formatValue(each.getValue())
+                .equals(MainSettings.formatValue(values.get(each.getKey()))));
+        return chosen;
+    }
+
+    /** The {@link #changes} as flags. Empty if there are none, or if the rules do not cover the run's method. */
+    public static Optional<String> advice(JobSettings job) {
+        Optional<Task> task;
+        try {
+            TaskReader rows = new TaskReader(job.data(),
+                    job.find(LabelledSettings.class).orElseGet(LabelledSettings::defaults), false);
+            task = TaskReader.supervision(RunPlan.of(job).kind()).map(each -> rows.read(each, job.text(), job.run()));
         } catch (DataException | ModelException | ConfigException unreadable) {
             return Optional.empty(); // the files may be gone at the end of a run
         }
-        if (chosen.containsKey(SettingRules.EPOCHS)) { chosen.put(SettingRules.STEPS, "-1"); }
-        chosen.keySet().retainAll(values.keySet());
-        chosen.entrySet().removeIf(each -> each.getValue().equals(MainSettings.formatValue(values.get(each.getKey()))));
-        return Optional.of(String.join(" ", new TrainingChoice(task, chosen).flags()))
-                .filter(text -> !text.isEmpty());
+        return task.map(each -> String.join(" ", flags(changes(job, each)))).filter(text -> !text.isEmpty());
     }
 
     public Supervision supervision() { return task.supervision(); }
 
     /** Name of the method's command. */
-    public String method() { return supervision().method(); }
+    public String method() { return entry.name(); }
+
+    /** A reader of the method's settings that adds the chosen ones to the user's. */
+    public ConfigReader methodReader() {
+        Map<String, Object> chosen = new LinkedHashMap<>(settings);
+        Map<String, Object> budgeted = new HashMap<>();
+        if (sized) { budgeted.put(SettingRules.STEPS, chosen.remove(SettingRules.STEPS)); }
+        return Methods.reader(entry).preset(chosen, ORIGIN).preset(budgeted, TimeBudget.ORIGIN);
+    }
 
     /** The chosen settings as words of a command line. */
-    public List<String> flags() {
-        return settings.entrySet().stream().flatMap(each -> Stream.of("--" + each.getKey(), each.getValue())).toList();
+    public List<String> flags() { return flags(settings); }
+
+    /** Typed settings as words of a command line. */
+    public static List<String> flags(Map<String, Object> settings) {
+        return settings.entrySet().stream()
+                .flatMap(each -> Stream.of("--" + each.getKey(), MainSettings.formatValue(each.getValue()))).toList();
     }
 
-    /** The user's settings together with the chosen ones. */
-    public Map<String, Object> addedTo(Map<String, ?> given) {
-        Map<String, Object> all = new LinkedHashMap<>(given);
-        settings.forEach((key, text) -> all.put(key, typed(key, text)));
-        return all;
-    }
-
-    /** Settings by key refuse numbers and truth values as text. */
-    private static Object typed(String key, String text) {
-        if (key.equals("columns")) {
-            return Stream.of(text.split(",(?=label=)")).map(role -> role.split("=", 2))
-                    .collect(Collectors.toMap(role -> role[0], role -> role[1]));
-        }
-        if (text.matches("true|false")) { return Boolean.valueOf(text); }
-        if (text.matches("-?\\d+")) { return Long.valueOf(text); }
-        return text.matches("-?[\\d.]+([eE]-?\\d+)?") ? Double.valueOf(text) : text;
+    /** Sends the notices, and then the plan of the run. */
+    public void report(Consumer<String> receiver) {
+        notices.forEach(notice -> notice.sendTo(receiver));
+        estimate.map(RunEstimate::notices).orElse(List.of()).forEach(notice -> notice.sendTo(receiver));
     }
 }

@@ -25,7 +25,7 @@ class ForecastScalingTest {
         ForecastSettings settings = ConfigReader.record(ForecastSettings.class, Map.of("model",
                 Golden.path("runs", "init").toString(), "objective", "ppo", "rows", 64, "device", "a100_80", "devices",
                 Integer.valueOf(devices), "max_devices", Integer.valueOf(last), "bus_bandwidth", bandwidth));
-        return ForecastScaling.of(settings, SPEED, room, ForecastScalingTest::forecast);
+        return ForecastScaling.of(settings, SPEED, room, forecast(settings)::on);
     }
 
     private static Forecast forecast(ForecastSettings settings) {
@@ -90,7 +90,7 @@ class ForecastScalingTest {
                         "max_devices",
                         256));
         ForecastScaling scaling = ForecastScaling.of(settings, SPEED, 80e9,
-                each -> Forecast.of(each, SPEED, path -> large));
+                Forecast.of(settings, SPEED, path -> large)::on);
         assertThat(scaling.sizes()).allMatch(size -> size.memory() <= 80e9 && size.parallel() > 1);
         assertThat(scaling.table(80e9).getFirst()).containsKey("writing together");
         assertThat(scaling.assumptions().get("writing together")).contains("40 µs");

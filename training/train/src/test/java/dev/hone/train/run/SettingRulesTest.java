@@ -8,17 +8,21 @@ import dev.hone.train.run.SettingRules.ModelProfile;
 import dev.hone.train.task.AnswerForm;
 import dev.hone.train.task.Task;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class SettingRulesTest {
     private static final ModelProfile SMALL = model(135e6, 576, 16);
 
     private static ModelProfile model(double parameters, int width, long gigabytes) {
-        return new ModelProfile((long) parameters, width, false, 2 * parameters, gigabytes << 30, false, true);
+        return new ModelProfile((long) parameters, width, false, 2 * parameters, (double) (gigabytes << 30), 1, 1,
+                false, true);
     }
 
-    private static Map<String, String> choose(ModelProfile model, int rows, AnswerForm answers,
+    private static Map<String, Object> choose(ModelProfile model, int rows, AnswerForm answers,
             Map<String, Object> given) {
-        return SettingRules.choose(task(Supervision.DEMONSTRATIONS, rows, answers), model, given, true);
+        return SettingRules.choose(task(Supervision.DEMONSTRATIONS, rows, answers), model, given, true).settings();
     }
 
     private static Task task(Supervision supervision, int rows, AnswerForm answers) {
@@ -28,10 +32,10 @@ class SettingRulesTest {
 
     @Test
     void factsAreRepeatedAndNeverHeldOut() {
-        assertThat(choose(SMALL, 400, AnswerForm.SHORT, Map.of())).containsEntry("num_train_epochs", "12")
+        assertThat(choose(SMALL, 400, AnswerForm.SHORT, Map.of())).containsEntry("num_train_epochs", 12)
                 .containsEntry("update_share", "auto").doesNotContainKey("eval_split");
-        assertThat(choose(SMALL, 400, AnswerForm.LONG, Map.of())).containsEntry("num_train_epochs", "2")
-                .containsEntry("eval_split", "80");
+        assertThat(choose(SMALL, 400, AnswerForm.LONG, Map.of())).containsEntry("num_train_epochs", 2)
+                .containsEntry("eval_split", 80);
     }
 
     @Test
@@ -41,11 +45,11 @@ class SettingRulesTest {
 
     @Test
     void aSmallModelSeesCallsMoreOften() {
-        assertThat(choose(SMALL, 200, AnswerForm.STRUCTURED, Map.of())).containsEntry("num_train_epochs", "8");
-        assertThat(choose(SMALL, 574, AnswerForm.STRUCTURED, Map.of())).containsEntry("num_train_epochs", "3")
-                .containsEntry("eval_split", "100").containsEntry("eval_steps", "0.5");
+        assertThat(choose(SMALL, 200, AnswerForm.STRUCTURED, Map.of())).containsEntry("num_train_epochs", 8);
+        assertThat(choose(SMALL, 574, AnswerForm.STRUCTURED, Map.of())).containsEntry("num_train_epochs", 3)
+                .containsEntry("eval_split", 100).containsEntry("eval_steps", 0.5);
         assertThat(choose(model(1.7e9, 2048, 24), 125, AnswerForm.STRUCTURED, Map.of()))
-                .containsEntry("num_train_epochs", "2");
+                .containsEntry("num_train_epochs", 2);
     }
 
     @Test
@@ -53,7 +57,7 @@ class SettingRulesTest {
         assertThat(choose(model(7e9, 4096, 200), 60_000, AnswerForm.LONG, Map.of())).doesNotContainKey("train_mode");
         assertThat(choose(model(7e9, 4096, 24), 60_000, AnswerForm.LONG, Map.of())).containsEntry("train_mode", "lora");
         assertThat(choose(model(7e9, 4096, 12), 60, AnswerForm.SHORT, Map.of())).containsEntry("train_mode", "qlora")
-                .containsEntry("merge_adapter", "true").containsEntry("learning_rate", "3.8e-4");
+                .containsEntry("merge_adapter", true).containsEntry("learning_rate", 2e-4);
     }
 
     @Test
@@ -69,8 +73,56 @@ class SettingRulesTest {
     @Test
     void aStepHasWholeGroupsAndALearnedRewardHasAPenalty() {
         assertThat(SettingRules.choose(task(Supervision.REWARD, 500, AnswerForm.LONG), SMALL,
-                Map.of("num_generations", 6, "reward_model", "judge"), true))
-                .containsEntry("per_device_train_batch_size", "36")
+                Map.of("num_generations", 6, "reward_model", "judge"), true).settings())
+                .containsEntry("per_device_train_batch_size", 36)
                 .containsKey("beta");
+    }
+
+    /** The last two columns are the published range for LoRA. */
+    @ParameterizedTest
+    @CsvSource({"DEMONSTRATIONS, SHORT, 1.5e-3, 2e-4, 2e-4", "DEMONSTRATIONS, STRUCTURED, 1.5e-3, 2e-4, 2e-4",
+            "DEMONSTRATIONS, LONG, 3e-4, 3e-4, 1e-3", "PAIRS, LONG, 3e-4, 5e-6, 1e-5",
+            "REWARD, LONG, 5.3e-4, 1e-5, 5e-5"})
+    void ratesAreMeasuredForASmallModelAndPublishedForLargeOnes(Supervision supervision, AnswerForm answers,
+            double measured, double least, double most) {
+        SettingRules.Chosen small = SettingRules.choose(task(supervision, 100, answers), SMALL, Map.of(), true);
+        assertThat(small.settings()).containsEntry("learning_rate", measured);
+        assertThat(small.notices()).isEmpty();
+        for (ModelProfile large : List.of(model(3.8e9, 3072, 24), model(4e9, 2560, 24), model(8.2e9, 4096, 24))) {
+            for (int rows : List.of(20, 200, 5000, 200_000)) {
+                SettingRules.Chosen chosen = SettingRules.choose(task(supervision, rows, answers), large, Map.of(),
+                        true);
+                assertThat((Double) chosen.settings().get("learning_rate")).isBetween(least, most);
+                assertThat(chosen.notices()).singleElement().asString().contains("is extrapolated");
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(Supervision.class)
+    void examplesOfEveryKindAreHeldOutAndNotRepeatedLikeFacts(Supervision supervision) {
+        Task task = new Task(supervision, Optional.empty(), AnswerForm.SHORT, Optional.empty(), false, 200, 200,
+                List.of());
+        Map<String, Object> chosen = SettingRules.choose(task, SMALL, Map.of(), true).settings();
+        assertThat(chosen).containsEntry("eval_split", 40);
+        assertThat((int) chosen.getOrDefault("num_train_epochs", 1))
+                .isLessThanOrEqualTo(supervision == Supervision.CLASSES ? 6 : 3);
+        assertThat(chosen.containsKey("uld_use_hybrid_loss")).isEqualTo(supervision == Supervision.FOREIGN_TEACHER);
+    }
+
+    @Test
+    void weightsAreNotRoundedOnlyBecauseTheHostCannotMergeThem() {
+        SettingRules.Chosen chosen = SettingRules.choose(task(Supervision.DEMONSTRATIONS, 200, AnswerForm.LONG),
+                new ModelProfile((long) 8e9, 4096, false, 16e9, 80e9, 1, 1, false, false), Map.of(), true);
+        assertThat(chosen.settings()).containsEntry("train_mode", "lora").doesNotContainKey("merge_adapter");
+        assertThat(chosen.notices().getFirst().text()).contains("hone merge");
+    }
+
+    @Test
+    void severalGpusShareTheWeightsAndEqualPartsOfAStep() {
+        ModelProfile three = new ModelProfile((long) 14e9, 5120, false, 28e9, 24e9, 3, 3, false, true);
+        assertThat(choose(three, 200, AnswerForm.LONG, Map.of())).containsEntry("train_mode", "lora")
+                .containsEntry("sharding", "zero3").containsEntry("per_device_train_batch_size", 9)
+                .doesNotContainKey("update_share");
     }
 }

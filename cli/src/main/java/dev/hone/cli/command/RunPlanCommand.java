@@ -1,0 +1,128 @@
+package dev.hone.cli.command;
+
+import module java.base;
+import dev.hone.cli.Command;
+import dev.hone.cli.ModelNames;
+import dev.hone.cli.Terminal;
+import dev.hone.config.Checks;
+import dev.hone.config.Config;
+import dev.hone.config.ConfigException;
+import dev.hone.config.Setting;
+import dev.hone.config.SettingGroup;
+import dev.hone.config.io.Notice;
+import dev.hone.model.hub.Models;
+import dev.hone.objective.registry.Objectives;
+import dev.hone.train.memory.Hardware;
+import dev.hone.train.plan.RunPlan;
+import dev.hone.train.run.MainSettings;
+import dev.hone.train.run.RunEstimate;
+import dev.hone.train.run.TimeBudget;
+import dev.hone.train.run.TrainingChoice;
+import dev.hone.train.settings.ForecastSettings.DeviceKind;
+import dev.hone.train.settings.JobSettings;
+import dev.hone.train.settings.Methods;
+import dev.hone.train.settings.ModelSettings;
+
+/** {@code hone plan} for a training command or its file: prints what the run would do, and changes no file. */
+final class RunPlanCommand extends Command {
+    private static final String TRAIN = "train";
+    private static final String LAUNCH = "launch";
+    /** Values of {@code --device} that belong to the training command. */
+    private static final Pattern LOCAL_DEVICE = Pattern.compile("auto|cpu|cuda.*");
+    private static final Pattern FLAG = Pattern.compile("--(device|devices|objective|max[_-]restarts)(?:=(.*))?");
+
+    @SettingGroup("Plan")
+    record Settings(
+            @Setting(doc = "Type of the devices, such as h100. Default: the device of this machine.")
+            Optional<DeviceKind> device,
+            @Setting(value = "1", min = 1, doc = "Number of devices that share the work.")
+            int devices,
+            @Setting(doc = "Training method, if the command line does not begin with it. Default: train.")
+            Optional<String> objective,
+            @Setting(value = "0", min = 0, doc = "Setting of hone launch, which does not change the plan.")
+            int maxRestarts) {}
+
+    RunPlanCommand() { super("plan", List.of(Settings.class)); }
+
+    /** The words of {@code hone plan}, divided into its own flags, a command and the arguments of this command. */
+    private record Words(List<String> flags, Optional<String> command, List<String> arguments) {
+        static Words of(List<String> words) {
+            List<String> flags = new ArrayList<>();
+            List<String> rest = new ArrayList<>();
+            for (int i = 0; i < words.size(); i++) {
+                Matcher flag = FLAG.matcher(words.get(i));
+                if (!flag.matches()) {
+                    rest.add(words.get(i));
+                    continue;
+                }
+                boolean separate = flag.group(2) == null && i + 1 < words.size();
+                String value = separate ? words.get(++i) : Objects.requireNonNullElse(flag.group(2), "");
+                boolean local = flag.group(1).equals("device") && LOCAL_DEVICE.matcher(value).matches();
+                (local ? rest : flags).add("--" + flag.group(1) + "=" + value);
+            }
+            if (rest.size() > 1 && rest.getFirst().equals(LAUNCH)) { rest.removeFirst(); }
+            Optional<String> command = rest.stream().findFirst()
+                    .filter(word -> word.equals(TRAIN) || Objectives.find(word).isPresent());
+            return new Words(flags, command, rest.subList(command.isPresent() ? 1 : 0, rest.size()));
+        }
+
+        /** A word without a flag is the data after a command, and otherwise the model. */
+        List<String> bare() { return List.of("config", command.isPresent() ? "data" : "model"); }
+
+        /** The keys of the arguments and of their file. */
+        Collection<String> keys() { return TrainingChoice.reader().given(arguments, bare()).keys(); }
+    }
+
+    /** Whether the words name a training command or its data. */
+    static boolean applies(List<String> words) {
+        Words divided = Words.of(words);
+        if (divided.command().filter(name -> !new File(name).exists()).isPresent()) { return true; }
+        try {
+            return divided.keys().contains("data");
+        } catch (ConfigException mistake) {
+            return false; // the reader of the flags reports it
+        }
+    }
+
+    @Override public List<String> arguments(List<String> words) { return Words.of(words).flags(); }
+
+    @Override public int run(Call call, Terminal terminal) {
+        Settings settings = call.get(Settings.class);
+        Words words = Words.of(call.words().subList(1, call.words().size()));
+        String method = words.command().or(settings::objective).orElse(TRAIN);
+        new Checks().require(method.equals(TRAIN) || Objectives.find(method).isPresent(), "objective", method,
+                "train or the name of a training command")
+                .require(settings.objective().orElse(method).equals(method), "objective", settings.objective(),
+                        "no value with the command " + method)
+                .done();
+        List<String> arguments = new ArrayList<>(words.arguments());
+        if (!words.keys().contains("out")) { arguments.addAll(List.of("--out", "runs/new")); }
+        TrainingChoice.Site site = new TrainingChoice.Site(
+                config -> ModelNames.withData(config, Models.names(terminal::note)),
+                model -> settings.device().map(kind -> Hardware.of(kind, model, settings.devices()))
+                        .orElseGet(() -> Hardware.local(model, settings.devices())));
+        Optional<TrainingChoice> choice = method.equals(TRAIN)
+                ? Optional.of(TrainingChoice.of(arguments, words.bare(), site))
+                : Optional.empty();
+        Objectives.Entry entry = choice.map(TrainingChoice::entry)
+                .orElseGet(() -> Objectives.find(method).orElseThrow());
+        Command command = choice.map(TrainCommand::new).orElseGet(() -> new TrainCommand(entry));
+        Config config = site.files().apply(command.reader().parse(arguments, words.bare()));
+        config.notes().forEach(terminal::note);
+        RunPlan plan = RunPlan.of(JobSettings.of(config, Methods.settings(entry)));
+        plan.require();
+
+        Hardware hardware = site.hardware().apply(config.get(ModelSettings.class));
+        List<Notice> notices = new ArrayList<>(choice.map(TrainingChoice::notices).orElse(List.of()));
+        RunEstimate estimate = choice.flatMap(TrainingChoice::estimate)
+                .orElseGet(() -> TimeBudget.applied(RunEstimate.of(plan, hardware), plan.settings(), notices::add));
+        choice.ifPresent(each -> InferredCommand.announce(each.supervision(), "hone",
+                new Invocation(command, arguments, each.flags()), terminal::result));
+        MainSettings.loraRate(plan.settings()).ifPresent(notices::add);
+        notices.addAll(estimate.notices());
+        notices.forEach(notice -> notice.sendTo(notice.isWarning() ? terminal::note : terminal::result));
+        PlanCommand.memory(estimate.memory(), settings.devices(), terminal);
+        terminal.result("times from " + hardware.speed().get().text());
+        return 0;
+    }
+}

@@ -1,0 +1,54 @@
+package dev.hone.train.run;
+
+import module java.base;
+import dev.hone.model.hub.GpuWeights;
+import dev.hone.train.memory.Hardware;
+import dev.hone.train.plan.RunPlan;
+import dev.hone.train.settings.DataSettings;
+import dev.hone.train.settings.RolloutSettings;
+import dev.hone.train.settings.TeacherSettings;
+
+/** Raises the limits for rows and completions to what the data needs, as far as the model and the memory allow. */
+final class LengthRules {
+    static final String ROW = "max_length";
+    static final String COMPLETION = "max_completion_length";
+    static final String NEW_TOKENS = "max_new_tokens";
+
+    private LengthRules() {}
+
+    /** The raised limits by key, and the lengths of the rows within them. */
+    record Chosen(Map<String, Object> settings, RowLengths lengths) {}
+
+    /** @param given the keys that the user has set */
+    static Chosen choose(RunPlan plan, Hardware hardware, Set<String> given) {
+        DataSettings data = plan.settings().data();
+        int positions = GpuWeights.count(plan.settings().model().model()).positions();
+        int most = Math.min(RuleNumber.MOST_LENGTH.count(), positions > 0 ? positions : Integer.MAX_VALUE);
+        // With packing or streams, max_length is the size of a window.
+        boolean open = !given.contains(ROW) && !data.packing() && !data.hasStreams() && most > data.maxLength();
+        RowLengths lengths = RowLengths.read(open ? plan.with(Map.of(ROW, most)) : plan);
+        int row = open ? Math.min(most, withReserve(lengths.longest())) : 0;
+        String key = plan.online().isPresent() ? COMPLETION : NEW_TOKENS;
+        int usual = plan.settings().find(RolloutSettings.class).map(RolloutSettings::maxCompletionLength)
+                .or(() -> plan.distillation().map(TeacherSettings::maxNewTokens)).orElse(0);
+        int wanted = lengths.reasons() ? RuleNumber.REASONING_LENGTH.count() : 0;
+        if (lengths.completion() > usual) { wanted = Math.max(wanted, withReserve(lengths.completion())); }
+        int completion = given.contains(key) || plan.generatedShare() == 0
+                ? 0
+                : Math.min(wanted, plan.online().isPresent() ? most - lengths.longest() : most);
+        for (;; row /= 2, completion /= 2) {
+            Map<String, Object> raised = new LinkedHashMap<>();
+            if (row > data.maxLength()) { raised.put(ROW, row); }
+            if (completion > usual) { raised.put(key, completion); }
+            RowLengths kept = lengths.limitedTo(Math.max(row, data.maxLength()));
+            if (raised.isEmpty() || new RunEstimate(plan.with(raised), hardware, kept).fits()) {
+                return new Chosen(raised, kept);
+            }
+        }
+    }
+
+    private static int withReserve(int tokens) {
+        double unit = RuleNumber.LENGTH_UNIT.value();
+        return (int) (unit * Math.ceil(RuleNumber.LENGTH_RESERVE.value() * tokens / unit));
+    }
+}

@@ -1,0 +1,120 @@
+package dev.hone.train.run;
+
+import module java.base;
+import dev.hone.objective.ClassObjective;
+import dev.hone.text.data.DataKind;
+import dev.hone.text.data.Sample;
+import dev.hone.text.encode.EncodedDataset;
+import dev.hone.text.encode.Example;
+import dev.hone.text.encode.Packed;
+import dev.hone.text.template.ChatTemplate;
+import dev.hone.train.data.Mixture;
+import dev.hone.train.data.NamedClasses;
+import dev.hone.train.data.PromptRow;
+import dev.hone.train.data.PromptText;
+import dev.hone.train.data.SampleOrder;
+import dev.hone.train.data.TrainingData;
+import dev.hone.train.offline.ScoreKind;
+import dev.hone.train.plan.RunPlan;
+import dev.hone.train.settings.DataSettings;
+import dev.hone.train.settings.JobSettings;
+import dev.hone.train.settings.LabelledSettings;
+
+/**
+ * The size of a run's data in rows and tokens. It is read as the run reads it, but large data is measured on a sample.
+ *
+ * @param rows of an epoch
+ * @param tokens the mean of a row with all its completions. A row of an online method is only a prompt.
+ * @param shared the mean beginning that a row has in common with another one
+ * @param trained the mean tokens of a row that have a loss
+ * @param longest the longest prompt with one completion
+ * @param completion the longest completion or expected answer
+ * @param reasons whether the model's template lets it reason before it answers
+ */
+record RowLengths(int rows, int heldOut, double tokens, double shared, double trained, int longest, int completion,
+        boolean reasons) {
+    private static final int SAMPLE = 1000;
+
+    /** @throws dev.hone.text.DataException if the run would refuse its data */
+    static RowLengths read(RunPlan plan) {
+        return plan.kind().isOnline() ? prompts(plan.settings()) : examples(plan);
+    }
+
+    private static RowLengths examples(RunPlan plan) {
+        JobSettings job = plan.settings();
+        SampleOrder.Reads reads = new SampleOrder.Reads(SAMPLE, true, 0);
+        LabelledSettings labelled = job.find(LabelledSettings.class).orElseGet(LabelledSettings::defaults);
+        Optional<NamedClasses> classes = job.objective() instanceof ClassObjective counted && !counted.ofSteps()
+                ? NamedClasses.of(job)
+                : Optional.empty();
+        TrainingData data = classes.isPresent()
+                ? TrainingData.classes(classes.get(), job.text(), job.data(), labelled)
+                : TrainingData.load(kind(plan), job.text(), job.data(), labelled, reads);
+        List<Example> units = data.units(job.data());
+        SampleOrder order = data.order();
+        int rows = job.data().packing()
+                ? units.size()
+                : order.mixture().map(Mixture::size).orElse(order.whole() ? units.size() : order.samples());
+        List<Packed> packed = units.stream().map(Example::packed).toList();
+        return new RowLengths(rows, data.evaluation().map(EncodedDataset::size).orElse(0),
+                packed.stream().mapToInt(Packed::tokens).average().orElse(1),
+                job.data().packing() ? 0 : shared(packed.stream().map(Packed::ids).toList()),
+                packed.stream().mapToInt(Packed::trained).average().orElse(1),
+                job.data().packing() ? job.data().maxLength() : most(packed, Packed::length),
+                most(packed, Packed::trained), reasons(data.template(), job.data()));
+    }
+
+    private static DataKind kind(RunPlan plan) {
+        return switch (plan.kind()) {
+            case PAIRS -> DataKind.PREFERENCES;
+            case LABELS -> DataKind.JUDGED;
+            case OFFLINE_RL -> DataKind.GRADED;
+            case REWARD_MODEL -> ScoreKind.of(plan.settings().objective()).data();
+            default -> DataKind.DEMONSTRATIONS;
+        };
+    }
+
+    private static int most(List<Packed> rows, ToIntBiFunction<Packed, Integer> ofSequence) {
+        int most = 1;
+        for (Packed row : rows) {
+            for (int i = 0; i < row.sequences(); i++) { most = Math.max(most, ofSequence.applyAsInt(row, i)); }
+        }
+        return most;
+    }
+
+    private static RowLengths prompts(JobSettings job) {
+        PromptText text = PromptText.load(job.text(), job.data());
+        List<PromptRow> all = text.training();
+        int count = Math.min(all.size(), SAMPLE);
+        List<PromptRow> rows = IntStream.range(0, count).mapToObj(i -> all.get((int) ((long) i * all.size() / count)))
+                .toList();
+        List<int[]> ids = rows.stream().map(PromptRow::ids).toList();
+        int answer = rows.stream().map(PromptRow::prompt).map(Sample::expected)
+                .mapToInt(expected -> text.tokenizer().encode(expected).length).max().orElse(0);
+        return new RowLengths(text.mixture().map(Mixture::size).orElse(all.size()), text.evaluation().size(),
+                ids.stream().mapToInt(row -> row.length).average().orElse(1), shared(ids), 0,
+                Stream.concat(rows.stream(), text.evaluation().stream()).mapToInt(row -> row.ids().length).max()
+                        .orElse(1),
+                answer, reasons(text.template(), job.data()));
+    }
+
+    /** Compares distant rows, because neighbours in a sorted file have more in common than the rows of a step. */
+    private static double shared(List<int[]> rows) {
+        int half = rows.size() / 2;
+        return IntStream.range(0, half).map(i -> Math.max(0, Arrays.mismatch(rows.get(i), rows.get(i + half))))
+                .average().orElse(0);
+    }
+
+    private static boolean reasons(Optional<ChatTemplate> template, DataSettings data) {
+        return template.filter(each -> each.replyFormat().mentionsReasoning(each.source())).isPresent()
+                && !"false".equalsIgnoreCase(data.chatTemplateKwargs().get("enable_thinking"));
+    }
+
+    /** The lengths after truncation. */
+    RowLengths limitedTo(int maxLength) {
+        if (longest <= maxLength) { return this; }
+        double kept = Math.min(1, maxLength / tokens);
+        return new RowLengths(rows, heldOut, kept * tokens, kept * shared, kept * trained, maxLength,
+                Math.min(completion, maxLength), reasons);
+    }
+}

@@ -1,0 +1,167 @@
+package dev.hone.train.run;
+
+import module java.base;
+import dev.hone.config.io.Notice;
+import dev.hone.model.hub.ParameterCount;
+import dev.hone.train.memory.Forecast;
+import dev.hone.train.memory.Hardware;
+import dev.hone.train.memory.StepShape;
+import dev.hone.train.plan.OnlinePlan;
+import dev.hone.train.plan.PlannedModel;
+import dev.hone.train.plan.RunPlan;
+import dev.hone.train.settings.JobSettings;
+import dev.hone.train.settings.RolloutSettings;
+import dev.hone.train.settings.RunSettings;
+
+/** The rows, steps, memory and time of a whole run, from its data and its {@link Forecast}. It reads no weights. */
+public final class RunEstimate {
+    /** Seconds in which the JVM compiles and the files are opened. */
+    private static final double START = 8;
+    /** Bytes per second at which weights are loaded, merged and saved. */
+    private static final double FILES = 2e8;
+    /** The verdict plans to take this share of the run. */
+    private static final double VERDICT_SHARE = 0.2;
+    /** The most work of a verdict, in rows of a forward pass: 400 rows that several models answer. */
+    private static final double VERDICT_ROWS = 400 * 12;
+    /** A time budget keeps this share for the steps, however long the other parts take. */
+    private static final double LEAST_STEP_SHARE = 0.5;
+
+    private final RunPlan plan;
+    private final JobSettings job;
+    private final Hardware hardware;
+    private final RowLengths lengths;
+    /** A step of the longest rows. */
+    private final Forecast longest;
+    /** A step of average rows. */
+    private final Forecast usual;
+
+    RunEstimate(RunPlan plan, Hardware hardware, RowLengths lengths) {
+        this.plan = plan;
+        this.job = plan.settings();
+        this.hardware = hardware;
+        this.lengths = lengths;
+        this.longest = Forecast.of(plan, hardware, StepShape.of(plan, lengths.longest(), lengths.completion(), 1));
+        int others = plan.online().isPresent() ? 0 : plan.completionsPerRow() - 1;
+        double completion = lengths.trained() / (others + 1);
+        double rowsTogether = Math.max(1, job.training().rowsPerStep() / (double) plan.samples() / hardware.devices());
+        double computed = lengths.tokens() - lengths.shared() * (1 - 1 / rowsTogether);
+        this.usual = longest.with(StepShape.of(plan, (int) Math.ceil(computed - others * completion),
+                (int) Math.ceil(completion), Math.min(1, lengths.trained() / computed)));
+    }
+
+    /**
+     * Reads the data of a run.
+     *
+     * @throws dev.hone.text.DataException if the run would refuse its data
+     */
+    public static RunEstimate of(RunPlan plan, Hardware hardware) {
+        return new RunEstimate(plan, hardware, RowLengths.read(plan));
+    }
+
+    /** The same data with some other settings, which must not change the rows. */
+    RunEstimate with(Map<String, ?> changes) { return new RunEstimate(plan.with(changes), hardware, lengths); }
+
+    /** The memory of a device at the peak of the run. */
+    public Forecast.Moment memory() { return longest.peak(); }
+
+    public boolean fits() { return memory().total() <= hardware.memory(); }
+
+    private Optional<RolloutSettings> rollouts() { return plan.online().map(OnlinePlan::rollouts); }
+
+    /** The rows or completions that the forecast describes together. */
+    private int forecastRows() {
+        return job.training().rowsPerStep() * rollouts().map(RolloutSettings::numMiniBatches).orElse(1);
+    }
+
+    private long stepsPerEpoch() {
+        return Math.ceilDiv((long) lengths.rows() * plan.samples(), forecastRows())
+                * rollouts().map(RolloutSettings::steps).orElse(1L);
+    }
+
+    public long steps() { return job.training().totalSteps(stepsPerEpoch()); }
+
+    /** The seconds of a run by part. */
+    public record Time(double training, double evaluations, double verdict, double files) {
+        public double total() { return training + evaluations + verdict + files; }
+    }
+
+    public Time time() { return time(steps()); }
+
+    private Time time(long steps) {
+        Map<String, Double> phases = usual.seconds();
+        double generating = phases.getOrDefault("rollout", 0.0) + phases.getOrDefault("experience", 0.0);
+        double learning = phases.getOrDefault("optimisation", 0.0) + phases.getOrDefault("exchange", 0.0);
+        double step = (generating + learning * rollouts().map(RolloutSettings::numIterations).orElse(1))
+                / rollouts().map(RolloutSettings::steps).orElse(1L);
+        double row = (plan.online().isPresent() ? generating : usual.forwardSeconds()) / forecastRows();
+        double seen = Math.min(lengths.rows(), (double) steps * job.training().rowsPerStep());
+        boolean cached = plan.models().stream().anyMatch(model -> model.updates() == PlannedModel.Updates.CACHED);
+        double training = steps * step + (cached ? row * (seen + lengths.heldOut()) : 0);
+        double evaluations = evaluations(steps) * row * lengths.heldOut();
+        RunSettings run = job.run();
+        double planned = Math.max(run.verdictTime(), VERDICT_SHARE * (training + evaluations));
+        ParameterCount policy = longest.base();
+        return new Time(training, evaluations, run.hasVerdict() ? Math.min(planned, VERDICT_ROWS * row) : 0,
+                START + policy.parameters() * (double) Float.BYTES / FILES);
+    }
+
+    private long evaluations(long steps) {
+        RunSettings run = job.run();
+        if (!run.evaluates()) { return 0; }
+        return Math.ceilDiv(steps, run.evaluatesEvery(steps, stepsPerEpoch())) + (run.evalOnStart() ? 1 : 0);
+    }
+
+    /** The most of the planned steps with which the run ends within a time; at least 1. */
+    long stepsWithin(Duration budget) {
+        double seconds = budget.toMillis() / 1e3;
+        long low = 1;
+        long high = steps();
+        while (low < high) {
+            long middle = low + (high - low + 1) / 2;
+            Time time = time(middle);
+            if (time.total() <= seconds || time.training() <= LEAST_STEP_SHARE * seconds) {
+                low = middle;
+            } else {
+                high = middle - 1;
+            }
+        }
+        return low;
+    }
+
+    /** The plan for the user. It measures the speed of a local device for about a second. */
+    public List<Notice> notices() {
+        List<Notice> notices = new ArrayList<>();
+        notices.add(line("%,d %s to train and %,d held out; %,.0f tokens on average, the longest has %,d",
+                lengths.rows(), plan.online().isPresent() ? "prompts" : "rows", lengths.heldOut(), lengths.tokens(),
+                lengths.longest()));
+        notices.add(line("%,d steps of %,d %s, %.1f epochs", steps(), job.training().rowsPerStep(),
+                rollouts().map(each -> "completions of up to " + each.maxCompletionLength() + " tokens").orElse("rows"),
+                steps() / (double) stepsPerEpoch()));
+        notices.add(line("about %.1f GB of memory%s; %s has %.1f GB", memory().total() / 1e9,
+                hardware.devices() > 1 ? " on each of " + hardware.devices() + " devices" : "", hardware.name(),
+                hardware.memory() / 1e9));
+        Time time = time();
+        notices.add(line("expected time %s%s (training %s, evaluations %s, verdict %s)", text(time.total()),
+                plan.generatedShare() > 0 ? " if all completions reach their limit" : "", text(time.training()),
+                text(time.evaluations()), text(time.verdict())));
+        job.run().timeLimit().filter(limit -> limit.toSeconds() < time.training()).ifPresent(_ -> notices.add(line(
+                "max_time will probably end the run before its schedule; time_budget shortens the schedule instead")));
+        if (!fits()) {
+            notices.add(Notice.warning("memory", "the run will probably not fit " + hardware.name()
+                    + ": try train_mode lora or qlora, fewer tokens (max_length), or optim adamw_8bit"));
+        }
+        return notices;
+    }
+
+    private static Notice line(String format, Object... values) {
+        return Notice.info("plan: " + new Formatter(Locale.ROOT).format(format, values));
+    }
+
+    static String text(double seconds) {
+        if (seconds < 100) { return Math.round(seconds) + " s"; }
+        if (seconds < 100 * 60) { return Math.round(seconds / 60) + " min"; }
+        return seconds < 48 * 3600
+                ? String.format(Locale.ROOT, "%.1f h", seconds / 3600)
+                : String.format(Locale.ROOT, "%,.1f days", seconds / 86_400);
+    }
+}

@@ -1,0 +1,62 @@
+package dev.hone.train.run;
+
+import module java.base;
+import dev.hone.config.io.Notice;
+import dev.hone.model.StoredManifest;
+import dev.hone.tensor.collective.Collective;
+import dev.hone.train.memory.Hardware;
+import dev.hone.train.plan.RunPlan;
+import dev.hone.train.settings.JobSettings;
+import dev.hone.train.settings.RunSettings;
+
+/**
+ * Turns {@code time_budget} into {@code max_steps}, so that the learning rate follows its whole schedule. A budget only
+ * shortens a run. The steps depend on the measured speed, so a resumed run takes them from its manifest.
+ */
+public final class TimeBudget {
+    /** The origin of {@code max_steps} that a budget has set. */
+    static final String ORIGIN = "time_budget";
+
+    private TimeBudget() {}
+
+    /** The plan of a run with the steps that its budget allows. All ranks get the steps of the slowest one. */
+    static RunPlan applied(RunPlan plan, Collective ranks, Consumer<String> notes) {
+        JobSettings job = plan.settings();
+        if (job.run().timeBudget().isEmpty() || ORIGIN.equals(job.origins().get(SettingRules.STEPS))) { return plan; }
+        plan.require();
+        long steps = stored(job.run())
+                .orElseGet(() -> steps(RunEstimate.of(plan, Hardware.local(job.model(), ranks.size())), job.run(),
+                        notice -> notice.sendTo(notes)));
+        long least = ranks.gather(Long.toString(steps).getBytes(StandardCharsets.UTF_8)).stream()
+                .mapToLong(each -> Long.parseLong(new String(each, StandardCharsets.UTF_8))).min().orElseThrow();
+        return plan.with(Map.of(SettingRules.STEPS, least), ORIGIN);
+    }
+
+    /** An estimate for the steps that the run's budget allows. */
+    public static RunEstimate applied(RunEstimate estimate, JobSettings job, Consumer<Notice> notices) {
+        if (job.run().timeBudget().isEmpty()) { return estimate; }
+        return estimate.with(Map.of(SettingRules.STEPS,
+                stored(job.run()).orElseGet(() -> steps(estimate, job.run(), notices))));
+    }
+
+    /** The steps that the same budget gave to the run that is resumed. */
+    private static Optional<Long> stored(RunSettings run) {
+        StoredManifest manifest = run.resume() ? StoredManifest.read(run.out()) : StoredManifest.NONE;
+        return Optional.of((long) manifest.number(SettingRules.STEPS))
+                .filter(steps -> steps > 0 && run.timeBudget().equals(Optional.of(manifest.text("time_budget"))));
+    }
+
+    private static long steps(RunEstimate estimate, RunSettings run, Consumer<Notice> notices) {
+        Duration budget = run.budgetedTime().orElseThrow();
+        long steps = estimate.stepsWithin(budget);
+        String allows = String.format(Locale.ROOT, "time_budget %s allows %s %,d planned steps",
+                run.timeBudget().orElseThrow(),
+                steps == estimate.steps() ? "all" : String.format(Locale.ROOT, "%,d of", steps), estimate.steps());
+        double needed = estimate.with(Map.of(SettingRules.STEPS, steps)).time().total();
+        notices.accept(needed <= budget.toMillis() / 1e3
+                ? Notice.info(allows)
+                : Notice.warning("time_budget", allows + ", but with its start and its checks the run will take about "
+                        + RunEstimate.text(needed) + ". Raise the budget, or set verdict false."));
+        return steps;
+    }
+}
