@@ -80,6 +80,7 @@ final class UnusedSettings {
             values.entrySet().removeAll(defaults(values).entrySet());
         } else {
             values.keySet().retainAll(settings.origins().keySet());
+            values.keySet().removeIf(key -> TrainingChoice.ORIGIN.equals(settings.origins().get(key)));
         }
         values.values().removeIf(value -> OFF.contains(MainSettings.formatValue(value)));
         return values;

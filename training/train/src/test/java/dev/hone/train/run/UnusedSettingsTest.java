@@ -74,6 +74,13 @@ class UnusedSettingsTest {
     }
 
     @Test
+    void settingsThatHoneChoseAreNotNamed() {
+        JobSettings read = settings("sft", "--momentum 0.9");
+        assertThat(warnings(new JobSettings(read.model(), read.data(), read.training(), read.learning(), read.adapter(),
+                read.run(), read.own(), Map.of("momentum", TrainingChoice.ORIGIN)), PLAIN)).isEmpty();
+    }
+
+    @Test
     void recordsFromCodeAreComparedWithTheDefaults() {
         JobSettings read = settings("sft", "--momentum 0.9");
         assertThat(warnings(new JobSettings(read.model(), read.data(), read.training(), read.learning(), read.adapter(),
