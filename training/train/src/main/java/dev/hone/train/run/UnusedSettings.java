@@ -119,7 +119,8 @@ final class UnusedSettings {
     }
 
     private List<SettingCondition> ofTraining() {
-        return List.of(of(settings.training().maxSteps() <= 0, "max_steps -1", "num_train_epochs"),
+        boolean budgeted = settings.run().timeBudget().isPresent(); // then Hone sets max_steps
+        return List.of(of(settings.training().maxSteps() <= 0 || budgeted, "max_steps -1", "num_train_epochs"),
                 of(settings.data().packing(), "packing true", "packing_strategy"),
                 of(!settings.data().properties().isEmpty(), "properties", "property_dropout"),
                 of(settings.data().evalData().isEmpty(), "a run without eval_data", "eval_split"),
