@@ -26,6 +26,7 @@ def ask(client: anthropic.Anthropic, streams: bool, **request: Any) -> anthropic
 def converse(client: anthropic.Anthropic, model: str, streams: bool) -> list[object]:
     messages: list[dict[str, Any]] = [{"role": "user", "content": "What is the weather in Oslo?"}]
     common = {"model": model, "max_tokens": 60, "tools": TOOLS, "messages": messages, "extra_body": {"temperature": 0}}
+    common["thinking"] = {"type": "disabled"}  # reasoning could use up max_tokens
     first = ask(client, streams, tool_choice={"type": "tool", "name": "weather"}, **common)
     call = first.content[-1]
     assert (first.stop_reason, call.type, call.name) == ("tool_use", "tool_use", "weather"), first

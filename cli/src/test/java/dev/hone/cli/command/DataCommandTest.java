@@ -125,4 +125,13 @@ class DataCommandTest {
         assertThat(Cli.run("data", file, "--prompt_field", "Customer asks", "--completion_field", "Our reply").out())
                 .contains("samples         1", "How long? → 27 days");
     }
+
+    @Test
+    void anOptionNamesAnUnclearEncoding() throws IOException {
+        Path file = Files.write(folder.resolve("rows.csv"), "question,answer\nOpen?,예\n".getBytes("EUC-KR"));
+        assertThat(Cli.run("data", file.toString()).refusal()).contains("the encoding is unclear", "(encoding=");
+        Cli named = Cli.run("data", file + "(share=2, encoding=euc-kr)", "--eval_data", folder + "(encoding=euc-kr)");
+        assertThat(named.code()).isZero();
+        assertThat(named.out()).contains("Open? → 예");
+    }
 }

@@ -57,4 +57,14 @@ class TokenStreamsTest {
         assertThat(data.training().examples().stream().flatMapToInt(row -> IntStream.of(row.packed().ids()).skip(1))
                 .toArray()).containsExactly(Arrays.copyOfRange(ids, 1, ids.length));
     }
+
+    @Test
+    void aStreamCanNameItsEncoding() throws IOException {
+        String text = "The café is late.\nWe wait.\n";
+        Path file = Files.write(folder.resolve("book.txt"), text.getBytes("windows-1252"));
+        assertThatThrownBy(() -> load(file + "(stream=true)", 0)).hasMessageContaining("encoding=");
+        TrainingData data = load(file + "(stream=true, share=1, size=100, encoding=windows-1252)", 0);
+        assertThat(data.training().examples().stream().flatMapToInt(row -> IntStream.of(row.packed().ids()).skip(1))
+                .toArray()).containsExactly(IntStream.of(data.tokenizer().encode(text)).skip(1).toArray());
+    }
 }
