@@ -129,7 +129,7 @@ public record TrainingRecord(HubConfig settings, Optional<String> baseFingerprin
      *
      * @param schema the description of the run's data
      */
-    public static boolean readsPlainText(String chatTemplate, String schema) {
+    private static boolean readsPlainText(String chatTemplate, String schema) {
         return chatTemplate.equals("none") && !schema.startsWith("text (");
     }
 

@@ -28,7 +28,10 @@ import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.gguf.GgmlType;
 import dev.hone.tensor.safetensors.SafetensorsEntry;
+import dev.hone.text.Message;
+import dev.hone.text.TemplateException;
 import dev.hone.text.image.ImageProcessor;
+import dev.hone.text.template.ChatTemplate;
 import dev.hone.text.tokenizer.Tokenizer;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -212,10 +215,28 @@ public final class GgufExport {
                 + tokenizer.vocabulary().token(id).orElse("token " + id) + ": give it as a stop string there"));
         TrainingRecord.template(folder, tokenizer.vocabulary(), "").ifPresent(template -> {
             keys.put("tokenizer.chat_template", template.source());
+            if (switchesReasoningOff(template)) {
+                warnings.add("the chat template switches reasoning off by default, but llama-server and Ollama 0.30 or"
+                        + " newer can switch it on. To get the model's usual prompts, use llama-server --reasoning off"
+                        + " or ollama run --think=false");
+            }
             String forTools = template.forTools(List.of(Map.of())).source();
             if (!forTools.equals(template.source())) { keys.put("tokenizer.chat_template.tool_use", forTools); }
         });
         return keys;
+    }
+
+    /** Both programs define {@code enable_thinking} themselves, which overrides a default in the template. */
+    private static boolean switchesReasoningOff(ChatTemplate template) {
+        if (!template.source().contains("enable_thinking")) { return false; }
+        Function<Map<String, Object>, String> prompt = variables -> template
+                .render(List.of(Message.user("Question")), new ChatTemplate.Options(true, false, List.of(), variables))
+                .text();
+        try {
+            return !prompt.apply(Map.of()).equals(prompt.apply(Map.of("enable_thinking", true)));
+        } catch (TemplateException refused) {
+            return false;
+        }
     }
 
     private void warnOfLosses(TextFile language) {

@@ -126,6 +126,16 @@ class GgufExportTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"false, 1", "true, 0"})
+    void aDefaultWithoutReasoningGetsAWarning(boolean thinks, int warnings) throws IOException {
+        Path model = model("llama", 128, Map.of());
+        Files.writeString(model.resolve("chat_template.jinja"),
+                "{{ messages[0].content }}{{ '<think>' if enable_thinking | default(" + thinks + ") else '' }}");
+        assertThat(GgufExport.write(model, folder.resolve("thinking.gguf"), Kind.F16, List.of(), true).warnings())
+                .filteredOn(warning -> warning.contains("--reasoning off")).hasSize(warnings);
+    }
+
     @Test
     void expertsWithASeparateGateStayQuantised() {
         Path file = folder.resolve("experts.gguf");
