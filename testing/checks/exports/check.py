@@ -2,8 +2,9 @@
 
 usage: check.py [--llama FOLDER] [--ollama PROGRAM] [--only PATTERN] [--colour] DIR
 
-It needs torch, torchvision, transformers, Pillow and gguf. It checks these files below DIR:
-  NAME.gguf            tokens and log-probs against the folder NAME, merged or run/model beside it;
+It needs transformers, Pillow and gguf. Log-probs also need torch and torchvision; `--only llama_decoding` does not.
+It checks these files below DIR:
+  NAME.gguf            tokens, decoded text and log-probs against the folder NAME, merged or run/model beside it;
                        types against llama-quantize
   mmproj-NAME.gguf     log-probs after a picture; with --colour the model must name the picture's colour instead
   NAME.gguf.Modelfile  Ollama's prompts against the folder's chat template
@@ -13,6 +14,8 @@ GgufExportTest and OllamaTemplateTest write such files with -Dhone.exports.out=D
 -Dhone.journeys.out=DIR. Both servers listen on loopback, and Ollama's cloud features are off.
 Exit code 1: a check failed.
 """
+
+from __future__ import annotations
 
 import argparse
 import base64
@@ -28,15 +31,19 @@ import time
 import urllib.error
 import urllib.request
 from collections.abc import Callable, Iterator
-from contextlib import ExitStack, contextmanager
+from contextlib import ExitStack, contextmanager, suppress
 from pathlib import Path
 from typing import Any
 
 import gguf
 import jinja2
-import torch
 import transformers
 from PIL import Image
+
+with suppress(ImportError):
+    import torch
+
+    torch.set_grad_enabled(False)
 
 TEXTS = [
     "The capital of France is Paris, and the river that runs through it is the Seine. It's in",
@@ -44,6 +51,12 @@ TEXTS = [
     "In 1969, 2 people walked on the moon; 3 + 4 = 7.",
     "Größe, naïve, 東京 and Москва.",
 ]
+INDENTED = [
+    "def f(x):\n    if x:\n        return [\n            1,\n        ]\n\n\n  # two\n\treturn  0",
+    "a" + "".join("\n" + " " * width + "b" for width in (1, 3, 7, 16, 17, 33)),
+]
+# llama-server's parser for Gemma 4 must find these tokens in a reply.
+MARKS = ["<|channel>", "<channel|>", "<|tool_call>", "<tool_call|>", "<tool_response|>", '<|"|>']
 # By general.file_type: the name, and the mean difference of log-probs that hone export allows for it.
 TYPES = {
     1: ("F16", 0.02),
@@ -203,6 +216,35 @@ def llama_text(programs: Path, export: Export) -> str:
     return "same tokens, " + export.judge(differences)
 
 
+def llama_decoding(programs: Path, export: Export) -> str:
+    """Compares the tokens of texts, and the text that llama.cpp prints for them and for each added token."""
+    tokenizer = export.tokenizer
+    rows = len(export.reader.fields["tokenizer.ggml.tokens"].data)
+    added = {token: index for token, index in tokenizer.get_added_vocab().items() if index < rows}
+    texts = export.texts + INDENTED
+    # A token that removes the white space after it does so in llama.cpp only if the model has the right name.
+    texts += [f"{token.content}\nHi" for token in tokenizer.added_tokens_decoder.values() if token.rstrip]
+    start = tokenizer.encode("a", add_special_tokens=False)  # decoders differ in a text's first space
+    with llama_server(programs, export) as address:
+
+        def compare(ids: list[int]) -> None:
+            found = post(address + "/detokenize", tokens=start + ids)["content"].lstrip(" ")
+            expected = tokenizer.decode(start + ids, clean_up_tokenization_spaces=False).lstrip(" ")
+            require(found == expected, f"{ids} is printed as {found!r}, expected {expected!r}")
+
+        for text in texts:
+            ids = tokenizer.encode(text, add_special_tokens=False)
+            found = post(address + "/tokenize", content=text)["tokens"]
+            require(found == ids, f"{text!r} has the tokens {found}, expected {ids}")
+            compare(ids)
+        for index in added.values():
+            compare([index])
+        for mark in added.keys() & MARKS:
+            reply = post(address + "/completion", prompt=start, n_predict=1, logit_bias=[[added[mark], 100]])["content"]
+            require(reply == mark, f"a reply has {reply!r} for the token {mark}")
+    return f"same tokens and text for {len(texts)} texts, same text for {len(added)} added tokens"
+
+
 def llama_types(programs: Path, export: Export) -> str:
     with tempfile.TemporaryDirectory() as folder:
         run(programs / "llama-quantize", "--allow-requantize", export.file, Path(folder, "again.gguf"), export.type, 1)
@@ -267,6 +309,10 @@ class Ollama:
         }
         stack.enter_context(serving([str(program), "serve"], self.address, log, self.env))
 
+    def version(self) -> list[int]:
+        text = json.load(HTTP.open(self.address + "/api/version", timeout=60))["version"]
+        return [int(number) for number in re.findall(r"\d+", text)]
+
     def create(self, modelfile: Path | str) -> None:
         if isinstance(modelfile, str):
             (self.home / "Modelfile").write_text(modelfile)
@@ -317,12 +363,12 @@ def renderer(export: Export, **variables: str) -> Callable[[Any, Any], str]:
 
 
 def ollama_model(ollama: Ollama, export: Export) -> str:
-    sees = export.projector.exists() and not export.architecture.startswith(("qwen35", "gemma4"))
-    ollama.create(
-        export.modelfile if export.modelfile.exists() else f"FROM {export.file}\n" + sees * f"FROM {export.projector}\n"
-    )
+    own_engine = ollama.version() < [0, 30]  # later versions run llama-server
+    sees = export.projector.exists() and not (own_engine and export.architecture.startswith(("qwen35", "gemma4")))
+    complete = export.modelfile.exists() and sees == export.projector.exists()
+    ollama.create(export.modelfile if complete else f"FROM {export.file}\n" + sees * f"FROM {export.projector}\n")
     # The sliding windows of Ollama's own engine have one token more.
-    model = export.model(wider=export.architecture in ("gemma3", "gemma4", "gpt-oss") and not sees)
+    model = export.model(wider=own_engine and export.architecture in ("gemma3", "gemma4", "gpt-oss") and not sees)
     differences = []
     for text in export.texts:
         ids = export.tokenizer.encode(text)
@@ -334,7 +380,7 @@ def ollama_model(ollama: Ollama, export: Export) -> str:
             found = [top["logprob"] for top in answer["logprobs"][0]["top_logprobs"]]
             differences += (torch.tensor(found) - expected.values).tolist()
     result = export.judge(differences)
-    if export.modelfile.exists() and export.tokenizer.chat_template:
+    if complete and export.tokenizer.chat_template:
         result += ", " + ollama.prompts(renderer(export), export.tokenizer.decode(export.tokenizer.encode("")[:1]))
     return result
 
@@ -354,7 +400,6 @@ def main() -> int:
     parser.add_argument("dir", type=Path)
     args = parser.parse_args()
     root = args.dir.resolve()
-    torch.set_grad_enabled(False)
     transformers.logging.set_verbosity_error()
     transformers.logging.disable_progress_bar()
     results = []
@@ -369,6 +414,7 @@ def main() -> int:
                 CheckError,
                 AttributeError,
                 ImportError,
+                NameError,
                 RuntimeError,
                 OSError,
                 ValueError,
@@ -393,6 +439,7 @@ def main() -> int:
                 continue
             export = Export(file, folders[0])
             if args.llama:
+                check(file, llama_decoding, args.llama, export)
                 check(file, llama_text, args.llama, export)
                 if export.type in ("Q4_K_M", "Q5_K_M", "Q6_K"):
                     check(file, llama_types, args.llama, export)
