@@ -14,7 +14,8 @@ import tools.jackson.databind.node.ObjectNode;
  * Converts the vocabulary files of older models ("slow tokenizers") to a {@code tokenizer.json} in memory: {@code
  * vocab.txt} of BERT, {@code vocab.json} with {@code merges.txt} of GPT-2 and RoBERTa, {@code spiece.model} of T5, {@code
  * tokenizer.model} of Llama, Gemma and ChatGLM. The result equals that of transformers 5, except that merges
- * and the space before a text follow the SentencePiece model, as in pretraining. The special tokens in a vocabulary determine its type.
+ * and the space before a text follow the SentencePiece model, as in pretraining. The special tokens
+ * in a vocabulary determine its type.
  */
 final class SlowTokenizer {
     private static final JsonMapper JSON = new JsonMapper();
@@ -70,7 +71,7 @@ final class SlowTokenizer {
      * @throws DataException if it is damaged or belongs to an unsupported tokenizer
      */
     static byte[] read(Path file) {
-        // Hone now saves a tokenizer.json with its models. One without it was trained with the first rules.
+        // A model that Hone has saved without a tokenizer.json was trained with the first rules.
         boolean trainedEarlier = Files.exists(file.resolveSibling("hone.json"));
         return (trainedEarlier ? TokenRules.FIRST : TokenRules.current()).during(() -> convert(file));
     }
