@@ -4,6 +4,7 @@ import module java.base;
 import dev.hone.rollout.DrawKey;
 import dev.hone.rollout.Request;
 import dev.hone.rollout.sampling.Uniform;
+import dev.hone.text.tokenizer.TokenSet;
 import tools.jackson.databind.JsonNode;
 
 /** The routes of one kind of inference server. */
@@ -34,6 +35,11 @@ sealed interface Protocol permits Vllm, Sglang {
         DrawKey key = request.key();
         return (int) (Integer.MAX_VALUE
                 * Uniform.of(request.generation().sampling().seed(), key.prompt(), key.sample(), key.drawn()));
+    }
+
+    /** Servers have no list of suppressed tokens, so these get the lowest bias that vLLM accepts. */
+    static Map<String, Integer> bias(TokenSet suppressed) {
+        return IntStream.of(suppressed.ids()).boxed().collect(Collectors.toMap(String::valueOf, _ -> -100));
     }
 
     static int[] ids(JsonNode list) { return list.valueStream().mapToInt(id -> id.intValue(-1)).toArray(); }

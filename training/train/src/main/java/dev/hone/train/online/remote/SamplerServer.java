@@ -3,6 +3,7 @@ package dev.hone.train.online.remote;
 import module java.base;
 import dev.hone.rollout.RemoteSampler;
 import dev.hone.rollout.Request;
+import dev.hone.text.tokenizer.TokenSet;
 import dev.hone.train.data.UnavailableException;
 import dev.hone.train.settings.SamplerSettings;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +27,7 @@ final class SamplerServer {
     private final Optional<String> token;
     private final SamplerChecks checks;
     private final Predicate<String> ofThisRun;
+    private final Map<String, Integer> bias;
     private final Semaphore slots;
     private final Thread keeper;
 
@@ -58,12 +60,13 @@ final class SamplerServer {
 
     /** @param ofThisRun whether an adapter on the server belongs to this run */
     SamplerServer(String root, SamplerSettings settings, Optional<String> token, SamplerChecks checks,
-            Predicate<String> ofThisRun) {
+            Predicate<String> ofThisRun, TokenSet suppressed) {
         this.root = root;
         this.settings = settings;
         this.token = token;
         this.checks = checks;
         this.ofThisRun = ofThisRun;
+        this.bias = Protocol.bias(suppressed);
         this.slots = new Semaphore(settings.samplerConcurrency(), true);
         this.keeper = Thread.ofVirtual().name("sampler " + root).unstarted(this::keep);
     }
@@ -240,14 +243,14 @@ final class SamplerServer {
         return models.stream().skip(1).map(model -> model.path("id").asString("")).toList();
     }
 
-    private static Protocol protocol(Connection connection, List<JsonNode> models) throws MismatchException {
+    private Protocol protocol(Connection connection, List<JsonNode> models) throws MismatchException {
         JsonNode first = models.stream().findFirst().filter(model -> model.path("id").isString())
                 .orElseThrow(() -> new MismatchException("lists no model at /v1/models. Set samplers to the addresses"
                         + " of vLLM, SGLang or hone serve"));
         String owner = first.path("owned_by").asString("");
         return owner.equals("sglang")
-                ? new Sglang(connection)
-                : new Vllm(connection, first.path("id").stringValue(), owner.equals("hone"));
+                ? new Sglang(connection, bias)
+                : new Vllm(connection, first.path("id").stringValue(), owner.equals("hone"), bias);
     }
 
     /** Notices a host that has vanished without closing its connections. */

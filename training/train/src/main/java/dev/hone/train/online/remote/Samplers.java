@@ -5,6 +5,7 @@ import dev.hone.config.Checks;
 import dev.hone.config.io.Notice;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.reward.judge.HttpService;
+import dev.hone.rollout.GenerationDefaults;
 import dev.hone.rollout.RemoteSampler;
 import dev.hone.rollout.Request;
 import dev.hone.rollout.RolloutEngine;
@@ -65,7 +66,7 @@ public final class Samplers implements AutoCloseable {
         this.servers = settings.roots().stream().filter(root -> run.ranks().isFirst())
                 .map(root -> new SamplerServer(root, settings,
                         HttpService.token("sampler_token_env", settings.samplerTokenEnv()), new SamplerChecks(expected),
-                        folder::isOfThisRun))
+                        folder::isOfThisRun, GenerationDefaults.suppressed(policy)))
                 .toList();
     }
 

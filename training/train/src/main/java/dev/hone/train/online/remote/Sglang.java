@@ -7,7 +7,7 @@ import dev.hone.rollout.sampling.Sampling;
 import tools.jackson.databind.JsonNode;
 
 /** The native routes of SGLang 1.0. */
-record Sglang(Connection connection) implements Protocol {
+record Sglang(Connection connection, Map<String, Integer> bias) implements Protocol {
     @Override
     public Completion complete(Request request, Version version) throws IOException, InterruptedException {
         Map<String, Object> body = new LinkedHashMap<>();
@@ -31,7 +31,7 @@ record Sglang(Connection connection) implements Protocol {
                 Protocol.numbers(info.path("input_token_logprobs").valueStream().skip(1).map(token -> token.path(0))));
     }
 
-    private static Map<String, Object> parameters(Request request) {
+    private Map<String, Object> parameters(Request request) {
         GenerationConfig generation = request.generation();
         Sampling sampling = generation.sampling();
         Map<String, Object> parameters = new LinkedHashMap<>();
@@ -42,6 +42,7 @@ record Sglang(Connection connection) implements Protocol {
         parameters.put("top_p", sampling.topP());
         parameters.put("min_p", sampling.minP());
         parameters.put("repetition_penalty", sampling.repetitionPenalty());
+        if (!bias.isEmpty()) { parameters.put("logit_bias", bias); }
         parameters.put("sampling_seed", Protocol.seed(request));
         parameters.put("stop", generation.stop().strings());
         parameters.put("stop_token_ids", new TreeSet<>(generation.stop().tokens()));

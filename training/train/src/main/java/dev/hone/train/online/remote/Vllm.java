@@ -12,8 +12,9 @@ import tools.jackson.databind.JsonNode;
  *
  * @param model name of the base model on the server
  * @param hone whether the server is {@code hone serve}
+ * @param bias for tokens that the policy suppresses; {@code hone serve} reads them from its model
  */
-record Vllm(Connection connection, String model, boolean hone) implements Protocol {
+record Vllm(Connection connection, String model, boolean hone, Map<String, Integer> bias) implements Protocol {
     /** vLLM refuses more. The engine of the trainer applies all of them. */
     private static final int STOP_STRINGS = 4;
 
@@ -52,6 +53,7 @@ record Vllm(Connection connection, String model, boolean hone) implements Protoc
         body.put("repetition_penalty", sampling.repetitionPenalty());
         body.put("presence_penalty", 0);
         body.put("frequency_penalty", 0);
+        if (!hone && !bias.isEmpty()) { body.put("logit_bias", bias); }
         body.put("seed", Protocol.seed(request));
         body.put("stop", generation.stop().strings().stream().limit(STOP_STRINGS).toList());
         body.put("stop_token_ids", new TreeSet<>(generation.stop().tokens()));
