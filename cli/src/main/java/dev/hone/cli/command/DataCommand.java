@@ -11,16 +11,18 @@ import dev.hone.config.io.Notice;
 import dev.hone.model.AdapterFolder;
 import dev.hone.model.HubConfig;
 import dev.hone.model.backbone.Decoder;
+import dev.hone.objective.registry.Supervision;
+import dev.hone.text.data.ClassColumns;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Dataset;
 import dev.hone.text.data.ReadOptions;
 import dev.hone.text.data.Sample;
-import dev.hone.text.data.SchemaDetector;
 import dev.hone.text.data.file.DataFolder;
 import dev.hone.text.encode.Example;
 import dev.hone.train.data.TrainingData;
 import dev.hone.train.settings.DataSettings;
 import dev.hone.train.settings.LabelledSettings;
+import dev.hone.train.task.TaskReader;
 
 /** {@code hone data}: shows how training reads some files. */
 public final class DataCommand extends Command {
@@ -43,17 +45,23 @@ public final class DataCommand extends Command {
         LabelledSettings labelled = call.get(LabelledSettings.class);
         folder.ifPresent(LoadedModel::requireFolder);
         DataFolder.notes(data.inputs()).forEach(terminal::note);
-        DataKind kind = call.get(Settings.class).kind().orElseGet(() -> detected(data, labelled, terminal));
+        TaskReader reader = new TaskReader(data, labelled,
+                folder.filter(DataCommand::hasConfig).filter(TaskReader::isEncoder).isPresent());
+        Optional<DataKind> asked = call.get(Settings.class).kind();
+        if (asked.orElse(DataKind.GRADED) == DataKind.GRADED && reader.classes().isPresent()) {
+            showClasses(reader, terminal);
+            return 0;
+        }
+        DataKind kind = asked.orElseGet(() -> detected(reader, data, labelled, terminal));
         if (folder.isEmpty()) {
-            showRows(kind, data, labelled, terminal);
+            showRows(reader, kind, data, labelled, terminal);
             return 0;
         }
         Path model = folder.get();
         TrainingData read = TrainingData.look(kind, AdapterFolder.text(model), data, labelled);
-        if (Files.exists(AdapterFolder.weights(model).resolve("config.json"))) {
-            Decoder.requireFits(read.tokenizer().vocabulary(), HubConfig.read(model));
-        }
+        if (hasConfig(model)) { Decoder.requireFits(read.tokenizer().vocabulary(), HubConfig.read(model)); }
         terminal.out().print(read.report().render(terminal.colours()));
+        if (data.evalSplit() == 0 && !data.hasStreams()) { showTask(reader, kind, read.trainingSamples(), terminal); }
         read.evaluation().ifPresent(held -> terminal.result(String.format(Locale.ROOT,
                 "evaluation      %,d rows held out from %,d, %,d tokens, of which %,d are trained",
                 held.size(), read.training().size(), held.tokens(), held.trainedTokens())));
@@ -66,7 +74,41 @@ public final class DataCommand extends Command {
         return 0;
     }
 
-    private static void showRows(DataKind kind, DataSettings data, LabelledSettings labelled, Terminal terminal) {
+    private static boolean hasConfig(Path model) {
+        return Files.exists(AdapterFolder.weights(model).resolve("config.json"));
+    }
+
+    /** Shows the task if {@code hone train} reads the rows as this kind. */
+    private static void showTask(TaskReader reader, DataKind kind, List<Sample> rows, Terminal terminal) {
+        Map<DataKind, Supervision> taught = Map.of(DataKind.DEMONSTRATIONS, Supervision.DEMONSTRATIONS,
+                DataKind.PREFERENCES,
+                Supervision.PAIRS, DataKind.JUDGED, Supervision.VERDICTS, DataKind.GRADED, Supervision.SCORES);
+        Optional.ofNullable(taught.get(kind))
+                .ifPresent(found -> terminal.result("task            " + reader.of(found, rows).describe()));
+    }
+
+    private static void showClasses(TaskReader reader, Terminal terminal) {
+        ClassColumns columns = reader.classes().orElseThrow();
+        Dataset rows = reader.classified(List.of());
+        Map<String, Integer> counts = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        rows.samples().forEach(row -> counts.merge(columns.name(row), 1, Integer::sum));
+        terminal.result("columns         text (" + columns.text() + "), class (" + columns.label() + ")");
+        terminal.result(String.format(Locale.ROOT, "samples         %,d", rows.size()));
+        terminal.result("task            " + reader.of(Supervision.CLASSES, rows.samples()).describe());
+        counts.forEach((name, count) -> terminal
+                .result(String.format(Locale.ROOT, "class           %s: %,d", excerpt(name), count)));
+        showSkipped(rows, terminal);
+    }
+
+    private static void showSkipped(Dataset rows, Terminal terminal) {
+        if (rows.skipped().rows() == 0) { return; }
+        terminal.result(Notice.warning("rows_skipped",
+                rows.skipped().rows() + " bad rows were skipped; the first: " + rows.skipped().examples().getFirst())
+                .line());
+    }
+
+    private static void showRows(TaskReader reader, DataKind kind, DataSettings data, LabelledSettings labelled,
+            Terminal terminal) {
         new Checks()
                 .require(!data.hasStreams() && !data.packing(), "model", "no model", "a model for streams and packing",
                         "Add --model DIR: they need its tokenizer.")
@@ -77,6 +119,7 @@ public final class DataCommand extends Command {
         Dataset rows = Dataset.read(DataFolder.forTraining(data.inputs()), options);
         terminal.result("columns         " + rows.schema().describe());
         terminal.result(String.format(Locale.ROOT, "samples         %,d", rows.size()));
+        showTask(reader, kind, rows.samples(), terminal);
         if (!data.evalData().isEmpty()) {
             terminal.result(String.format(Locale.ROOT, "evaluation      %,d rows",
                     Dataset.read(DataFolder.forEvaluation(data.evalInputs()), options).size()));
@@ -89,10 +132,7 @@ public final class DataCommand extends Command {
                                     .filter(text -> !text.isEmpty()).collect(Collectors.joining(" → "))));
         }
         rows.schema().warnings().forEach(warning -> terminal.result(Notice.warning("data", warning).line()));
-        if (rows.skipped().rows() > 0) {
-            terminal.result(Notice.warning("rows_skipped", rows.skipped().rows() + " bad rows were skipped; the first: "
-                    + rows.skipped().examples().getFirst()).line());
-        }
+        showSkipped(rows, terminal);
         terminal.note("add --model DIR to see lengths, trained tokens and the effect of the other settings");
     }
 
@@ -101,9 +141,10 @@ public final class DataCommand extends Command {
     }
 
     /** Demonstrations if the rows fit; otherwise the kind of labelled data that they resemble. */
-    private static DataKind detected(DataSettings data, LabelledSettings labelled, Terminal terminal) {
+    private static DataKind detected(TaskReader reader, DataSettings data, LabelledSettings labelled,
+            Terminal terminal) {
         if (data.hasStreams()) { return DataKind.DEMONSTRATIONS; }
-        List<DataKind> demonstrations = SchemaDetector.kinds(data.inputs(), data.readOptions());
+        List<DataKind> demonstrations = reader.kinds(data.readOptions());
         if (demonstrations.contains(DataKind.DEMONSTRATIONS) && labelled.columns().isEmpty()) {
             List<DataKind> others = demonstrations.stream().filter(kind -> kind != DataKind.DEMONSTRATIONS).toList();
             if (!others.isEmpty()) {
@@ -112,7 +153,7 @@ public final class DataCommand extends Command {
             }
             return DataKind.DEMONSTRATIONS;
         }
-        List<DataKind> kinds = RewardData.labelledKinds(data, labelled);
+        List<DataKind> kinds = reader.labelledKinds();
         if (kinds.isEmpty()) { return DataKind.DEMONSTRATIONS; } // the reader reports the problem
         terminal.note("the rows look like " + kinds.getFirst().title()
                 + " and are shown as such (--kind " + name(kinds.getFirst()) + ")");

@@ -10,10 +10,10 @@ import dev.hone.text.data.ImageOptions;
 import dev.hone.text.data.Label;
 import dev.hone.text.data.ReadOptions;
 import dev.hone.text.data.Sample;
-import dev.hone.text.data.SchemaDetector;
 import dev.hone.text.data.file.Origin;
 import dev.hone.train.settings.DataSettings;
 import dev.hone.train.settings.LabelledSettings;
+import dev.hone.train.task.TaskReader;
 
 /**
  * The inputs of a reward model: preference pairs if the rows compare answers, otherwise single texts. {@code
@@ -27,10 +27,10 @@ record RewardData(DataKind kind, Dataset dataset, Map<Origin, Boolean> firstBett
     static RewardData read(ScoreSettings settings, LabelledSettings labelled, ImageOptions images) {
         ReadOptions options = settings.readOptions();
         DataSettings data = settings.asData();
-        List<DataKind> kinds = labelled.columns().isEmpty()
-                ? SchemaDetector.kinds(settings.data(), options)
-                : List.of();
-        if (kinds.isEmpty()) { kinds = labelledKinds(data, labelled); }
+        TaskReader reader = new TaskReader(data, labelled, false);
+        List<DataKind> kinds = labelled.columns().isEmpty() ? reader.kinds(options) : List.of();
+        if (kinds.isEmpty()) { kinds = reader.labelledKinds(); }
+        if (kinds.isEmpty() && reader.classes().isPresent()) { return texts(reader.classified(List.of())); }
         DataKind kind = ANSWERS.stream().filter(kinds::contains).findFirst().orElse(
                 labelled.columns().isEmpty() ? DataKind.DEMONSTRATIONS : DataKind.PREFERENCES);
         labelled.requireFor(kind == DataKind.DEMONSTRATIONS ? DataKind.GRADED : kind,
@@ -40,12 +40,6 @@ record RewardData(DataKind kind, Dataset dataset, Map<Origin, Boolean> firstBett
         Dataset read = Dataset.read(settings.data(),
                 (kind == DataKind.DEMONSTRATIONS ? options : labelled.readOptions(data, kind)).withImages(images));
         return kind == DataKind.PREFERENCES ? pairs(read, labelled) : texts(read);
-    }
-
-    /** Kinds of data with labels. */
-    static List<DataKind> labelledKinds(DataSettings data, LabelledSettings labelled) {
-        return SchemaDetector.kinds(data.inputs(), labelled.readOptions(data, DataKind.PREFERENCES)).stream()
-                .filter(kind -> kind != DataKind.DEMONSTRATIONS).toList();
     }
 
     private static RewardData pairs(Dataset read, LabelledSettings labelled) {

@@ -4,16 +4,15 @@ import module java.base;
 import dev.hone.reward.judge.TextClassifier;
 import dev.hone.text.Message;
 import dev.hone.text.data.ClassColumns;
-import dev.hone.text.data.Columns;
 import dev.hone.text.data.Dataset;
 import dev.hone.text.data.Passage;
-import dev.hone.text.data.ReadOptions;
 import dev.hone.text.data.Sample;
 import dev.hone.text.data.file.DataFolder;
 import dev.hone.train.data.Mixture;
 import dev.hone.train.data.PromptRow;
 import dev.hone.train.data.PromptText;
 import dev.hone.train.settings.DataSettings;
+import dev.hone.train.task.TaskReader;
 
 /** Reads texts with named classes as questions for a classifier. */
 final class ClassQuestions {
@@ -21,17 +20,11 @@ final class ClassQuestions {
 
     /** @param groupBy a further column to keep; can be empty */
     static PromptText read(DataSettings data, TextClassifier classifier, String groupBy) {
-        Map<String, String> named = new HashMap<>(Map.of("completion",
-                data.promptField().isEmpty() ? data.datasetTextField() : data.promptField(), "label",
-                data.completionField()));
-        named.values().removeIf(String::isEmpty);
-        ReadOptions options = new ReadOptions(Columns.ofParts(named), data.dialogueFormat(), data.skipBadRows())
-                .withFields(Stream.concat(data.fields().stream(), Stream.of(groupBy)).filter(name -> !name.isEmpty())
-                        .toList());
-        List<String> files = DataFolder.forEvaluation(data.inputs());
-        Optional<ClassColumns> columns = ClassColumns.find(files, options, true);
+        TaskReader reader = TaskReader.ofClassifier(data.with(DataFolder.forEvaluation(data.inputs())));
+        Optional<ClassColumns> columns = reader.classes();
         if (columns.isEmpty()) { return PromptText.questions(classifier.text().folder(), data); }
-        Dataset read = columns.get().read(files, options);
+        Dataset read = reader.classified(
+                Stream.concat(data.fields().stream(), Stream.of(groupBy)).filter(name -> !name.isEmpty()).toList());
         List<PromptRow> rows = new ArrayList<>();
         Set<String> unknown = new TreeSet<>();
         for (Sample sample : read.part(Mixture.heldOut(data.parts(), read.samples())).samples()) {

@@ -4,6 +4,7 @@ import module java.base;
 import dev.hone.config.Config;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.ConfigWriter;
+import dev.hone.config.Described;
 import dev.hone.config.Setting;
 import dev.hone.hub.Hub;
 import dev.hone.objective.ClassObjective;
@@ -114,7 +115,7 @@ public final class DataCheck {
     }
 
     private static List<String> local(List<String> inputs) {
-        return inputs.stream().filter(input -> !Hub.isRemote(input)).toList();
+        return inputs.stream().filter(input -> !Hub.isRemote(Described.of(input).name())).toList();
     }
 
     private static List<String> names(List<Record> records, Predicate<Setting.Names> wanted) {

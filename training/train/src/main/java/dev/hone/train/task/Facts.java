@@ -1,6 +1,7 @@
 package dev.hone.train.task;
 
 import module java.base;
+import dev.hone.reward.metric.Scripts;
 import dev.hone.text.Message;
 import dev.hone.text.Role;
 import dev.hone.text.data.Sample;
@@ -19,7 +20,7 @@ final class Facts {
     /** Answers whose length follows that of their prompts this closely are made from them. */
     private static final double CORRELATION = 0.6;
     private static final Pattern QUESTION = Pattern.compile("(?is).*[?？؟]\\W*(?:\\w+:\\s*)?|\\W*(?:who|what|when|where"
-            + "|which|why|how|is|are|do|does|can|name|list|tell|explain|describe|define)\\b.*|.*(?:吗|什么|怎么|哪|多少|如何).*");
+            + "|which|why|how|is|are|do|does|can|name|list|tell|explain|describe|define)[\\s'’].*|.*(?:吗|什么|怎么|哪|多少|如何).*");
     private static final Pattern ARITHMETIC = Pattern.compile("\\d\\s*(?:[+*×÷^]|\\s[-/x]\\s|plus|minus|times)\\s*\\d");
 
     private Facts() {}
@@ -31,7 +32,7 @@ final class Facts {
             return false;
         }
         long questions = asked.stream().filter(row -> QUESTION.matcher(prompt(row)).matches()).count();
-        long keywords = asked.stream().filter(row -> prompt(row).split("\\s+", -1).length <= KEYWORDS).count();
+        long keywords = asked.stream().filter(row -> words(prompt(row)) <= KEYWORDS).count();
         return (2 * questions >= asked.size() || keywords >= 0.8 * asked.size())
                 && !(lengthCorrelation(asked) > CORRELATION && 2 * questions < asked.size());
     }
@@ -55,11 +56,13 @@ final class Facts {
 
     /** NaN if all prompts or all answers have the same length. */
     private static double lengthCorrelation(List<Sample> rows) {
-        double[] prompts = centred(rows.stream().mapToDouble(row -> prompt(row).length()).toArray());
+        double[] prompts = centred(rows.stream().mapToDouble(row -> words(prompt(row))).toArray());
         double[] answers = centred(
-                rows.stream().mapToDouble(row -> row.answers().getFirst().text().length()).toArray());
+                rows.stream().mapToDouble(row -> words(row.answers().getFirst().text())).toArray());
         return MathArrays.cosAngle(prompts, answers);
     }
+
+    private static int words(String text) { return Scripts.words(text).size(); }
 
     private static double[] centred(double[] values) {
         double mean = Arrays.stream(values).average().orElse(0);

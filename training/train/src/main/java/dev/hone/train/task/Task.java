@@ -36,14 +36,14 @@ public record Task(Supervision supervision, Optional<ClassColumns> columns, Answ
      * @param epoch the indices of the samples that an epoch has
      */
     static Task of(Supervision supervision, Optional<ClassColumns> columns, List<Sample> samples, int[] epoch,
-            DataSettings data, RunSettings run) {
+            DataSettings data, RunSettings.TaskKind kind, Optional<String> schema) {
         int count = Math.min(epoch.length, SAMPLE);
         List<Sample> sample = IntStream.range(0, count)
                 .mapToObj(i -> samples.get(epoch[(int) ((long) i * epoch.length / count)])).toList();
-        Optional<String> schema = run.answerSchema();
+
         AnswerForm form = supervision == Supervision.CLASSES ? AnswerForm.LABELS : AnswerForm.of(sample);
         AnswerForm answers = schema.isPresent() && !form.isSpecialist() ? AnswerForm.STRUCTURED : form;
-        boolean facts = supervision == Supervision.DEMONSTRATIONS && switch (run.taskKind()) {
+        boolean facts = supervision == Supervision.DEMONSTRATIONS && switch (kind) {
             case AUTO -> Facts.areLikely(sample, answers, epoch.length);
             case FACTS -> true;
             case EXAMPLES -> false;
@@ -59,13 +59,21 @@ public record Task(Supervision supervision, Optional<ClassColumns> columns, Answ
     /** Describes the rows that a method has read for its training. */
     public static Task of(Supervision supervision, List<Sample> samples, JobSettings settings) {
         return of(supervision, Optional.empty(), samples, IntStream.range(0, samples.size()).toArray(), settings.data(),
-                settings.run());
+                settings.run().taskKind(), settings.run().answerSchema());
     }
 
     /** How many rows {@code hone train} holds out for the verdict: a fifth of small data, and a twentieth of large data. */
     public int heldOutRows() {
         if (facts || prompts < LEAST_PROMPTS) { return 0; }
         return Math.min(rows / 5, Math.clamp(rows / 20, USUAL_HELD_OUT, MOST_HELD_OUT));
+    }
+
+    /** A line for {@code hone data}. */
+    public String describe() {
+        String what = supervision != Supervision.DEMONSTRATIONS
+                ? supervision.title()
+                : (facts ? "facts with " : "examples with ") + answers.title();
+        return what + "; hone train holds out " + (heldOutRows() == 0 ? "no" : heldOutRows()) + " rows";
     }
 
     /** Says how the rows are taken, and how to change that. Empty if they can only be examples. */

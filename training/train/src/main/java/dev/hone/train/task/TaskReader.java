@@ -1,6 +1,8 @@
 package dev.hone.train.task;
 
 import module java.base;
+import dev.hone.config.ConfigReader;
+import dev.hone.config.ConfigWriter;
 import dev.hone.model.AdapterFolder;
 import dev.hone.model.HubConfig;
 import dev.hone.model.family.Families;
@@ -37,6 +39,18 @@ public final class TaskReader {
         this.encoder = encoder;
     }
 
+    /** For a trained classifier. The settings for prompts and completions name its texts and their classes. */
+    public static TaskReader ofClassifier(DataSettings data) {
+        Map<String, Object> values = new HashMap<>(ConfigWriter.toMap(data));
+        values.keySet().removeAll(List.of("prompt_field", "completion_field", "dataset_text_field"));
+        Map<String, String> columns = new HashMap<>(Map.of("completion",
+                data.promptField().isEmpty() ? data.datasetTextField() : data.promptField(), "label",
+                data.completionField()));
+        columns.values().removeIf(String::isEmpty);
+        return new TaskReader(ConfigReader.record(DataSettings.class, values),
+                ConfigReader.record(LabelledSettings.class, Map.of("columns", columns)), true);
+    }
+
     /** Whether a model folder holds an encoder, or an adapter for one. */
     public static boolean isEncoder(Path model) {
         return Families.encoders().contains(HubConfig.read(AdapterFolder.weights(model)).modelType());
@@ -71,6 +85,21 @@ public final class TaskReader {
         return Optional.of(Supervision.DEMONSTRATIONS).filter(_ -> alone && found.contains(DataKind.DEMONSTRATIONS));
     }
 
+    /** The kinds of labelled data that the columns fit, whether or not they also fit demonstrations. */
+    public List<DataKind> labelledKinds() {
+        return kinds(options(Supervision.PAIRS)).stream().filter(kind -> kind != DataKind.DEMONSTRATIONS).toList();
+    }
+
+    /**
+     * Reads the texts of rows with {@link #classes}.
+     *
+     * @param fields further columns to keep
+     */
+    public Dataset classified(List<String> fields) {
+        return classes().orElseThrow().read(DataFolder.forTraining(data.inputs()),
+                options(Supervision.CLASSES).withFields(fields));
+    }
+
     /** The kinds of data that the columns fit. */
     public List<DataKind> kinds(ReadOptions options) {
         return kinds.computeIfAbsent(options, _ -> SchemaDetector.kinds(data.inputs(), options));
@@ -99,7 +128,14 @@ public final class TaskReader {
         Optional<ClassColumns> columns = supervision == Supervision.CLASSES ? classes() : Optional.empty();
         List<Sample> samples = columns.map(each -> each.read(files, reading))
                 .orElseGet(() -> Dataset.read(files, reading)).samples();
-        return Task.of(supervision, columns, samples, Mixture.heldOut(data.parts(), samples), data, run);
+        return Task.of(supervision, columns, samples, Mixture.heldOut(data.parts(), samples), data, run.taskKind(),
+                run.answerSchema());
+    }
+
+    /** The task of rows that have been read, as {@code hone train} takes them without further settings. */
+    public Task of(Supervision supervision, List<Sample> samples) {
+        return Task.of(supervision, supervision == Supervision.CLASSES ? classes() : Optional.empty(), samples,
+                IntStream.range(0, samples.size()).toArray(), data, RunSettings.TaskKind.AUTO, Optional.empty());
     }
 
     /** What a method learns from; empty for reward models, which take several kinds of data. */
