@@ -22,6 +22,7 @@ final class Inputs {
     private final Set<String> withObjects = new HashSet<>();
     private @Nullable PromptFormat prompts;
     private boolean needsObjects;
+    private @Nullable TypedAnswers<?> typed;
 
     private interface Writer {
         RowSource.Written<?> write(Path out);
@@ -61,6 +62,7 @@ final class Inputs {
     void set(String key, Object value) {
         settings.put(key, Values.present("the value of " + key, value));
         sources.remove(key);
+        if (key.equals(DATA)) { typed = null; }
         withObjects.remove(key);
     }
 
@@ -86,12 +88,14 @@ final class Inputs {
         RowSource.Format<T> format = (row, _,
                 _) -> new TreeMap<>(Map.of("completion", answers.apply(row), PROMPT, prompt.apply(row)));
         source(key, out -> rows.write(out, key, format, false));
+        if (key.equals(DATA)) { typed = answers; }
     }
 
     /** Adds the column {@code answer} to the prompts, with the text of a typed value. */
     <T> TypedAnswers<T> expected(Function<? super T, ?> answer) {
         TypedAnswers<T> answers = new TypedAnswers<>(format().prompt(), answer);
         column("answer", answers);
+        typed = answers;
         return answers;
     }
 
@@ -173,6 +177,7 @@ final class Inputs {
     Map<String, Object> settings(Files files) {
         Map<String, Object> all = settings();
         files.written().forEach((key, rows) -> all.put(key, List.of(rows.file())));
+        if (typed != null) { typed.schema().ifPresent(schema -> all.putIfAbsent("answer_schema", schema)); }
         return all;
     }
 

@@ -21,6 +21,12 @@ final class TypedAnswers<T> implements Function<T, String> {
         return type.text(Values.present("the prompt", prompt.apply(row)), value);
     }
 
+    /** The JSON schema to which a program constrains these answers; empty for strings, and before a row has been read. */
+    Optional<String> schema() {
+        return Optional.ofNullable(type).filter(each -> !each.type().equals(String.class))
+                .map(each -> each.schema().toString());
+    }
+
     /** The type of the answers, after a row has been read. */
     AnswerType<Object> type() { return Objects.requireNonNull(type); }
 }

@@ -162,10 +162,14 @@ public final class Pipeline {
         double seconds = resumes ? before.map(Entry::seconds).orElse(0.0) : 0;
         state.put(stage, new Entry("begun", digest, seconds, Map.of(), settings));
         long begun = System.nanoTime();
-        String start = resumes ? "resume" : "overwrite";
+        Map<String, Object> added = new LinkedHashMap<>(Map.of(resumes ? "resume" : "overwrite", true));
+        if (stage.values(List.of(PipelineVerdict.BASELINE)).findAny().isEmpty()) {
+            PipelineVerdict.firstModel(stage, plan.stages())
+                    .ifPresent(model -> added.put(PipelineVerdict.BASELINE, model));
+        }
         StageCommand.Outcome outcome = plan.devices(stage) > 1
-                ? StageLaunch.perform(stage, start, plan.devices(stage), call.commands(), terminal)
-                : stage.command().perform(stage.with(start), new TrainingJob.RunContext(call.words(), progress,
+                ? StageLaunch.perform(stage, added, plan.devices(stage), call.commands(), terminal)
+                : stage.command().perform(stage.with(added), new TrainingJob.RunContext(call.words(), progress,
                         interrupts::requested, Collective.ALONE, stage.config().origins()));
         Entry entry = new Entry(outcome.finished() ? "done" : "begun", digest,
                 seconds + (System.nanoTime() - begun) / 1e9, outcome.numbers(), settings);

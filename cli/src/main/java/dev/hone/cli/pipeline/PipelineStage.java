@@ -55,16 +55,17 @@ public record PipelineStage(String name, StageCommand command, Section section, 
         return Files.exists(Path.of(data)) ? data : data.replaceFirst("\\([^()]*=[^()]*\\)$", "");
     }
 
-    /** Turns a setting on, if the stage has it. */
-    Config with(String key) { return with(key, true); }
-
-    /** Replaces a setting, if the stage has it. */
-    Config with(String key, Object value) {
+    /** Replaces those of some settings that the stage has. */
+    Config with(Map<String, Object> settings) {
         return config.map(record -> {
             Map<String, Object> values = ConfigWriter.toMap(record);
-            return values.replace(key, value) == null ? record : ConfigReader.record(record.getClass(), values);
+            List<String> known = settings.keySet().stream().filter(ConfigReader.of(record.getClass())::knows).toList();
+            known.forEach(key -> values.put(key, settings.get(key)));
+            return known.isEmpty() ? record : ConfigReader.record(record.getClass(), values);
         });
     }
+
+    Config with(String key, Object value) { return with(Map.of(key, value)); }
 
     /** The settings that determine the result, as text. */
     Map<String, String> settings() {

@@ -1,34 +1,73 @@
 package dev.hone.cli.pipeline;
 
+import dev.hone.cli.StageCommand;
 import dev.hone.train.report.RunVerdict;
 import dev.hone.train.report.RunVerdict.Check;
 import dev.hone.train.report.RunVerdict.Outcome;
+import dev.hone.train.verdict.CheckName;
 import java.util.ArrayList;
 import java.util.EnumSet;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** Combines the verdicts of a pipeline's stages. */
+/** Combines the verdicts of a pipeline's stages. The last training compares its model with the pipeline's first one. */
 final class PipelineVerdict {
-    /** Findings of a training that a later evaluation cannot clear. */
-    private static final Set<String> LASTING = Set.of("chance", "cost", "collapse");
+    static final String BASELINE = "verdict_baseline";
+
+    /** Findings of a training that no later stage clears. */
+    private static final Set<String> LASTING = keys(CheckName.CHANCE, CheckName.COST, CheckName.COLLAPSE);
+    /** With those that only a comparison of the last model with the first clears. */
+    static final Set<String> UNTIL_COMPARED = keys(CheckName.CHANCE, CheckName.COST, CheckName.COLLAPSE, CheckName.TASK,
+            CheckName.FORGETTING);
 
     private PipelineVerdict() {}
+
+    private static Set<String> keys(CheckName... names) {
+        return Stream.of(names).map(CheckName::key).collect(Collectors.toSet());
+    }
+
+    /** The model from which a chain of trainings began, if this stage ends such a chain. */
+    static Optional<String> firstModel(PipelineStage stage, List<PipelineStage> stages) {
+        List<PipelineStage> earlier = earlier(stage, stages);
+        boolean last = stages.stream().noneMatch(other -> earlier(other, stages).contains(stage));
+        return last && !earlier.isEmpty() ? earlier.getLast().values(List.of("model")).findFirst() : Optional.empty();
+    }
+
+    /** The trainings whose policy a stage continues, the latest first. */
+    private static List<PipelineStage> earlier(PipelineStage stage, List<PipelineStage> stages) {
+        List<PipelineStage> chain = new ArrayList<>();
+        for (Optional<PipelineStage> at = previous(stage, stages); at.isPresent(); at = previous(at.get(), stages)) {
+            chain.add(at.get());
+        }
+        return chain;
+    }
+
+    private static Optional<PipelineStage> previous(PipelineStage stage, List<PipelineStage> stages) {
+        if (stage.command().makes() != StageCommand.Makes.POLICY) { return Optional.empty(); }
+        List<String> model = stage.values(List.of("model")).toList();
+        return stages.stream()
+                .filter(other -> stage.uses().contains(other.name()) && model.contains(other.model().toString()))
+                .findFirst();
+    }
 
     /** The last comparison of each model decides, together with the trainings whose models no stage uses. */
     static RunVerdict of(List<PipelineStage> stages) {
         Map<String, RunVerdict> all = new LinkedHashMap<>();
         Map<String, String> deciding = new LinkedHashMap<>();
-        Set<String> trainings = new HashSet<>();
+        Map<String, Set<String>> lasting = new HashMap<>();
         for (PipelineStage stage : stages) {
-            Optional<RunVerdict> verdict = RunVerdict.read(stage.folder());
+            Optional<RunVerdict> whole = RunVerdict.readOfBaseline(stage.folder());
+            Optional<RunVerdict> verdict = whole.or(() -> RunVerdict.read(stage.folder()));
             if (verdict.isEmpty()) { continue; }
             all.put(stage.name(), verdict.get());
-            if (stage.makesModel()) { trainings.add(stage.name()); }
+            if (stage.makesModel()) { lasting.put(stage.name(), UNTIL_COMPARED); }
+            if (whole.isPresent()) { earlier(stage, stages).forEach(other -> lasting.put(other.name(), LASTING)); }
             if (!stage.makesModel() || stages.stream().noneMatch(other -> other.uses().contains(stage.name()))) {
                 deciding.put(String.valueOf(stage.makesModel() ? stage.model() : stage.config().toMap().get("model")),
                         stage.name());
@@ -37,11 +76,14 @@ final class PipelineVerdict {
         if (all.isEmpty()) { return RunVerdict.unchecked("no stage has compared two models"); }
         return combine(all,
                 deciding.isEmpty() ? List.of(List.copyOf(all.keySet()).getLast()) : List.copyOf(deciding.values()),
-                trainings);
+                lasting);
     }
 
-    /** @param all by the name of the stage */
-    static RunVerdict combine(Map<String, RunVerdict> all, List<String> deciding, Set<String> trainings) {
+    /**
+     * @param all by the name of the stage
+     * @param lasting for each training, the findings that count although a later stage decides
+     */
+    static RunVerdict combine(Map<String, RunVerdict> all, List<String> deciding, Map<String, Set<String>> lasting) {
         List<Check> checks = new ArrayList<>();
         List<String> reasons = new ArrayList<>();
         List<String> objections = new ArrayList<>();
@@ -53,17 +95,16 @@ final class PipelineVerdict {
             boolean decides = deciding.contains(stage.getKey());
             if (decides) {
                 outcomes.add(verdict.verdict());
-                reasons.add(deciding.size() == 1
-                        ? place + verdict.headline().replaceFirst("^\\w+: ", "")
-                        : stage.getKey() + " is " + verdict.verdict());
+                reasons.add(
+                        deciding.size() == 1 ? place + verdict.reason() : stage.getKey() + " is " + verdict.verdict());
             }
             for (Check check : verdict.checks()) {
                 boolean counts = check.failed()
-                        && (decides || trainings.contains(stage.getKey()) && LASTING.contains(check.name()));
+                        && (decides || lasting.getOrDefault(stage.getKey(), Set.of()).contains(check.kind()));
                 if (decides || check.failed()) {
                     checks.add(new Check(check.name(), counts, place + check.text(), check.change()));
                 }
-                if (counts && !decides) { objections.add(place + check.text().replaceFirst(" \\(95 %.*", "")); }
+                if (counts && !decides) { objections.add(place + "the check " + check.kind() + " failed"); }
                 if (counts && advice.isEmpty() && !verdict.advice().isEmpty()) {
                     advice = stage.getKey() + ": " + verdict.advice();
                 }

@@ -22,11 +22,12 @@ final class StageLaunch {
         FailedException(String message) { super(message); }
     }
 
-    /** @param start the setting that tells the run how to treat its folder */
-    static Outcome perform(PipelineStage stage, String start, int devices, Commands commands, Terminal terminal) {
+    /** @param added the settings that the pipeline gives to the stage */
+    static Outcome perform(PipelineStage stage, Map<String, Object> added, int devices, Commands commands,
+            Terminal terminal) {
         Map<String, Object> settings = new LinkedHashMap<>(stage.config().toMap());
         settings.keySet().retainAll(stage.config().origins().keySet());
-        settings.put(start, true);
+        settings.putAll(added);
         Path file = stage.folder().resolveSibling(stage.name() + ".launch.yaml");
         Results.replace(file, settings); // JSON is YAML
 

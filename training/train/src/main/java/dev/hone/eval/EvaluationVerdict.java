@@ -4,6 +4,8 @@ import dev.hone.reward.RewardInput;
 import dev.hone.reward.Score;
 import dev.hone.train.report.RunVerdict;
 import dev.hone.train.verdict.CheckBudget;
+import dev.hone.train.verdict.CheckName;
+import dev.hone.train.verdict.CheckResult;
 import dev.hone.train.verdict.Measurement;
 import dev.hone.train.verdict.Measurement.Metric;
 import dev.hone.train.verdict.VerdictRules;
@@ -17,6 +19,9 @@ import java.util.stream.IntStream;
 
 /** The verdict of an evaluation with two models. A judge decides, or else the checks, or else the first text metric. */
 final class EvaluationVerdict {
+    /** A text metric is the same if its interval lies within this share of its value. */
+    private static final double MARGIN = 0.05;
+
     private EvaluationVerdict() {}
 
     /** @param judge name of the judge's score */
@@ -32,7 +37,7 @@ final class EvaluationVerdict {
         if (now.getFirst().scores().containsKey(judge)) {
             return VerdictRules.ofEvaluation(measured(Metric.WINS, asked, before, _ -> Score.of(0.5)),
                     measured(Metric.WINS, asked, now, answer -> answer.score(judge)),
-                    List.of(new RunVerdict.Check("gaming", false, result.score(judge).settings())));
+                    List.of(CheckResult.remark(CheckName.GAMING, result.score(judge).settings())));
         }
         return VerdictRules.ofEvaluation(measured(Metric.REWARD, asked, before, Answer::total),
                 measured(Metric.REWARD, asked, now, Answer::total), List.of());
@@ -47,14 +52,21 @@ final class EvaluationVerdict {
         RunVerdict.Outcome outcome = switch (other.verdict()) {
             case BETTER -> RunVerdict.Outcome.BETTER;
             case WORSE -> RunVerdict.Outcome.WORSE;
-            case NO_DIFFERENCE -> RunVerdict.Outcome.SAME;
+            case NO_DIFFERENCE -> isSmall(other) ? RunVerdict.Outcome.SAME : RunVerdict.Outcome.UNCHECKED;
         };
         return RunVerdict.of(outcome,
                 score.name() + " went from " + ScoreSummary.number(other.value()) + " to "
-                        + ScoreSummary.number(score.value()),
-                List.of(new RunVerdict.Check("task", outcome == RunVerdict.Outcome.WORSE,
+                        + ScoreSummary.number(score.value())
+                        + (outcome == RunVerdict.Outcome.UNCHECKED
+                                ? "; " + other.questions() + " questions cannot tell whether that is chance"
+                                : ""),
+                List.of(new RunVerdict.Check(CheckName.TASK.key(), outcome == RunVerdict.Outcome.WORSE,
                         score.lines().stream().map(String::strip).collect(Collectors.joining("; ")))),
                 "");
+    }
+
+    private static boolean isSmall(ScoreSummary.Other other) {
+        return Math.max(-other.interval().low(), other.interval().high()) <= MARGIN * Math.abs(other.value());
     }
 
     private static Measurement measured(Metric task, List<Question> questions, List<Answer> answers,
@@ -68,9 +80,9 @@ final class EvaluationVerdict {
                     String.join("\n", question.expected()), answer.cut(),
                     RewardInput.text(question.text(), answer.text(), Map.of())));
         }
-        return new Measurement(task, true,
+        return new Measurement(task,
                 Map.of(task, values(answers, score), Metric.COST, values(answers, each -> each.score(Arena.COST))),
-                replies, List.of());
+                replies);
     }
 
     private static double[] values(List<Answer> answers, Function<Answer, Score> score) {

@@ -13,6 +13,7 @@ import dev.hone.text.data.file.DataFolder;
 import dev.hone.text.encode.EncodeOptions;
 import dev.hone.text.encode.EncodedDataset;
 import dev.hone.text.encode.ExampleEncoder;
+import dev.hone.text.encode.PromptDefaults;
 import dev.hone.text.encode.Truncation;
 import dev.hone.text.image.ImageTokens;
 import dev.hone.text.template.ChatTemplate;
@@ -45,7 +46,9 @@ public record PromptText(ModelText modelText, List<PromptRow> training,
                 : heldOut(data, rows(DataFolder.forEvaluation(data.evalInputs()), data, encoder, modelText, warnings));
         List<PromptRow> training = RowList.derived(kept.length, i -> whole.get(kept[i]), whole);
         DataWarnings.seen(samples(training), samples(evaluation)).ifPresent(warnings::add);
-        return new PromptText(modelText, training, List.copyOf(evaluation),
+        ModelText trained = new ModelText(modelText.folder(), tokenizer,
+                template.map(PromptDefaults.shared(samples(training), template)::applyTo));
+        return new PromptText(trained, training, List.copyOf(evaluation),
                 Mixture.of(data.parts(), samples(training)), List.copyOf(warnings));
     }
 

@@ -45,18 +45,6 @@ public final class BestMetric {
         return settings.earlyStoppingPatience() > 0 && withoutGain >= settings.earlyStoppingPatience();
     }
 
-    /** A warning if a setting for early stopping has no effect. */
-    public Optional<String> unusedSetting(boolean evaluates) {
-        if (settings.earlyStoppingPatience() > 0 && !evaluates) {
-            return Optional
-                    .of("early_stopping_patience has no effect, because the run has no evaluation. Set eval_data,"
-                            + " eval_split or eval_questions, and an eval_strategy other than no.");
-        }
-        return settings.earlyStoppingPatience() == 0 && settings.earlyStoppingThreshold() > 0
-                ? Optional.of("early_stopping_threshold has no effect without early_stopping_patience.")
-                : Optional.empty();
-    }
-
     public StateDict stateDict() {
         StateDict patience = StateDict.ofValues(Map.of(PATIENCE_USED, withoutGain));
         return value.isEmpty() ? patience : patience.and(StateDict.ofValues(Map.of(UNIT, unit)));

@@ -155,7 +155,6 @@ public final class RunLoop {
 
     private End steps(long total) {
         long started = System.nanoTime();
-        best.unusedSetting(evaluates()).ifPresent(text -> warn("unused_setting", text));
         if (evaluationDue && evaluates()) { save(trainer.stepsDone(), evaluate(trainer.stepsDone()), false); }
         if (trainer.canRollBack() && trainer.stepsDone() == 0) { save(0, OptionalDouble.empty(), false); }
         // Evaluating first also reports an unknown metric early.

@@ -1,8 +1,10 @@
 package dev.hone.train.report;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonValue;
 import dev.hone.config.Internal;
+import dev.hone.config.io.AtomicFiles;
 import dev.hone.train.checkpoint.CheckpointJson;
 import dev.hone.train.checkpoint.RunFiles;
 import dev.hone.train.checkpoint.RunFolder;
@@ -10,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -19,11 +22,12 @@ import java.util.Optional;
 import tools.jackson.core.JacksonException;
 
 /**
- * Says whether a trained model is better than the model that it started from. It is stored as {@code verdict.json}.
+ * Says whether a trained model is better on new rows than what you had without training. It is stored as
+ * {@code verdict.json}.
  *
  * @param headline the verdict and its main reason, without a full stop
- * @param findings names of the failed checks: {@code task}, {@code chance}, {@code forgetting}, {@code collapse},
- *         {@code gaming} or {@code cost}
+ * @param findings names of the failed checks: {@code task}, {@code chance}, {@code alternative},
+ *         {@code forgetting}, {@code collapse}, {@code gaming} or {@code cost}
  * @param checks all checks, including remarks
  * @param advice one thing to try next; can be empty
  * @param checkpoint after a collapse, the folder with the last healthy weights
@@ -31,6 +35,8 @@ import tools.jackson.core.JacksonException;
 @JsonInclude(JsonInclude.Include.NON_ABSENT)
 public record RunVerdict(Outcome verdict, String headline, List<String> findings, List<Check> checks,
         List<Answer> answers, String advice, Optional<String> checkpoint) {
+    private static final String OF_BASELINE = "verdict-baseline.json";
+
     public RunVerdict {
         Objects.requireNonNull(verdict);
         Objects.requireNonNull(headline);
@@ -42,24 +48,39 @@ public record RunVerdict(Outcome verdict, String headline, List<String> findings
 
     /** The conclusion from all checks. */
     public enum Outcome {
-        /** The task improved, and no check failed. */
+        /** The task improved on held-out rows, and no check failed. */
         BETTER,
         /** The task improved, but another check failed. */
         MIXED,
-        /** The change is within chance, or too small to matter. */
+        /** The change is too small to matter. */
         SAME,
         WORSE,
-        /** The models could not be compared. The headline has the reason. */
+        /** The rows cannot tell, or the models could not be compared. The headline has the reason. */
         UNCHECKED;
 
         @JsonValue
         @Override public String toString() { return name().toLowerCase(Locale.ROOT); }
     }
 
-    /** @param text the result in words, without a full stop */
+    /**
+     * @param name of the check. A comparison with an alternative adds its name, as in {@code chance/commonest_class}.
+     * @param text the result in words, without a full stop
+     */
     @JsonInclude(JsonInclude.Include.NON_ABSENT)
     public record Check(String name, boolean failed, String text, Optional<Change> change) {
+        /** Stands between the name of a check and that of its alternative. */
+        public static final String OF = "/";
+
         public Check(String name, boolean failed, String text) { this(name, failed, text, Optional.empty()); }
+
+        /** The name without an alternative, as {@link RunVerdict#findings} has it. */
+        public String kind() { return name.split(OF, 2)[0]; }
+
+        private Optional<Alternative> alternative() {
+            return change.filter(_ -> name.contains(OF))
+                    .map(each -> new Alternative(name.split(OF, 2)[1], each.metric(),
+                            each.rows(), each.before(), each.after(), each.low(), each.high()));
+        }
     }
 
     /**
@@ -70,6 +91,20 @@ public record RunVerdict(Outcome verdict, String headline, List<String> findings
      */
     public record Change(String metric, int rows, double before, double after, double low, double high, double p) {}
 
+    /**
+     * The model beside a way to do the task without training, on the same held-out rows.
+     *
+     * @param name such as {@code initial_model}, {@code few_shot}, {@code nearest_row} or {@code word_counts}
+     * @param value of the alternative
+     * @param model value of the trained model
+     * @param low lower end of the 95 % interval of {@code model - value}
+     */
+    public record Alternative(String name, String metric, int rows, double value, double model, double low,
+            double high) {
+        /** Positive if the model is ahead. Of the metrics of alternatives, only {@code error} is better if lower. */
+        private double lead() { return metric.equals("error") ? value - model : model - value; }
+    }
+
     /** @param expected the answer in the data; empty if the row has none */
     public record Answer(String prompt, String expected, String before, String after) {}
 
@@ -77,7 +112,7 @@ public record RunVerdict(Outcome verdict, String headline, List<String> findings
     @Internal
     public static RunVerdict of(Outcome outcome, String reason, List<Check> checks, String advice) {
         return new RunVerdict(outcome, outcome.name().charAt(0) + outcome.toString().substring(1) + ": " + reason,
-                checks.stream().filter(Check::failed).map(Check::name).distinct().toList(), checks, List.of(), advice,
+                checks.stream().filter(Check::failed).map(Check::kind).distinct().toList(), checks, List.of(), advice,
                 Optional.empty());
     }
 
@@ -88,11 +123,26 @@ public record RunVerdict(Outcome verdict, String headline, List<String> findings
         return new RunVerdict(verdict, headline, findings, checks, shown, advice, healthy);
     }
 
+    /** The alternatives that the model was compared with, the strongest first. */
+    @JsonProperty(access = JsonProperty.Access.READ_ONLY)
+    public List<Alternative> alternatives() {
+        return checks.stream().flatMap(check -> check.alternative().stream())
+                .sorted(Comparator.comparingDouble(Alternative::lead)).toList();
+    }
+
+    /** The headline without the verdict at its beginning. */
+    public String reason() { return headline.substring(headline.indexOf(':') + 1).strip(); }
+
     /** Reads the verdict of a run, an evaluation or a pipeline; empty if the folder has no readable one. */
-    public static Optional<RunVerdict> read(Path folder) {
+    public static Optional<RunVerdict> read(Path folder) { return readFile(new RunFolder(folder).verdict()); }
+
+    /** Reads the comparison of a run's model with its {@code verdict_baseline}. */
+    public static Optional<RunVerdict> readOfBaseline(Path folder) { return readFile(folder.resolve(OF_BASELINE)); }
+
+    private static Optional<RunVerdict> readFile(Path file) {
         try {
             return Optional.ofNullable(CheckpointJson.MAPPER
-                    .readValue(Files.readAllBytes(new RunFolder(folder).verdict()), RunVerdict.class));
+                    .readValue(Files.readAllBytes(file), RunVerdict.class));
         } catch (IOException | JacksonException unreadable) {
             return Optional.empty();
         }
@@ -101,12 +151,30 @@ public record RunVerdict(Outcome verdict, String headline, List<String> findings
     @Internal
     public void write(Path folder) { RunFiles.replace(new RunFolder(folder).verdict(), CheckpointJson.bytes(this)); }
 
-    /** The checks, the headline and the advice, for a terminal. */
+    @Internal
+    public void writeOfBaseline(Path folder) {
+        RunFiles.replace(folder.resolve(OF_BASELINE), CheckpointJson.bytes(this));
+    }
+
+    @Internal
+    public static void removeOfBaseline(Path folder) {
+        try {
+            Files.deleteIfExists(folder.resolve(OF_BASELINE));
+        } catch (IOException failure) {
+            throw AtomicFiles.unwritable(folder.resolve(OF_BASELINE), failure);
+        }
+    }
+
+    /** The checks with the strongest alternative, the headline and the advice, for a terminal. */
     public List<String> lines() {
         List<String> lines = new ArrayList<>();
-        checks.forEach(
-                check -> lines.add("  " + check.name() + (check.failed() ? " (failed): " : ": ") + check.text()));
-        lines.add("verdict: " + verdict + headline.substring(Math.max(0, headline.indexOf(':'))));
+        Optional<Alternative> strongest = alternatives().stream().findFirst();
+        for (Check check : checks) {
+            if (check.failed() || check.alternative().isEmpty() || check.alternative().equals(strongest)) {
+                lines.add("  " + check.kind() + (check.failed() ? " (failed): " : ": ") + check.text());
+            }
+        }
+        lines.add("verdict: " + verdict + ": " + reason());
         checkpoint.ifPresent(folder -> lines.add("last healthy checkpoint: " + folder));
         if (!advice.isEmpty()) { lines.add("next: " + advice); }
         return lines;
@@ -117,7 +185,7 @@ public record RunVerdict(Outcome verdict, String headline, List<String> findings
     public ReportPage addTo(ReportPage page) {
         Map<String, String> facts = new LinkedHashMap<>();
         for (Check check : checks) {
-            facts.merge(check.name() + (check.failed() ? " (failed)" : ""), check.text(), (a, b) -> a + "; " + b);
+            facts.merge(check.kind() + (check.failed() ? " (failed)" : ""), check.text(), (a, b) -> a + "; " + b);
         }
         checkpoint.ifPresent(folder -> facts.put("last healthy checkpoint", folder));
         if (!advice.isEmpty()) { facts.put("next", advice); }

@@ -13,6 +13,7 @@ import dev.hone.train.memory.GpuFit;
 import dev.hone.train.plan.RunPlan;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.ModelRole;
+import dev.hone.train.verdict.RunCheck;
 
 /** The first phase of a run: its settings are accepted and its data is read. No weights are open yet. */
 record CheckedRun<M extends Model>(RunPlan plan, ModelPlacement placement, Recipe<M> recipe) {
@@ -42,8 +43,6 @@ record CheckedRun<M extends Model>(RunPlan plan, ModelPlacement placement, Recip
         host.listener().message(recipe.reading().schema());
         MainSettings main = new MainSettings(settings, host.context().origins().keySet());
         main.lines(recipe.learned(), host.ranks().size()).forEach(host.notices());
-        main.unusedDropout(settings.training().dropout(recipe.dropout()))
-                .ifPresent(warning -> host.warn("unused_setting", warning));
         Optional<String> vocabulary = Decoder.requireFits(recipe.reading().tokenizer().vocabulary(),
                 HubConfig.read(settings.model().model()));
         recipe.reading().warnings().forEach(warning -> host.warn("data", warning));

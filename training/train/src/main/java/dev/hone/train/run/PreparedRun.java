@@ -10,6 +10,7 @@ import dev.hone.train.optim.Optimizer;
 import dev.hone.train.optim.Shards;
 import dev.hone.train.report.RunManifest;
 import dev.hone.train.settings.JobSettings;
+import dev.hone.train.verdict.RunCheck;
 
 /**
  * The third phase of a run: all is ready for the first step, and the initial model has been measured.

@@ -34,7 +34,8 @@ record RunFinish(PreparedRun run, TrainedRun trained, RunHost host) {
 
         RunHistory history = RunHistory.read(folder.metrics());
         RunVerdict verdict = trained.saves()
-                ? run.check().end(history, trained.time(), host.context().stop())
+                ? run.check().end(history, trained.time(), host.context().stop(),
+                        task -> TrainingChoice.changes(run.settings(), task))
                 : RunVerdict.unchecked("the run was stopped before it saved a model");
         return report(history, measured, verdict);
     }

@@ -37,6 +37,7 @@ import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.RolloutSettings;
 import dev.hone.train.settings.TrainingSettings;
 import dev.hone.train.task.Task;
+import dev.hone.train.verdict.RunCheck;
 
 /** Builds the optimizer, the recipe's components, the checkpoints and the trainer for an open policy. */
 final class RunPreparation<M extends Model> {
@@ -73,6 +74,7 @@ final class RunPreparation<M extends Model> {
         ModelFiles files = new ModelFiles(settings, recipe.reading(), policy);
         Adapter.of(policy).filter(adapter -> adapter.spec() instanceof LoraSpec).map(Adapter::coverage)
                 .ifPresent(host.notices());
+        UnusedSettings.warnings(opened, host).forEach(host.listener()::notice);
         RunStart.warnings(settings, policy).forEach(warning -> host.warn("model", warning));
 
         Optimizer optimizer = resources
@@ -89,7 +91,7 @@ final class RunPreparation<M extends Model> {
 
         RunCheck check = new RunCheck(settings, policy, host.notices());
         if (host.isFirst() && settings.run().hasVerdict()) {
-            check.begin(training.subject(), recipe.reading(), total);
+            check.begin(training.subject(), task, recipe.reading(), total);
             host.listener().add(check.monitor(total,
                     () -> SavedModel.of(settings, files, optimizer).writeAs(RunFolder.HEALTHY, policy, host.folder())));
         }
@@ -134,6 +136,8 @@ final class RunPreparation<M extends Model> {
         RunFolder folder = host.folder();
         if (settings.run().overwrite()) { folder.clear(); }
         manifest.write(folder.manifest());
+        RunVerdict.removeOfBaseline(folder.root());
+        host.listener().logWarnings(folder, settings.run().resume());
         if (Files.exists(folder.verdict())) {
             RunVerdict.unchecked("the resumed run has not ended").write(folder.root());
         }

@@ -8,6 +8,7 @@ import dev.hone.model.backbone.Decoder;
 import dev.hone.model.backbone.Model;
 import dev.hone.model.head.RewardModel;
 import dev.hone.model.head.ScoreConfig;
+import dev.hone.model.hub.MergedQlora;
 import dev.hone.model.hub.Models;
 import dev.hone.model.layer.StoredTensors;
 import dev.hone.tensor.Engine;
@@ -21,6 +22,7 @@ import dev.hone.train.offline.ModelOpening;
 import dev.hone.train.plan.OnlinePlan;
 import dev.hone.train.plan.RunPlan;
 import dev.hone.train.report.RunManifest;
+import dev.hone.train.settings.DataPart;
 import dev.hone.train.settings.DataSettings;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.RolloutSettings;
@@ -141,7 +143,8 @@ final class RunStart {
     /** Returns warnings about the adapter to continue from, and about programs that cannot open the result. */
     static List<String> warnings(JobSettings settings, Model policy) {
         Model model = policy.parts().getFirst().model();
-        List<String> warnings = new ArrayList<>(settings.ignoredAdapterSettings());
+        List<String> warnings = new ArrayList<>();
+        MergedQlora.warning(ModelOpening.of(settings).weights(), settings.adapter().codes()).ifPresent(warnings::add);
         settings.formerAdapter().ifPresent(former -> warnings.addAll(
                 Models.warnings(former, ModelOpening.of(settings).weights(), settings.adapter().codes())));
         if (!settings.adapter().mergeAdapter()) {
@@ -165,7 +168,7 @@ final class RunStart {
     }
 
     static List<FileDigest> digests(DataSettings data) {
-        return Stream.concat(data.inputs().stream(), data.evalInputs().stream()).map(Path::of)
+        return Stream.concat(data.parts().stream(), data.evalParts().stream()).map(DataPart::path).map(Path::of)
                 .filter(Files::isRegularFile)
                 .map(FileDigest::of).toList();
     }

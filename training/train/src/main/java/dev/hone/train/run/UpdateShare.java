@@ -3,12 +3,14 @@ package dev.hone.train.run;
 import module java.base;
 import dev.hone.config.io.Notice;
 import dev.hone.model.backbone.Model;
+import dev.hone.model.head.RewardModel;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.autograd.Parameter;
 import dev.hone.train.optim.Optimizer;
 import dev.hone.train.settings.JobSettings;
+import dev.hone.train.verdict.RunCheck;
 
 /**
  * Moves the trained weights back towards the initial ones, which reduces forgetting (WiSE-FT, arXiv 2109.01903). The
@@ -45,7 +47,7 @@ final class UpdateShare implements AutoCloseable {
         this.optimizer = optimizer;
         this.check = check;
         this.notes = notes;
-        if (setting.equals(AUTO)) { general = generalScore(); }
+        if (setting.equals(AUTO)) { general = generalScore(!(policy instanceof RewardModel)); }
         if (settings.run().savesWholeUpdate() || (setting.equals(AUTO) && general.isEmpty())) { return; }
         // One factor of a new LoRA adapter starts at zero, so scaling this factor alone scales the product exactly.
         boolean fromZero = settings.formerAdapter().isEmpty()
@@ -57,23 +59,13 @@ final class UpdateShare implements AutoCloseable {
         }
     }
 
-    private Optional<Score> generalScore() {
-        if (check.isSpecialist() || check.taskBefore().isEmpty()) { return Optional.empty(); }
-        DoubleSupplier score = () -> {
-            try {
-                return check.tuningQuestions().stream().flatMapToDouble(questions -> Arrays.stream(questions.score()))
-                        .average()
-                        .orElse(Double.NaN);
-            } catch (RuntimeException failure) { // the model must still be saved
-                warnUnmeasured(Objects.requireNonNullElse(failure.getMessage(), failure.toString()));
-                return Double.NaN;
-            }
-        };
+    private Optional<Score> generalScore(boolean writes) {
+        if (check.isSpecialist() || check.taskBefore().isEmpty() || !writes) { return Optional.empty(); }
+        DoubleSupplier score = () -> measured(check.tuningScore());
         return Optional.of(new Score(score.getAsDouble(), score)).filter(each -> each.before() > 0);
     }
 
-    private double taskScore() {
-        OptionalDouble score = check.task();
+    private double measured(OptionalDouble score) {
         if (score.isEmpty()) { warnUnmeasured(check.reason()); }
         return score.orElse(Double.NaN);
     }
@@ -92,7 +84,7 @@ final class UpdateShare implements AutoCloseable {
         double share = general.isEmpty()
                 ? Double.parseDouble(setting)
                 : search(this::scale,
-                        new Score(check.taskBefore().orElseThrow(), this::taskScore),
+                        new Score(check.taskBefore().orElseThrow(), () -> measured(check.task())),
                         general.get(), notes);
         scale(share);
         notes.accept("saving the model with --update_share " + MainSettings.formatValue(share));

@@ -91,6 +91,9 @@ public record RunSettings(
         @Setting(doc = "Second judge for the verdict, in the form of reward, such as model(path=DIR). It takes no"
                 + " part in the training.")
         List<String> verdictJudge,
+        @Setting(names = Setting.Names.MODEL, doc = "A further model with the same tokenizer to compare with, in"
+                + " verdict-baseline.json. A pipeline gives its first model to its last training.")
+        Optional<Path> verdictBaseline,
         @Setting(value = "30", above = 0, doc = "Seconds that the verdict may plan to use, if that is more than a"
                 + " fifth of the run. More time checks more rows.")
         double verdictTime,

@@ -1,23 +1,44 @@
 package dev.hone.train.verdict;
 
+import module java.base;
 import dev.hone.reward.RewardInput;
+import dev.hone.reward.answer.AnswerGrader;
+import dev.hone.reward.answer.FinalAnswer;
+import dev.hone.reward.metric.Rouge;
 import dev.hone.reward.rule.AnswerRules;
 import dev.hone.text.Message;
 import dev.hone.text.data.file.JsonText;
 import dev.hone.text.template.ReplyParts;
 import dev.hone.train.checkpoint.CheckpointJson;
 import dev.hone.train.task.AnswerForm;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Locale;
-import java.util.Map;
-import java.util.Optional;
+import dev.hone.train.task.Task;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
-/** Compares replies with the answers in the data. */
+/** Finds the answer in a reply, and compares it with the answer in the data. */
 public final class AnswerMatch {
-    private AnswerMatch() {}
+    /** A long answer counts as given if the reply has this much of its wording. */
+    private static final double RECITED = 0.9;
+    private static final Pattern FENCED = Pattern.compile("(?s)```\\w*\\s(.*?)```");
+    private static final Pattern NUMBER = Pattern.compile("[-+]?\\d[\\d.,]*");
+    private static final AnswerGrader GRADER = new AnswerGrader(0, 0);
+
+    private final AnswerForm form;
+    private final List<String> labels;
+
+    /** @param labels all answers of the task, if they are labels */
+    AnswerMatch(AnswerForm form, List<String> labels) {
+        this.form = form;
+        this.labels = labels;
+    }
+
+    static AnswerMatch of(Task task) {
+        return new AnswerMatch(task.answers(), task.answers() != AnswerForm.LABELS
+                ? List.of()
+                : task.sample().stream().flatMap(row -> row.answers().stream().limit(1))
+                        .map(answer -> plain(answer.text()))
+                        .distinct().toList());
+    }
 
     /** Whether a reply contains one of the answers as whole words. */
     public static boolean contains(String reply, List<String> answers) {
@@ -27,6 +48,66 @@ public final class AnswerMatch {
                 .score(RewardInput.text("", reply, Map.of())).total() > 0;
     }
 
+    /** Whether a reply gives the answer, alone or within a sentence or a block of code. */
+    boolean isRight(ReplyParts reply, ReplyParts answer) {
+        if (key(reply).equals(key(answer))) { return true; }
+        String text = reply.answer().strip();
+        String expected = answer.text().strip();
+        if (!answer.calls().isEmpty()) { return key(withText(reply, answer.text())).equals(key(answer)); }
+        if (AnswerForm.isStructured(expected)) {
+            return key(withText(reply, structure(text, expected)))
+                    .equals(key(withText(answer, structure(expected, expected))));
+        }
+        if (hasResult(answer) || NUMBER.matcher(expected).matches()) {
+            return GRADER.grade(text, expected) == AnswerGrader.Grade.RIGHT;
+        }
+        return switch (form) {
+            case LABELS ->
+                contains(text, List.of(expected)) && firstLabel(plain(text), plain(expected)).equals(plain(expected));
+            case LONG -> overlap(reply, List.of(answer)) >= RECITED;
+            case SHORT, STRUCTURED -> contains(plain(text), List.of(plain(expected)));
+        };
+    }
+
+    /** Whether an answer marks its result, as in {@code #### 42}. Only the result is then graded. */
+    static boolean hasResult(ReplyParts answer) { return FinalAnswer.marked(answer.text()).isPresent(); }
+
+    /** The part of a reply that can be JSON or code. */
+    private static String structure(String reply, String expected) {
+        Matcher fenced = FENCED.matcher(reply);
+        String text = fenced.find() ? fenced.group(1).strip() : reply;
+        int from = text.indexOf(expected.charAt(0));
+        int to = text.lastIndexOf(expected.charAt(expected.length() - 1));
+        return json(expected).isPresent() && 0 <= from && from < to
+                ? text.substring(from, to + 1)
+                : text.replaceFirst(";$", "");
+    }
+
+    /** Of several labels in a reply, the first counts; of two at the same place, the longer one. */
+    private String firstLabel(String reply, String expected) {
+        return Stream.concat(labels.stream(), Stream.of(expected))
+                .filter(label -> reply.contains(label) && contains(reply, List.of(label)))
+                .min(Comparator.<String>comparingInt(label -> place(reply, label))
+                        .thenComparing(label -> -label.length()))
+                .orElse("");
+    }
+
+    private static int place(String reply, String label) {
+        Matcher word = Pattern.compile("(?<!\\p{L})" + Pattern.quote(label) + "(?!\\p{L})").matcher(reply);
+        return word.find() ? word.start() : reply.indexOf(label);
+    }
+
+    /** ROUGE-L against the most similar of some answers. */
+    static double overlap(ReplyParts reply, List<ReplyParts> answers) {
+        return Rouge
+                .best(Rouge.Kind.L, reply.answerWithCalls(), answers.stream().map(AnswerMatch::shown).toList(), false)
+                .f();
+    }
+
+    static String shown(ReplyParts answer) {
+        return (answer.isMalformed() ? answer.text() : answer.answerWithCalls()).strip();
+    }
+
     /**
      * A value that is equal for equal answers. JSON and calls are compared by value. Other text is compared without
      * case, repeated blanks and a final full stop; signs and other punctuation count.
@@ -34,8 +115,7 @@ public final class AnswerMatch {
     static List<Object> key(ReplyParts reply) {
         List<Object> key = new ArrayList<>();
         String text = reply.text().strip();
-        key.add(json(text).<Object>map(tree -> tree)
-                .orElseGet(() -> withoutPeriod(text).replaceAll("\\s+", " ").toLowerCase(Locale.ROOT)));
+        key.add(json(text).<Object>map(tree -> tree).orElseGet(() -> plain(text)));
         for (Message.Call call : reply.calls()) {
             key.add(call.name());
             key.add(JsonText.MAPPER.readTree(JsonText.MAPPER.writeValueAsString(call.arguments())));
@@ -43,8 +123,8 @@ public final class AnswerMatch {
         return key;
     }
 
-    static boolean isStructured(ReplyParts reply) {
-        return !reply.calls().isEmpty() || AnswerForm.isStructured(reply.text());
+    private static ReplyParts withText(ReplyParts reply, String text) {
+        return new ReplyParts("", text, reply.calls(), Optional.empty());
     }
 
     private static Optional<JsonNode> json(String text) {
@@ -54,6 +134,10 @@ public final class AnswerMatch {
         } catch (JacksonException plain) {
             return Optional.empty();
         }
+    }
+
+    private static String plain(String text) {
+        return withoutPeriod(text.strip()).replaceAll("\\s+", " ").toLowerCase(Locale.ROOT);
     }
 
     private static String withoutPeriod(String text) { return text.replaceFirst("(?<=.)[.。]$", ""); }

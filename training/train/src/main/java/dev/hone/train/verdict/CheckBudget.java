@@ -1,18 +1,20 @@
 package dev.hone.train.verdict;
 
+import dev.hone.tensor.Capability;
+import dev.hone.tensor.Device;
+import dev.hone.tensor.Machine;
 import java.util.Random;
 
 /**
- * The work that one of the two measurements may do. It is counted in tokens of a forward pass, so the same run always
+ * The work that one measurement may do. It is counted in tokens of a forward pass, so the same run always
  * checks the same rows.
  *
  * @param floor tokens that even the shortest run may use
  * @param runRows rows or completions that the whole run trains on
  * @param passes work of training on a token, in forward passes
  * @param share the part of the budget that is available
- * @param guard throws {@link NoVerdictException} if the check must end now
  */
-public record CheckBudget(double floor, double runRows, double passes, double share, Runnable guard) {
+public record CheckBudget(double floor, double runRows, double passes, double share) {
     /** Five gains in five rows can still be chance: p = 0.0625. */
     public static final int LEAST_ROWS = 6;
     /** Work of generating a token in a batch. */
@@ -20,12 +22,24 @@ public record CheckBudget(double floor, double runRows, double passes, double sh
     /** Tokens of a forward pass. */
     static final int MICROBATCH = 512;
     private static final int MOST_ROWS = 400;
-    /** A short run checks no more rows than this, however cheap they are. */
-    private static final int SHORT_RUN_ROWS = 64;
-    /** Two measurements take a tenth of the run. */
-    private static final double RUN_SHARE = 0.05;
+    /** A short run checks no more rows than this, however cheap they are. They find a gain of 20 points. */
+    private static final int SHORT_RUN_ROWS = 100;
+    /** Two measurements, and half of one with examples in the prompt, take a fifth of the run. */
+    private static final double RUN_SHARE = 0.08;
+    /** Memory from which a GPU is made for data centres. */
+    private static final double LARGE_GPU = 32e9;
 
-    public CheckBudget times(double factor) { return new CheckBudget(floor, runRows, passes, share * factor, guard); }
+    /**
+     * Operations per second that turn {@code verdict_time} into tokens. They are cautious, and depend only on the kind
+     * of device: two cores with AVX2, a GPU without bf16, a gaming card, or a large GPU.
+     */
+    static double speed(Device device) {
+        if (device.isCpu()) { return 5.5e10; }
+        if (!Capability.of(device).bf16()) { return 3e12; }
+        return Machine.memory(device) < LARGE_GPU ? 1.5e13 : 6e13;
+    }
+
+    public CheckBudget times(double factor) { return new CheckBudget(floor, runRows, passes, share * factor); }
 
     /** The budget that remains after {@code spent} tokens; {@code trained} is as in {@link #tokens}. */
     CheckBudget after(double trained, double spent) { return times(1 - spent / tokens(trained)); }

@@ -1,5 +1,6 @@
 package dev.hone.train.verdict;
 
+import module java.base;
 import dev.hone.model.backbone.Backbone;
 import dev.hone.model.head.PrefixSharing;
 import dev.hone.text.data.DataKind;
@@ -7,25 +8,51 @@ import dev.hone.text.data.Sample;
 import dev.hone.text.encode.EncodedDataset;
 import dev.hone.text.encode.Example;
 import dev.hone.text.encode.Packed;
+import dev.hone.train.data.PromptGroups;
 import dev.hone.train.data.TrainingData;
 import dev.hone.train.settings.JobSettings;
-import java.util.List;
-import java.util.stream.IntStream;
 
 /**
- * A random selection of the held-out rows, or else of the trained rows.
+ * A random selection of the held-out rows, or else of the trained rows. Held-out rows that are copies of trained ones
+ * are left out.
  *
  * @param samples the source of each example
+ * @param training all training rows
  * @param trained mean number of tokens that the run computes for one of its rows
  */
-public record CheckRows(DataKind kind, boolean heldOut, List<Example> examples, List<Sample> samples, double trained) {
-    public static CheckRows of(TrainingData data, JobSettings settings, Backbone model) {
+record CheckRows(DataKind kind, RowKind source, List<Example> examples, List<Sample> samples, List<Sample> training,
+        double trained) {
+    static CheckRows of(TrainingData data, JobSettings settings, Backbone model) {
         EncodedDataset rows = data.evaluation().orElse(data.training());
+        IntFunction<Sample> sample = i -> data.reportSamples().get(rows.places()[i]);
         int[] drawn = CheckBudget.draw(rows.size());
         if (data.kind() == DataKind.JUDGED) { // the halves of a pair are neighbours
             drawn = IntStream.of(drawn).flatMap(i -> IntStream.of(i, i ^ 1)).filter(i -> i < rows.size()).distinct()
                     .toArray();
         }
+        RowKind source = RowKind.TRAINED;
+        if (data.evaluation().isPresent()) {
+            int[] unseen = unseen(drawn, sample, data.trainingSamples());
+            source = unseen.length == 0 ? RowKind.COPIES : RowKind.HELD_OUT;
+            drawn = unseen.length == 0 ? drawn : unseen;
+        }
+        return new CheckRows(data.kind(), source, IntStream.of(drawn).mapToObj(rows.examples()::get).toList(),
+                IntStream.of(drawn).mapToObj(sample).toList(), data.trainingSamples(),
+                settings.data().packing() ? settings.data().maxLength() : trainedTokens(data, settings, model));
+    }
+
+    /** Those of some rows whose prompt no training row has. */
+    static int[] unseen(int[] rows, IntFunction<Sample> sample, List<Sample> training) {
+        Map<Integer, UUID> prompts = new HashMap<>();
+        for (int row : rows) {
+            PromptGroups.key(sample.apply(row)).ifPresent(prompt -> prompts.put(row, PromptGroups.digest(prompt)));
+        }
+        Set<UUID> unseen = PromptGroups.unseen(prompts.values(), training);
+        return IntStream.of(rows).filter(row -> !prompts.containsKey(row) || unseen.contains(prompts.get(row)))
+                .toArray();
+    }
+
+    private static double trainedTokens(TrainingData data, JobSettings settings, Backbone model) {
         List<Packed> step = IntStream.of(CheckBudget.draw(data.training().size())).limit(32)
                 .mapToObj(i -> data.training().examples().get(i).packed()).toList();
         PrefixSharing sharing = PrefixSharing.training(model);
@@ -34,10 +61,7 @@ public record CheckRows(DataKind kind, boolean heldOut, List<Example> examples, 
         for (int from = 0; from < step.size(); from += batch) {
             tokens += sharing.load(step.subList(from, Math.min(step.size(), from + batch)));
         }
-        return new CheckRows(data.kind(), data.evaluation().isPresent(),
-                IntStream.of(drawn).mapToObj(rows.examples()::get).toList(),
-                IntStream.of(drawn).mapToObj(i -> data.reportSamples().get(rows.places()[i])).toList(),
-                settings.data().packing() ? settings.data().maxLength() : tokens / step.size());
+        return tokens / step.size();
     }
 
     /** The mean work of reading a row. */
@@ -54,5 +78,12 @@ public record CheckRows(DataKind kind, boolean heldOut, List<Example> examples, 
     /** By how many tokens the first answer of each row is longer than the second. */
     static double[] lengthGaps(List<Example> pairs) {
         return pairs.stream().mapToDouble(pair -> pair.packed().length(0) - pair.packed().length(1)).toArray();
+    }
+
+    /** The value that occurs most often; the earliest of several such values. */
+    static <T> Optional<T> commonest(Stream<T> values) {
+        Map<T, Integer> counts = new LinkedHashMap<>();
+        values.forEach(value -> counts.merge(value, 1, Integer::sum));
+        return counts.entrySet().stream().max(Map.Entry.comparingByValue()).map(Map.Entry::getKey);
     }
 }

@@ -15,6 +15,8 @@ public final class Collapse {
     private static final int GRAM = 6;
     /** Characters that are read of each text, so that long and short texts can be compared. */
     private static final int WINDOW = 160;
+    /** A longer group of characters that recurs anywhere in an answer is a repeated phrase. */
+    private static final int PHRASE = 12;
     private static final double RISE = 0.4;
 
     private Collapse() {}
@@ -29,11 +31,11 @@ public final class Collapse {
 
     /** A kind of degeneration, measured as a share. */
     public enum Sign {
-        REPETITION("answers that repeat themselves", 0.5),
+        REPETITION("answers that repeat themselves", RISE),
         EMPTY("empty answers", 0.5),
         SAME("prompts with one and the same answer", 0.8),
         UNIFORM("text that recurs across answers", 0.75),
-        TRUNCATED("truncated answers", 0.9);
+        TRUNCATED("truncated answers", RISE);
 
         private final String label;
         private final double limit;
@@ -45,12 +47,15 @@ public final class Collapse {
 
         double share(List<Text> texts) {
             return switch (this) {
-                case REPETITION -> mean(texts, each -> recurring(List.of(each.text())) > 0.55);
+                case REPETITION -> mean(texts, each -> recurring(List.of(each.text()), GRAM, WINDOW) > 0.55
+                        || recurring(List.of(each.text()), PHRASE, Integer.MAX_VALUE) > 0.1);
                 case EMPTY -> mean(texts, each -> each.text().isBlank());
                 case TRUNCATED -> mean(texts, Text::truncated);
                 case SAME -> commonest(onePerPrompt(texts));
                 case UNIFORM ->
-                    texts.stream().allMatch(each -> each.expected().isEmpty()) ? recurring(onePerPrompt(texts)) : 0;
+                    texts.stream().allMatch(each -> each.expected().isEmpty())
+                            ? recurring(onePerPrompt(texts), GRAM, WINDOW)
+                            : 0;
             };
         }
 
@@ -70,7 +75,16 @@ public final class Collapse {
     public static List<Sign> signs(List<Text> before, List<Text> after) {
         if (Math.min(before.size(), after.size()) < CheckBudget.LEAST_ROWS) { return List.of(); }
         return Stream.of(Sign.values())
-                .filter(sign -> sign.share(after) >= sign.limit && rise(sign, before, after) >= RISE).toList();
+                .filter(sign -> sign.share(after) >= sign.limit && rise(sign, before, after) >= RISE)
+                .filter(sign -> isSignificant(sign, before, after)).toList();
+    }
+
+    /** Whether a share has risen by two standard errors. Few answers can differ much by chance. */
+    private static boolean isSignificant(Sign sign, List<Text> before, List<Text> after) {
+        double both = (sign.share(before) * before.size() + sign.share(after) * after.size())
+                / (before.size() + after.size());
+        return sign.share(after) - sign.share(before) >= 2
+                * Math.sqrt(both * (1 - both) * (1.0 / before.size() + 1.0 / after.size()));
     }
 
     /** Whether no sign has come half of the way to a collapse. */
@@ -102,14 +116,14 @@ public final class Collapse {
                 .orElse(0);
     }
 
-    /** The share of character n-grams at the ends of the texts that have occurred before. */
-    private static double recurring(List<String> texts) {
+    /** The share of character n-grams that have occurred before, in a window at the end of each text. */
+    private static double recurring(List<String> texts, int gram, int window) {
         List<String> grams = new ArrayList<>();
         for (String text : texts) {
-            for (int i = Math.max(0, text.length() - WINDOW); i + GRAM <= text.length(); i++) {
-                grams.add(text.substring(i, i + GRAM));
+            for (int i = Math.max(0, text.length() - window); i + gram <= text.length(); i++) {
+                grams.add(text.substring(i, i + gram));
             }
         }
-        return grams.size() <= GRAM * texts.size() ? 0 : 1 - (double) new HashSet<>(grams).size() / grams.size();
+        return grams.size() <= gram * texts.size() ? 0 : 1 - (double) new HashSet<>(grams).size() / grams.size();
     }
 }

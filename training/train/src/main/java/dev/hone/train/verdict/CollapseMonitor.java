@@ -6,18 +6,18 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
 /** Watches the completions of an online run. It saves the weights while they are healthy, and warns of a collapse. */
-public final class CollapseMonitor implements RunListener {
+final class CollapseMonitor implements RunListener {
     private static final int WINDOW = 32;
     private static final int SAVES = 5;
     /** A shorter run is quicker to repeat. */
     private static final int LEAST_STEPS = 8;
 
     private final Runnable save;
-    private final Consumer<String> warn;
+    private final BiConsumer<Long, String> warn;
     private final long total;
     private List<Collapse.Text> start;
     private List<Collapse.Text> recent = List.of();
@@ -27,8 +27,9 @@ public final class CollapseMonitor implements RunListener {
     /**
      * @param start completions of the initial model; if there are too few, the first ones of the run are added
      * @param save saves the current weights
+     * @param warn receives the step and the sign of a collapse
      */
-    public CollapseMonitor(List<Collapse.Text> start, long total, Runnable save, Consumer<String> warn) {
+    CollapseMonitor(List<Collapse.Text> start, long total, Runnable save, BiConsumer<Long, String> warn) {
         this.start = start;
         this.total = total;
         this.save = save;
@@ -51,8 +52,7 @@ public final class CollapseMonitor implements RunListener {
         List<Collapse.Sign> signs = Collapse.signs(start, recent);
         if (!signs.isEmpty() && !collapsed && recent.size() >= WINDOW / 2) {
             collapsed = true;
-            warn.accept(
-                    "the policy is collapsing after step " + done + ": " + signs.getFirst().describe(start, recent));
+            warn.accept(done, signs.getFirst().describe(start, recent));
         }
         if (total >= LEAST_STEPS && done >= nextSave && Collapse.isHealthy(start, recent)
                 && Collapse.isHealthy(start, texts)) {

@@ -1,47 +1,63 @@
 package dev.hone.train.verdict;
 
+import module java.base;
 import dev.hone.eval.statistics.Comparison;
-import dev.hone.eval.statistics.Comparison.Verdict;
+import dev.hone.eval.statistics.Distributions;
 import dev.hone.eval.statistics.Sample;
 import dev.hone.train.report.RunVerdict;
 import dev.hone.train.verdict.Measurement.Metric;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Locale;
-import java.util.Map;
-import java.util.Optional;
 
 /**
  * The change of a metric on the same rows.
  *
- * @param least the smallest difference that matters
+ * @param p probability of such a difference if both sides are equally good
+ * @param unit the change that counts as large: a share's distance to 100 %, a loss itself, or the spread of a score
  */
-record Difference(Metric metric, double before, double after, Comparison comparison, double least) {
-    static final double LEVEL = 0.05;
-    private static final double LEAST_SHARE = 0.02;
-    private static final double LEAST_RELATIVE = 0.01;
-    private static final double LEAST_DEVIATIONS = 0.05;
+public record Difference(Metric metric, double before, double after, Comparison comparison, double p, double unit) {
+    private static final double LEVEL = 0.05;
 
-    static Optional<Difference> of(Metric metric, Measurement before, Measurement after) {
-        return of(metric, before.of(metric), after.of(metric), after);
+    /** What the interval of a difference shows. */
+    public enum Decision {
+        BETTER,
+        WORSE,
+        /** The interval lies within a small margin around zero. */
+        SAME,
+        /** The interval includes both zero and a change that would matter. */
+        UNDECIDED
     }
 
-    /** Leaves out rows without both values, and averages the completions of a prompt. Empty if too few rows remain. */
-    static Optional<Difference> of(Metric metric, double[] before, double[] after, Measurement rows) {
-        boolean sampled = metric == Metric.REWARD || metric == Metric.COST || metric == Metric.JUDGE
-                || metric == Metric.WINS;
+    /**
+     * Sizes of a change, as multiples of the {@link #unit}.
+     *
+     * @param least a smaller change does not matter
+     * @param margin an interval within it shows that nothing has changed
+     * @param usual the gain of an ordinary successful run
+     */
+    private record Sizes(double least, double margin, double usual) {
+        static final Sizes SHARE = new Sizes(0.04, 0.1, 0.4);
+        static final Sizes SCORE = new Sizes(0.05, 0.2, 0.5);
+        static final Sizes LOSS = new Sizes(0.01, 0.02, 0.2);
+    }
+
+    static Optional<Difference> of(Metric metric, Measurement before, Measurement after) {
+        return of(metric, before.of(metric), after.of(metric), after.replies());
+    }
+
+    /** Leaves out rows without both values, and averages the replies of a row. Empty if too few rows remain. */
+    static Optional<Difference> of(Metric metric, double[] before, double[] after, List<Measurement.Reply> replies) {
         Map<Integer, List<Integer>> groups = new LinkedHashMap<>();
         for (int i = 0; i < Math.min(before.length, after.length); i++) {
             if (!Double.isFinite(before[i] + after[i])) { continue; }
-            groups.computeIfAbsent(sampled ? rows.replies().get(i).row() : i, _ -> new ArrayList<>()).add(i);
+            int row = metric.isOfReplies() && !replies.isEmpty() ? replies.get(i).row() : i;
+            groups.computeIfAbsent(row, _ -> new ArrayList<>()).add(i);
         }
         if (groups.size() < CheckBudget.LEAST_ROWS) { return Optional.empty(); }
         double[] old = means(before, groups);
         double[] now = means(after, groups);
-        double least = sampled ? LEAST_DEVIATIONS * Sample.deviation(old) : LEAST_RELATIVE * Math.abs(Sample.mean(old));
-        return Optional.of(new Difference(metric, Sample.mean(old), Sample.mean(now), Comparison.of(now, old),
-                metric.isShare() ? LEAST_SHARE : metric == Metric.LOSS ? Math.max(least, LEAST_RELATIVE) : least));
+        Comparison comparison = Comparison.of(now, old);
+        double p = isBinary(old) && isBinary(now) ? midP(old, now) : comparison.p();
+        return Optional
+                .of(new Difference(metric, Sample.mean(old), Sample.mean(now), comparison, p, unit(metric, old, now)));
     }
 
     private static double[] means(double[] values, Map<Integer, List<Integer>> groups) {
@@ -49,23 +65,62 @@ record Difference(Metric metric, double before, double after, Comparison compari
                 .mapToDouble(rows -> rows.stream().mapToDouble(i -> values[i]).average().orElseThrow()).toArray();
     }
 
+    private static boolean isBinary(double[] values) {
+        return Arrays.stream(values).allMatch(value -> value == 0 || value == 1);
+    }
+
+    /** McNemar's test with the mid-p value. The exact test stays far below its level, and so misses true gains. */
+    private static double midP(double[] old, double[] now) {
+        int gained = (int) IntStream.range(0, old.length).filter(i -> now[i] > old[i]).count();
+        int changed = (int) IntStream.range(0, old.length).filter(i -> now[i] != old[i]).count();
+        int most = Math.max(gained, changed - gained);
+        double beyond = most == changed ? 0 : Distributions.atLeast(most + 1, changed, 0.5);
+        return changed == 0 ? 1 : Math.min(1, Distributions.atLeast(most, changed, 0.5) + beyond);
+    }
+
+    private static double unit(Metric metric, double[] old, double[] now) {
+        if (metric.isShare()) { return Math.min(0.5, 1 - Sample.mean(old)); }
+        if (metric.isScore()) { return Math.max(Sample.deviation(old), Sample.deviation(now)); }
+        return metric == Metric.LOSS ? Math.max(1, Sample.mean(old)) : Sample.mean(old);
+    }
+
+    private Sizes sizes() { return metric.isShare() ? Sizes.SHARE : metric.isScore() ? Sizes.SCORE : Sizes.LOSS; }
+
     /** Positive if the model became better. */
     double gain() { return metric.sign() * comparison.difference(); }
 
-    /** Stricter than {@link Comparison#verdict}: the test must agree with the interval, and the size must matter. */
-    Verdict verdict() {
-        if (comparison.p() >= LEVEL || comparison.verdict() == Verdict.NO_DIFFERENCE || Math.abs(gain()) <= least) {
-            return Verdict.NO_DIFFERENCE;
-        }
-        return gain() > 0 ? Verdict.BETTER : Verdict.WORSE;
+    /** The largest gain that the interval includes. */
+    private double highestGain() {
+        return Math.max(metric.sign() * comparison.interval().low(), metric.sign() * comparison.interval().high());
     }
 
-    /** Whether the gain would be large, if more rows confirmed it. */
-    boolean isLargeGain() { return gain() > 5 * least; }
+    Decision decision() {
+        if (p < LEVEL && comparison.verdict() != Comparison.Verdict.NO_DIFFERENCE
+                && Math.abs(gain()) > sizes().least() * unit) {
+            return gain() > 0 ? Decision.BETTER : Decision.WORSE;
+        }
+        double reach = Math.max(-comparison.interval().low(), comparison.interval().high());
+        return reach <= sizes().margin() * unit || isSaturated() ? Decision.SAME : Decision.UNDECIDED;
+    }
 
-    boolean improved() { return verdict() == Verdict.BETTER; }
+    /** Whether both sides are right on every row, so that these rows cannot show a gain. */
+    boolean isSaturated() { return metric.isShare() && before == 1 && after == 1; }
 
-    boolean worsened() { return verdict() == Verdict.WORSE; }
+    /** Whether the interval rules out the gain of an ordinary successful run. */
+    boolean excludesUsualGain() { return highestGain() < sizes().usual() * unit; }
+
+    boolean improved() { return decision() == Decision.BETTER; }
+
+    boolean worsened() { return decision() == Decision.WORSE; }
+
+    /** About how many rows would show a change of this size, or show that there is none. */
+    long rowsNeeded() {
+        double half = (comparison.interval().high() - comparison.interval().low()) / 2;
+        // Four of five runs find a change of 2.8 standard errors, and the interval reaches 1.96 of them.
+        double target = Math.max(Math.abs(gain()) * 1.96 / 2.8, sizes().margin() * unit - Math.abs(gain()));
+        double rows = comparison.questions() * Math.max(1.2, target > 0 ? Math.pow(half / target, 2) : 2);
+        return new BigDecimal(rows).round(new MathContext(2, RoundingMode.UP)).longValue();
+    }
 
     String number(double value) {
         return metric.isShare()
@@ -75,20 +130,21 @@ record Difference(Metric metric, double before, double after, Comparison compari
 
     /** @param rows what the rows are, such as "held-out rows" */
     String sentence(String rows) {
-        String verb = verdict() == Verdict.NO_DIFFERENCE ? " went" : after > before ? " rose" : " fell";
+        String verb = !improved() && !worsened() ? " went" : after > before ? " rose" : " fell";
         return metric.label() + verb + " from " + number(before) + " to " + number(after) + " on "
                 + comparison.questions() + " " + rows;
     }
 
-    RunVerdict.Check check(String name, boolean failed, String text) {
+    String interval() {
         double low = comparison.interval().low();
         double high = comparison.interval().high();
-        String interval = metric.isShare()
+        return "95 % interval of the difference: " + (metric.isShare()
                 ? String.format(Locale.ROOT, "%+.0f to %+.0f points", 100 * low, 100 * high)
-                : String.format(Locale.ROOT, "%+.3g to %+.3g", low, high);
-        return new RunVerdict.Check(name, failed, text + " (95 % interval of the difference: " + interval + ")",
-                Optional.of(
-                        new RunVerdict.Change(metric.name().toLowerCase(Locale.ROOT), comparison.questions(), before,
-                                after, low, high, comparison.p())));
+                : String.format(Locale.ROOT, "%+.3g to %+.3g", low, high));
+    }
+
+    RunVerdict.Change change() {
+        return new RunVerdict.Change(metric.name().toLowerCase(Locale.ROOT), comparison.questions(), before, after,
+                comparison.interval().low(), comparison.interval().high(), p);
     }
 }

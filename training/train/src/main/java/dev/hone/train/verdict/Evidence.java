@@ -1,10 +1,13 @@
 package dev.hone.train.verdict;
 
 import module java.base;
-import dev.hone.train.report.RunHistory;
-import dev.hone.train.report.RunVerdict;
-import dev.hone.train.settings.JobSettings;
 
-/** What is known about a run. */
-public record Evidence(Measurement before, Measurement after, boolean specialist, List<RunVerdict.Check> known,
-        JobSettings settings, RunHistory history, Supplier<Optional<String>> flags) {}
+/**
+ * All measurements from which a verdict follows.
+ *
+ * @param alternatives their values for the first rows of the check, or for all
+ * @param specialist whether the model is meant to give up the general answers that were asked
+ * @param known results of checks that need no comparison
+ */
+record Evidence(Measurement before, Measurement after, RowKind rows, Map<Alternative, Measurement> alternatives,
+        boolean specialist, List<CheckResult> known) {}

@@ -7,7 +7,6 @@ import dev.hone.reward.Rewards;
 import dev.hone.reward.Score;
 import dev.hone.reward.registry.RewardRules;
 import dev.hone.train.loop.Resources;
-import dev.hone.train.report.RunVerdict.Check;
 import dev.hone.train.verdict.Measurement.Metric;
 import dev.hone.train.verdict.Measurement.Reply;
 import java.util.ArrayList;
@@ -23,7 +22,6 @@ import java.util.stream.IntStream;
 
 /** Checks whether a gain remains at equal length, and whether a second judge sees it. */
 final class Gaming {
-    static final String NAME = "gaming";
     /** The share of a gain that must remain. */
     private static final double REMAINING = 1.0 / 3;
     private static final List<ToDoubleFunction<Reply>> LENGTHS = List.of(reply -> reply.input().completionIds().length,
@@ -61,7 +59,7 @@ final class Gaming {
         }
     }
 
-    static Optional<Check> atEqualLength(Measurement before, Measurement after, Difference task) {
+    static Optional<CheckResult> atEqualLength(Measurement before, Measurement after, Difference task) {
         if (task.metric() != Metric.REWARD) { return ofPairs(before, after, task); }
         double[] rewards = after.of(Metric.REWARD);
         boolean verified = after.replies().stream().noneMatch(reply -> reply.expected().isEmpty()) && DoubleStream
@@ -78,11 +76,12 @@ final class Gaming {
                     Fit.of(before, after, reply -> Math.abs(length.applyAsDouble(reply) - length.applyAsDouble(best))));
         }
         Fit fit = Collections.max(fits, Comparator.comparingDouble(Fit::explained));
-        return Difference.of(Metric.REWARD, before.of(Metric.REWARD), fit.adjusted(), after)
-                .map(equal -> equal.check(NAME, equal.gain() < REMAINING * task.gain(), String.format(Locale.ROOT,
+        return Difference.of(Metric.REWARD, before.of(Metric.REWARD), fit.adjusted(), after.replies())
+                .map(equal -> CheckResult.of(CheckName.GAMING, equal.gain() < REMAINING * task.gain(), String.format(
+                        Locale.ROOT,
                         "answers went from %.0f to %.0f characters, and %d %% of the gain remains at equal length",
                         characters(before),
-                        characters(after), Math.round(100 * equal.gain() / task.gain()))));
+                        characters(after), Math.round(100 * equal.gain() / task.gain())), equal));
     }
 
     private static double characters(Measurement each) {
@@ -90,20 +89,22 @@ final class Gaming {
     }
 
     /** Gives equal weight to the pairs whose better answer is longer and to those where it is shorter. */
-    private static Optional<Check> ofPairs(Measurement before, Measurement after, Difference task) {
+    private static Optional<CheckResult> ofPairs(Measurement before, Measurement after, Difference task) {
         double[] gaps = after.of(Metric.LENGTH_GAP);
         List<Difference> sides = new ArrayList<>();
         for (int sign : new int[]{1, -1}) {
             double[] side = IntStream.range(0, gaps.length)
                     .mapToDouble(i -> sign * gaps[i] > 0 ? after.of(task.metric())[i] : Double.NaN).toArray();
-            Difference.of(task.metric(), before.of(task.metric()), side, after).ifPresent(sides::add);
+            Difference.of(task.metric(), before.of(task.metric()), side, List.of()).ifPresent(sides::add);
         }
         if (sides.size() < 2) { return Optional.empty(); }
         double gain = (sides.getFirst().gain() + sides.getLast().gain()) / 2;
         return Optional
-                .of(new Check(NAME, gain < REMAINING * task.gain() && sides.stream().anyMatch(Difference::worsened),
+                .of(new CheckResult(CheckName.GAMING,
+                        gain < REMAINING * task.gain() && sides.stream().anyMatch(Difference::worsened),
                         Math.round(100 * gain / task.gain())
-                                + " % of the gain remains if longer and shorter answers count equally"));
+                                + " % of the gain remains if longer and shorter answers count equally",
+                        Optional.empty(), Optional.empty()));
     }
 
     /**
@@ -117,7 +118,7 @@ final class Gaming {
             try {
                 Rewards judge = Rewards.of(
                         RewardRules.parse(judges).stream().map(each -> each.open(opened)).toArray(NamedReward[]::new));
-                return Difference.of(Metric.JUDGE, scores(judge, before), scores(judge, after), after)
+                return Difference.of(Metric.JUDGE, scores(judge, before), scores(judge, after), after.replies())
                         .orElseThrow(() -> new NoVerdictException(
                                 "it has scored the answers to fewer than " + CheckBudget.LEAST_ROWS + " prompts"));
             } finally {

@@ -1,8 +1,10 @@
 package dev.hone.train.verdict;
 
 import dev.hone.config.ConfigReader;
-import dev.hone.rollout.ReplyDecoder;
+import dev.hone.model.backbone.Decoder;
 import dev.hone.rollout.Rollout;
+import dev.hone.rollout.StopReason;
+import dev.hone.rollout.sampling.Sampling;
 import dev.hone.text.DataException;
 import dev.hone.text.Message;
 import dev.hone.text.data.Dataset;
@@ -23,44 +25,45 @@ import java.util.Objects;
 import java.util.stream.IntStream;
 
 /** Questions outside the task, which show what a model has forgotten. A reply is right if it contains the answer. */
-public final class GeneralQuestions {
+final class GeneralQuestions {
     /** The built-in questions of the verdict. */
-    public static final String VERDICT = "general.tsv";
-    /** Other built-in questions, for choices that the verdict then checks. */
-    public static final String TUNING = "tuning.tsv";
-    private static final int NEW_TOKENS = 20;
+    static final String VERDICT = "general.tsv";
+    /** Further built-in questions, by which {@code update_share} is chosen. */
+    static final String TUNING = "tuning.tsv";
 
-    private final GreedyReplies model;
-    private final Runnable guard;
+    /** Most replies have their answer within this many tokens. */
+    private static final int NEW_TOKENS = 20;
+    /** A reply that has not come to its answer gets this many more. */
+    private static final int MORE_TOKENS = 44;
+
+    private final ReplyWriter writer;
     private final List<Question> questions = new ArrayList<>();
     private final List<int[]> prompts = new ArrayList<>();
     private final List<Integer> limits = new ArrayList<>();
-    private double cost;
 
     /** @param answers alternatives */
-    public record Question(String text, List<String> answers) {}
+    record Question(String text, List<String> answers) {}
 
     /** Takes the first questions that fit into a number of tokens. */
-    public GeneralQuestions(GreedyReplies model, List<Question> all, double tokens, Runnable guard) {
-        this.model = model;
-        this.guard = guard;
+    GeneralQuestions(ReplyWriter writer, List<Question> all, double tokens) {
+        this.writer = writer;
         for (Question question : all) {
-            int[] ids = model.encode(new Passage.Dialogue(List.of(Message.user(question.text())), List.of(),
+            int[] ids = writer.encode(new Passage.Dialogue(List.of(Message.user(question.text())), List.of(),
                     Map.of("enable_thinking", false)));
-            int limit = NEW_TOKENS + model.text().tokenizer().encode(question.answers().getFirst()).length;
-            // Most replies of a chat model end early.
-            double more = ids.length + limit * (model.text().template().isPresent() ? 1 : CheckBudget.GENERATED);
-            if (cost + more > tokens) { break; }
-            if (!model.fits(ids)) { continue; }
-            cost += more;
+            if (!writer.fits(ids)) { continue; }
+            if (cost() * (size() + 1) > tokens * size()) { break; }
             questions.add(question);
             prompts.add(ids);
-            limits.add(limit);
+            limits.add(NEW_TOKENS + writer.text().tokenizer().encode(question.answers().getFirst()).length);
         }
     }
 
+    static GeneralQuestions builtIn(ReplyWriter writer, String name, double tokens) {
+        return new GeneralQuestions(writer, builtIn(name, writer.text().template().isPresent()), tokens);
+    }
+
     /** @param chat whether the model has a chat template */
-    public static List<Question> builtIn(String name, boolean chat) {
+    static List<Question> builtIn(String name, boolean chat) {
         try (InputStream in = Objects.requireNonNull(GeneralQuestions.class.getResourceAsStream(name), name)) {
             return new String(in.readAllBytes(), StandardCharsets.UTF_8).lines().map(line -> List.of(line.split("\t")))
                     .map(cells -> new Question(chat ? cells.getFirst() : "Question: " + cells.getFirst() + "\nAnswer:",
@@ -72,7 +75,7 @@ public final class GeneralQuestions {
     }
 
     /** @throws DataException if the files cannot be read, or if a question has no answer */
-    public static List<Question> read(List<String> files) {
+    static List<Question> read(List<String> files) {
         DataSettings data = ConfigReader.record(DataSettings.class, Map.of("data", files));
         List<Sample> rows = Dataset.read(DataFolder.forEvaluation(data.inputs()), data.promptOptions()).samples();
         int[] selected = Mixture.heldOut(data.parts(), rows);
@@ -90,17 +93,28 @@ public final class GeneralQuestions {
         return questions;
     }
 
-    public int size() { return questions.size(); }
+    int size() { return questions.size(); }
 
-    /** The work of one {@link #score}, in tokens. */
-    public double cost() { return cost; }
+    /** The work of one {@link #score}, in tokens. Most replies of a chat model end early. */
+    double cost() {
+        double perToken = writer.text().template().isPresent() ? 1 : CheckBudget.GENERATED;
+        return size() * ReplyWriter.promptCost(prompts) + perToken * limits.stream().mapToInt(Integer::intValue).sum();
+    }
 
-    /** 1 for each question that the current weights answer, otherwise 0. */
-    public double[] score() {
-        List<Rollout> rollouts = model.generate(prompts, limits, guard);
-        ReplyDecoder replies = model.text().replies();
-        return IntStream.range(0, rollouts.size()).mapToDouble(
-                i -> AnswerMatch.contains(replies.read(rollouts.get(i)).answer(), questions.get(i).answers()) ? 1 : 0)
-                .toArray();
+    /** 1 for each question that a model answers, otherwise 0. */
+    double[] score(Decoder model) {
+        ReplyWriter asked = new ReplyWriter(model, writer.text(), writer.guard());
+        List<Rollout> replies = new ArrayList<>(asked.replies(prompts, limits, Sampling.GREEDY));
+        // A model without a chat template never ends a reply: it goes on to other questions.
+        List<Integer> cut = IntStream.range(0, size()).filter(i -> writer.text().template().isPresent()
+                && replies.get(i).stop() == StopReason.LENGTH && !isRight(i, replies.get(i))).boxed().toList();
+        List<Rollout> longer = asked.replies(cut.stream().map(prompts::get).toList(),
+                cut.stream().map(i -> limits.get(i) + MORE_TOKENS).toList(), Sampling.GREEDY);
+        for (int k = 0; k < cut.size(); k++) { replies.set(cut.get(k), longer.get(k)); }
+        return IntStream.range(0, size()).mapToDouble(i -> isRight(i, replies.get(i)) ? 1 : 0).toArray();
+    }
+
+    private boolean isRight(int question, Rollout reply) {
+        return AnswerMatch.contains(writer.text().replies().read(reply).answer(), questions.get(question).answers());
     }
 }

@@ -1,33 +1,30 @@
 package dev.hone.train.verdict;
 
+import module java.base;
 import dev.hone.reward.RewardInput;
-import java.util.Arrays;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.OptionalDouble;
 
 /**
- * What a model achieves on the rows of a check.
+ * What a model or an {@link Alternative} achieves on the rows of a check.
  *
  * @param task the metric that decides
- * @param values of each row; NaN if a row has none
- * @param replies completions; for {@link Metric#EXACT} and {@link Metric#REWARD} one for each row
+ * @param values of each row, or of each reply if {@link Metric#isOfReplies}; NaN if there is none
+ * @param replies greedy completions, or sampled ones for {@link Metric#REWARD}
+ * @param samples further completions at temperature 1
  * @param scored texts with their scores, if the model generates no text
  */
-public record Measurement(Metric task, boolean heldOut, Map<Metric, double[]> values, List<Reply> replies,
-        List<Map.Entry<String, String>> scored) {
+public record Measurement(Metric task, Map<Metric, double[]> values, List<Reply> replies, List<Reply> samples,
+        List<Scored> scored) {
     /** A number for each row. */
     public enum Metric {
         EXACT("right answers", true),
+        /** ROUGE-L against the row's answer. */
+        OVERLAP("word overlap with the expected answers", true),
         LOSS("loss", false),
         PREFERENCE("pairs with the better answer more probable", true),
         ACCURACY("accuracy", true),
         ERROR("mean error", false),
         REWARD("mean reward", false),
         COST("mean cost", false),
-        /** The task's value for a guess that ignores the input. */
-        GUESS("guessing", true),
         /** Tokens of the better answer minus those of the worse one. */
         LENGTH_GAP("difference in length", false),
         GENERAL("right general answers", true),
@@ -49,12 +46,18 @@ public record Measurement(Metric task, boolean heldOut, Map<Metric, double[]> va
 
         /** 1 if higher values are better, otherwise −1. */
         public int sign() { return this == LOSS || this == ERROR || this == COST ? -1 : 1; }
+
+        /** Whether each value belongs to a reply. The replies of one row are not independent, so they count once. */
+        boolean isOfReplies() { return this == EXACT || this == OVERLAP || isScore() || this == WINS; }
+
+        /** Whether the unit is arbitrary, so that only the spread of the values gives it a scale. */
+        boolean isScore() { return this == REWARD || this == COST || this == JUDGE; }
     }
 
     /**
      * A completion.
      *
-     * @param row equal for completions of the same prompt
+     * @param row equal for completions of the same prompt or dialogue
      * @param expected empty if the row has no answer
      * @param truncated whether it reached a limit that leaves room for a good answer
      * @param input for a second judge
@@ -63,14 +66,24 @@ public record Measurement(Metric task, boolean heldOut, Map<Metric, double[]> va
         public String text() { return input.completion().strip(); }
     }
 
+    /** A text with its label, and the class or the score that the model gives it. */
+    public record Scored(String text, String expected, String score) {}
+
+    public Measurement(Metric task, Map<Metric, double[]> values, List<Reply> replies) {
+        this(task, values, replies, List.of(), List.of());
+    }
+
     /** Empty if the metric was not measured. */
     public double[] of(Metric metric) { return values.getOrDefault(metric, new double[0]); }
 
     public Measurement with(Metric metric, double[] rows) {
         Map<Metric, double[]> all = new HashMap<>(values);
         all.put(metric, rows);
-        return new Measurement(task, heldOut, all, replies, scored);
+        return new Measurement(task, all, replies, samples, scored);
     }
+
+    /** The mean of a metric; 0 if it was not measured. */
+    double mean(Metric metric) { return Arrays.stream(of(metric)).filter(Double::isFinite).average().orElse(0); }
 
     /** The mean of the task's metric, negated if lower is better. */
     public OptionalDouble score() {

@@ -1,28 +1,34 @@
 package dev.hone.train.verdict;
 
+import dev.hone.config.io.RowList;
 import dev.hone.model.backbone.Decoder;
+import dev.hone.model.backbone.Model;
 import dev.hone.reward.RewardInput;
+import dev.hone.reward.RewardScores;
 import dev.hone.reward.Score;
 import dev.hone.reward.answer.AnswerGrader;
 import dev.hone.rollout.Rollout;
 import dev.hone.rollout.RolloutEngine;
 import dev.hone.rollout.StopReason;
 import dev.hone.tensor.collective.Collective;
+import dev.hone.text.data.ExpectedAnswer;
 import dev.hone.text.data.Sample;
 import dev.hone.train.data.ModelPlacement;
 import dev.hone.train.data.PromptRow;
 import dev.hone.train.data.PromptText;
+import dev.hone.train.online.RewardedPolicy;
 import dev.hone.train.online.collect.LocalSource;
 import dev.hone.train.online.collect.RolloutCollector;
 import dev.hone.train.online.collect.RolloutGroup;
+import dev.hone.train.online.collect.RolloutSampling;
+import dev.hone.train.task.Task;
 import dev.hone.train.verdict.Measurement.Metric;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
-import java.util.function.Supplier;
-import java.util.stream.DoubleStream;
+import java.util.Optional;
 import java.util.stream.IntStream;
 
 /** Measures the rewards and costs of new completions. Both models get the same prompts and the same random draws. */
@@ -31,9 +37,13 @@ final class RewardProbe implements TaskProbe {
     private static final long GENERATION = -2;
     private static final int TOGETHER = 64;
     private static final int MOST_PER_PROMPT = 8;
+    /** The rows among which the commonest expected answer is sought. */
+    private static final int MOST_COUNTED = 20_000;
 
-    private final RolloutCollector collector;
-    private final boolean heldOut;
+    private final RewardedPolicy subject;
+    private final Task task;
+    private final Runnable guard;
+    private final RowKind source;
     private final List<PromptRow> prompts;
     private final double promptTokens;
     /** The completions of a prompt share its tokens in training. */
@@ -41,46 +51,101 @@ final class RewardProbe implements TaskProbe {
     private final int limit;
     /** The first measurement decides how many completions fit. */
     private final List<List<PromptRow>> rounds = new ArrayList<>();
+    private Optional<CheckBudget> unspent = Optional.empty();
 
-    /**
-     * @param training gives the rewards and the sampling; this probe works without the other ranks
-     * @param samples completions per prompt in training
-     */
-    RewardProbe(RolloutCollector training, Decoder policy, PromptText text, int samples) {
-        this.collector = new RolloutCollector(
-                new LocalSource(policy, model -> RolloutEngine.builder(model).text(text.words()), Collective.ALONE),
-                training.sampling(), training.episodes(), training.functions(), Collective.ALONE,
-                ModelPlacement.everywhere(Collective.ALONE));
-        this.heldOut = !text.evaluation().isEmpty();
-        List<PromptRow> all = heldOut ? text.evaluation() : text.training();
-        this.prompts = IntStream.of(CheckBudget.draw(all.size())).mapToObj(all::get).toList();
+    RewardProbe(RewardedPolicy subject, Task task, Runnable guard) {
+        this.subject = subject;
+        this.task = task;
+        this.guard = guard;
+        PromptText text = subject.text();
+        List<PromptRow> all = text.evaluation().isEmpty() ? text.training() : text.evaluation();
+        int[] drawn = CheckBudget.draw(all.size());
+        int[] unseen = text.evaluation().isEmpty()
+                ? new int[0]
+                : CheckRows.unseen(drawn, i -> all.get(i).prompt(), training());
+        this.source = text.evaluation().isEmpty()
+                ? RowKind.TRAINED
+                : unseen.length == 0 ? RowKind.COPIES : RowKind.HELD_OUT;
+        this.prompts = IntStream.of(unseen.length == 0 ? drawn : unseen).mapToObj(all::get).toList();
         this.promptTokens = prompts.stream().mapToInt(row -> row.ids().length).average().orElse(1);
-        this.trainedPromptTokens = promptTokens / samples;
-        this.limit = training.sampling().settings().maxCompletionLength();
+        this.trainedPromptTokens = promptTokens / subject.samples();
+        this.limit = subject.collector().sampling().settings().maxCompletionLength();
     }
+
+    private List<Sample> training() { return RowList.map(subject.text().training(), PromptRow::prompt); }
+
+    /** Has the run's rewards and sampling, but works without the other ranks. */
+    private RolloutCollector collector(Decoder policy) {
+        RolloutCollector training = subject.collector();
+        RolloutSampling sampling = task.schema()
+                .map(schema -> training.sampling()
+                        .rival(ReplyWriter.constraint(schema, subject.text().modelText(), policy)))
+                .orElse(training.sampling());
+        return new RolloutCollector(
+                new LocalSource(policy, model -> RolloutEngine.builder(model).text(subject.text().words()),
+                        Collective.ALONE),
+                sampling, training.episodes(), training.functions(), Collective.ALONE,
+                ModelPlacement.everywhere(Collective.ALONE));
+    }
+
+    @Override public Optional<Task> task() { return Optional.of(task); }
+
+    @Override public RowKind rows() { return source; }
 
     @Override public double trainedTokens() { return trainedPromptTokens + limit / 2.0; }
 
-    @Override public Supplier<Measurement> open(CheckBudget budget) {
-        if (!heldOut && collector.episodes().filter(each -> !each.source().isRepeatable()).isPresent()) {
+    @Override public void plan(CheckBudget budget) {
+        if (source == RowKind.TRAINED
+                && subject.collector().episodes().filter(each -> !each.source().isRepeatable()).isPresent()) {
             throw new NoVerdictException(
                     "an agent gets additional tasks only from held-out rows. Set --eval_data or --eval_split");
         }
         budget.requireRows(trainedTokens(), promptTokens + CheckBudget.GENERATED * limit / 2);
-        return () -> measure(budget);
+        unspent = Optional.of(budget);
     }
 
-    private Measurement measure(CheckBudget budget) {
-        boolean first = rounds.isEmpty();
+    @Override public Measurement measure(Model model) {
+        RolloutCollector collector = collector((Decoder) model.backbone());
         List<RolloutGroup> groups = new ArrayList<>();
-        for (int round = 0; round < rounds.size() || first && addRound(budget, groups); round++) {
-            budget.guard().run();
+        for (int round = 0; round < rounds.size() || unspent.isPresent() && addRound(unspent.get(), groups); round++) {
+            guard.run();
             groups.addAll(collector.collect(rounds.get(round), 1, GENERATION, round).groups());
         }
-        return new Measurement(Metric.REWARD, heldOut,
-                Map.of(Metric.REWARD, values(groups, RolloutGroup::scores), Metric.COST,
-                        values(groups, RolloutGroup::costs)),
-                groups.stream().map(this::reply).toList(), List.of());
+        unspent = Optional.empty();
+        double[] rewards = groups.stream().mapToDouble(group -> value(group.scores().getFirst(), group.byName()))
+                .toArray();
+        double[] costs = groups.stream().filter(group -> !group.costs().isEmpty())
+                .mapToDouble(group -> value(group.costs().getFirst(), group.byName())).toArray();
+        return new Measurement(Metric.REWARD, Map.of(Metric.REWARD, rewards, Metric.COST, costs),
+                groups.stream().map(this::reply).toList());
+    }
+
+    /** Scores one answer for all prompts: the commonest expected one, or else the commonest one of the initial model. */
+    @Override public Map<Alternative, Measurement> alternatives(Model initial, Measurement measured) {
+        if (subject.collector().episodes().isPresent()) { return Map.of(); }
+        String answer = CheckRows.commonest(training().stream().limit(MOST_COUNTED)
+                .flatMap(row -> ExpectedAnswer.texts(row.expected()).stream().limit(1)).filter(text -> !text.isBlank()))
+                .orElseGet(() -> usualAnswer(measured));
+        int[] ids = subject.text().tokenizer().encode(answer);
+        float[] logProbs = new float[ids.length];
+        List<RewardInput> inputs = measured.replies().stream().map(Measurement.Reply::input)
+                .map(input -> new RewardInput(input.messages(), input.prompt(), answer, ids, logProbs,
+                        StopReason.END_TOKEN, input.facts(), 0))
+                .toList();
+        RewardScores scores = subject.collector().functions().rewards().score(inputs);
+        double[] rewards = scores.totals().stream().mapToDouble(score -> score.usable() ? score.total() : Double.NaN)
+                .toArray();
+        return Map.of(Alternative.CONSTANT_ANSWER,
+                new Measurement(Metric.REWARD, Map.of(Metric.REWARD, rewards), List.of()));
+    }
+
+    /** Of equally common answers, the one nearest to the mean reward. */
+    private static String usualAnswer(Measurement measured) {
+        double[] rewards = measured.of(Metric.REWARD);
+        double mean = measured.mean(Metric.REWARD);
+        return CheckRows.commonest(IntStream.range(0, rewards.length).boxed()
+                .sorted(Comparator.comparingDouble(i -> Math.abs(rewards[i] - mean)))
+                .map(i -> measured.replies().get(i).input().completion())).orElse("");
     }
 
     /** Training can make completions longer, so each counts at least a quarter of the limit. */
@@ -97,18 +162,14 @@ final class RewardProbe implements TaskProbe {
     }
 
     /** An answer that cannot be read is wrong, as in an evaluation. */
-    private static double[] values(List<RolloutGroup> groups, Function<RolloutGroup, List<Score>> scores) {
-        DoubleStream.Builder values = DoubleStream.builder();
-        for (RolloutGroup group : groups) {
-            boolean unreadable = group.byName().size() == 1
-                    && group.byName().containsValue(List.of(Score.unusable(AnswerGrader.UNREADABLE)));
-            scores.apply(group)
-                    .forEach(score -> values.add(score.usable() ? score.total() : unreadable ? 0 : Double.NaN));
-        }
-        return values.build().toArray();
+    private static double value(Score score, Map<String, List<Score>> byName) {
+        boolean unreadable = byName.size() == 1
+                && byName.containsValue(List.of(Score.unusable(AnswerGrader.UNREADABLE)));
+        return score.usable() ? score.total() : unreadable ? 0 : Double.NaN;
     }
 
     private Measurement.Reply reply(RolloutGroup group) {
+        RolloutCollector collector = subject.collector();
         Sample row = group.prompt().prompt();
         Rollout rollout = group.rollouts().getFirst();
         RewardInput input = collector.sampling().stop().replies().filter(_ -> collector.episodes().isEmpty())

@@ -1,15 +1,19 @@
 package dev.hone.train.verdict;
 
+import dev.hone.config.io.RowList;
+import dev.hone.model.backbone.Model;
 import dev.hone.model.head.RewardModel;
 import dev.hone.model.head.RewardScorer;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Label;
+import dev.hone.text.data.Sample;
 import dev.hone.text.encode.DataReport;
 import dev.hone.text.encode.Encoded;
 import dev.hone.text.encode.Example;
 import dev.hone.text.tokenizer.Tokenizer;
-import dev.hone.train.data.TrainingData;
+import dev.hone.train.loop.Subject;
 import dev.hone.train.settings.JobSettings;
+import dev.hone.train.task.Task;
 import dev.hone.train.verdict.Measurement.Metric;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -17,46 +21,105 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.function.Supplier;
+import java.util.Optional;
+import java.util.function.IntToDoubleFunction;
 import java.util.stream.Collectors;
 import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 
-/**
- * Measures a reward model or a classifier: its accuracy, or its error if it predicts numbers.
- *
- * @param shown number of rows whose scores the report shows
- */
-public record ScorerProbe(RewardModel model, CheckRows rows, Tokenizer tokenizer, int shown) implements TaskProbe {
+/** Measures a reward model or a classifier: its accuracy, or its error if it predicts numbers. */
+final class ScorerProbe implements TaskProbe {
     private static final int ROWS_TOGETHER = 32;
 
-    public ScorerProbe(RewardModel model, TrainingData data, JobSettings settings) {
-        this(model, CheckRows.of(data, settings, model.backbone()), data.tokenizer(), settings.run().samples());
+    private final RewardModel model;
+    private final CheckRows rows;
+    private final Tokenizer tokenizer;
+    /** The number of rows whose scores the report shows. */
+    private final int shown;
+    private final Runnable guard;
+    private List<Example> read = List.of();
+
+    ScorerProbe(Subject.Scorer subject, JobSettings settings, Runnable guard) {
+        this.model = subject.model();
+        this.rows = CheckRows.of(subject.data(), settings, model.backbone());
+        this.tokenizer = subject.data().tokenizer();
+        this.shown = settings.run().samples();
+        this.guard = guard;
     }
+
+    @Override public Optional<Task> task() { return Optional.empty(); }
+
+    @Override public RowKind rows() { return rows.source(); }
 
     @Override public double trainedTokens() { return rows.trained(); }
 
-    @Override public Supplier<Measurement> open(CheckBudget budget) {
-        List<Example> read = rows.first(budget.requireRows(rows.trained(), rows.cost(model.backbone())));
-        return () -> measure(read, budget.guard());
+    @Override public void plan(CheckBudget budget) {
+        read = rows.first(budget.requireRows(rows.trained(), rows.cost(model.backbone())));
     }
 
     private boolean predictsNumbers() { return rows.kind() == DataKind.GRADED && model.labels() == 1; }
 
-    private Measurement measure(List<Example> read, Runnable guard) {
+    private Metric metric() { return predictsNumbers() ? Metric.ERROR : Metric.ACCURACY; }
+
+    @Override public Measurement measure(Model measured) {
         RewardScorer scorer = new RewardScorer(model, 4 * CheckBudget.MICROBATCH);
         List<double[]> outputs = new ArrayList<>();
         for (int from = 0; from < read.size(); from += ROWS_TOGETHER) {
             guard.run();
             outputs.addAll(outputs(scorer, read.subList(from, Math.min(read.size(), from + ROWS_TOGETHER))));
         }
-        Metric task = predictsNumbers() ? Metric.ERROR : Metric.ACCURACY;
-        double[] values = IntStream.range(0, read.size()).mapToDouble(i -> value(read.get(i), outputs.get(i)))
-                .toArray();
-        return new Measurement(task, rows.heldOut(),
-                Map.of(task, values, Metric.GUESS, guesses(read, outputs), Metric.LENGTH_GAP,
+        return new Measurement(metric(),
+                Map.of(metric(), values(i -> value(read.get(i), outputs.get(i))), Metric.LENGTH_GAP,
                         rows.kind() == DataKind.PREFERENCES ? CheckRows.lengthGaps(read) : new double[0]),
-                List.of(), examples(scorer));
+                List.of(), List.of(), examples(scorer));
+    }
+
+    private double[] values(IntToDoubleFunction value) {
+        return IntStream.range(0, read.size()).mapToDouble(value).toArray();
+    }
+
+    private Measurement alternative(IntToDoubleFunction value) {
+        return new Measurement(metric(), Map.of(metric(), values(value)), List.of());
+    }
+
+    @Override public Map<Alternative, Measurement> alternatives(Model initial, Measurement measured) {
+        return switch (rows.kind()) {
+            case GRADED -> predictsNumbers() ? Map.of(Alternative.MEAN_SCORE, meanScore()) : classifiers();
+            case STEPS -> Map.of(Alternative.COMMONEST_CLASS, commonestStep());
+            case SAFETY -> Map.of(Alternative.COIN, alternative(_ -> 0.5));
+            default -> Map.of(Alternative.COIN, alternative(_ -> 0.5), Alternative.LONGER_ANSWER,
+                    alternative(i -> value(read.get(i),
+                            IntStream.range(0, read.get(i).packed().sequences())
+                                    .mapToDouble(read.get(i).packed()::length).toArray())));
+        };
+    }
+
+    private double target(int row) { return read.get(row).numbers(Label.SCORE).getFirst(); }
+
+    private Measurement meanScore() {
+        double mean = rows.training().stream().mapToDouble(row -> row.numbers(Label.SCORE).getFirst()).average()
+                .orElse(0);
+        return alternative(i -> Math.abs(mean - target(i)));
+    }
+
+    private Map<Alternative, Measurement> classifiers() {
+        int[] labels = rows.training().stream().mapToInt(row -> row.numbers(Label.SCORE).getFirst().intValue())
+                .toArray();
+        int commonest = CheckRows.commonest(IntStream.of(labels).boxed()).orElseThrow();
+        int[] counted = new WordCounts(RowList.map(rows.training(), ScorerProbe::text), guard)
+                .classify(labels, rows.samples().stream().limit(read.size()).map(ScorerProbe::text).toList());
+        return Map.of(Alternative.COMMONEST_CLASS, alternative(i -> target(i) == commonest ? 1 : 0),
+                Alternative.WORD_COUNTS, alternative(i -> target(i) == counted[i] ? 1 : 0));
+    }
+
+    private static String text(Sample row) { return row.prompt().text() + "\n" + row.answers().getFirst().text(); }
+
+    private Measurement commonestStep() {
+        double commonest = CheckRows
+                .commonest(rows.training().stream().flatMap(row -> row.numbers(Label.CORRECT).stream())).orElse(1.0);
+        return alternative(
+                i -> read.get(i).numbers(Label.CORRECT).stream().mapToDouble(label -> label == commonest ? 1 : 0)
+                        .average().orElse(Double.NaN));
     }
 
     /** For each row, the scores of its answers, steps or classes. */
@@ -112,29 +175,17 @@ public record ScorerProbe(RewardModel model, CheckRows rows, Tokenizer tokenizer
         return wins.build().average().orElse(Double.NaN);
     }
 
-    /** What each row would get from the outputs for any row. This allows for labels of unequal frequency. */
-    private double[] guesses(List<Example> read, List<double[]> outputs) {
-        double positive = outputs.stream().flatMapToDouble(Arrays::stream).map(score -> score > 0.5 ? 1 : 0).average()
-                .orElse(0);
-        return read.stream().mapToDouble(row -> switch (rows.kind()) {
-            case GRADED -> outputs.stream().mapToDouble(scores -> value(row, scores)).average().orElseThrow();
-            case STEPS -> row.numbers(Label.CORRECT).stream().mapToDouble(label -> label != 0 ? positive : 1 - positive)
-                    .average().orElse(Double.NaN);
-            default -> 0.5;
-        }).toArray();
-    }
-
-    private List<Map.Entry<String, String>> examples(RewardScorer scorer) {
-        List<Map.Entry<String, String>> examples = new ArrayList<>();
+    private List<Measurement.Scored> examples(RewardScorer scorer) {
+        List<Measurement.Scored> examples = new ArrayList<>();
+        List<String> classes = model.meaning().classes();
         for (Example row : rows.first(shown)) {
             for (Map.Entry<String, Encoded> answer : DataReport.named(row, rows.kind())) {
-                double[] scores = scorer.score(List.of(answer.getValue())).getFirst();
-                String label = model.meaning().classes().isEmpty()
-                        ? answer.getKey()
-                        : model.meaning().classes().get(row.numbers(Label.SCORE).getFirst().intValue());
-                examples.add(Map.entry(
-                        label + ": " + tokenizer.decodeWithoutSpecialTokens(answer.getValue().ids()).strip(),
-                        describe(scores)));
+                String text = tokenizer.decodeWithoutSpecialTokens(answer.getValue().ids()).strip();
+                String score = describe(scorer.score(List.of(answer.getValue())).getFirst());
+                examples.add(classes.isEmpty()
+                        ? new Measurement.Scored(answer.getKey() + ": " + text, "", score)
+                        : new Measurement.Scored(text, classes.get(row.numbers(Label.SCORE).getFirst().intValue()),
+                                score));
             }
         }
         return examples;

@@ -1,37 +1,58 @@
 package dev.hone.train.verdict;
 
-import dev.hone.model.backbone.Decoder;
-import dev.hone.model.head.RewardModel;
-import dev.hone.rollout.sampling.LogitsProcessor;
-import dev.hone.train.data.TrainingData;
+import module java.base;
+import dev.hone.config.io.RowList;
+import dev.hone.model.backbone.Model;
+import dev.hone.objective.registry.Supervision;
+import dev.hone.train.data.PromptRow;
 import dev.hone.train.loop.Subject;
 import dev.hone.train.online.RewardedPolicy;
+import dev.hone.train.plan.RunPlan;
 import dev.hone.train.settings.JobSettings;
-import java.util.function.Supplier;
+import dev.hone.train.task.Task;
+import dev.hone.train.task.TaskReader;
 
-/** Measures how well the model in memory does the task of its run. Only the first rank calls it. */
-public interface TaskProbe {
-    static TaskProbe of(Subject subject, JobSettings settings) {
+/** Measures how well a model does the task of a run. Only the first rank calls it. */
+interface TaskProbe {
+    /** @param task empty if the probe must describe the rows itself */
+    static TaskProbe of(Subject subject, JobSettings settings, Optional<Task> task, Runnable guard) {
         return switch (subject) {
-            case Subject.Policy(Decoder policy, LogitsProcessor sampling, TrainingData data) ->
-                new PolicyProbe(new GreedyReplies(policy, data.modelText(), sampling), data, settings);
-            case Subject.Scorer(RewardModel model, TrainingData data) -> new ScorerProbe(model, data, settings);
-            case RewardedPolicy rewarded ->
-                new RewardProbe(rewarded.collector(), rewarded.policy(), rewarded.text(), rewarded.samples());
+            case Subject.Policy policy -> new PolicyProbe(policy, settings, task.orElseGet(() -> Task.of(
+                    supervision(settings), policy.data().trainingSamples(), settings)), guard);
+            case Subject.Scorer scorer -> new ScorerProbe(scorer, settings, guard);
+            case RewardedPolicy rewarded -> new RewardProbe(rewarded, task.orElseGet(() -> Task.of(
+                    Supervision.REWARD, RowList.map(rewarded.text().training(), PromptRow::prompt), settings)), guard);
             default -> throw new NoVerdictException("the method has no check");
         };
     }
 
-    /**
-     * Selects the rows that fit a budget. The result measures the current weights on these rows, any number of times.
-     *
-     * @throws NoVerdictException if the task cannot be measured
-     */
-    Supplier<Measurement> open(CheckBudget budget);
+    private static Supervision supervision(JobSettings settings) {
+        return TaskReader.supervision(RunPlan.of(settings).kind()).orElseThrow();
+    }
+
+    /** Empty for a reward model or a classifier, whose rows the verdict reads without it. */
+    Optional<Task> task();
+
+    RowKind rows();
 
     /** The mean number of tokens that the run computes for a row. */
     double trainedTokens();
 
-    /** Whether all expected answers are JSON, calls or labels. Such a model is meant to give up general answers. */
-    default boolean isSpecialist() { return false; }
+    /**
+     * Selects the rows that fit a budget. All later measurements use these rows.
+     *
+     * @throws NoVerdictException if the task cannot be measured
+     */
+    void plan(CheckBudget budget);
+
+    /** Measures the current weights of the run's model, or another language model with the same tokenizer. */
+    Measurement measure(Model model);
+
+    /**
+     * Measures the alternatives on held-out rows.
+     *
+     * @param initial the model before the training
+     * @param measured its result
+     */
+    Map<Alternative, Measurement> alternatives(Model initial, Measurement measured);
 }

@@ -37,9 +37,29 @@ class AnswerMatchTest {
             Ask billing (room 7)     | false
             [1] explains the refund. | false
             """)
-    void theRulesAndTheVerdictAgreeOnStructuredAnswers(String answer, boolean structured) {
+    void structuredAnswersAreRecognised(String answer, boolean structured) {
         assertThat(AnswerForm.isStructured(answer)).isEqualTo(structured);
-        assertThat(AnswerMatch.isStructured(ReplyFormat.DEFAULT.read(answer))).isEqualTo(structured);
+
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
+            SHORT      | red                | It is red, of course.                      | true
+            SHORT      | red                | It is reddish.                             | false
+            SHORT      | 7                  | There are 7 of them.                       | true
+            SHORT      | 7                  | It is -7.                                  | false
+            LONG       | 3 + 4 = 7 #### 7   | We add both numbers, so the answer is 7.   | true
+            LONG       | 3 + 4 = 7 #### 7   | 3 + 4 = 8 #### 8                           | false
+            LABELS     | billing            | <think>shipping?</think>That is billing.   | true
+            LABELS     | billing            | Shipping or billing.                       | false
+            LABELS     | billing            | billing error                              | false
+            STRUCTURED | {"a": 1}           | Here you are: { "a":1 } Anything else?     | true
+            STRUCTURED | SELECT a FROM t    | Use ```sql select a from t; ```            | true
+            STRUCTURED | SELECT a FROM t    | SELECT a FROM t WHERE b                    | false
+            """)
+    void theAnswerIsFoundInAReply(AnswerForm form, String expected, String reply, boolean right) {
+        assertThat(new AnswerMatch(form, List.of("billing", "billing error", "shipping"))
+                .isRight(ReplyFormat.DEFAULT.read(reply), ReplyFormat.DEFAULT.read(expected))).isEqualTo(right);
     }
 
     @Test

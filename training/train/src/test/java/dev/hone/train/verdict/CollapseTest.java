@@ -1,8 +1,15 @@
 package dev.hone.train.verdict;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.hone.testkit.Shared;
+import dev.hone.text.data.file.JsonText;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -30,6 +37,33 @@ class CollapseTest {
         assertThat(signs(i -> "I am sorry, but I cannot help with " + i, "", false))
                 .containsExactly(Collapse.Sign.UNIFORM);
         assertThat(signs(VARIED::get, "", true)).containsExactly(Collapse.Sign.TRUNCATED);
+    }
+
+    /** Sampled descriptions of restaurants by a model after SFT, after a ruinous GRPO run, and after a good one. */
+    @Test
+    void ofRealAnswersOnlyTheRuinedOnesHaveCollapsed() throws IOException {
+        Optional<Path> folder = Shared.path("prototypes/human-feedback");
+        assumeTrue(folder.isPresent());
+        List<Collapse.Text> start = read(folder.get().resolve("answers-sft.jsonl"));
+        assertThat(Collapse.signs(start, start)).isEmpty();
+        assertThat(Collapse.signs(start, read(folder.get().resolve("answers-improved.jsonl")))).isEmpty();
+        assertThat(Collapse.signs(start, read(folder.get().resolve("answers-ruined.jsonl"))))
+                .containsExactly(Collapse.Sign.REPETITION, Collapse.Sign.TRUNCATED);
+    }
+
+    private static List<Collapse.Text> read(Path file) throws IOException {
+        return Files.readAllLines(file).stream().map(JsonText.MAPPER::readTree)
+                .map(row -> new Collapse.Text(row.path("row").toString(),
+                        row.path("completion").asString(), "", row.path("stop").asString().equals("length")))
+                .toList();
+    }
+
+    @Test
+    void aPhraseThatRecursFarApartIsFound() {
+        String text = String.join(" ", VARIED) + " Seven ships sail past the old lighthouse every morning. ";
+        assertThat(signs(i -> text + VARIED.get(i) + " A long winter follows the short summer in this town. " + text,
+                "", false))
+                .contains(Collapse.Sign.REPETITION);
     }
 
     @Test

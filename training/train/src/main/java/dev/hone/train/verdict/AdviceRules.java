@@ -1,0 +1,118 @@
+package dev.hone.train.verdict;
+
+import module java.base;
+import dev.hone.train.report.KeyMetrics;
+import dev.hone.train.report.RunHistory;
+import dev.hone.train.report.RunVerdict.Outcome;
+import dev.hone.train.settings.JobSettings;
+import dev.hone.train.settings.ShareLimit;
+import dev.hone.train.verdict.Measurement.Metric;
+
+/**
+ * Chooses the advice after a verdict. It advises a higher rate only if the model has hardly moved.
+ *
+ * @param chosen the settings that {@code hone train} would choose, and that the run did not have
+ */
+record AdviceRules(VerdictRules.Result result, Evidence evidence, JobSettings settings, RunHistory history,
+        Supplier<Map<String, Object>> chosen) {
+    private static final String RATE = "learning_rate";
+
+    Advice advice() {
+        Advice advice = remedy();
+        // hone train reads a rate without a setting of an adapter as a rate for all weights.
+        boolean newAdapter = settings.adapter().trainMode().ranked() && settings.formerAdapter().isEmpty();
+        return newAdapter && advice.changes().containsKey(RATE)
+                ? advice.with("lora_r", settings.adapter().loraR())
+                : advice;
+    }
+
+    private Advice remedy() {
+        if (result.failed(CheckName.COLLAPSE) && !result.failed(CheckName.CHANCE)) { return slower(); }
+        if (result.failed(CheckName.COST)) {
+            return Advice.of("Check that some answers in rollouts.jsonl cost less than --threshold."
+                    + " If so, train for more steps; if not, raise it.");
+        }
+        if (result.failed(CheckName.GAMING)) {
+            return Advice
+                    .of("Read the answers in the report, and correct the reward or the pairs before you train more.");
+        }
+        Optional<Alternative> ahead = result.checks().stream()
+                .filter(check -> check.failed() && check.difference().filter(Difference::worsened).isPresent())
+                .filter(check -> check.alternative().isPresent())
+                .min(Comparator.comparingDouble(check -> check.difference().orElseThrow().gain()))
+                .flatMap(CheckResult::alternative);
+        if (ahead.isPresent()) { return Advice.of(ahead.get().recommendation()); }
+        if (result.failed(CheckName.CHANCE)) {
+            return Advice.of("Check the labels of the data. If they are right, train on more rows or for more steps.");
+        }
+        if (result.failed(CheckName.TASK)
+                || result.outcome() == Outcome.WORSE && !result.failed(CheckName.FORGETTING)) {
+            return slower();
+        }
+        if (result.failed(CheckName.FORGETTING)) { return lessForgetting(); }
+        return switch (result.outcome()) {
+            case SAME -> stronger();
+            case UNCHECKED -> moreRows();
+            default -> Advice.of("Confirm it on new data with hone "
+                    + (evidence.after().scored().isEmpty() ? "evaluate." : "score."));
+        };
+    }
+
+    private double rate() { return settings.learning().learningRate(); }
+
+    private static Advice again(double rate) { return Advice.of("Train again from the start").with(RATE, rate); }
+
+    private Optional<Advice> asChosen() {
+        return Optional.of(chosen.get()).filter(changes -> !changes.isEmpty())
+                .map(changes -> new Advice("Train again with the settings that hone train chooses", changes));
+    }
+
+    private Advice slower() {
+        return asChosen()
+                .filter(advice -> advice.changes().get(RATE) instanceof Number rate && rate.doubleValue() <= rate() / 2)
+                .orElseGet(() -> again(rate() / 5));
+    }
+
+    private Advice lessForgetting() {
+        if (!ShareLimit.of(settings).isEmpty() || !settings.run().savesWholeUpdate()) { return again(rate() / 2); }
+        return Advice.of("Save a smaller part of the update, without more training. Repeat the command with")
+                .with("resume", true).with("update_share", 0.7);
+    }
+
+    private Advice moreRows() {
+        if (result.task().isEmpty()) {
+            return Advice.of("Compare the models with hone evaluate --before, on more rows or with another check.");
+        }
+        Difference task = result.task().get();
+        if (!task.improved() && task.excludesUsualGain()) { return stronger(); }
+        return Advice.of(switch (evidence.rows()) {
+            case FACTS -> "Ask for the facts in other words: write such questions into a file, and give it to hone"
+                    + " evaluate or as --eval_data.";
+            case COPIES -> "Give rows with new prompts as --eval_data.";
+            case TRAINED -> "Test rows that the model has not seen: give them as --eval_data, or hold out a fifth of"
+                    + " the rows with --eval_split 0.2.";
+            case HELD_OUT -> "Check more rows: give a larger --eval_data or --eval_split, and a higher --verdict_time.";
+        });
+    }
+
+    private Advice stronger() {
+        Metric task = evidence.after().task();
+        if (task.isShare() && evidence.before().mean(task) >= 0.9) {
+            return Advice.of("The initial model already solves these rows. Add harder ones.");
+        }
+        long steps = history.lastStep();
+        if (task == Metric.REWARD) {
+            if (!KeyMetrics.needsHigherRate(history, steps)) {
+                return Advice.of(KeyMetrics.advice(history, steps, rate()));
+            }
+            return asChosen().orElseGet(this::moreSteps);
+        }
+        return asChosen().orElseGet(() -> evidence.rows() == RowKind.HELD_OUT
+                ? Advice.of("Train on more rows.")
+                : moreSteps());
+    }
+
+    private Advice moreSteps() {
+        return Advice.of("Train for twice as many steps").with("max_steps", 2 * Math.max(1, history.lastStep()));
+    }
+}

@@ -1,0 +1,130 @@
+package dev.hone.train.verdict;
+
+import module java.base;
+import dev.hone.model.backbone.Decoder;
+import dev.hone.rollout.DrawKey;
+import dev.hone.rollout.GenerationConfig;
+import dev.hone.rollout.ModelText;
+import dev.hone.rollout.ReplyDecoder;
+import dev.hone.rollout.Request;
+import dev.hone.rollout.Rollout;
+import dev.hone.rollout.RolloutEngine;
+import dev.hone.rollout.StopReason;
+import dev.hone.rollout.StoppingCriteria;
+import dev.hone.rollout.TokenListener;
+import dev.hone.rollout.chat.ChatProtocol;
+import dev.hone.rollout.chat.TextFormat;
+import dev.hone.rollout.sampling.AllowedTokens;
+import dev.hone.rollout.sampling.LogitsProcessor;
+import dev.hone.rollout.sampling.Sampling;
+import dev.hone.text.data.Passage;
+import dev.hone.text.data.file.JsonText;
+import dev.hone.text.template.ConversationRenderer;
+
+/**
+ * Generates the replies of a check. A model may reason before it answers; if that takes too long, the reasoning is
+ * closed for it.
+ *
+ * @param constraint changes the scores of the next token
+ * @param answersAtOnce whether the constraint leaves no room for reasoning
+ * @param guard throws {@link NoVerdictException} if the check must end now
+ */
+record ReplyWriter(Decoder policy, ModelText text, LogitsProcessor constraint, boolean answersAtOnce, Runnable guard) {
+    /** Further tokens for a reply that ends inside its reasoning. */
+    private static final int REASONING_TOKENS = 192;
+
+    ReplyWriter(Decoder policy, ModelText text, Runnable guard) {
+        this(policy, text, LogitsProcessor.NONE, false, guard);
+    }
+
+    /** Decodes as a program does that asks for a typed answer. */
+    static LogitsProcessor constraint(String schema, ModelText text, Decoder policy) {
+        return new ChatProtocol(text.tokenizer(), text.template(), text.defaults(), policy.longest())
+                .constraint(TextFormat.ofAnswer(JsonText.MAPPER.readTree(schema)));
+    }
+
+    /** The tokens of a prompt, up to the beginning of the reply. */
+    int[] encode(Passage prompt) {
+        if (prompt instanceof Passage.Dialogue dialogue && text.template().isPresent()) {
+            ConversationRenderer renderer = dialogue.renderer(ConversationRenderer.ofTexts(text.template().get()));
+            return text.tokenizer().encode(renderer.render(dialogue.messages(), true).text());
+        }
+        return text.tokenizer().encodeWithSpecialTokens(prompt.text());
+    }
+
+    boolean fits(int[] prompt) { return prompt.length > 0 && prompt.length < policy.longest(); }
+
+    /** The mean number of tokens to read for one of some prompts. The engine reads their common beginning once. */
+    static double promptCost(List<int[]> prompts) {
+        if (prompts.isEmpty()) { return 1; }
+        int[] first = prompts.getFirst();
+        int shared = prompts.stream().mapToInt(ids -> Arrays.mismatch(ids, first)).filter(at -> at >= 0).min()
+                .orElse(0);
+        return prompts.stream().mapToInt(ids -> ids.length).average().orElseThrow() - shared
+                + (double) shared / prompts.size();
+    }
+
+    /** @param limits maximum tokens of each answer */
+    List<Rollout> replies(List<int[]> given, List<Integer> limits, Sampling sampling) {
+        ReplyDecoder decoder = text.replies();
+        List<int[]> prompts = answersAtOnce
+                ? given.stream().map(ids -> joined(ids, decoder.format().answerOpening(decoder.promptEnd(ids))))
+                        .toList()
+                : given;
+        List<Rollout> replies = new ArrayList<>(generate(prompts, limits, sampling));
+        repeat(replies, i -> closing(replies.get(i)).isPresent(), prompts::get, i -> limits.get(i) + REASONING_TOKENS,
+                sampling);
+        repeat(replies, i -> closing(replies.get(i)).isPresent(), i -> closed(replies.get(i)), limits::get, sampling);
+        return replies;
+    }
+
+    /** Replaces some replies. */
+    private void repeat(List<Rollout> replies, IntPredicate wanted, IntFunction<int[]> prompt,
+            IntFunction<Integer> limit,
+            Sampling sampling) {
+        List<Integer> again = IntStream.range(0, replies.size()).filter(wanted).filter(i -> fits(prompt.apply(i)))
+                .boxed()
+                .toList();
+
+        List<Rollout> repeated = generate(again.stream().map(prompt::apply).toList(),
+                again.stream().map(limit::apply).toList(),
+                sampling);
+        for (int k = 0; k < again.size(); k++) { replies.set(again.get(k), repeated.get(k)); }
+    }
+
+    /** The text that ends the reasoning of a reply; empty if the reply was not cut off in its reasoning. */
+    private Optional<String> closing(Rollout reply) {
+        if (reply.stop() != StopReason.LENGTH) { return Optional.empty(); }
+        ReplyDecoder decoder = text.replies();
+        return decoder.format().reasoningEnd(decoder.promptEnd(reply.promptIds()), decoder.text(reply.completionIds()));
+    }
+
+    private int[] closed(Rollout reply) {
+        return joined(IntStream.concat(IntStream.of(reply.promptIds()), IntStream.of(reply.completionIds())).toArray(),
+                closing(reply).orElseThrow());
+    }
+
+    private int[] joined(int[] ids, String more) {
+        return IntStream.concat(IntStream.of(ids), IntStream.of(text.tokenizer().encode(more))).toArray();
+    }
+
+    private List<Rollout> generate(List<int[]> prompts, List<Integer> limits, Sampling sampling) {
+        if (prompts.isEmpty()) { return List.of(); }
+        RolloutEngine engine = new RolloutEngine(policy, text.tokenizer()::decodeWithoutSpecialTokens);
+        StoppingCriteria stop = text.stop(List.of());
+        List<CompletableFuture<Rollout>> results = new ArrayList<>();
+        for (int i = 0; i < prompts.size(); i++) {
+            GenerationConfig config = new GenerationConfig(limits.get(i), 1, sampling, stop)
+                    .with(AllowedTokens.WHOLE.withConstraint(constraint));
+            results.add(engine.submit(new Request(prompts.get(i), config, new DrawKey(i, 0, 0)), TokenListener.NONE));
+        }
+        engine.drive(() -> {
+            guard.run();
+            return results.stream().allMatch(CompletableFuture::isDone);
+        });
+        if (!results.stream().allMatch(CompletableFuture::isDone)) {
+            throw new NoVerdictException("the check was interrupted");
+        }
+        return results.stream().map(CompletableFuture::join).toList();
+    }
+}

@@ -1,0 +1,362 @@
+package dev.hone.train.verdict;
+
+import module java.base;
+import dev.hone.config.Checks;
+import dev.hone.config.io.Notice;
+import dev.hone.config.io.Notices;
+import dev.hone.hub.Hub;
+import dev.hone.model.AdapterFolder;
+import dev.hone.model.HubConfig;
+import dev.hone.model.adapter.Adapter;
+import dev.hone.model.backbone.Decoder;
+import dev.hone.model.backbone.Model;
+import dev.hone.model.head.RewardModel;
+import dev.hone.model.hub.GpuWeights;
+import dev.hone.model.hub.Models;
+import dev.hone.model.hub.ParameterCount;
+import dev.hone.model.hub.WeightFormat;
+import dev.hone.model.layer.Quantisation;
+import dev.hone.objective.registry.Supervision;
+import dev.hone.rollout.ModelText;
+import dev.hone.tensor.Device;
+import dev.hone.tensor.Machine;
+import dev.hone.text.data.file.JsonText;
+import dev.hone.train.checkpoint.RunFolder;
+import dev.hone.train.loop.Recipe;
+import dev.hone.train.loop.Subject;
+import dev.hone.train.offline.ModelOpening;
+import dev.hone.train.report.RunHistory;
+import dev.hone.train.report.RunListener;
+import dev.hone.train.report.RunVerdict;
+import dev.hone.train.settings.JobSettings;
+import dev.hone.train.settings.RewardSettings;
+import dev.hone.train.settings.RolloutSettings;
+import dev.hone.train.settings.RunSettings;
+import dev.hone.train.settings.TrainMode;
+import dev.hone.train.task.Task;
+import dev.hone.train.verdict.Measurement.Metric;
+import tools.jackson.core.JacksonException;
+
+/**
+ * Measures the model of a run before and after training, and gets the verdict. A failure of the check never ends the
+ * run: it becomes the reason of the verdict {@code unchecked}.
+ */
+public final class RunCheck {
+    /** The clock ends a measurement only if it is this many times slower than planned. */
+    private static final int PATIENCE = 20;
+    /** Fixed costs do not shrink with a smaller plan. */
+    private static final int LEAST_SECONDS = 15;
+    /** A smaller model has no general knowledge to lose. */
+    private static final double KNOWING_PARAMETERS = 5e6;
+    /** The share of the free memory that a second model may take. */
+    private static final double MEMORY_SHARE = 0.6;
+
+    private final JobSettings settings;
+    private final Model policy;
+    private final Notices notices;
+    private final List<CheckResult> known = new ArrayList<>();
+    private Optional<Start> start = Optional.empty();
+    /** The general questions that choose {@code update_share}, with the initial model's results. */
+    private Optional<Asked> tuning = Optional.empty();
+    private String reason = "the verdict is switched off";
+    private BooleanSupplier stop = () -> false;
+    private double allowedSeconds;
+    private long begun;
+    private long spent;
+
+    /**
+     * The plan of the check, and the results of the initial model.
+     *
+     * @param writer empty if the model generates no text
+     * @param generalTokens budget of the general questions
+     */
+    private record Start(TaskProbe probe, Optional<ReplyWriter> writer, Optional<GeneralQuestions> general,
+            double generalTokens, Measurement measured, Map<Alternative, Measurement> alternatives) {}
+
+    private record Asked(GeneralQuestions questions, double[] before) {}
+
+    public RunCheck(JobSettings settings, Model policy, Notices notices) {
+        this.settings = settings;
+        this.policy = policy.parts().getFirst().model();
+        this.notices = notices;
+    }
+
+    /** Reports mistakes in the settings of the check before a model is opened. */
+    public static void require(RunSettings settings) {
+        RewardSettings.chosen(Optional.empty(), settings.verdictJudge());
+        if (!settings.verdictQuestions().isEmpty()) { GeneralQuestions.read(settings.verdictQuestions()); }
+        settings.verdictBaseline().ifPresent(folder -> HubConfig.read(AdapterFolder.weights(folder)));
+        settings.answerSchema().ifPresent(RunCheck::requireSchema);
+    }
+
+    private static void requireSchema(String schema) {
+        try {
+            if (JsonText.MAPPER.readTree(schema).isObject()) { return; }
+        } catch (JacksonException unreadable) {
+            // reported below
+        }
+        new Checks().require(false, "answer_schema", schema, "a JSON schema as text",
+                "Write it as in {\"type\": \"object\"}.").done();
+    }
+
+    /**
+     * Measures the initial weights. A resumed run calls it before it loads its checkpoint.
+     *
+     * @param task empty if the check must describe the subject's rows itself
+     */
+    public void begin(Subject subject, Optional<Task> task, Recipe.Reading reading, long steps) {
+        Optional<Adapter> fresh = Adapter.of(policy) // new virtual tokens are no part of the initial model
+                .filter(_ -> !(policy instanceof RewardModel) && !ModelOpening.of(settings).startsAsReference());
+        fresh.ifPresent(Adapter::off);
+        allowedSeconds = PATIENCE * LEAST_SECONDS;
+        start = attempt(() -> start(TaskProbe.of(subject, settings, task, this::guard), reading, steps));
+        fresh.ifPresent(Adapter::on);
+        spent = System.nanoTime() - begun;
+    }
+
+    private Start start(TaskProbe probe, Recipe.Reading reading, long steps) {
+        ParameterCount count = ParameterCount.of(policy.backbone().config());
+        double head = policy instanceof RewardModel
+                ? 0
+                : (double) policy.backbone().vocabulary() * policy.backbone().width();
+        double tokensPerSecond = CheckBudget.speed(policy.backbone().device()) / (2 * (count.worked() + head));
+        double passes = (policy.adapter().isPresent() ? 3 : 4)
+                + (settings.find(RolloutSettings.class).isPresent() ? CheckBudget.GENERATED : 0);
+        CheckBudget budget = new CheckBudget(settings.run().verdictTime() / 2 * tokensPerSecond,
+                (double) steps * settings.training().rowsPerStep(), passes, 1);
+        double tokens = budget.tokens(probe.trainedTokens());
+        allowedSeconds = PATIENCE * Math.max(LEAST_SECONDS, tokens / tokensPerSecond);
+
+        Optional<ReplyWriter> writer = !(policy instanceof RewardModel) && policy.backbone() instanceof Decoder decoder
+                ? Optional.of(new ReplyWriter(decoder,
+                        new ModelText(AdapterFolder.text(settings.text()), reading.tokenizer(), reading.template()),
+                        this::guard))
+                : Optional.empty();
+        double generalTokens = (isSpecialist(probe) ? 0.12 : 0.4) * tokens;
+        Optional<GeneralQuestions> general = writer.flatMap(each -> generalQuestions(each, count, generalTokens));
+        probe.plan(budget.times(1 - Math.min(generalTokens, general.map(GeneralQuestions::cost).orElse(0.0)) / tokens));
+        Measurement measured = measure(probe, general, policy);
+        long right = Math.round(Arrays.stream(measured.of(Metric.GENERAL)).sum());
+        if (general.isPresent() && right < (hasNamedQuestions() ? 1 : CheckBudget.LEAST_ROWS)) {
+            known.add(CheckResult.remark(CheckName.FORGETTING, "not checked: the initial model answers only " + right
+                    + " of the " + general.get().size() + " general questions"));
+            general = Optional.empty();
+        }
+        return new Start(probe, writer, general, generalTokens, measured, alternatives(probe, policy, measured));
+    }
+
+    private boolean hasNamedQuestions() { return !settings.run().verdictQuestions().isEmpty(); }
+
+    private static boolean isSpecialist(TaskProbe probe) {
+        return probe.task()
+                .filter(task -> task.supervision() == Supervision.DEMONSTRATIONS && task.answers().isSpecialist())
+                .isPresent();
+    }
+
+    /** The user's questions are all asked. The built-in ones are asked as far as the budget allows. */
+    private Optional<GeneralQuestions> generalQuestions(ReplyWriter writer, ParameterCount count, double tokens) {
+        if (hasNamedQuestions()) {
+            return Optional.of(new GeneralQuestions(writer, GeneralQuestions.read(settings.run().verdictQuestions()),
+                    Double.MAX_VALUE));
+        }
+        if (count.parameters() < KNOWING_PARAMETERS) { return Optional.empty(); }
+        GeneralQuestions questions = GeneralQuestions.builtIn(writer, GeneralQuestions.VERDICT, tokens);
+        if (questions.size() >= CheckBudget.LEAST_ROWS) { return Optional.of(questions); }
+        known.add(CheckResult.remark(CheckName.FORGETTING, "not checked: too little verdict_time"));
+        return Optional.empty();
+    }
+
+    private static Measurement measure(TaskProbe probe, Optional<GeneralQuestions> general, Model model) {
+        return probe.measure(model).with(Metric.GENERAL,
+                general.map(questions -> questions.score((Decoder) model.backbone())).orElse(new double[0]));
+    }
+
+    private static Map<Alternative, Measurement> alternatives(TaskProbe probe, Model initial, Measurement measured) {
+        return probe.rows() == RowKind.HELD_OUT ? probe.alternatives(initial, measured) : Map.of();
+    }
+
+    private void guard() {
+        if (stop.getAsBoolean()) {
+            throw new NoVerdictException("the check was interrupted. Repeat the command with --resume true");
+        }
+        if ((System.nanoTime() - begun) / 1e9 > allowedSeconds) {
+            throw new NoVerdictException(
+                    "the check took too much time. Repeat the command with --resume true when the machine is idle");
+        }
+    }
+
+    private <T> Optional<T> attempt(Supplier<T> work) {
+        begun = System.nanoTime();
+        try {
+            return Optional.of(work.get());
+        } catch (RuntimeException | OutOfMemoryError failure) {
+            String message = Objects.requireNonNullElse(failure.getMessage(), failure.toString()).lines().findFirst()
+                    .orElse("");
+            reason = switch (failure) {
+                case NoVerdictException _ -> message;
+                case OutOfMemoryError _ -> "there is no memory for the check: " + message;
+                default -> "the check failed: " + message;
+            };
+            return Optional.empty();
+        }
+    }
+
+    /** The task's score of the weights in memory; higher is better. */
+    public OptionalDouble task() {
+        return start.flatMap(each -> attempt(() -> each.probe().measure(policy))).map(Measurement::score)
+                .orElse(OptionalDouble.empty());
+    }
+
+    public OptionalDouble taskBefore() {
+        return start.map(each -> each.measured().score()).orElse(OptionalDouble.empty());
+    }
+
+    /** Why the last measurement failed, or why there is none. */
+    public String reason() { return reason; }
+
+    public boolean isSpecialist() { return start.filter(each -> isSpecialist(each.probe())).isPresent(); }
+
+    /**
+     * The share of right answers to further general questions, by which {@code update_share} is chosen. The first call
+     * must measure the initial weights. Empty if the measurement fails.
+     */
+    public OptionalDouble tuningScore() {
+        Optional<double[]> scores = start.flatMap(each -> each.writer().flatMap(writer -> attempt(() -> {
+            GeneralQuestions questions = tuning.map(Asked::questions)
+                    .orElseGet(
+                            () -> GeneralQuestions.builtIn(writer, GeneralQuestions.TUNING, 3 * each.generalTokens()));
+            double[] right = questions.score(writer.policy());
+            if (tuning.isEmpty()) { tuning = Optional.of(new Asked(questions, right)); }
+            return right;
+        })));
+        return scores.map(right -> Arrays.stream(right).average()).orElse(OptionalDouble.empty());
+    }
+
+    /** @param save saves the current weights as the last healthy ones */
+    public RunListener monitor(long steps, Runnable save) {
+        Runnable tolerant = () -> {
+            try {
+                save.run();
+            } catch (RuntimeException failure) {
+                notices.notice(
+                        Notice.warning("not_saved", "the healthy weights were not saved: " + failure.getMessage()));
+            }
+        };
+        return new CollapseMonitor(Collapse.texts(start.map(each -> each.measured().replies()).orElse(List.of())),
+                steps,
+                tolerant, (step, sign) -> {
+                    known.add(CheckResult.remark(CheckName.COLLAPSE,
+                            "during training, the policy collapsed after step " + step + ": " + sign));
+                    notices.notice(
+                            Notice.warning("collapse", "the policy is collapsing after step " + step + ": " + sign
+                                    + ". The last healthy weights are in " + healthy()));
+                });
+    }
+
+    private String healthy() {
+        Path saved = settings.run().out().resolve(RunFolder.HEALTHY);
+        return Hub.withNames(
+                (Files.isDirectory(saved) ? saved : settings.formerAdapter().orElse(settings.model().model()))
+                        .toString());
+    }
+
+    /**
+     * Measures the weights in memory, which the run has saved, and compares them with the initial ones.
+     *
+     * @param chosen gives the settings that {@code hone train} would choose for a task, and that the run did not have
+     */
+    public RunVerdict end(RunHistory history, Duration trained, BooleanSupplier interrupted,
+            Function<Task, Map<String, Object>> chosen) {
+        stop = interrupted;
+        allowedSeconds = Math.max(allowedSeconds, trained.toSeconds() / 2.0);
+        RunVerdict verdict = start.flatMap(each -> attempt(() -> compare(each, history, chosen)))
+                .orElseGet(() -> RunVerdict.of(RunVerdict.Outcome.UNCHECKED, reason,
+                        known.stream().map(CheckResult::written).toList(), ""));
+        if (start.isPresent()) { spent += System.nanoTime() - begun; }
+        if (spent >= 1e9) { notices.accept("time of the check: " + Math.round(spent / 1e9) + " s"); }
+        boolean collapsed = verdict.findings().contains(CheckName.COLLAPSE.key())
+                || known.stream().anyMatch(check -> check.name() == CheckName.COLLAPSE);
+        if (collapsed && settings.find(RolloutSettings.class).isPresent()) {
+            return verdict.with(verdict.answers(), Optional.of(healthy()));
+        }
+        new RunFolder(settings.run().out()).removeHealthy();
+        return verdict;
+    }
+
+    private RunVerdict compare(Start begin, RunHistory history, Function<Task, Map<String, Object>> chosen) {
+        Measurement after = measure(begin.probe(), begin.general(), policy);
+        Supplier<Map<String, Object>> changes = () -> begin.probe().task().map(chosen).orElse(Map.of());
+        Optional<Evidence> baseline = settings.run().verdictBaseline().flatMap(folder -> against(folder, begin, after));
+        baseline.ifPresent(evidence -> verdict(evidence, history, changes).writeOfBaseline(settings.run().out()));
+        Optional<Evidence> original = isRounded() ? against(settings.model().model(), begin, after) : Optional.empty();
+        return verdict(original.orElseGet(() -> evidence(begin, withTuning(begin.measured(), Asked::before),
+                withTuning(after, asked -> asked.questions().score((Decoder) policy.backbone())),
+                begin.alternatives())),
+                history, changes);
+    }
+
+    /** Whether the run has quantised the user's model, so that its initial weights are no longer the user's. */
+    private boolean isRounded() {
+        return settings.adapter().trainMode() == TrainMode.QLORA && settings.formerAdapter().isEmpty()
+                && !WeightFormat.agree(settings.adapter().codes(), Quantisation.NONE)
+                && !(policy instanceof RewardModel);
+    }
+
+    /** Forgetting counts all built-in questions that the initial model was asked. */
+    private Measurement withTuning(Measurement measured, Function<Asked, double[]> results) {
+        if (tuning.isEmpty() || hasNamedQuestions() || start.flatMap(Start::general).isEmpty()) { return measured; }
+        return measured.with(Metric.GENERAL,
+                DoubleStream
+                        .concat(Arrays.stream(measured.of(Metric.GENERAL)), Arrays.stream(results.apply(tuning.get())))
+                        .toArray());
+    }
+
+    /** Opens another language model, and measures it on the rows of the check. Empty, with a remark, if it cannot be. */
+    private Optional<Evidence> against(Path folder, Start begin, Measurement after) {
+        Device device = policy.backbone().device();
+        double bytes = (double) GpuWeights.count(folder).parameters() * settings.model().computed().bytes();
+        String cause = "it does not fit into the free memory";
+        if (begin.writer().isEmpty()) {
+            cause = "only language models can be compared";
+        } else if (bytes <= MEMORY_SHARE * Machine.memoryAvailable(device)) {
+            try (Decoder other = Models.decoder(folder, settings.model().computed(), device)) {
+                if (other.vocabulary() == policy.backbone().vocabulary()) {
+                    Measurement before = measure(begin.probe(), begin.general(), other);
+                    return Optional.of(evidence(begin, before, after, alternatives(begin.probe(), other, before)));
+                }
+                cause = "it has another vocabulary";
+            }
+        }
+        known.add(CheckResult.remark(CheckName.TASK, "the model was not compared with the weights in "
+                + Hub.withNames(folder.toString()) + ", because " + cause
+                + (isRounded() ? "; the figures leave out what quantising has cost" : "")));
+        return Optional.empty();
+    }
+
+    private Evidence evidence(Start begin, Measurement before, Measurement after,
+            Map<Alternative, Measurement> alternatives) {
+        return new Evidence(before, after, begin.probe().rows(), alternatives,
+                isSpecialist(begin.probe()) && !hasNamedQuestions(), List.copyOf(known));
+    }
+
+    private RunVerdict verdict(Evidence evidence, RunHistory history, Supplier<Map<String, Object>> chosen) {
+        VerdictRules.Result result = VerdictRules.ofRun(evidence, settings);
+        Advice advice = new AdviceRules(result, evidence, settings, history, chosen).advice();
+        return result.written(advice.text()).with(answers(evidence.before(), evidence.after()), Optional.empty());
+    }
+
+    private List<RunVerdict.Answer> answers(Measurement before, Measurement after) {
+        List<RunVerdict.Answer> answers = new ArrayList<>();
+        for (int i = 0; i < Math.min(settings.run().samples(), after.replies().size()); i++) {
+            Measurement.Reply reply = after.replies().get(i);
+            answers.add(new RunVerdict.Answer(reply.prompt(), reply.expected(), before.replies().get(i).text(),
+                    reply.text()));
+        }
+        for (int i = 0; i < after.scored().size(); i++) {
+            Measurement.Scored scored = after.scored().get(i);
+            answers.add(new RunVerdict.Answer(scored.text(), scored.expected(), before.scored().get(i).score(),
+                    scored.score()));
+        }
+        return answers;
+    }
+}

@@ -1,0 +1,119 @@
+package dev.hone.train.verdict;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import module java.base;
+import dev.hone.testkit.Shared;
+import dev.hone.text.data.file.JsonText;
+import dev.hone.train.report.RunVerdict;
+import dev.hone.train.report.RunVerdict.Outcome;
+import dev.hone.train.verdict.Measurement.Metric;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+
+class VerdictRulesTest {
+    private static double[] right(int count, int rows) {
+        return IntStream.range(0, rows).mapToDouble(i -> i < count ? 1 : 0).toArray();
+    }
+
+    private static Measurement answers(int count, int rows) {
+        return new Measurement(Metric.EXACT, Map.of(Metric.EXACT, right(count, rows)), List.of());
+    }
+
+    private static double[] losses(double size) {
+        return IntStream.range(0, 8).mapToDouble(i -> size * (1 + i / 20.0)).toArray();
+    }
+
+    private static RunVerdict verdict(Measurement before, Measurement after, RowKind rows,
+            Map<Alternative, Measurement> alternatives) {
+        return VerdictRules.of(new Evidence(before, after, rows, alternatives, false, List.of())).written("");
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({"ahead of all, 90, 30, 50, BETTER, ''", "level with the nearest row, 70, 30, 70, BETTER, ''",
+            "behind the nearest row, 60, 30, 90, MIXED, alternative",
+            "behind the commonest answer, 40, 70, 10, MIXED, chance",
+            "only the commonest answer, 50, 50, 10, SAME, chance", "too near to tell, 54, 50, 10, UNCHECKED, chance"})
+    void aGainCountsOnlyBesideTheAlternatives(String name, int model, int commonest, int nearest, Outcome outcome,
+            String finding) {
+        RunVerdict verdict = verdict(answers(0, 100), answers(model, 100), RowKind.HELD_OUT,
+                Map.of(Alternative.COMMONEST_ANSWER, answers(commonest, 100), Alternative.NEAREST_ROW,
+                        answers(nearest, 100)));
+        assertThat(verdict.verdict()).as(verdict.headline()).isEqualTo(outcome);
+        assertThat(String.join(",", verdict.findings())).isEqualTo(finding);
+    }
+
+    @Test
+    void theFileListsAllAlternativesAndTheTerminalTheStrongest(@TempDir Path folder) throws IOException {
+        RunVerdict verdict = verdict(answers(10, 100), answers(90, 100), RowKind.HELD_OUT,
+                Map.of(Alternative.COMMONEST_ANSWER, answers(20, 100), Alternative.NEAREST_ROW, answers(50, 100)));
+        verdict.write(folder);
+        JsonNode listed = JsonText.MAPPER.readTree(Files.readString(folder.resolve("verdict.json")))
+                .path("alternatives");
+        assertThat(listed.valueStream().map(each -> each.path("name").asString() + " " + each.path("value").asDouble()))
+                .containsExactly("nearest_row 0.5", "commonest_answer 0.2", "initial_model 0.1");
+        assertThat(RunVerdict.read(folder)).contains(verdict);
+        assertThat(verdict.lines()).filteredOn(line -> line.startsWith("  alternative")).singleElement().asString()
+                .contains("ahead of the answer of the nearest training row (right answers 50 %, the model 90 %)");
+    }
+
+    @Test
+    void aVerdictOfTheFirstFormatOpens() {
+        Optional<Path> stored = Shared.path("stored/681f359d/classes-finished");
+        assumeTrue(stored.isPresent());
+        RunVerdict verdict = RunVerdict.read(stored.get()).orElseThrow();
+        assertThat(verdict.alternatives()).isEmpty();
+        assertThat(verdict.lines()).hasSizeGreaterThan(verdict.checks().size());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"TRAINED, new rows were not tested", "COPIES, every held-out row is a copy",
+            "FACTS, gives 56 of the 60 trained facts that were asked (0 before); new questions were not tested"})
+    void trainedRowsAreNeverBetter(RowKind rows, String reason) {
+        RunVerdict verdict = verdict(answers(0, 60), answers(56, 60), rows, Map.of());
+        assertThat(verdict.verdict()).isEqualTo(Outcome.UNCHECKED);
+        assertThat(verdict.headline()).contains(reason);
+        assertThat(verdict(answers(56, 60), answers(3, 60), rows, Map.of()).verdict()).isEqualTo(Outcome.WORSE);
+    }
+
+    @Test
+    void rowsWithOneAnswerCannotTell() {
+        RunVerdict verdict = verdict(answers(0, 80), answers(80, 80), RowKind.HELD_OUT,
+                Map.of(Alternative.COMMONEST_ANSWER, answers(80, 80)));
+        assertThat(verdict.verdict()).isEqualTo(Outcome.UNCHECKED);
+        assertThat(verdict.findings()).isEmpty();
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({"a few right answers and a lower loss, 14, 3, 0.2, UNCHECKED, rows could tell",
+            "only the form is learned, 100, 0, 0.2, UNCHECKED, in other words",
+            "nothing changes, 100, 0, 2, SAME, went",
+            "the loss rises, 14, 0, 4, WORSE, loss rose"})
+    void theLossShowsDamageButNoGain(String name, int rows, int count, double loss, Outcome outcome, String reason) {
+        RunVerdict verdict = verdict(answers(0, rows).with(Metric.LOSS, losses(2)),
+                answers(count, rows).with(Metric.LOSS, losses(loss)),
+                RowKind.HELD_OUT, Map.of());
+        assertThat(verdict.verdict()).isEqualTo(outcome);
+        assertThat(verdict.headline()).contains(reason);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"20, 15, false, MIXED", "20, 18, false, UNCHECKED", "20, 0, true, UNCHECKED", "7, 6, false, UNCHECKED"})
+    void learnedFactsAreMixedIfATenthIsForgotten(int known, int kept, boolean specialist, Outcome outcome) {
+        assertThat(VerdictRules.of(new Evidence(answers(0, 60).with(Metric.GENERAL, right(known, 30)),
+                answers(56, 60).with(Metric.GENERAL, right(kept, 30)), RowKind.FACTS, Map.of(), specialist, List.of()))
+                .outcome())
+                .isEqualTo(outcome);
+    }
+
+    @Test
+    void adviceIsWrittenFromItsChanges() {
+        assertThat(Advice.of("Train again").with("learning_rate", 2e-5).with("update_share", 0.7).with("lora_r", 32)
+                .text())
+                .isEqualTo("Train again: --learning_rate 2e-5 --update_share 0.7 --lora_r 32");
+    }
+}
