@@ -21,7 +21,7 @@ import tools.jackson.databind.json.JsonMapper;
 @Tag("slow")
 class ReleasedRunsTest {
     private static final String COMMON = " --chat_template chatml --max_steps 4 --save_steps 2 --save_total_limit 5"
-            + " --per_device_train_batch_size 8 --dtype fp32 --logging_steps 1 --resume --verdict false";
+            + " --per_device_train_batch_size 8 --dtype fp32 --logging_steps 1 --resume";
 
     @TempDir
     Path folder;
@@ -46,7 +46,8 @@ class ReleasedRunsTest {
         try (Stream<Path> files = Files.walk(run)) {
             for (Path file : files.toList()) { Files.copy(file, out.resolve(run.relativize(file).toString())); }
         }
-        Cli cli = Cli.run(Stream.concat(Stream.of((command + COMMON).split(" ")),
+        String verdict = command.startsWith("train") ? "" : " --verdict false"; // update_share auto needs it
+        Cli cli = Cli.run(Stream.concat(Stream.of((command + COMMON + verdict).split(" ")),
                 Stream.of("--model", stored.resolve("model"), "--data", stored.resolve(data), "--out", out)
                         .map(Object::toString))
                 .toArray(String[]::new));
@@ -72,7 +73,7 @@ class ReleasedRunsTest {
         Path run = stored.resolve("681f359d/classes-finished");
         Path five = Files.write(folder.resolve("five.csv"),
                 Files.readAllLines(stored.resolve("tickets.csv")).subList(0, 6));
-        Cli cli = Cli.run("score", "--model", run.resolve("model").toString(), "--data", five.toString(), "--dtype",
+        Cli cli = Cli.run("score", "--reward", run.resolve("model").toString(), "--data", five.toString(), "--dtype",
                 "fp32");
         assertThat(cli.code()).as(cli.err()).isZero();
         List<JsonNode> found = cli.out().lines().map(JsonMapper.shared()::readTree).toList();
