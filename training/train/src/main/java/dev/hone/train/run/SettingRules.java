@@ -267,7 +267,7 @@ final class SettingRules {
         RuleNumber most = model.parameters() < SMALL_POLICY_PARAMETERS.value() ? SMALL_POLICY_STEPS : MOST_REWARD_STEPS;
         int steps = Math.clamp(rows / prompts, LEAST_REWARD_STEPS.count(), most.count());
         chosen.put(STEPS, steps);
-        chosen.put("eval_steps", Math.ceil(Math.max(1, number(STEPS, steps)) / 2));
+        chosen.put("eval_steps", 0.5);
         if (heldOut() > 0) { chosen.put(BEST, false); }
         rate((isFull() ? FULL_REWARD_FACTOR : REWARD_FACTOR).value(),
                 Optional.of(PUBLISHED_REWARD_RATE).filter(_ -> !isFull()), REWARD_STEP_WEIGHT.value() * steps);

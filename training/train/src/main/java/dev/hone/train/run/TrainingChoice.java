@@ -97,12 +97,29 @@ public record TrainingChoice(Objectives.Entry entry, Task task, Map<String, Obje
                 .orElseGet(() -> MethodChoice.of(common, rewarded, rows));
         Objectives.Entry entry = stored.map(StoredChoice::method)
                 .orElseGet(() -> Objectives.find(signal.method()).orElseThrow());
-        Config config = site.files().apply(read.apply(Methods.reader(entry)));
+        Config named = read.apply(Methods.reader(entry));
+        Map<String, Object> fetched = paths(named, common);
+        fetched.keySet().retainAll(Set.of("model", "data", "eval_data")); // a method may read other keys differently
+        Config config = site.files().apply(withValues(named, fetched));
+        Map<String, Object> paths = paths(named, config);
         ModelSettings model = config.get(ModelSettings.class);
         Task task = rows.read(signal, model.text(), config.get(RunSettings.class));
         SettingChoice choice = new SettingChoice(entry, task, config, site.hardware().apply(model),
-                values -> site.files().apply(read.apply(Methods.reader(entry).preset(values, ORIGIN))));
+                values -> withValues(read.apply(Methods.reader(entry).preset(values, ORIGIN)), paths));
         return stored.isPresent() ? choice.resumed(stored.get().settings()) : choice.fresh();
+    }
+
+    /** The local paths that have replaced hub names, by key. With them, no name is looked up again. */
+    private static Map<String, Object> paths(Config named, Config resolved) {
+        Map<String, Object> before = named.toMap();
+        Map<String, Object> paths = new HashMap<>(resolved.toMap());
+        paths.keySet().retainAll(named.origins().keySet());
+        paths.entrySet().removeAll(before.entrySet());
+        return paths;
+    }
+
+    private static Config withValues(Config config, Map<String, Object> values) {
+        return values.isEmpty() ? config : config.map(record -> RunPlan.changed(record, values));
     }
 
     private static Config withStoredColumns(Config common, Optional<StoredChoice> stored) {
