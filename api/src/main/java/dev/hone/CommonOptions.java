@@ -32,12 +32,12 @@ public final class CommonOptions {
     /** The settings of {@link dev.hone.train.settings.DataSettings}. */
     public interface Data<B> extends Configurable<B> {
         /** Files, folders or globs: .jsonl, .json, .csv, .xlsx, .parquet; text files also as .gz or .zst. Options
-            select the rows of an epoch: (share=0.2), (size=1000), (weight=2), (priority=COLUMN). Also accepts a hub
-            name (org/name). Required. Key: {@code data}. */
+            select the rows of an epoch: (share=0.2), (size=1000), (weight=2), (priority=COLUMN). (encoding=gbk)
+            replaces the detected encoding. Also accepts a hub name (org/name). Required. Key: {@code data}. */
         default B data(Path... value) { return with("data", List.of(value)); }
         /** Files, folders or globs: .jsonl, .json, .csv, .xlsx, .parquet; text files also as .gz or .zst. Options
-            select the rows of an epoch: (share=0.2), (size=1000), (weight=2), (priority=COLUMN). Also accepts a hub
-            name (org/name). Required. Key: {@code data}. */
+            select the rows of an epoch: (share=0.2), (size=1000), (weight=2), (priority=COLUMN). (encoding=gbk)
+            replaces the detected encoding. Also accepts a hub name (org/name). Required. Key: {@code data}. */
         default B data(String... value) { return with("data", List.of(value)); }
         /** Files for evaluation; empty = eval_split of the data. Also accepts a hub name (org/name). Default: empty.
             Key: {@code eval_data}. */
@@ -111,10 +111,14 @@ public final class CommonOptions {
         /** Images that rows may have, for a model that sees: any = files, web addresses and embedded data; embedded
             = only data in the rows; none = columns with images are not used. One of any, embedded or none. Default:
             any. Key: {@code image_sources}. */
-        default B imageSources(dev.hone.text.data.ImageOptions.Sources value) { return with("image_sources", value); }
+        default B imageSources(dev.hone.text.data.ImageOptions.Sources value) {
+            return with("image_sources", value);
+        }
         /** Other values for the model's image processor, such as do_image_splitting=false or max_pixels=200704. They
             are saved with the model. Default: empty. Key: {@code image_processor}. */
-        default B imageProcessor(Map<String, ?> value) { return with("image_processor", new LinkedHashMap<>(value)); }
+        default B imageProcessor(Map<String, ?> value) {
+            return with("image_processor", new LinkedHashMap<>(value));
+        }
         /** Columns with the images of a row, for a model that sees; empty = detected. Default: empty. Key:
             {@code image_field}. */
         default B imageField(String... value) { return with("image_field", List.of(value)); }
@@ -174,7 +178,9 @@ public final class CommonOptions {
         /** Distribute over the devices: zero1 = optimizer state; zero2 = also gradients; zero3 = also weights.
             Changes memory and speed, not the result. One of none, zero1, zero2 or zero3. Default: none. Key:
             {@code sharding}. */
-        default B sharding(dev.hone.train.settings.ForecastSettings.Sharding value) { return with("sharding", value); }
+        default B sharding(dev.hone.train.settings.ForecastSettings.Sharding value) {
+            return with("sharding", value);
+        }
         /** Devices that split each sequence, for long rows. Changes memory and speed, not the result. A whole number
             of at least 1. Default: 1. Key: {@code context_parallel_size}. */
         default B contextParallelSize(int value) { return with("context_parallel_size", value); }
@@ -219,7 +225,9 @@ public final class CommonOptions {
         /** Learning rate schedule. One of constant, constant_with_warmup, linear, cosine, cosine_with_restarts,
             cosine_with_min_lr, polynomial, inverse_sqrt or warmup_stable_decay. Default: linear. Key:
             {@code lr_scheduler_type}. */
-        default B lrSchedulerType(dev.hone.train.optim.Schedule.Kind value) { return with("lr_scheduler_type", value); }
+        default B lrSchedulerType(dev.hone.train.optim.Schedule.Kind value) {
+            return with("lr_scheduler_type", value);
+        }
         /** Steps in which the learning rate rises from 0; below 1, a share of all steps. A number of at least 0.
             Default: 0. Key: {@code warmup_steps}. */
         default B warmupSteps(double value) { return with("warmup_steps", value); }
@@ -390,8 +398,8 @@ public final class CommonOptions {
         /** End the training after this time, such as 90s, 30m, 1h30m or 2d, and save the model. The current step is
             completed. --resume continues for the same time again. Optional. Key: {@code max_time}. */
         default B maxTime(String value) { return with("max_time", value); }
-        /** For hone train: choose the steps so that the training takes about this time, such as 30m. The learning
-            rate follows its whole schedule. Optional. Key: {@code time_budget}. */
+        /** Shorten the run to the steps that take about this time, such as 30m. The learning rate follows its whole
+            schedule. Optional. Key: {@code time_budget}. */
         default B timeBudget(String value) { return with("time_budget", value); }
         /** When to write checkpoints: every save_steps, after each epoch, or only at the end and on Ctrl-C (no). The
             best checkpoint is always written. One of no, steps or epoch. Default: steps. Key: {@code save_strategy}. */
@@ -467,6 +475,18 @@ public final class CommonOptions {
         /** Second judge for the verdict, in the form of reward, such as model(path=DIR). It takes no part in the
             training. Default: empty. Key: {@code verdict_judge}. */
         default B verdictJudge(String... value) { return with("verdict_judge", List.of(value)); }
+        /** A further model with the same tokenizer to compare with, in verdict-baseline.json. A pipeline gives its
+            first model to its last training. Also accepts a hub name (org/name). Optional. Key:
+            {@code verdict_baseline}. */
+        default B verdictBaseline(Path value) { return with("verdict_baseline", value); }
+        /** A further model with the same tokenizer to compare with, in verdict-baseline.json. A pipeline gives its
+            first model to its last training. Also accepts a hub name (org/name). Optional. Key:
+            {@code verdict_baseline}. */
+        default B verdictBaseline(String value) { return with("verdict_baseline", value); }
+        /** A further model with the same tokenizer to compare with, in verdict-baseline.json. A pipeline gives its
+            first model to its last training. Also accepts a hub name (org/name). Optional. Key:
+            {@code verdict_baseline}. */
+        default B verdictBaseline(Trained value) { return with("verdict_baseline", value.model()); }
         /** Seconds that the verdict may plan to use, if that is more than a fifth of the run. More time checks more
             rows. A number above 0. Default: 30. Key: {@code verdict_time}. */
         default B verdictTime(double value) { return with("verdict_time", value); }

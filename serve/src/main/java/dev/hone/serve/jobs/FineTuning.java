@@ -314,7 +314,7 @@ public final class FineTuning implements AutoCloseable {
         Optional<String> id = results.map(StoredFile::id);
         RunVerdict.read(job.run()).ifPresent(verdict -> {
             String message = forClients(job,
-                    "Verdict: " + verdict.headline());
+                    "Verdict: " + verdict.verdict() + ": " + verdict.reason());
             if (verdict.findings().isEmpty()) {
                 job.events().info(message);
             } else {

@@ -2,6 +2,7 @@ package dev.hone.eval;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.within;
 
 import dev.hone.objective.registry.Objectives;
 import dev.hone.reward.NamedReward;
@@ -125,12 +126,57 @@ class PlantedRunsTest {
     }
 
     @Test
-    void aSpecialistMayForget() throws IOException {
+    void labelsAreLearnedBesideTheirAlternatives() throws IOException {
         RunSummary run = run("sft", i -> label(i, false),
-                "--learning_rate 1e-2 --max_steps 50 --require_verdict better --verdict_questions " + facts);
+                "--learning_rate 1e-2 --max_steps 50 --require_verdict better");
         expect(run, Outcome.BETTER);
         assertThat(run.report()).content().contains("<h1>Better: right answers rose", "48 held-out rows", "Expected",
-                "specialist");
+                "nearest training row");
+        assertThat(run.verdict().alternatives()).extracting(RunVerdict.Alternative::name)
+                .containsExactlyInAnyOrder("initial_model", "few_shot", "commonest_answer", "nearest_row");
+    }
+
+    @Test
+    void namedQuestionsCountForASpecialistToo() throws IOException {
+        expect(run("sft", i -> label(i, false), "--learning_rate 1e-2 --max_steps 50 --verdict_questions " + facts),
+                Outcome.MIXED,
+                "forgetting");
+    }
+
+    @Test
+    void copiesOfTrainedRowsAreNotHeldOut() throws IOException {
+        RunSummary run = run("sft", i -> label(i % 48, true), "--learning_rate 1e-2 --max_steps 80");
+        expect(run, Outcome.UNCHECKED);
+        assertThat(run.verdict().headline()).contains("right answers rose", "every held-out row is a copy");
+    }
+
+    @Test
+    void aSchemaConstrainsBothModels() throws IOException {
+        RunVerdict verdict = run("sft", i -> row("Item " + i, i % 2 == 0 ? "yes" : "no"),
+                "--learning_rate 1e-9 --max_steps 1 --answer_schema {\"enum\":[\"yes\",\"no\"]}").verdict();
+        assertThat(verdict.answers()).isNotEmpty()
+                .allMatch(each -> each.before().matches("yes|no") && each.after().matches("yes|no"));
+    }
+
+    @Test
+    void aFurtherModelGetsItsOwnVerdict() throws IOException {
+        Path learned = run("sft", i -> label(i, false), "--learning_rate 1e-2 --max_steps 50 --verdict false").model();
+        RunSummary run = run("sft", i -> label(i, false),
+                "--learning_rate 1e-9 --max_steps 1 --model " + learned + " --verdict_baseline " + base);
+        expect(run, Outcome.SAME);
+        assertThat(RunVerdict.readOfBaseline(RunFiles.folderOf(run.report())).orElseThrow().verdict())
+                .isEqualTo(Outcome.BETTER);
+    }
+
+    @Test
+    void qloraIsComparedWithTheModelBeforeQuantisation() throws IOException {
+        String flags = "--learning_rate 1e-12 --max_steps 1 --train_mode ";
+        RunVerdict.Change dense = run("sft", i -> Map.of("text", "Say " + i + ":" + words(i)), flags + "lora").verdict()
+                .checks().getFirst().change().orElseThrow();
+        RunVerdict.Change rounded = run("sft", i -> Map.of("text", "Say " + i + ":" + words(i)), flags + "qlora")
+                .verdict().checks().getFirst().change().orElseThrow();
+        assertThat(rounded.before()).isCloseTo(dense.before(), within(1e-5)).isNotCloseTo(rounded.after(),
+                within(1e-4));
     }
 
     @Test

@@ -43,6 +43,7 @@ record CheckedRun<M extends Model>(RunPlan plan, ModelPlacement placement, Recip
         host.listener().message(recipe.reading().schema());
         MainSettings main = new MainSettings(settings, host.context().origins().keySet());
         main.lines(recipe.learned(), host.ranks().size()).forEach(host.notices());
+        MainSettings.loraRate(settings).ifPresent(host.listener()::notice);
         Optional<String> vocabulary = Decoder.requireFits(recipe.reading().tokenizer().vocabulary(),
                 HubConfig.read(settings.model().model()));
         recipe.reading().warnings().forEach(warning -> host.warn("data", warning));

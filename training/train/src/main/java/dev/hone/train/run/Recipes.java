@@ -77,7 +77,8 @@ public final class Recipes {
     public static TrainingJob<?> job(JobSettings given, TrainingJob.RunContext context,
             List<NamedReward> rewards, List<NamedReward> costs) {
         JobSettings settings = given.resolved(Models.names(context.out()::println));
-        RunPlan plan = RunPlan.of(settings, new ProgramInputs(rewards, costs, context.episodes()));
+        RunPlan plan = TimeBudget.applied(RunPlan.of(settings, new ProgramInputs(rewards, costs, context.episodes())),
+                context.ranks(), context.out()::println);
         if (!costs.isEmpty() && plan.online().flatMap(each -> each.rewards().costSettings()).isEmpty()) {
             throw new IllegalArgumentException("costs for a method that uses only rewards: expected none");
         }

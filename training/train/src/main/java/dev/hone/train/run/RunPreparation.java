@@ -117,7 +117,8 @@ final class RunPreparation<M extends Model> {
 
     private RunManifest manifest() {
         TrainingJob.RunContext context = host.context();
-        Map<String, String> origins = context.origins().isEmpty() ? settings.origins() : context.origins();
+        Map<String, String> origins = new LinkedHashMap<>(context.origins());
+        origins.putAll(settings.origins());
         return new RunManifest(context.command(), settings.training().seed(), Instant.now(), Optional.empty(),
                 settings.toMap(), origins, RunStart.versions(), opened.recipe().reading().schema(),
                 RunStart.digests(settings.data()), Machine.here());

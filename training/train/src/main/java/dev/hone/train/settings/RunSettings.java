@@ -27,8 +27,8 @@ public record RunSettings(
         @Setting(doc = "End the training after this time, such as 90s, 30m, 1h30m or 2d, and save the model. The"
                 + " current step is completed. --resume continues for the same time again.")
         Optional<String> maxTime,
-        @Setting(doc = "For hone train: choose the steps so that the training takes about this time, such as 30m. The"
-                + " learning rate follows its whole schedule.")
+        @Setting(doc = "Shorten the run to the steps that take about this time, such as 30m. The learning rate"
+                + " follows its whole schedule.")
         Optional<String> timeBudget,
         @Setting(value = "steps", doc = "When to write checkpoints: every save_steps, after each epoch, or only at the"
                 + " end and on Ctrl-C (no). The best checkpoint is always written.")
