@@ -27,6 +27,7 @@ import dev.hone.tensor.safetensors.SafetensorsEntry;
 import dev.hone.tensor.safetensors.SafetensorsFile;
 import dev.hone.tensor.safetensors.SafetensorsWriter;
 import dev.hone.testkit.Golden;
+import dev.hone.text.tokenizer.Tokenizer;
 import dev.hone.train.data.UnavailableException;
 import dev.hone.train.report.RunHistory;
 import dev.hone.train.report.RunListener;
@@ -142,6 +143,26 @@ class SamplerRunTest {
         assertThat(one.completions()).isNotEmpty().hasSameSizeAs(two.completions());
         assertThat(folder.resolve("remote/sampler-weights")).doesNotExist();
         assertThat(one.models()).containsExactly("base");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"vllm", "sglang"})
+    void rolloutsHaveNoSuppressedTokens(String kind) throws IOException {
+        Path model = folder.resolve("suppressing");
+        HubFolder.copyCompanions(MODEL, model);
+        List.of("config.json", "model.safetensors").forEach(name -> HubFolder.copy(MODEL, model, name));
+        Tokenizer tokenizer = Tokenizer.load(MODEL);
+        Set<Integer> kept = Set.of(tokenizer.encode("x")[0], tokenizer.encode("y")[0]);
+        List<Integer> others = IntStream.range(0, HubConfig.read(MODEL).count("vocab_size"))
+                .filter(id -> !kept.contains(id)).boxed().toList();
+        Files.writeString(model.resolve("generation_config.json"), "{\"suppress_tokens\": " + others + "}");
+        String line = GRPO + " --max_steps 1 --model " + model;
+        run("local", line + " --max_staleness 1");
+        run("remote", line + on(start(kind))); // the server's model has no list
+        for (String out : List.of("local", "remote")) {
+            assertThat(rollouts(out)).isNotEmpty()
+                    .allMatch(row -> row.path("completion").asString().matches("[xy]{8}"));
+        }
     }
 
     @Test
