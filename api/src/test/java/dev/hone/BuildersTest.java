@@ -21,6 +21,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** The builders have the settings of the commands, and no others. */
 class BuildersTest {
     private static final Set<Method> COMPARED = ConcurrentHashMap.newKeySet();
+    private static final Map<Class<? extends Record>, List<Key>> KEYS = new ConcurrentHashMap<>();
+    private static final Map<Class<?>, Map<String, List<Method>>> SETTERS = new ConcurrentHashMap<>();
 
     static Stream<String> methods() { return Objectives.commands().stream().map(Objectives.Entry::name); }
 
@@ -34,13 +36,14 @@ class BuildersTest {
         Objectives.Entry entry = Objectives.find(name).orElseThrow();
         ConfigReader command = Main.COMMANDS.require(name).reader();
         List<String> usual = List.of("--model=m", "--data=d", "--out=o");
-        assertThat(builder(entry).settings()).isEqualTo(command.parse(usual).toMap());
+        TrainingBuilder<?> untouched = builder(entry);
+        assertThat(untouched.settings()).isEqualTo(command.parse(usual).toMap());
         List<String> tried = new ArrayList<>();
         for (Class<? extends Record> type : JobSettings.types(Methods.settings(entry))) {
-            for (Key key : BuilderSources.keys(type)) {
+            for (Key key : KEYS.computeIfAbsent(type, BuilderSources::keys)) {
                 tried.add(key.name());
+                if (!COMPARED.add(method(untouched, key))) { continue; }
                 TrainingBuilder<?> builder = builder(entry);
-                if (!COMPARED.add(method(builder, key))) { continue; }
                 List<String> words = new ArrayList<>(usual);
                 words.removeIf(word -> word.startsWith("--" + key.name() + "="));
                 words.add("--" + key.name() + "=" + set(builder, key));
@@ -119,8 +122,10 @@ class BuildersTest {
     }
 
     private static Method method(Object builder, Key key) {
-        return Stream.of(builder.getClass().getMethods())
-                .filter(each -> each.getName().equals(key.component().getName()) && each.getParameterCount() == 1)
+        Map<String, List<Method>> setters = SETTERS.computeIfAbsent(builder.getClass(),
+                type -> Stream.of(type.getMethods())
+                        .filter(each -> each.getParameterCount() == 1).collect(Collectors.groupingBy(Method::getName)));
+        return setters.getOrDefault(key.component().getName(), List.of()).stream()
                 .filter(each -> example(each.getParameterTypes()[0], key).isPresent())
                 .min(Comparator.comparing(Method::toString))
                 .orElseThrow(() -> new AssertionError(key.name() + " has no builder method: see BuilderSourcesTest"));

@@ -9,15 +9,23 @@ import dev.hone.tensor.Capability;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.SelfTest;
 import dev.hone.tensor.natives.NativeKernels;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 class DoctorCommandTest {
+    /** The command measures speeds for a second, so the tests share one run. */
+    private static Cli doctor;
+
+    @BeforeAll
+    static void runOnce() {
+        doctor = Cli.run("doctor");
+        assertThat(doctor.code()).isZero();
+    }
+
     @Test
     void everythingThatMattersIsFoundAndJudged() {
-        Cli doctor = Cli.run("doctor");
-        assertThat(doctor.code()).isZero();
         assertThat(doctor.err()).isEmpty();
         assertThat(doctor.out()).contains("JDK", "processor", "memory", "Java heap", "natives", "libtorch", "cache",
                 "BLAS", "kernels", "threads", "GPU", "fp32", "bf16", "GFLOP/s");
@@ -35,7 +43,7 @@ class DoctorCommandTest {
         assertThat(DoctorCommand.dtype(newer, new SelfTest.Rates(200, 800)).verdict()).isEqualTo("ok");
         assertThat(DoctorCommand.dtype(newer, new SelfTest.Rates(200, 100)).advice())
                 .contains("fp32 was measured faster");
-        assertThat(Cli.run("doctor").out())
+        assertThat(doctor.out())
                 .contains("dtype      " + (Capability.of(Device.best()).bf16() ? "bf16: " : "fp32: "));
     }
 

@@ -12,12 +12,14 @@ import dev.hone.text.encode.Column;
 import dev.hone.text.encode.Example;
 import dev.hone.train.data.Batch;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rollouts with 8-bit weights, and passes that a step leaves out. */
+@Tag("slow")
 class FastRolloutsTest {
     private static final String GRPO = "grpo --num_generations 2 --max_steps 3 --learning_rate 3e-3";
     private static final String DIFFERENCE = "sampling/sampling_logp_difference/mean";
