@@ -182,13 +182,15 @@ train:
   summary: choose the training method from the data and settings, and train
   usage: '[config.yaml] --model DIR --data FILE --out DIR [--reward NAMES] [--teacher_model DIR] [--key value …]'
   purpose: |
-    Chooses the method: grpo for a reward, gkd for a teacher (gold if it has a different tokenizer), dpo for
-    pairs, kto for completions labelled good or bad, ilql for scored completions, sft for demonstrations. The
-    method for texts with classes is reward-bins. Rate, batch size, epochs and adapter follow from the model
-    and the data, unless you set them. The first line of the output has the equivalent command.
-    You can use all settings of that
-    method; the list below has the common ones. If the data fits several methods, the error message lists them.
-    docs/choosing.md compares the methods.
+    Chooses the method: grpo for a reward, gkd for a teacher (gold if it has a different tokenizer), sdft for
+    hints, dpo for pairs, kto for completions labelled good or bad, ilql for scored completions, reward-bins for
+    texts with classes, and sft for demonstrations. If the data fits several methods, the error message lists
+    them. docs/choosing.md compares the methods.
+
+    Rate, batch size, epochs and adapter follow from the model and the data, unless you set them. The first line
+    of the output has the equivalent command. You can use all settings of that method; the list below has the
+    common ones. Rows, steps, memory and the expected time are printed before the model is loaded.
+    --time_budget 30m shortens the run to fit.
   examples:
     - hone train --model models/base --data train.jsonl --out runs/first
     - hone train --model models/chat --data pairs.jsonl --out runs/liked --eval_split 0.1
@@ -481,16 +483,21 @@ push:
     - hone push runs/chat/model org/chat --private --revision second
 
 plan:
-  summary: estimate the memory and time of a run from a model's configuration
-  usage: DIR|config.json [--objective NAME] [--train_mode full|lora|qlora|…] [--key value …]
+  summary: estimate the memory and time of a run
+  usage: COMMAND [its arguments] [--device KIND] [--devices N] | DIR|config.json [--objective NAME] [--key value …]
   purpose: |
-    Estimates the memory of a run (weights, gradients, optimizer, activations, cache, output layer, and the
-    method's other models) and its time, and reports whether it fits this machine or the given device. The
-    estimate needs only config.json, no weights. The CPU's speed is measured for a second; for other devices the
-    manufacturer's figures are used. For a range of devices you get a table of time and memory per number of
-    devices, with the assumptions; --report writes it as a page with charts. For a method with rewards on one
-    number of devices, it proposes how to divide them between samplers and trainer.
+    With a training command (also train) or its file, it reads the data and prints rows, lengths, steps, memory
+    and the expected time of the whole run. It fetches no weights and writes no file.
+
+    Without a command, the settings below describe the run. It estimates the memory (weights, gradients,
+    optimizer, activations, cache, output layer, and the method's other models) and its time, and reports whether
+    it fits this machine or the given device. The estimate needs only config.json, no weights. The CPU's speed is
+    measured for a second; for other devices the manufacturer's figures are used. For a range of devices you get a
+    table of time and memory per number of devices, with the assumptions; --report writes it as a page with
+    charts. For a method with rewards on one number of devices, it proposes how to divide them between samplers
+    and trainer.
   examples:
+    - hone plan train --model models/base --data train.jsonl --out runs/first
     - hone plan models/base
     - hone plan --model models/base --objective dpo --train_mode qlora --max_length 512
     - hone plan --model models/base --objective ppo --reward_model runs/reward/model --device a100-40 --devices 2

@@ -60,8 +60,13 @@ class MainTest {
         for (String example : command.manual().examples()) {
             List<String> words = words(example.replaceAll(" > .*", ""));
             assertThat(words.subList(0, 2)).containsExactly("hone", command.manual().name());
-            List<String> rest = command.arguments(words.subList(2, words.size()));
-            Command runs = rest.contains("--url") ? command.meant(rest, Main.COMMANDS, note -> {}) : command;
+            Optional<Command> planned = command.name().equals("plan")
+                    ? Main.COMMANDS.find(words.get(2))
+                    : Optional.empty();
+            List<String> rest = command.arguments(words.subList(planned.isPresent() ? 3 : 2, words.size()));
+            Command runs = rest.contains("--url")
+                    ? command.meant(rest, Main.COMMANDS, note -> {})
+                    : planned.orElse(command);
             assertThat(ConfigReader.of(runs.settings()).parse(rest, runs.bare(rest))).isNotNull();
         }
     }
