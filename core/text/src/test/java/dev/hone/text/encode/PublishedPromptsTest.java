@@ -128,7 +128,7 @@ class PublishedPromptsTest {
         PromptDefaults defaults = PromptDefaults.shared(samples, Optional.of(template)).withThinkingOf(samples,
                 template);
         ChatTemplate trained = defaults.applyTo(template);
-        ChatTemplate saved = parse(trained.withDefaults("").source());
+        ChatTemplate saved = defaults.equals(PromptDefaults.NONE) ? template : parse(trained.withDefaults("").source());
         ExampleEncoder encoder = ExampleEncoder.of(tokenizer, Optional.of(trained),
                 EncodeOptions.of(LossMode.ASSISTANT_ONLY, 9999));
         PromptCheck check = new PromptCheck(tokenizer, template, defaults, DataKind.DEMONSTRATIONS,
@@ -141,7 +141,7 @@ class PublishedPromptsTest {
             Sample pair = Sample.pair(prompt, sample.answers().getFirst(), Passage.assistant("Red."));
             for (Encoded row : List.of(encoder.encode(sample),
                     encoder.encode(pair, DataKind.PREFERENCES).sequence(0))) {
-                problem(tokenizer, saved, asked, row, sample.messages().getLast()).ifPresent(findings::add);
+                problem(tokenizer, template, asked, row, sample.messages().getLast()).ifPresent(findings::add);
             }
             check.cause(sample).ifPresent(cause -> findings.add(cause.name()));
         }
@@ -168,7 +168,7 @@ class PublishedPromptsTest {
     }
 
     /** The trained tokens must follow the prompt at once, and a server must read the answer from them. */
-    private static Optional<String> problem(Tokenizer tokenizer, ChatTemplate saved, int[] prompt, Encoded row,
+    private static Optional<String> problem(Tokenizer tokenizer, ChatTemplate template, int[] prompt, Encoded row,
             Message reply) {
         if (!PlainTokens.startsWith(row.ids(), prompt)) { return Optional.of("other prompt"); }
         String learned = tokenizer.decode(IntStream.range(0, row.length()).filter(i -> row.weight()[i] > 0)
@@ -178,7 +178,7 @@ class PublishedPromptsTest {
         }
         if (row.length() == prompt.length || row.weight()[prompt.length] == 0) { return Optional.of("gap"); }
         String written = tokenizer.decode(Arrays.copyOfRange(row.ids(), prompt.length, row.lastTrained() + 1));
-        ReplyParts parts = saved.replyFormat().read(tokenizer.decode(prompt), written);
+        ReplyParts parts = template.replyFormat().read(tokenizer.decode(prompt), written);
         boolean read = reply.hasToolCalls()
                 ? !parts.reasoning().contains("apple")
                 : parts.text().strip().startsWith("Green.") && List.of("", "I look.").contains(parts.reasoning());
