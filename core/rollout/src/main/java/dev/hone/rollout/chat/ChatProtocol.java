@@ -109,8 +109,7 @@ public final class ChatProtocol {
      */
     public Prompt prompt(ChatRequest request) {
         Prompts.Written written = prompts.write(request);
-        return prompt(request, written.text(),
-                added -> prompts.encode(new Prompts.Written(written.text() + added, written.cuts())));
+        return prompt(request, written.text(), added -> prompts.encode(written, added));
     }
 
     /**
@@ -193,11 +192,11 @@ public final class ChatProtocol {
     /** Waits for the probability of each text as the reply, if the model may write only these texts. */
     double[] probabilities(ChatRequest request, List<String> choices, Requests requests) {
         Prompts.Written written = prompts.write(request);
-        String text = written.text() + ReplyFormat.of(prompts.template()).answerOpening(written.text());
-        int[] prompt = prompts.encode(new Prompts.Written(text, written.cuts()));
+        String opening = ReplyFormat.of(prompts.template()).answerOpening(written.text());
+        int[] prompt = prompts.encode(written, opening);
         List<int[]> replies = new ArrayList<>();
         for (String choice : choices) { // the tokens of a text can depend on the text before it
-            int[] whole = prompts.encode(new Prompts.Written(text + choice, written.cuts()));
+            int[] whole = prompts.encode(written, opening + choice);
             if (whole.length >= positions) { throw new PromptTooLongException(whole.length, positions); }
             replies.add(Arrays.mismatch(prompt, whole) == prompt.length
                     ? Arrays.copyOfRange(whole, prompt.length, whole.length)

@@ -8,6 +8,7 @@ import dev.hone.text.Role;
 import dev.hone.text.Span;
 import dev.hone.text.TemplateException;
 import dev.hone.text.TextSources;
+import dev.hone.text.encode.PlainTokens;
 import dev.hone.text.image.ImageTokenizer;
 import dev.hone.text.template.ChatTemplate;
 import dev.hone.text.template.ConversationRenderer;
@@ -90,6 +91,16 @@ record Prompts(Tokenizer tokenizer, Optional<ChatTemplate> template, Pattern spe
             }
         }
         return cuts;
+    }
+
+    /** Encodes a prompt with the beginning of a reply. As in training, no token crosses the end of the prompt. */
+    int[] encode(Written prompt, String added) {
+        int[] ids = encode(prompt);
+        if (added.isEmpty()) { return ids; }
+        int[] joined = encode(new Written(prompt.text + added, prompt.cuts));
+        return PlainTokens.startsWith(joined, ids)
+                ? joined
+                : IntStream.concat(Arrays.stream(ids), Arrays.stream(tokenizer.encode(added))).toArray();
     }
 
     int[] encode(Written prompt) {

@@ -28,10 +28,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Demonstrations are encoded as a whole, and the options select the trained tokens. The last trained reply follows
  * the tokens of its generation prompt, even if the template writes a whole conversation differently.
  *
- * <p>Labelled answers become one row
- * each: the prompt, the answer and its end token, with weight 1 for the answer. The prompt has the same tokens before
- * each of its answers: it is tokenized separately, and answers as its continuation. If a token would cross the
- * boundary, the answer is tokenized separately too.
+ * <p>Labelled answers become one row each: the prompt, the answer and its end token, with weight 1 for the answer. The
+ * prompt has the same tokens before each of its answers: it is tokenized separately, and answers as its continuation.
+ * If a token would cross the boundary, the answer is tokenized separately too.
  */
 public final class ExampleEncoder {
     private static final int EXAMPLES = 5;

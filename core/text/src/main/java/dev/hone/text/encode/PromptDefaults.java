@@ -11,7 +11,7 @@ import dev.hone.text.template.ReplyFormat;
 import dev.hone.text.template.ThinkingSwitch;
 
 /**
- * What the prompts of all training rows have besides their questions. It is saved in the model's chat template, so
+ * The system message and the template variables of a run's rows. They are saved in the model's chat template, so
  * that a bare question gives the prompt of the training.
  *
  * @param systemPrompt the system message of all rows; empty if they have none, or different ones
