@@ -43,6 +43,15 @@ class RunPlanCommandTest {
                 .containsEntry("learning_rate", "chosen by hone train");
     }
 
+    /** No machine makes a million epochs in this time. */
+    @Test
+    void aSingleMethodStoresItsBudgetAsSteps() throws IOException {
+        Cli cli = run("sft FILE --out OUT --num_train_epochs 1000000 --time_budget 0.01s --stop_at 1 --verdict false");
+        assertThat(cli.code()).as(cli.err()).isZero();
+        assertThat(cli.err()).contains("time_budget 0.01s allows", "of 8,000,000 planned steps");
+        assertThat(StoredManifest.read(folder.resolve("run")).number("max_steps")).isBetween(1.0, 1e5);
+    }
+
     @ParameterizedTest
     @CsvSource({"plan sft FILE, 24 steps of 8 rows", "plan FILE, equivalent command: hone sft",
             "plan MODEL --data DATA --objective sft --max_steps 7, 7 steps",

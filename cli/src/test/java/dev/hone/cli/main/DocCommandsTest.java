@@ -182,7 +182,8 @@ class DocCommandsTest {
         if (given.getFirst().equals("help")) {
             return result(List.of("help", MEANT.getOrDefault(given.getLast(), given.getLast())));
         }
-        Command command = Main.COMMANDS.find(given.getFirst()).orElseThrow();
+        Command named = Main.COMMANDS.find(given.getFirst()).orElseThrow();
+        Command command = named.name().equals("plan") ? named.meant(rest, Main.COMMANDS, _ -> {}) : named;
         ConfigReader reader = ConfigReader.of(command.settings());
         List<String> words = new ArrayList<>();
         for (int i = 0; i < given.size(); i++) {

@@ -63,20 +63,6 @@ public final class MainSettings {
         return lines;
     }
 
-    /**
-     * Returns a warning if the user set an adapter dropout that has no effect.
-     *
-     * @param dropout whether the run trains with dropout
-     */
-    Optional<String> unusedDropout(boolean dropout) {
-        boolean unused = !dropout && given.contains("lora_dropout") && settings.adapter().trainMode().ranked()
-                && settings.adapter().loraDropout() > 0;
-        return unused
-                ? Optional.of("lora_dropout " + settings.adapter().loraDropout() + " has no effect: this run trains"
-                        + " without dropout. Set disable_dropout to false to use it.")
-                : Optional.empty();
-    }
-
     /** A warning if the user's rate is usual for LoRA, but the run trains all weights of a model that is not tiny. */
     public static Optional<Notice> loraRate(JobSettings settings) {
         double rate = settings.learning().learningRate();

@@ -30,15 +30,6 @@ class MainSettingsTest {
     }
 
     @Test
-    void namesAnAdapterDropoutThatDoesNotApply() {
-        Map<String, Object> given = Map.of("train_mode", "lora", "lora_dropout", 0.1);
-        assertThat(settings("dpo", given).unusedDropout(false)).get().asString().contains("lora_dropout 0.1",
-                "disable_dropout");
-        assertThat(settings("dpo", given).unusedDropout(true)).isEmpty();
-        assertThat(settings("dpo", Map.of("train_mode", "lora")).unusedDropout(false)).isEmpty();
-    }
-
-    @Test
     void tellsWhichPartOfADialogueIsLearned() {
         assertThat(lines("sft", Map.of(), Optional.of(LossMode.ASSISTANT_ONLY))).last().asString()
                 .contains("assistant_only_loss false");
