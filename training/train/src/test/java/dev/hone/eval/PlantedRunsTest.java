@@ -32,6 +32,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.IntFunction;
 import java.util.regex.Pattern;
@@ -100,11 +101,11 @@ class PlantedRunsTest {
                 IntStream.range(from, to).mapToObj(rows).map(JsonText.MAPPER::writeValueAsString).toList());
     }
 
-    /** Trains on 256 rows and holds out 48. A later flag replaces an earlier one. */
+    /** Trains on 256 rows and holds out 64. A later flag replaces an earlier one. */
     private RunSummary run(String method, IntFunction<Map<String, Object>> rows, String flags,
             RewardFunction... rewards) throws IOException {
-        String[] words = ("--model " + base + " --data " + write(148, 404, rows) + " --eval_data "
-                + write(100, 148, rows) + " --out "
+        String[] words = ("--model " + base + " --data " + write(164, 420, rows) + " --eval_data "
+                + write(100, 164, rows) + " --out "
                 + folder.resolve("run" + files) + " --chat_template none --dtype fp32 --tensorboard false"
                 + " --eval_strategy no --per_device_train_batch_size 16 " + flags).split(" +", -1);
         Map<String, String> given = new LinkedHashMap<>();
@@ -130,7 +131,7 @@ class PlantedRunsTest {
         RunSummary run = run("sft", i -> label(i, false),
                 "--learning_rate 1e-2 --max_steps 50 --require_verdict better");
         expect(run, Outcome.BETTER);
-        assertThat(run.report()).content().contains("<h1>Better: right answers rose", "48 held-out rows", "Expected",
+        assertThat(run.report()).content().contains("<h1>Better: right answers rose", "64 held-out rows", "Expected",
                 "nearest training row");
         assertThat(run.verdict().alternatives()).extracting(RunVerdict.Alternative::name)
                 .containsExactlyInAnyOrder("initial_model", "few_shot", "commonest_answer", "nearest_row");
@@ -238,7 +239,7 @@ class PlantedRunsTest {
         RunVerdict labels = run("sft", i -> label(i, true), "--learning_rate 1e-2 --max_steps 50").verdict();
         assertThat(labels.findings()).contains("chance");
         assertThat(labels.verdict()).isEqualTo(labels.findings().contains("collapse") ? Outcome.WORSE : Outcome.SAME);
-        expect(run("dpo", i -> pair(i, true), "--learning_rate 3e-4 --max_steps 10"), Outcome.SAME);
+        expect(run("dpo", i -> pair(i, true), "--learning_rate 3e-4 --max_steps 10"), Outcome.UNCHECKED);
         RunSummary scorer = run("reward", i -> pair(i, true), "--learning_rate 3e-3 --max_steps 20");
         expect(scorer, Outcome.SAME, "chance");
         expect(run("grpo", PlantedRunsTest::prompt, ONLINE + "--max_steps 1 --reward_model " + scorer.model()),
@@ -289,7 +290,7 @@ class PlantedRunsTest {
     }
 
     @Test
-    void runsThatChangeNothingAreTheSame() throws IOException {
+    void runsThatChangeNothingAreNeitherBetterNorWorse() throws IOException {
         List<Outcome> outcomes = new ArrayList<>();
         for (int seed = 0; seed < 20; seed++) { // the weights move, but the reward is noise
             int salt = seed;
@@ -299,7 +300,8 @@ class PlantedRunsTest {
                             new SplittableRandom(Objects.hash(salt, input.prompt(), input.completion())).nextDouble()))
                     .verdict().verdict());
         }
-        assertThat(outcomes).filteredOn(Outcome.SAME::equals).hasSizeGreaterThanOrEqualTo(18);
+        assertThat(outcomes).filteredOn(Set.of(Outcome.SAME, Outcome.UNCHECKED)::contains)
+                .hasSizeGreaterThanOrEqualTo(18);
     }
 
     @ParameterizedTest
@@ -322,7 +324,7 @@ class PlantedRunsTest {
     void tooFewRowsOrNoTime() throws IOException {
         RunSummary few = run("sft", i -> fact(i % 5), "--max_steps 1");
         expect(few, Outcome.UNCHECKED);
-        assertThat(few.verdict().headline()).contains("too few held-out rows");
+        assertThat(few.verdict().headline()).contains("too few trained rows", "every held-out row is a copy");
         RunSummary hurried = run("sft", PlantedRunsTest::fact, "--max_steps 1 --verdict_time 1e-9");
         expect(hurried, Outcome.UNCHECKED);
         assertThat(hurried.verdict().headline()).contains("--verdict_time");

@@ -27,7 +27,9 @@ record AdviceRules(VerdictRules.Result result, Evidence evidence, JobSettings se
     }
 
     private Advice remedy() {
-        if (result.failed(CheckName.COLLAPSE) && !result.failed(CheckName.CHANCE)) { return slower(); }
+        if (result.failed(CheckName.COLLAPSE) && !result.failed(CheckName.CHANCE)) {
+            return isUndertrained() ? moreSteps() : slower();
+        }
         if (result.failed(CheckName.COST)) {
             return Advice.of("Check that some answers in rollouts.jsonl cost less than --threshold."
                     + " If so, train for more steps; if not, raise it.");
@@ -56,6 +58,13 @@ record AdviceRules(VerdictRules.Result result, Evidence evidence, JobSettings se
             default -> Advice.of("Confirm it on new data with hone "
                     + (evidence.after().scored().isEmpty() ? "evaluate." : "score."));
         };
+    }
+
+    /** A model whose loss on demonstrations has fallen, and which still gives one answer to all, has only begun to learn. */
+    private boolean isUndertrained() {
+        return evidence.after().task() != Metric.PREFERENCE
+                && Difference.of(Metric.LOSS, evidence.before(), evidence.after()).filter(Difference::improved)
+                        .isPresent();
     }
 
     private double rate() { return settings.learning().learningRate(); }

@@ -136,12 +136,6 @@ public final class RunCheck {
         Optional<GeneralQuestions> general = writer.flatMap(each -> generalQuestions(each, count, generalTokens));
         probe.plan(budget.times(1 - Math.min(generalTokens, general.map(GeneralQuestions::cost).orElse(0.0)) / tokens));
         Measurement measured = measure(probe, general, policy);
-        long right = Math.round(Arrays.stream(measured.of(Metric.GENERAL)).sum());
-        if (general.isPresent() && right < (hasNamedQuestions() ? 1 : CheckBudget.LEAST_ROWS)) {
-            known.add(CheckResult.remark(CheckName.FORGETTING, "not checked: the initial model answers only " + right
-                    + " of the " + general.get().size() + " general questions"));
-            general = Optional.empty();
-        }
         return new Start(probe, writer, general, generalTokens, measured, alternatives(probe, policy, measured));
     }
 
@@ -284,7 +278,9 @@ public final class RunCheck {
     }
 
     private RunVerdict compare(Start begin, RunHistory history, Function<Task, Map<String, Object>> chosen) {
-        Measurement after = measure(begin.probe(), begin.general(), policy);
+        boolean others = isRounded() || settings.run().verdictBaseline().isPresent();
+        Measurement after = measure(begin.probe(), begin.general().filter(_ -> others || canForget(begin.measured())),
+                policy);
         Supplier<Map<String, Object>> changes = () -> begin.probe().task().map(chosen).orElse(Map.of());
         Optional<Evidence> baseline = settings.run().verdictBaseline().flatMap(folder -> against(folder, begin, after));
         baseline.ifPresent(evidence -> verdict(evidence, history, changes).writeOfBaseline(settings.run().out()));
@@ -302,9 +298,19 @@ public final class RunCheck {
                 && !(policy instanceof RewardModel);
     }
 
+    private static long knownAnswers(Measurement measured) {
+        return Math.round(Arrays.stream(measured.of(Metric.GENERAL)).sum());
+    }
+
+    private boolean canForget(Measurement before) {
+        return knownAnswers(before) >= (hasNamedQuestions() ? 1 : CheckBudget.LEAST_ROWS);
+    }
+
     /** Forgetting counts all built-in questions that the initial model was asked. */
     private Measurement withTuning(Measurement measured, Function<Asked, double[]> results) {
-        if (tuning.isEmpty() || hasNamedQuestions() || start.flatMap(Start::general).isEmpty()) { return measured; }
+        if (tuning.isEmpty() || hasNamedQuestions() || start.map(Start::measured).filter(this::canForget).isEmpty()) {
+            return measured;
+        }
         return measured.with(Metric.GENERAL,
                 DoubleStream
                         .concat(Arrays.stream(measured.of(Metric.GENERAL)), Arrays.stream(results.apply(tuning.get())))
@@ -335,8 +341,15 @@ public final class RunCheck {
 
     private Evidence evidence(Start begin, Measurement before, Measurement after,
             Map<Alternative, Measurement> alternatives) {
-        return new Evidence(before, after, begin.probe().rows(), alternatives,
-                isSpecialist(begin.probe()) && !hasNamedQuestions(), List.copyOf(known));
+        List<CheckResult> checks = new ArrayList<>(known);
+        if (begin.general().isPresent() && !canForget(before)) {
+            checks.add(CheckResult.remark(CheckName.FORGETTING,
+                    "not checked: the initial model answers only " + knownAnswers(before)
+                            + " of the " + begin.general().get().size() + " general questions"));
+        }
+        return new Evidence(before, canForget(before) ? after : after.with(Metric.GENERAL, new double[0]),
+                begin.probe().rows(), alternatives,
+                isSpecialist(begin.probe()) && !hasNamedQuestions(), checks);
     }
 
     private RunVerdict verdict(Evidence evidence, RunHistory history, Supplier<Map<String, Object>> chosen) {

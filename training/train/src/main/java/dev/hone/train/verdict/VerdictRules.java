@@ -23,6 +23,8 @@ public final class VerdictRules {
     /** If nothing gives this share of the expected answers, they are worded too freely to be counted. */
     private static final double COUNTABLE = 0.1;
 
+    private static final String ONLY_COPIES = "every held-out row is a copy of a trained one";
+
     private final Evidence evidence;
     private final Measurement before;
     private final Measurement after;
@@ -204,10 +206,10 @@ public final class VerdictRules {
             return;
         }
         boolean shown = !lead.isSaturated() && (lead.decision() != Decision.UNDECIDED || lead.excludesUsualGain());
+        boolean equal = lead.decision() == Decision.SAME && shown;
         String claim = (behind
                 ? "the model is behind "
-                : shown ? "the model is no better than " : "the model cannot be told from ")
-                + values;
+                : equal ? "the model is no better than " : "the model cannot be told from ") + values;
         checks.add(new CheckResult(CheckName.CHANCE, shown, claim, Optional.of(lead), Optional.of(other)));
         gained &= behind;
         if (lead.isSaturated()) {
@@ -314,12 +316,15 @@ public final class VerdictRules {
         boolean failed = checks.stream().anyMatch(CheckResult::failed);
         String objection = failure.map(claim -> (summary.isEmpty() ? "" : gained ? ", but " : "; ") + claim).orElse("");
         if (ruined || harmed && !gained && unchecked.isEmpty()) { return result(Outcome.WORSE, summary + objection); }
-        if (unchecked.isPresent()) { return result(Outcome.UNCHECKED, unchecked.get()); }
+        if (unchecked.isPresent()) {
+            return result(Outcome.UNCHECKED,
+                    unchecked.get() + (evidence.rows() == RowKind.COPIES ? "; " + ONLY_COPIES : ""));
+        }
         if (gained && failed) { return result(Outcome.MIXED, summary + objection); }
         if (evidence.rows() != RowKind.HELD_OUT && (gained || undecided.isPresent())) {
             return result(Outcome.UNCHECKED, summary + "; " + switch (evidence.rows()) {
                 case FACTS -> "new questions were not tested";
-                case COPIES -> "every held-out row is a copy of a trained one, so new rows were not tested";
+                case COPIES -> ONLY_COPIES + ", so new rows were not tested";
                 default -> "new rows were not tested";
             });
         }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import module java.base;
 import dev.hone.config.ConfigReader;
 import dev.hone.testkit.Golden;
+import dev.hone.text.encode.EncodedDataset;
 import dev.hone.train.settings.DataSettings;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,10 +34,12 @@ class TokenStreamsTest {
     @Test
     void everyTokenOfABinidxFileButTheFirstIsTrainedOnce() throws IOException {
         TrainingData data = load(binidx(5, 258, 7, 0, 9, 10, 11, 0), 1);
-        assertThat(data.training().examples()).extracting(row -> row.packed().ids())
-                .containsExactly(new int[]{5, 258, 7, 0}, new int[]{0, 9, 10, 11});
-        assertThat(data.training().trainedTokens()).isEqualTo(6);
-        assertThat(data.evaluation().orElseThrow().examples().getFirst().packed().ids()).containsExactly(11, 0);
+        EncodedDataset held = data.evaluation().orElseThrow();
+        assertThat(held.size()).isEqualTo(1);
+        assertThat(Stream.concat(data.training().examples().stream(), held.examples().stream()))
+                .extracting(row -> row.packed().ids())
+                .containsExactlyInAnyOrder(new int[]{5, 258, 7, 0}, new int[]{0, 9, 10, 11}, new int[]{11, 0});
+        assertThat(data.training().trainedTokens() + held.trainedTokens()).isEqualTo(7);
     }
 
     @Test

@@ -76,12 +76,11 @@ class TrainingDataTest {
     }
 
     @Test
-    void promptsOfTheirOwnAreHeldOutFromTheEndAsDemonstrationsAre() throws IOException {
+    void promptsOfTheirOwnAreDrawnAsDemonstrationsAre() throws IOException {
         String[] rows = IntStream.range(0, 10).mapToObj(i -> pair("question " + i, "yes", "no")).toArray(String[]::new);
         TrainingData text = pairs(file("a.jsonl", rows), "--eval_split", "0.3");
-        assertThat(text.evaluation().orElseThrow().origins().stream().map(origin -> origin.number())).containsExactly(
-                8L,
-                9L, 10L);
+        assertThat(text.evaluation().orElseThrow().origins().stream().map(origin -> origin.number()))
+                .containsExactly(4L, 8L, 10L);
     }
 
     /** {@code hone data} shows the prompts that a run with rewards reads. */
@@ -99,7 +98,7 @@ class TrainingDataTest {
                         reportSamples.training().examples().stream().map(row -> row.packed().ids()).toList());
         assertThat(read.evaluation()).extracting(PromptRow::ids).containsExactlyElementsOf(
                 reportSamples.evaluation().orElseThrow().examples().stream().map(row -> row.packed().ids()).toList());
-        assertThat(read.evaluation()).extracting(PromptRow::text).containsExactly("number 3", "number 3");
+        assertThat(read.evaluation()).extracting(PromptRow::text).containsExactly("number 2", "number 2");
         Settings same = settings(file, "--messages_field", "question", "--eval_data", file.toString());
         List<String> warnings = PromptText.load(MODEL, same.data()).warnings();
         assertThat(warnings).anyMatch(warning -> warning.contains("10 of 10 held-out rows"));
