@@ -22,7 +22,7 @@ record RunDate(OffsetDateTime began, SplitRule split, TokenRules tokens) {
     /** Returns the date of the resumed run, or the current time for a new run. */
     static RunDate of(RunSettings run) {
         return new RunDate((run.resume() ? former(run.out()) : Optional.<OffsetDateTime>empty())
-                .orElseGet(OffsetDateTime::now), rule(run, SplitRule.KEY, SplitRule.ROW, SplitRule.PROMPT),
+                .orElseGet(OffsetDateTime::now), rule(run, SplitRule.KEY, SplitRule.ROW, SplitRule.DRAW),
                 rule(run, TokenRules.KEY, TokenRules.FIRST, TokenRules.LATEST));
     }
 
