@@ -111,14 +111,10 @@ public final class CommonOptions {
         /** Images that rows may have, for a model that sees: any = files, web addresses and embedded data; embedded
             = only data in the rows; none = columns with images are not used. One of any, embedded or none. Default:
             any. Key: {@code image_sources}. */
-        default B imageSources(dev.hone.text.data.ImageOptions.Sources value) {
-            return with("image_sources", value);
-        }
+        default B imageSources(dev.hone.text.data.ImageOptions.Sources value) { return with("image_sources", value); }
         /** Other values for the model's image processor, such as do_image_splitting=false or max_pixels=200704. They
             are saved with the model. Default: empty. Key: {@code image_processor}. */
-        default B imageProcessor(Map<String, ?> value) {
-            return with("image_processor", new LinkedHashMap<>(value));
-        }
+        default B imageProcessor(Map<String, ?> value) { return with("image_processor", new LinkedHashMap<>(value)); }
         /** Columns with the images of a row, for a model that sees; empty = detected. Default: empty. Key:
             {@code image_field}. */
         default B imageField(String... value) { return with("image_field", List.of(value)); }
@@ -178,9 +174,7 @@ public final class CommonOptions {
         /** Distribute over the devices: zero1 = optimizer state; zero2 = also gradients; zero3 = also weights.
             Changes memory and speed, not the result. One of none, zero1, zero2 or zero3. Default: none. Key:
             {@code sharding}. */
-        default B sharding(dev.hone.train.settings.ForecastSettings.Sharding value) {
-            return with("sharding", value);
-        }
+        default B sharding(dev.hone.train.settings.ForecastSettings.Sharding value) { return with("sharding", value); }
         /** Devices that split each sequence, for long rows. Changes memory and speed, not the result. A whole number
             of at least 1. Default: 1. Key: {@code context_parallel_size}. */
         default B contextParallelSize(int value) { return with("context_parallel_size", value); }
@@ -225,9 +219,7 @@ public final class CommonOptions {
         /** Learning rate schedule. One of constant, constant_with_warmup, linear, cosine, cosine_with_restarts,
             cosine_with_min_lr, polynomial, inverse_sqrt or warmup_stable_decay. Default: linear. Key:
             {@code lr_scheduler_type}. */
-        default B lrSchedulerType(dev.hone.train.optim.Schedule.Kind value) {
-            return with("lr_scheduler_type", value);
-        }
+        default B lrSchedulerType(dev.hone.train.optim.Schedule.Kind value) { return with("lr_scheduler_type", value); }
         /** Steps in which the learning rate rises from 0; below 1, a share of all steps. A number of at least 0.
             Default: 0. Key: {@code warmup_steps}. */
         default B warmupSteps(double value) { return with("warmup_steps", value); }

@@ -9,6 +9,7 @@ import dev.hone.train.checkpoint.CheckpointFolder;
 import dev.hone.train.data.PromptRow;
 import dev.hone.train.data.PromptText;
 import dev.hone.train.data.SampleOrder;
+import dev.hone.train.data.SplitRule;
 import dev.hone.train.data.TrainingData;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.Methods;
@@ -41,9 +42,16 @@ class HeldOutRuleTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"abcabc, cc", "abcd, cd", "aaaa, aa"})
-    void theRowsOfAPromptStayTogether(String prompts, String expected) throws IOException {
-        assertThat(heldOut(settings(prompts))).isEqualTo(expected);
+    @CsvSource({"abcabc, (.)\\1", "abcd, ..", "aaaa, aa"})
+    void theRowsOfAPromptStayTogether(String prompts, String pattern) throws IOException {
+        assertThat(heldOut(settings(prompts))).matches(pattern);
+    }
+
+    @Test
+    void aNewRunDrawsItsRowsInAnyOrderOfTheFile() throws IOException {
+        assertThat(RunDate.of(settings("abcdefgh").run()).split()).isEqualTo(SplitRule.DRAW);
+        assertThat(new StringBuilder(heldOut(settings("abcdefgh"))).reverse())
+                .hasToString(heldOut(settings("hgfedcba")));
     }
 
     @Test
@@ -52,7 +60,7 @@ class HeldOutRuleTest {
         RunIdentity identity = RunIdentity.of(settings, Map.of(), 2, 64);
         RunDate fresh = RunDate.of(settings.run());
         Path stored = Files.createDirectories(new CheckpointFolder(folder, _ -> {}).path(1)).resolve(RunIdentity.FILE);
-        Files.write(stored, identity.at(fresh).json());
+        Files.write(stored, identity.at(new RunDate(fresh.began(), SplitRule.PROMPT, fresh.tokens())).json());
         assertThat(heldOut(settings)).isEqualTo("cc");
         assertThat(RunDate.of(settings.run()).during(TokenRules::current)).isEqualTo(TokenRules.LATEST);
         Files.write(stored, identity.json()); // names no rule
