@@ -4,7 +4,6 @@ import module java.base;
 import dev.hone.objective.ClassObjective;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Sample;
-import dev.hone.text.encode.EncodedDataset;
 import dev.hone.text.encode.Example;
 import dev.hone.text.encode.Packed;
 import dev.hone.text.template.ChatTemplate;
@@ -23,7 +22,7 @@ import dev.hone.train.settings.LabelledSettings;
 /**
  * The size of a run's data in rows and tokens. It is read as the run reads it, but large data is measured on a sample.
  *
- * @param rows of an epoch
+ * @param rows of an epoch. With packing, all rows here are packed sequences.
  * @param tokens the mean of a row with all its completions. A row of an online method is only a prompt.
  * @param shared the mean beginning that a row has in common with another one
  * @param trained the mean tokens of a row that have a loss
@@ -56,7 +55,10 @@ record RowLengths(int rows, int heldOut, double tokens, double shared, double tr
                 ? units.size()
                 : order.mixture().map(Mixture::size).orElse(order.whole() ? units.size() : order.samples());
         List<Packed> packed = units.stream().map(Example::packed).toList();
-        return new RowLengths(rows, data.evaluation().map(EncodedDataset::size).orElse(0),
+        int heldOut = data.evaluation().map(held -> job.data().packing()
+                ? (int) Math.ceilDiv(held.tokens(), job.data().maxLength())
+                : held.size()).orElse(0);
+        return new RowLengths(rows, heldOut,
                 packed.stream().mapToInt(Packed::tokens).average().orElse(1),
                 job.data().packing() ? 0 : shared(packed.stream().map(Packed::ids).toList()),
                 packed.stream().mapToInt(Packed::trained).average().orElse(1),

@@ -131,10 +131,11 @@ public final class RunEstimate {
     /** The plan for the user. It measures the speed of a local device for about a second. */
     public List<Notice> notices() {
         List<Notice> notices = new ArrayList<>();
-        notices.add(line("%,d %s to train and %,d held out; %,.0f tokens on average, the longest has %,d",
+        notices.add(line("%,d %s to train and %,d held out; %,.0f tokens on average, the longest sequence has %,d",
                 lengths.rows(), plan.online().isPresent() ? "prompts" : "rows", lengths.heldOut(), lengths.tokens(),
                 lengths.longest()));
-        notices.add(line("%,d steps of %,d %s, %.1f epochs", steps(), job.training().rowsPerStep(),
+        notices.add(line("%,d %s of %,d %s, %.1f epochs", steps(), steps() == 1 ? "step" : "steps",
+                job.training().rowsPerStep(),
                 rollouts().map(each -> "completions of up to " + each.maxCompletionLength() + " tokens").orElse("rows"),
                 steps() / (double) stepsPerEpoch()));
         notices.add(line("about %.1f GB of memory%s; %s has %.1f GB", memory().total() / 1e9,

@@ -93,6 +93,19 @@ class TrainingChoiceTest {
     }
 
     @Test
+    void aModelThatReasonsGetsLongCompletions() throws IOException {
+        Path template = Files.writeString(folder.resolve("thinking.jinja"),
+                "{% for m in messages %}{{ m.content }}{% endfor %}{% if add_generation_prompt %}<think>{% endif %}");
+        for (String thinking : List.of("true", "false")) {
+            List<String> words = words(SHORT_ROW, 8,
+                    "--reward exact_match --chat_template_kwargs enable_thinking=" + thinking);
+            words.set(words.indexOf("chatml"), template.toString());
+            assertThat(choose(words, 80, 100).settings().get("max_completion_length"))
+                    .isEqualTo(thinking.equals("true") ? 4096 : null);
+        }
+    }
+
+    @Test
     void aTeacherOrARewardModelLeavesLessRoom() throws IOException {
         Path large = model("large", 4096); // 4.3 GB
         assertThat(choose(words(SHORT_ROW, 8, "--reward exact_match"), 4.5, 100).settings())
