@@ -43,13 +43,13 @@ class RunPlanCommandTest {
                 .containsEntry("learning_rate", "chosen by hone train");
     }
 
-    /** No machine makes a million epochs in this time. */
+    /** The budget is below the least time of two steps on any machine. */
     @Test
     void aSingleMethodStoresItsBudgetAsSteps() throws IOException {
         Cli cli = run("sft FILE --out OUT --num_train_epochs 1000000 --time_budget 0.01s --stop_at 1 --verdict false");
         assertThat(cli.code()).as(cli.err()).isZero();
         assertThat(cli.err()).contains("time_budget 0.01s allows", "of 8,000,000 planned steps");
-        assertThat(StoredManifest.read(folder.resolve("run")).number("max_steps")).isBetween(1.0, 1e5);
+        assertThat(StoredManifest.read(folder.resolve("run")).number("max_steps")).isEqualTo(1);
     }
 
     @ParameterizedTest

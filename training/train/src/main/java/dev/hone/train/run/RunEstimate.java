@@ -19,6 +19,9 @@ public final class RunEstimate {
     private static final double START = 8;
     /** Bytes per second at which weights are loaded, merged and saved. */
     private static final double FILES = 2e8;
+    /** A tiny model is limited by its calls and not by its products. These are seconds for each layer on a CPU. */
+    private static final double LAYER_STEP = 3e-3;
+    private static final double LAYER_TOKEN = 1e-5;
     /** The verdict plans to take this share of the run. */
     private static final double VERDICT_SHARE = 0.2;
     /** The most work of a verdict, in rows of a forward pass: 400 rows that several models answer. */
@@ -91,6 +94,8 @@ public final class RunEstimate {
         Map<String, Double> phases = usual.seconds();
         double generating = phases.getOrDefault("rollout", 0.0) + phases.getOrDefault("experience", 0.0);
         double learning = phases.getOrDefault("optimisation", 0.0) + phases.getOrDefault("exchange", 0.0);
+        double tokens = hardware.onHost() ? forecastRows() * lengths.tokens() / hardware.devices() : 0;
+        learning = Math.max(learning, longest.base().load().layers() * (LAYER_STEP + LAYER_TOKEN * tokens));
         double step = (generating + learning * rollouts().map(RolloutSettings::numIterations).orElse(1))
                 / rollouts().map(RolloutSettings::steps).orElse(1L);
         double row = (plan.online().isPresent() ? generating : usual.forwardSeconds()) / forecastRows();
