@@ -32,13 +32,13 @@ class RunPlanCommandTest {
     void theTrainingPrintsTheSamePlanBeforeItOpensTheModel() throws IOException {
         String flags = "train --model MODEL --data DATA --out OUT --num_train_epochs 1 --verdict false --dtype fp32";
         Cli planned = run("plan " + flags);
-        assertThat(planned.out()).contains("48 rows to train and 12 held out", "12 steps of 4 rows", "GB of memory",
+        assertThat(planned.out()).contains("57 rows to train and 3 held out", "15 steps of 4 rows", "GB of memory",
                 "expected time");
         assertThat(folder.resolve("run")).doesNotExist();
         Cli trained = run(flags);
         assertThat(plan(trained.err())).isEqualTo(plan(planned.out()));
         assertThat(trained.err()).containsSubsequence("expected time", "memory plan");
-        assertThat(folder.resolve("run/checkpoint-12")).exists();
+        assertThat(folder.resolve("run/checkpoint-15")).exists();
         assertThat(StoredManifest.read(folder.resolve("run")).origins())
                 .containsEntry("learning_rate", "chosen by hone train");
     }

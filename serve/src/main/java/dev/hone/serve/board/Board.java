@@ -4,6 +4,7 @@ import module java.base;
 import dev.hone.config.io.AtomicFiles;
 import dev.hone.hub.Hub;
 import dev.hone.model.ModelException;
+import dev.hone.model.StoredManifest;
 import dev.hone.serve.ApiException;
 import dev.hone.serve.Fields;
 import dev.hone.serve.FileTail;
@@ -81,7 +82,7 @@ public final class Board {
         Map<String, Path> models = new LinkedHashMap<>();
         run.model().filter(Board::writes).ifPresent(model -> {
             models.put(run.id(), model);
-            String base = run.about().path("configuration").path("model").asString("");
+            String base = run.about().text("model");
             if (!base.isEmpty()) { models.putIfAbsent(Hub.named(base), Path.of(base)); }
         });
         return models;
@@ -177,9 +178,9 @@ public final class Board {
     }
 
     private static Map<String, Object> about(ListedRun run) {
-        JsonNode about = run.about();
-        return Json.object("folder", run.folder().root().toString(), "command", about.path("command"), "settings",
-                about.path("configuration"), "machine", about.path("machine"), "versions", about.path("versions"),
+        StoredManifest about = run.about();
+        return Json.object("folder", run.folder().root().toString(), "command", about.command(), "settings",
+                about.settings(), "machine", about.machine(), "versions", about.versions(),
                 "report", Files.exists(run.folder().report()), "log", log(run), "form",
                 Json.orNull(RunStarter.form(run).map(Fields::json)));
     }

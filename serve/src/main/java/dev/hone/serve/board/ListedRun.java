@@ -2,6 +2,7 @@ package dev.hone.serve.board;
 
 import module java.base;
 import dev.hone.model.AdapterFolder;
+import dev.hone.model.StoredManifest;
 import dev.hone.serve.FileTail;
 import dev.hone.serve.Json;
 import dev.hone.train.checkpoint.CheckpointFolder;
@@ -25,7 +26,7 @@ final class ListedRun {
     private final RunFolder folder;
     private Stamp metrics = Stamp.NONE;
     private Stamp manifest = Stamp.NONE;
-    private JsonNode about = Json.MAPPER.createObjectNode();
+    private StoredManifest about = StoredManifest.NONE;
     private Map<String, Double> last = Map.of();
     private long step;
     private Stamp judged = Stamp.NONE;
@@ -54,7 +55,7 @@ final class ListedRun {
 
     RunFolder folder() { return folder; }
 
-    synchronized JsonNode about() {
+    synchronized StoredManifest about() {
         refresh();
         return about;
     }
@@ -105,7 +106,7 @@ final class ListedRun {
         Stamp description = Stamp.of(folder.manifest());
         if (!description.equals(manifest)) {
             manifest = description;
-            about = read(folder.manifest());
+            about = StoredManifest.read(folder.root());
         }
         Stamp rows = Stamp.of(folder.metrics());
         if (!rows.equals(metrics)) {
@@ -159,7 +160,7 @@ final class ListedRun {
     /** A run that was stopped has an end in its manifest, too, but it has checkpoints instead of a model. */
     private boolean isFinished() {
         if (about.isEmpty()) { return !judged.equals(Stamp.NONE); }
-        return about.has("ended")
+        return about.hasEnded()
                 && (model().isPresent() || share() >= 1
                         || new CheckpointFolder(folder.root(), _ -> {}).steps().isEmpty());
     }
@@ -167,17 +168,18 @@ final class ListedRun {
     /** @param started state of the process if the board started it */
     synchronized Map<String, Object> json(Optional<String> started) {
         refresh();
-        Optional<ProcessHandle> process = about.has("ended") ? Optional.empty() : process();
+        Optional<ProcessHandle> process = about.hasEnded() ? Optional.empty() : process();
         boolean fresh = metrics.time().isAfter(Instant.now().minus(FRESH));
-        boolean running = process.isPresent() || fresh && !about.has("ended");
+        boolean running = process.isPresent() || fresh && !about.hasEnded();
         String state = started.orElseGet(() -> running ? "running" : isFinished() ? "finished" : "stopped");
         Map<String, Double> latest = new LinkedHashMap<>();
         KeyMetrics.of(last.keySet()).names().stream().limit(2).forEach(name -> latest.put(name, last.get(name)));
         long changed = Math.max(metrics.time().toEpochMilli(), judged.time().toEpochMilli());
         Map<String, Object> run = Json.object("id", id, "state", state, "method",
-                about.path("command").path(0).asString(isEvaluation() ? "evaluate" : ""), "model",
-                about.path("configuration").path("model").asString(""), "started",
-                about.path("started").asString(judged.equals(Stamp.NONE) ? "" : judged.time().toString()),
+                about.method().orElse(isEvaluation() ? "evaluate" : ""), "model",
+                about.text("model"), "started",
+                about.started().map(Instant::toString)
+                        .orElse(judged.equals(Stamp.NONE) ? "" : judged.time().toString()),
                 "step", step, "share", share(), "values", latest, "changed", changed, "version",
                 metrics.size() + "-" + changed + "-" + state);
         if (state.equals("finished")) {
@@ -190,9 +192,8 @@ final class ListedRun {
 
     /** Share of the steps that are done, 0 to 1; -1 if unknown. */
     private double share() {
-        JsonNode settings = about.path("configuration");
-        double steps = settings.path("max_steps").asDouble(0);
-        double epochs = settings.path("num_train_epochs").asDouble(0);
+        double steps = about.number("max_steps");
+        double epochs = about.number("num_train_epochs");
         double done = steps > 0 ? step / steps : epochs > 0 ? last.getOrDefault("epoch", 0.0) / epochs : -1;
         return Double.isFinite(done) ? Math.min(1, done) : -1;
     }

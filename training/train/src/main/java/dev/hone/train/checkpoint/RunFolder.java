@@ -4,9 +4,9 @@ import module java.base;
 import dev.hone.config.Internal;
 import dev.hone.config.io.Notice;
 import dev.hone.model.HubFolder;
+import dev.hone.model.StoredManifest;
 import dev.hone.model.hub.ModelFolder;
 import dev.hone.tensor.collective.Collective;
-import tools.jackson.core.JacksonException;
 
 /**
  * The output folder of a run: paths of its files, and rules for which files belong to a run. Only files of a run are
@@ -66,7 +66,7 @@ public record RunFolder(Path root) {
 
     public Path metrics() { return root.resolve("metrics.jsonl"); }
 
-    public Path manifest() { return root.resolve("manifest.json"); }
+    public Path manifest() { return root.resolve(StoredManifest.FILE); }
 
     public Path report() { return root.resolve("report.html"); }
 
@@ -89,15 +89,6 @@ public record RunFolder(Path root) {
 
     /** Episodes that cannot be played again. */
     public Path episodes() { return root.resolve("episodes"); }
-
-    private static boolean isManifest(Path file) {
-        try {
-            return Files.isRegularFile(file)
-                    && CheckpointJson.MAPPER.readTree(Files.readAllBytes(file)).path("versions").has("hone");
-        } catch (IOException | JacksonException other) {
-            return false;
-        }
-    }
 
     private List<Path> files() {
         return List.of(metrics(), report(), verdict(), rollouts(), warnings(), root.resolve(CheckpointFolder.BEST),
@@ -127,7 +118,7 @@ public record RunFolder(Path root) {
 
     /** @throws CheckpointException if a file or folder that was not written by a run has a name that this run needs */
     public void requireOwn() {
-        boolean run = isManifest(manifest()) || checkpoints().stream().anyMatch(Checkpoint::isOne);
+        boolean run = StoredManifest.read(root).isOfRun() || checkpoints().stream().anyMatch(Checkpoint::isOne);
         Stream.concat(checkpoints().stream().filter(folder -> !Checkpoint.isOne(folder)), models().stream()
                 .filter(folder -> Files.exists(folder, LinkOption.NOFOLLOW_LINKS)
                         && !Files.isDirectory(folder, LinkOption.NOFOLLOW_LINKS)

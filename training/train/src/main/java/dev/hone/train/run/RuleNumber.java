@@ -91,6 +91,8 @@ enum RuleNumber {
     // Schedule and evaluations.
     WARMUP_RATIO(0.05, Source.JUDGEMENT),
     LEAST_WARMUP_STEPS(20, Source.JUDGEMENT),
+    /** In a run without a verdict. */
+    ROWS_PER_HELD_OUT(20, Source.JUDGEMENT),
     /** A longer run evaluates only in its middle and at its end. */
     MOST_EVALUATED_EPOCHS(2, Source.JUDGEMENT),
 

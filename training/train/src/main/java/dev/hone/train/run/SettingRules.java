@@ -52,6 +52,7 @@ import static dev.hone.train.run.RuleNumber.REWARD_COMPLETIONS;
 import static dev.hone.train.run.RuleNumber.REWARD_FACTOR;
 import static dev.hone.train.run.RuleNumber.REWARD_GROUP;
 import static dev.hone.train.run.RuleNumber.REWARD_STEP_WEIGHT;
+import static dev.hone.train.run.RuleNumber.ROWS_PER_HELD_OUT;
 import static dev.hone.train.run.RuleNumber.SHORT_EPOCHS;
 import static dev.hone.train.run.RuleNumber.SHORT_FACTOR;
 import static dev.hone.train.run.RuleNumber.SHORT_SEEN;
@@ -200,7 +201,7 @@ final class SettingRules {
     private boolean fitsSharded(double room) { return model.gpus() > 1 && model.frozenBytes() / model.gpus() <= room; }
 
     private void steps() {
-        if (task.heldOutRows() > 0) { chosen.put(SPLIT, task.heldOutRows()); }
+        if (chosenSplit() > 0) { chosen.put(SPLIT, chosenSplit()); }
         // Without it, the student learns the sizes of the probabilities, but not the tokens that have them.
         if (task.supervision() == Supervision.FOREIGN_TEACHER) { chosen.put(HYBRID, true); }
         switch (task.supervision()) {
@@ -356,9 +357,14 @@ final class SettingRules {
 
     private double narrowness() { return Math.min(MOST_NARROWNESS.value(), MEASURED_WIDTH.value() / model.width()); }
 
+    /** Without a verdict, held-out rows only draw the curves, for which fewer suffice. */
+    private int chosenSplit() {
+        return checked ? task.heldOutRows() : Math.min(task.heldOutRows(), task.rows() / ROWS_PER_HELD_OUT.count());
+    }
+
     /** The rows that the user's {@code eval_split} or the chosen one takes from the training. */
     private int heldOut() {
-        if (isOpen(SPLIT, given.keySet())) { return task.heldOutRows(); }
+        if (isOpen(SPLIT, given.keySet())) { return chosenSplit(); }
         double split = number(SPLIT, 0);
         return (int) (split < 1 ? split * task.rows() : split);
     }

@@ -9,7 +9,6 @@ import dev.hone.model.ModelException;
 import dev.hone.model.hub.Models;
 import dev.hone.objective.registry.Objectives;
 import dev.hone.objective.registry.Supervision;
-import dev.hone.text.DataException;
 import dev.hone.train.memory.Hardware;
 import dev.hone.train.plan.RunPlan;
 import dev.hone.train.run.SettingRules.ModelProfile;
@@ -153,19 +152,6 @@ public record TrainingChoice(Objectives.Entry entry, Task task, Map<String, Obje
         chosen.entrySet().removeIf(each -> MainSettings.formatValue(each.getValue())
                 .equals(MainSettings.formatValue(values.get(each.getKey()))));
         return chosen;
-    }
-
-    /** The {@link #changes} as flags. Empty if there are none, or if the rules do not cover the run's method. */
-    public static Optional<String> advice(JobSettings job) {
-        Optional<Task> task;
-        try {
-            TaskReader rows = new TaskReader(job.data(),
-                    job.find(LabelledSettings.class).orElseGet(LabelledSettings::defaults), false);
-            task = TaskReader.supervision(RunPlan.of(job).kind()).map(each -> rows.read(each, job.text(), job.run()));
-        } catch (DataException | ModelException | ConfigException unreadable) {
-            return Optional.empty(); // the files may be gone at the end of a run
-        }
-        return task.map(each -> String.join(" ", flags(changes(job, each)))).filter(text -> !text.isEmpty());
     }
 
     public Supervision supervision() { return task.supervision(); }

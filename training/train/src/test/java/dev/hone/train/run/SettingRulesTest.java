@@ -105,6 +105,7 @@ class SettingRulesTest {
                 List.of());
         Map<String, Object> chosen = SettingRules.choose(task, SMALL, Map.of(), true).settings();
         assertThat(chosen).containsEntry("eval_split", 40);
+        assertThat(SettingRules.choose(task, SMALL, Map.of(), false).settings()).containsEntry("eval_split", 10);
         assertThat((int) chosen.getOrDefault("num_train_epochs", 1))
                 .isLessThanOrEqualTo(supervision == Supervision.CLASSES ? 6 : 3);
         assertThat(chosen.containsKey("uld_use_hybrid_loss")).isEqualTo(supervision == Supervision.FOREIGN_TEACHER);
