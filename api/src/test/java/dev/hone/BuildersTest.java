@@ -13,6 +13,7 @@ import dev.hone.objective.registry.Objectives;
 import dev.hone.train.optim.OptimizerKind;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.Methods;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,8 +22,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** The builders have the settings of the commands, and no others. */
 class BuildersTest {
     private static final Set<Method> COMPARED = ConcurrentHashMap.newKeySet();
-    private static final Map<Class<? extends Record>, List<Key>> KEYS = new ConcurrentHashMap<>();
-    private static final Map<Class<?>, Map<String, List<Method>>> SETTERS = new ConcurrentHashMap<>();
 
     static Stream<String> methods() { return Objectives.commands().stream().map(Objectives.Entry::name); }
 
@@ -30,20 +29,20 @@ class BuildersTest {
      * Each setting in turn gets a value. Builder and command accept it alike, or refuse it for the same reason. Methods
      * that several builders inherit are compared once.
      */
+    @Tag("slow")
     @ParameterizedTest
     @MethodSource("methods")
     void builderAndCommandGiveTheSameSettings(String name) throws ReflectiveOperationException {
         Objectives.Entry entry = Objectives.find(name).orElseThrow();
         ConfigReader command = Main.COMMANDS.require(name).reader();
         List<String> usual = List.of("--model=m", "--data=d", "--out=o");
-        TrainingBuilder<?> untouched = builder(entry);
-        assertThat(untouched.settings()).isEqualTo(command.parse(usual).toMap());
+        assertThat(builder(entry).settings()).isEqualTo(command.parse(usual).toMap());
         List<String> tried = new ArrayList<>();
         for (Class<? extends Record> type : JobSettings.types(Methods.settings(entry))) {
-            for (Key key : KEYS.computeIfAbsent(type, BuilderSources::keys)) {
+            for (Key key : BuilderSources.keys(type)) {
                 tried.add(key.name());
-                if (!COMPARED.add(method(untouched, key))) { continue; }
                 TrainingBuilder<?> builder = builder(entry);
+                if (!COMPARED.add(method(builder, key))) { continue; }
                 List<String> words = new ArrayList<>(usual);
                 words.removeIf(word -> word.startsWith("--" + key.name() + "="));
                 words.add("--" + key.name() + "=" + set(builder, key));
@@ -122,10 +121,8 @@ class BuildersTest {
     }
 
     private static Method method(Object builder, Key key) {
-        Map<String, List<Method>> setters = SETTERS.computeIfAbsent(builder.getClass(),
-                type -> Stream.of(type.getMethods())
-                        .filter(each -> each.getParameterCount() == 1).collect(Collectors.groupingBy(Method::getName)));
-        return setters.getOrDefault(key.component().getName(), List.of()).stream()
+        return Stream.of(builder.getClass().getMethods())
+                .filter(each -> each.getName().equals(key.component().getName()) && each.getParameterCount() == 1)
                 .filter(each -> example(each.getParameterTypes()[0], key).isPresent())
                 .min(Comparator.comparing(Method::toString))
                 .orElseThrow(() -> new AssertionError(key.name() + " has no builder method: see BuilderSourcesTest"));
