@@ -81,7 +81,7 @@ public record Difference(Metric metric, double before, double after, Comparison 
     private static double unit(Metric metric, double[] old, double[] now) {
         if (metric.isShare()) { return Math.min(0.5, 1 - Sample.mean(old)); }
         if (metric.isScore()) { return Math.max(Sample.deviation(old), Sample.deviation(now)); }
-        return metric == Metric.LOSS ? Math.max(1, Sample.mean(old)) : Sample.mean(old);
+        return metric == Metric.LOSS || metric == Metric.SURPRISE ? Math.max(1, Sample.mean(old)) : Sample.mean(old);
     }
 
     private Sizes sizes() { return metric.isShare() ? Sizes.SHARE : metric.isScore() ? Sizes.SCORE : Sizes.LOSS; }

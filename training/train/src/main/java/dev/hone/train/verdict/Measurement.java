@@ -20,6 +20,8 @@ public record Measurement(Metric task, Map<Metric, double[]> values, List<Reply>
         /** ROUGE-L against the row's answer. */
         OVERLAP("word overlap with the expected answers", true),
         LOSS("loss", false),
+        /** The loss per token of a sampled completion under the model that wrote it. Noise has a high one. */
+        SURPRISE("loss of the model's own samples", false),
         PREFERENCE("pairs with the better answer more probable", true),
         ACCURACY("accuracy", true),
         ERROR("mean error", false),
@@ -45,10 +47,12 @@ public record Measurement(Metric task, Map<Metric, double[]> values, List<Reply>
         public boolean isShare() { return share; }
 
         /** 1 if higher values are better, otherwise −1. */
-        public int sign() { return this == LOSS || this == ERROR || this == COST ? -1 : 1; }
+        public int sign() { return this == LOSS || this == SURPRISE || this == ERROR || this == COST ? -1 : 1; }
 
         /** Whether each value belongs to a reply. The replies of one row are not independent, so they count once. */
-        boolean isOfReplies() { return this == EXACT || this == OVERLAP || isScore() || this == WINS; }
+        boolean isOfReplies() {
+            return this == EXACT || this == OVERLAP || this == SURPRISE || isScore() || this == WINS;
+        }
 
         /** Whether the unit is arbitrary, so that only the spread of the values gives it a scale. */
         boolean isScore() { return this == REWARD || this == COST || this == JUDGE; }

@@ -125,8 +125,14 @@ final class PolicyProbe implements TaskProbe {
         if (rows.kind() == DataKind.PREFERENCES) {
             samples = questions.ask(writer, asked, limit, Sampling.of(1, 0));
             values.putAll(questions.grade(samples, Set.of(Metric.OVERLAP)));
+            values.put(Metric.SURPRISE, samples.stream().mapToDouble(PolicyProbe::surprise).toArray());
         }
         return new Measurement(metric, values, replies, samples, List.of());
+    }
+
+    private static double surprise(Measurement.Reply sample) {
+        float[] logProbs = sample.input().logProbs();
+        return -IntStream.range(0, logProbs.length).mapToDouble(i -> logProbs[i]).average().orElse(Double.NaN);
     }
 
     @Override public Map<Alternative, Measurement> alternatives(Model initial, Measurement measured) {

@@ -165,6 +165,9 @@ public final class VerdictRules {
         Difference.of(Metric.OVERLAP, before.of(Metric.OVERLAP), after.of(Metric.OVERLAP), after.samples())
                 .ifPresent(overlap -> damage(overlap.worsened() && -overlap.gain() > DRAINED * overlap.before(),
                         "sampled answers' " + overlap.sentence(rows), overlap));
+        Difference.of(Metric.SURPRISE, before.of(Metric.SURPRISE), after.of(Metric.SURPRISE), after.samples())
+                .ifPresent(loss -> damage(loss.worsened() && -loss.gain() > DRAINED * loss.unit(),
+                        loss.sentence(rows), loss));
     }
 
     private void damage(boolean found, String claim, Difference difference) {

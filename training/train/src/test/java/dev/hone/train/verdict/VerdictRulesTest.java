@@ -110,6 +110,18 @@ class VerdictRulesTest {
                 .isEqualTo(outcome);
     }
 
+    @ParameterizedTest
+    @CsvSource({"0.5, BETTER", "1.2, BETTER", "2, MIXED"})
+    void pairsDoHarmIfTheSamplesBecomeNoise(double loss, Outcome outcome) {
+        RunVerdict verdict = verdict(pairs(40, 1), pairs(90, loss), RowKind.HELD_OUT, Map.of());
+        assertThat(verdict.verdict()).as(verdict.headline()).isEqualTo(outcome);
+    }
+
+    private static Measurement pairs(int ordered, double loss) {
+        return new Measurement(Metric.PREFERENCE,
+                Map.of(Metric.PREFERENCE, right(ordered, 100), Metric.SURPRISE, losses(loss)), List.of());
+    }
+
     @Test
     void adviceIsWrittenFromItsChanges() {
         assertThat(Advice.of("Train again").with("learning_rate", 2e-5).with("update_share", 0.7).with("lora_r", 32)
