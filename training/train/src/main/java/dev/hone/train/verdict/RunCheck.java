@@ -1,7 +1,6 @@
 package dev.hone.train.verdict;
 
 import module java.base;
-import dev.hone.config.Checks;
 import dev.hone.config.io.Notice;
 import dev.hone.config.io.Notices;
 import dev.hone.hub.Hub;
@@ -20,7 +19,6 @@ import dev.hone.objective.registry.Supervision;
 import dev.hone.rollout.ModelText;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.Machine;
-import dev.hone.text.data.file.JsonText;
 import dev.hone.train.checkpoint.RunFolder;
 import dev.hone.train.loop.Recipe;
 import dev.hone.train.loop.Subject;
@@ -35,7 +33,6 @@ import dev.hone.train.settings.RunSettings;
 import dev.hone.train.settings.TrainMode;
 import dev.hone.train.task.Task;
 import dev.hone.train.verdict.Measurement.Metric;
-import tools.jackson.core.JacksonException;
 
 /**
  * Measures the model of a run before and after training, and gets the verdict. A failure of the check never ends the
@@ -86,17 +83,6 @@ public final class RunCheck {
         RewardSettings.chosen(Optional.empty(), settings.verdictJudge());
         if (!settings.verdictQuestions().isEmpty()) { GeneralQuestions.read(settings.verdictQuestions()); }
         settings.verdictBaseline().ifPresent(folder -> HubConfig.read(AdapterFolder.weights(folder)));
-        settings.answerSchema().ifPresent(RunCheck::requireSchema);
-    }
-
-    private static void requireSchema(String schema) {
-        try {
-            if (JsonText.MAPPER.readTree(schema).isObject()) { return; }
-        } catch (JacksonException unreadable) {
-            // reported below
-        }
-        new Checks().require(false, "answer_schema", schema, "a JSON schema as text",
-                "Write it as in {\"type\": \"object\"}.").done();
     }
 
     /**
