@@ -5,14 +5,12 @@ import dev.hone.config.Config;
 import dev.hone.config.io.Log;
 import dev.hone.eval.Evaluate;
 import dev.hone.eval.Evaluation;
-import dev.hone.model.HubFolder;
 import dev.hone.reward.NamedReward;
 import dev.hone.reward.rule.FieldMatch;
 import dev.hone.text.Message;
 import dev.hone.text.Role;
 import dev.hone.train.settings.ComparisonSettings;
 import dev.hone.train.settings.Methods;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Lets a model answer questions and scores the answers, as {@code hone evaluate} does. Without a check, a reward, a
@@ -26,13 +24,11 @@ public final class EvaluationBuilder<T> implements EvaluationOptions.All<Evaluat
 
     private final Inputs inputs = new Inputs();
     private final List<Inputs.Bound<NamedReward>> checks = new ArrayList<>();
-    private @Nullable TypedAnswers<?> typed;
 
     EvaluationBuilder() {}
 
     @Override public EvaluationBuilder<T> with(String key, Object value) {
         inputs.set(key, value);
-        if (key.equals(Inputs.DATA)) { typed = null; }
         return this;
     }
 
@@ -51,7 +47,6 @@ public final class EvaluationBuilder<T> implements EvaluationOptions.All<Evaluat
     /** Asks the questions of a query. Its columns are read like those of a file. */
     public EvaluationBuilder<T> questions(Query query) {
         inputs.query(Inputs.DATA, query);
-        typed = null;
         return this;
     }
 
@@ -79,14 +74,13 @@ public final class EvaluationBuilder<T> implements EvaluationOptions.All<Evaluat
     public <U> EvaluationBuilder<U> examples(Collection<? extends U> rows, Function<? super U, String> question,
             Function<? super U, ?> answer) {
         EvaluationBuilder<U> asked = questions(rows, question);
-        typed = inputs.<U>expected(answer);
+        inputs.<U>expected(answer);
         return asked;
     }
 
     @SuppressWarnings("unchecked") // T is erased, and checks that were added before keep their kind of row
     private <U> EvaluationBuilder<U> questions(RowSource<U> rows, Function<? super U, String> question) {
         inputs.prompts(rows, question);
-        typed = null;
         return (EvaluationBuilder<U>) this;
     }
 
@@ -142,14 +136,7 @@ public final class EvaluationBuilder<T> implements EvaluationOptions.All<Evaluat
         Inputs.Files files = inputs.write(config.get(ComparisonSettings.class).out());
         Map<String, Object> settings = inputs.settings(files);
         List<NamedReward> all = new ArrayList<>(checks.stream().map(check -> check.to(files)).toList());
-        if (typed != null) {
-            all.addFirst(NamedReward.of("accuracy", new FieldMatch("answer", true)));
-            if (!String.class.equals(typed.type().type())) {
-                Path schema = config.get(ComparisonSettings.class).out().resolve("answer-schema.json");
-                HubFolder.write(schema, typed.type().schema().asObject());
-                settings.putIfAbsent("answer_schema", schema);
-            }
-        }
+        if (inputs.isTyped()) { all.addFirst(NamedReward.of("accuracy", new FieldMatch("answer", true))); }
         if (all.isEmpty() && SCORERS.stream().noneMatch(config.origins()::containsKey)) {
             settings.put("reward", "exact_match");
         }

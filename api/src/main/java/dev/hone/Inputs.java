@@ -1,11 +1,14 @@
 package dev.hone;
 
 import module java.base;
+import dev.hone.model.HubFolder;
 import dev.hone.reward.NamedReward;
 import dev.hone.reward.RewardInput;
 import dev.hone.reward.Score;
 import dev.hone.text.Message;
+import dev.hone.train.task.AnswerSchema;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /** What a builder has collected: settings by key, and the program's rows for {@code data} and {@code eval_data}. */
 final class Inputs {
@@ -33,8 +36,8 @@ final class Inputs {
         V to(Files files);
     }
 
-    /** The rows of one run, by setting. */
-    record Files(Map<String, RowSource.Written<?>> written) {
+    /** The rows of one run by setting, and the schema of their answers if these are typed. */
+    record Files(Map<String, RowSource.Written<?>> written, Optional<Path> schema) {
         private Object object(Map<String, String> columns) {
             String[] place = Values.present(ROW, columns.get(ROW)).split(":", 2);
             return Objects.requireNonNull(written.get(place[0])).objects().get(Integer.parseInt(place[1]) - 1);
@@ -92,12 +95,14 @@ final class Inputs {
     }
 
     /** Adds the column {@code answer} to the prompts, with the text of a typed value. */
-    <T> TypedAnswers<T> expected(Function<? super T, ?> answer) {
+    <T> void expected(Function<? super T, ?> answer) {
         TypedAnswers<T> answers = new TypedAnswers<>(format().prompt(), answer);
         column("answer", answers);
         typed = answers;
-        return answers;
     }
+
+    /** Whether the rows have answers that a function of the program gives. */
+    boolean isTyped() { return typed != null; }
 
     void query(String key, Query query) { source(key, out -> RowSource.of(query).write(out, key, COLUMNS, false)); }
 
@@ -177,7 +182,7 @@ final class Inputs {
     Map<String, Object> settings(Files files) {
         Map<String, Object> all = settings();
         files.written().forEach((key, rows) -> all.put(key, List.of(rows.file())));
-        if (typed != null) { typed.schema().ifPresent(schema -> all.putIfAbsent("answer_schema", schema)); }
+        files.schema().ifPresent(file -> all.putIfAbsent(AnswerSchema.KEY, file));
         return all;
     }
 
@@ -191,6 +196,9 @@ final class Inputs {
         }
         Map<String, RowSource.Written<?>> written = new LinkedHashMap<>();
         sources.forEach((key, source) -> written.put(key, source.write(out)));
-        return new Files(written);
+        Optional<JsonNode> schema = Optional.ofNullable(typed).flatMap(TypedAnswers::schema);
+        Path file = out.resolve("answer-schema.json");
+        schema.ifPresent(each -> HubFolder.write(file, each.asObject()));
+        return new Files(written, schema.map(_ -> file));
     }
 }

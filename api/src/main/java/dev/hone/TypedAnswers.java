@@ -3,6 +3,7 @@ package dev.hone;
 import module java.base;
 import dev.hone.rollout.constraint.AnswerType;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /** Converts the answers of a program's rows to text. The first answer determines the type. */
 final class TypedAnswers<T> implements Function<T, String> {
@@ -22,11 +23,8 @@ final class TypedAnswers<T> implements Function<T, String> {
     }
 
     /** The JSON schema to which a program constrains these answers; empty for strings, and before a row has been read. */
-    Optional<String> schema() {
+    Optional<JsonNode> schema() {
         return Optional.ofNullable(type).filter(each -> !each.type().equals(String.class))
-                .map(each -> each.schema().toString());
+                .map(AnswerType::schema);
     }
-
-    /** The type of the answers, after a row has been read. */
-    AnswerType<Object> type() { return Objects.requireNonNull(type); }
 }

@@ -2,16 +2,11 @@ package dev.hone.eval;
 
 import module java.base;
 import dev.hone.config.Checks;
-import dev.hone.config.ConfigException;
 import dev.hone.config.Nearest;
-import dev.hone.config.Problem;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
 import dev.hone.rollout.chat.TextFormat;
-import dev.hone.rollout.constraint.JsonSchema;
-import tools.jackson.core.JacksonException;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
+import dev.hone.train.task.AnswerSchema;
 
 /** Settings of the comparison and the limits. */
 @SettingGroup("Comparison and limits")
@@ -85,17 +80,7 @@ public record EvaluationSettings(
     }
 
     /** Reads and checks the schema. */
-    Optional<TextFormat> format() {
-        if (answerSchema.isEmpty()) { return Optional.empty(); }
-        try {
-            JsonNode schema = JsonMapper.shared().readTree(Files.readAllBytes(answerSchema.get()));
-            JsonSchema.grammar(schema);
-            return Optional.of(TextFormat.ofAnswer(schema));
-        } catch (IOException | JacksonException | IllegalArgumentException unusable) {
-            throw new ConfigException(new Problem("answer_schema", answerSchema.get().toString(),
-                    "a readable file with a supported JSON schema", "", String.valueOf(unusable.getMessage())));
-        }
-    }
+    Optional<TextFormat> format() { return answerSchema.map(AnswerSchema::read).map(TextFormat::ofAnswer); }
 
     private static OptionalDouble number(String text) {
         try {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
+import dev.hone.model.TrainingRecord;
 import dev.hone.objective.registry.Objectives;
 import dev.hone.reward.NamedReward;
 import dev.hone.reward.RewardFunction;
@@ -153,9 +154,11 @@ class PlantedRunsTest {
 
     @Test
     void aSchemaConstrainsBothModels() throws IOException {
-        RunVerdict verdict = run("sft", i -> row("Item " + i, i % 2 == 0 ? "yes" : "no"),
-                "--learning_rate 1e-9 --max_steps 1 --answer_schema {\"enum\":[\"yes\",\"no\"]}").verdict();
-        assertThat(verdict.answers()).isNotEmpty()
+        Path schema = Files.writeString(folder.resolve("schema.json"), "{\"enum\": [\"yes\", \"no\"]}");
+        RunSummary run = run("sft", i -> row("Item " + i, i % 2 == 0 ? "yes" : "no"),
+                "--learning_rate 1e-9 --max_steps 1 --answer_schema " + schema);
+        assertThat(TrainingRecord.read(run.model()).settings().json().path("answer_schema").path("enum")).hasSize(2);
+        assertThat(run.verdict().answers()).isNotEmpty()
                 .allMatch(each -> each.before().matches("yes|no") && each.after().matches("yes|no"));
     }
 

@@ -13,6 +13,7 @@ import dev.hone.train.memory.GpuFit;
 import dev.hone.train.plan.RunPlan;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.ModelRole;
+import dev.hone.train.task.AnswerSchema;
 import dev.hone.train.verdict.RunCheck;
 
 /** The first phase of a run: its settings are accepted and its data is read. No weights are open yet. */
@@ -24,6 +25,7 @@ record CheckedRun<M extends Model>(RunPlan plan, ModelPlacement placement, Recip
         ReadFiles.requireApart(settings.toMap());
         RunStart.requireEvaluation(settings, !host.context().evaluators().isEmpty());
         RunCheck.require(settings.run());
+        settings.run().answerSchema().ifPresent(AnswerSchema::read);
         RunStart.requireWeights(settings);
         RunStart.requireTogether(plan, host.ranks());
         if (host.isFirst()) { RunStart.requireFree(settings.run(), host.folder()); }

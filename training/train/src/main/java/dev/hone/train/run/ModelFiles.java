@@ -16,6 +16,7 @@ import dev.hone.text.tokenizer.Tokenizer;
 import dev.hone.train.checkpoint.RunFiles;
 import dev.hone.train.loop.Recipe;
 import dev.hone.train.settings.JobSettings;
+import dev.hone.train.task.AnswerSchema;
 
 /**
  * Writes the files that describe a run's model: tokenizer, chat template, end tokens, image processor and
@@ -35,7 +36,7 @@ final class ModelFiles {
         this.reading = reading;
         this.text = settings.text();
         this.recorded = new HashMap<>(settings.adapterRecord());
-        settings.run().answerSchema().ifPresent(schema -> recorded.put("answer_schema", schema));
+        settings.run().answerSchema().ifPresent(file -> recorded.put(AnswerSchema.KEY, AnswerSchema.read(file)));
         for (Model.Part part : policy.parts()) {
             Model model = part.model();
             if (model.adapter().isEmpty()) { continue; }

@@ -77,9 +77,9 @@ public record RunSettings(
         @Setting(value = "auto", doc = "What the rows are. facts must each be learned, so hone train holds none out;"
                 + " examples show a task, which is judged on new rows.")
         TaskKind taskKind,
-        @Setting(doc = "JSON schema of the answers. The verdict constrains the model to it, as your program will. It is"
-                + " saved with the model.")
-        Optional<String> answerSchema,
+        @Setting(doc = "File with the JSON schema of the answers. The verdict constrains the model to it, as your"
+                + " program will. The schema is saved with the model.")
+        Optional<Path> answerSchema,
         @Setting(value = "3", min = 0, doc = "Number of answers that the verdict shows.")
         int samples,
         @Setting(doc = "Fail after saving the model unless the verdict is better, or another one in this list:"

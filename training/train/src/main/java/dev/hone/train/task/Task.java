@@ -8,6 +8,7 @@ import dev.hone.train.settings.DataPart;
 import dev.hone.train.settings.DataSettings;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.RunSettings;
+import tools.jackson.databind.JsonNode;
 
 /**
  * What a model is to learn from some data. The method, the chosen settings and the verdict all read this description.
@@ -20,7 +21,7 @@ import dev.hone.train.settings.RunSettings;
  * @param sample up to {@value #SAMPLE} rows from all parts of the data
  */
 public record Task(Supervision supervision, Optional<ClassColumns> columns, AnswerForm answers,
-        Optional<String> schema, boolean facts, int rows, int prompts, List<Sample> sample) {
+        Optional<JsonNode> schema, boolean facts, int rows, int prompts, List<Sample> sample) {
     static final int SAMPLE = 1000;
     /** With fewer prompts, the held-out rows could not show even a large gain. */
     private static final int LEAST_PROMPTS = 50;
@@ -36,7 +37,7 @@ public record Task(Supervision supervision, Optional<ClassColumns> columns, Answ
      * @param epoch the indices of the samples that an epoch has
      */
     static Task of(Supervision supervision, Optional<ClassColumns> columns, List<Sample> samples, int[] epoch,
-            DataSettings data, RunSettings.TaskKind kind, Optional<String> schema) {
+            DataSettings data, RunSettings.TaskKind kind, Optional<JsonNode> schema) {
         int count = Math.min(epoch.length, SAMPLE);
         List<Sample> sample = IntStream.range(0, count)
                 .mapToObj(i -> samples.get(epoch[(int) ((long) i * epoch.length / count)])).toList();
@@ -59,7 +60,7 @@ public record Task(Supervision supervision, Optional<ClassColumns> columns, Answ
     /** Describes the rows that a method has read for its training. */
     public static Task of(Supervision supervision, List<Sample> samples, JobSettings settings) {
         return of(supervision, Optional.empty(), samples, IntStream.range(0, samples.size()).toArray(), settings.data(),
-                settings.run().taskKind(), settings.run().answerSchema());
+                settings.run().taskKind(), settings.run().answerSchema().map(AnswerSchema::read));
     }
 
     /** How many rows {@code hone train} holds out for the verdict: a fifth of small data, and a twentieth of large data. */

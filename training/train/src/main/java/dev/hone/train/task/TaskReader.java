@@ -129,7 +129,7 @@ public final class TaskReader {
         List<Sample> samples = columns.map(each -> each.read(files, reading))
                 .orElseGet(() -> Dataset.read(files, reading)).samples();
         return Task.of(supervision, columns, samples, Mixture.heldOut(data.parts(), samples), data, run.taskKind(),
-                run.answerSchema());
+                run.answerSchema().map(AnswerSchema::read));
     }
 
     /** The task of rows that have been read, as {@code hone train} takes them without further settings. */

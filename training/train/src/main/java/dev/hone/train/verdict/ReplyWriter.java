@@ -18,8 +18,8 @@ import dev.hone.rollout.sampling.AllowedTokens;
 import dev.hone.rollout.sampling.LogitsProcessor;
 import dev.hone.rollout.sampling.Sampling;
 import dev.hone.text.data.Passage;
-import dev.hone.text.data.file.JsonText;
 import dev.hone.text.template.ConversationRenderer;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Generates the replies of a check. A model may reason before it answers; if that takes too long, the reasoning is
@@ -38,9 +38,9 @@ record ReplyWriter(Decoder policy, ModelText text, LogitsProcessor constraint, b
     }
 
     /** Decodes as a program does that asks for a typed answer. */
-    static LogitsProcessor constraint(String schema, ModelText text, Decoder policy) {
+    static LogitsProcessor constraint(JsonNode schema, ModelText text, Decoder policy) {
         return new ChatProtocol(text.tokenizer(), text.template(), text.defaults(), policy.longest())
-                .constraint(TextFormat.ofAnswer(JsonText.MAPPER.readTree(schema)));
+                .constraint(TextFormat.ofAnswer(schema));
     }
 
     /** The tokens of a prompt, up to the beginning of the reply. */

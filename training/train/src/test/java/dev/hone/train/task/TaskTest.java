@@ -12,6 +12,7 @@ import dev.hone.text.data.Sample;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.Methods;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -74,8 +75,9 @@ class TaskTest {
     }
 
     @Test
-    void aSchemaMakesAnswersStructured() {
-        Task task = task(rows(10, "Who is #?", "#"), Map.of("answer_schema", "{\"type\": \"object\"}"));
+    void aSchemaMakesAnswersStructured(@TempDir Path folder) throws IOException {
+        Path schema = Files.writeString(folder.resolve("schema.json"), "{\"type\": \"object\"}");
+        Task task = task(rows(10, "Who is #?", "#"), Map.of("answer_schema", schema));
         assertThat(task).extracting(Task::answers, Task::facts).containsExactly(AnswerForm.STRUCTURED, false);
     }
 
