@@ -23,7 +23,7 @@ import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.Methods;
 import dev.hone.train.settings.ModelSettings;
 
-/** {@code hone plan} for a training command or its file: prints what the run would do, and changes no file. */
+/** {@code hone plan} for a training command or its file: prints the plan of the run, and changes no file. */
 final class RunPlanCommand extends Command {
     private static final String TRAIN = "train";
     private static final String LAUNCH = "launch";

@@ -55,7 +55,7 @@ public record PipelineStage(String name, StageCommand command, Section section, 
         return Files.exists(Path.of(data)) ? data : data.replaceFirst("\\([^()]*=[^()]*\\)$", "");
     }
 
-    /** Replaces those of some settings that the stage has. */
+    /** Replaces settings. Keys that the stage does not have are ignored. */
     Config with(Map<String, Object> settings) {
         return config.map(record -> {
             Map<String, Object> values = ConfigWriter.toMap(record);

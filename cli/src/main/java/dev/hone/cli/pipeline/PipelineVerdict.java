@@ -22,7 +22,7 @@ final class PipelineVerdict {
 
     /** Findings of a training that no later stage clears. */
     private static final Set<String> LASTING = keys(CheckName.CHANCE, CheckName.COST, CheckName.COLLAPSE);
-    /** With those that only a comparison of the last model with the first clears. */
+    /** The lasting findings, and the findings that a comparison of the last model with the first can clear. */
     static final Set<String> UNTIL_COMPARED = keys(CheckName.CHANCE, CheckName.COST, CheckName.COLLAPSE, CheckName.TASK,
             CheckName.FORGETTING);
 

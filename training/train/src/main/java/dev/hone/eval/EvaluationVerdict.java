@@ -19,7 +19,7 @@ import java.util.stream.IntStream;
 
 /** The verdict of an evaluation with two models. A judge decides, or else the checks, or else the first text metric. */
 final class EvaluationVerdict {
-    /** A text metric is the same if its interval lies within this share of its value. */
+    /** A text metric is the same if its interval is within this share of its value. */
     private static final double MARGIN = 0.05;
 
     private EvaluationVerdict() {}

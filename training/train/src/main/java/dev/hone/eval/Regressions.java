@@ -5,7 +5,7 @@ import dev.hone.eval.statistics.Comparison;
 import dev.hone.eval.statistics.Comparison.Verdict;
 import dev.hone.reward.Score;
 
-/** Finds what became worse in an evaluation, for {@code fail_if_worse}. */
+/** Finds the scores that became worse in an evaluation, for {@code fail_if_worse}. */
 final class Regressions {
     private Regressions() {}
 

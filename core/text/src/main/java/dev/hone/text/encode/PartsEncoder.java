@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Converts a prompt and its answers to tokens, with a chat template if they are dialogues. */
 record PartsEncoder(Tokenizer tokenizer, @Nullable ConversationRenderer renderer, PlainTokens plain, PromptRule rule) {
-    /** Texts that end a token, to stand before a continuation. Without one, some tokenizers add a blank. */
+    /** Texts that end a token, which can precede a continuation. Without one, some tokenizers add a blank. */
     private static final List<String> ANCHORS = List.of("0", "\n");
 
     /** The tokens of a prompt and its answers; the prompt has the same tokens before each answer. */

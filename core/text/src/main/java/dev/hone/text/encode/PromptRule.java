@@ -3,7 +3,7 @@ package dev.hone.text.encode;
 import module java.base;
 import dev.hone.text.TokenRules;
 
-/** The text that stands before a trained reply. */
+/** The text before a trained reply. */
 public enum PromptRule {
     /** The generation prompt, with the tokens that a model gets when it generates. */
     GENERATION,

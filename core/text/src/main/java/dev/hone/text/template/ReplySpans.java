@@ -87,7 +87,7 @@ public record ReplySpans(ConversationRenderer renderer, List<Message> messages, 
         return shared.length() < words ? conversations.getFirst().opening(index) : shared;
     }
 
-    /** The range of a reply, if the words of all earlier messages stand before it, and none of its own. */
+    /** The range of a reply, if the text before it has all earlier messages and no part of the reply. */
     Optional<Span> separate(int index) {
         TextSources sources = rendered.sources();
         int words = sources.pieces().stream().filter(piece -> sources.message(piece) == index)

@@ -25,7 +25,7 @@ import dev.hone.objective.preference.PairLoss;
 import dev.hone.objective.preference.Tpo;
 
 /**
- * What some settings need to have an effect.
+ * The condition under which some settings have an effect.
  *
  * @param met whether the run has it
  * @param needed completes the sentence "It needs …"

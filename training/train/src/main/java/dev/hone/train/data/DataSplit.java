@@ -58,7 +58,7 @@ record DataSplit(Dataset training, Optional<Dataset> evaluation) {
         return SplitRule.current() == SplitRule.DRAW ? PromptGroups.of(samples) : PromptGroups.ofIdentical(samples);
     }
 
-    /** Takes whole groups in the order of the rule, and passes over those that are too large. */
+    /** Takes whole groups in the order of the rule, and skips groups that are too large. */
     private static boolean[] groupsOut(List<Sample> samples, int[] groups, int held, DataSettings settings) {
         int[] sizes = new int[groups.length];
         Arrays.stream(groups).forEach(group -> sizes[group]++);

@@ -77,7 +77,7 @@ public final class PromptGroups {
         return prompts;
     }
 
-    /** Those of some prompts that no sample has, neither as its key nor before an earlier reply. */
+    /** Returns the prompts that no sample has as its key or before an earlier reply. */
     public static Set<UUID> unseen(Collection<UUID> prompts, List<Sample> samples) {
         Set<UUID> unseen = new HashSet<>(prompts);
         for (int i = 0; i < samples.size() && !unseen.isEmpty(); i++) {
@@ -103,7 +103,7 @@ public final class PromptGroups {
         return digest(text.toString());
     }
 
-    /** Stands for a text, because the texts of a data set can be larger than the memory. */
+    /** Replaces a text, because the texts of a data set can be larger than the memory. */
     private static UUID digest(String text) {
         return UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8));
     }

@@ -66,7 +66,7 @@ public final class RunLoop {
     }
 
     /**
-     * What follows a step.
+     * The action after a step.
      *
      * @param evaluated the result of the step's evaluation, if it had one
      * @param end empty if the run continues

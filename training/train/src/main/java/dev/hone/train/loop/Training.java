@@ -9,7 +9,7 @@ import dev.hone.train.data.BatchSource;
  * The components of a training, created by a {@link Recipe}.
  *
  * @param callbacks callbacks in calling order
- * @param subject what the verdict measures
+ * @param subject the model and rows for the verdict
  * @param finalMetrics computed after the last step, before the model is saved
  */
 public record Training(BatchSource batches, TrainStep step, List<StepCallback> callbacks,

@@ -18,7 +18,7 @@ import dev.hone.train.settings.ModelSettings;
  * @param stepMemory bytes to which a run fits its micro-batches and its recomputed layers
  * @param computed the number type of the computation
  * @param link bytes per second in an all-reduce
- * @param speed measures a device when it is called, so a forecast of memory alone measures nothing
+ * @param speed measures a device; a forecast of memory does not call it
  */
 public record Hardware(String name, boolean onHost, double memory, double stepMemory, DType computed, int devices,
         double link, Supplier<ForecastSpeed> speed) {

@@ -22,12 +22,12 @@ import java.util.Optional;
 import tools.jackson.core.JacksonException;
 
 /**
- * Says whether a trained model is better on new rows than what you had without training. It is stored as
+ * Whether a trained model is better on new rows than its alternatives without training. It is stored as
  * {@code verdict.json}.
  *
  * @param headline the verdict and its main reason, without a full stop
  * @param findings names of the failed checks: {@code task}, {@code chance}, {@code alternative},
- *         {@code forgetting}, {@code collapse}, {@code gaming} or {@code cost}
+ *         {@code forgetting}, {@code collapse}, {@code gaming}, {@code exploitable} or {@code cost}
  * @param checks all checks, including remarks
  * @param advice one thing to try next; can be empty
  * @param checkpoint after a collapse, the folder with the last healthy weights
@@ -68,7 +68,7 @@ public record RunVerdict(Outcome verdict, String headline, List<String> findings
      */
     @JsonInclude(JsonInclude.Include.NON_ABSENT)
     public record Check(String name, boolean failed, String text, Optional<Change> change) {
-        /** Stands between the name of a check and that of its alternative. */
+        /** Separates the name of a check from the name of its alternative. */
         public static final String OF = "/";
 
         public Check(String name, boolean failed, String text) { this(name, failed, text, Optional.empty()); }
@@ -92,7 +92,7 @@ public record RunVerdict(Outcome verdict, String headline, List<String> findings
     public record Change(String metric, int rows, double before, double after, double low, double high, double p) {}
 
     /**
-     * The model beside a way to do the task without training, on the same held-out rows.
+     * A comparison of the model with a way to do the task without training, on the same held-out rows.
      *
      * @param name such as {@code initial_model}, {@code few_shot}, {@code nearest_row} or {@code word_counts}
      * @param value of the alternative

@@ -13,7 +13,7 @@ import dev.hone.train.report.Trackers;
 import dev.hone.train.settings.JobSettings;
 
 /**
- * What all phases of a run share: its ranks, its folder and the receivers of its messages.
+ * The ranks, the folder and the listeners that all phases of a run share.
  *
  * @param listener passes messages and metrics to the progress line, the files, the trackers and the program
  */

@@ -124,7 +124,7 @@ final class SettingRules {
     record ModelProfile(long parameters, int width, boolean encoder, double frozenBytes, double memory, int gpus,
             int ranks, boolean adapted, boolean mergeable) {}
 
-    /** Typed values by key, and what the user should know about them. */
+    /** Typed values by key, with notices for the user. */
     record Chosen(Map<String, Object> settings, List<Notice> notices) {}
 
     private final ModelProfile model;

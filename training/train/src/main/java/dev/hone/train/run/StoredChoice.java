@@ -9,7 +9,7 @@ import dev.hone.train.settings.RunSettings;
 import dev.hone.train.task.TaskReader;
 
 /**
- * What an earlier {@code hone train} has chosen for the run that is resumed. Today's rules may choose otherwise.
+ * The method and settings that an earlier {@code hone train} chose for the run that is resumed. Today's rules may choose otherwise.
  *
  * @param settings the values that were not left to their defaults
  */

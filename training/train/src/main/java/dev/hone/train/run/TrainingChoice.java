@@ -22,11 +22,11 @@ import dev.hone.train.task.Task;
 import dev.hone.train.task.TaskReader;
 
 /**
- * The method and the settings that {@code hone train} chooses. A resumed run gets those that it has stored.
+ * The method and the settings that {@code hone train} chooses. A resumed run gets its stored ones.
  *
  * @param settings typed values for the keys that the user has left open
  * @param sized whether {@code time_budget} has set the steps
- * @param notices how the rows were taken, and what the user should know about the chosen values
+ * @param notices about the kind of the rows and about the chosen values
  * @param estimate empty if the run will refuse its settings or its data
  */
 public record TrainingChoice(Objectives.Entry entry, Task task, Map<String, Object> settings, boolean sized,

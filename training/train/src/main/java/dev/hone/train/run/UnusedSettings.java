@@ -49,7 +49,7 @@ final class UnusedSettings {
                 .warnings();
     }
 
-    /** What a run knows in addition to its settings. */
+    /** Facts about a run that its settings do not contain. */
     record RunFacts(int ranks, boolean dropout, boolean evaluates, boolean images, boolean experts) {}
 
     UnusedSettings(RunPlan plan, RunFacts facts) {

@@ -74,8 +74,8 @@ public record RunSettings(
         String updateShare,
         @Setting(doc = "Check whether the trained model is better than its alternatives. Default: true, unless samples is 0.")
         Optional<Boolean> verdict,
-        @Setting(value = "auto", doc = "What the rows are. facts must each be learned, so hone train holds none out;"
-                + " examples show a task, which is judged on new rows.")
+        @Setting(value = "auto", doc = "Kind of the rows. facts must each be learned, so hone train trains on all;"
+                + " examples show a task, which is judged on held-out rows.")
         TaskKind taskKind,
         @Setting(doc = "File with the JSON schema of the answers. The verdict constrains the model to it, as your"
                 + " program will. The schema is saved with the model.")
@@ -133,7 +133,7 @@ public record RunSettings(
                 .done();
     }
 
-    /** What the rows of demonstrations are. */
+    /** The kind of the rows of demonstrations. */
     public enum TaskKind {
         AUTO, FACTS, EXAMPLES
     }

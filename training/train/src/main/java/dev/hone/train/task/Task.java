@@ -11,7 +11,7 @@ import dev.hone.train.settings.RunSettings;
 import tools.jackson.databind.JsonNode;
 
 /**
- * What a model is to learn from some data. The method, the chosen settings and the verdict all read this description.
+ * Describes the task that some data teaches. The method, the chosen settings and the verdict all read it.
  *
  * @param columns the text and its class, if the task is for a classifier
  * @param schema the JSON schema to which a program constrains the answers
@@ -77,7 +77,7 @@ public record Task(Supervision supervision, Optional<ClassColumns> columns, Answ
         return what + "; hone train holds out " + (heldOutRows() == 0 ? "no" : heldOutRows()) + " rows";
     }
 
-    /** Says how the rows are taken, and how to change that. Empty if they can only be examples. */
+    /** A message that names the kind of the rows and its setting. Empty if the rows can only be examples. */
     public Optional<String> kindNote() {
         if (supervision != Supervision.DEMONSTRATIONS) { return Optional.empty(); }
         return Optional.of(facts

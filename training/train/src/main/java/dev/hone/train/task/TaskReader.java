@@ -20,7 +20,7 @@ import dev.hone.train.settings.DataSettings;
 import dev.hone.train.settings.LabelledSettings;
 import dev.hone.train.settings.RunSettings;
 
-/** Finds what the columns of some data teach, and reads its {@link Task}. It inspects the first rows at most once. */
+/** Finds the supervision in the columns of some data, and reads its {@link Task}. It inspects the first rows at most once. */
 public final class TaskReader {
     /** Streams have no rows before they are tokenized. They count as a large corpus. */
     private static final int STREAM_ROWS = 100_000;
@@ -68,21 +68,21 @@ public final class TaskReader {
     }
 
     /**
-     * What the rows teach; empty if they have only prompts.
+     * The supervision in the rows; empty if they have only prompts.
      *
-     * @param alone whether there is no reward or teacher, so that the rows can be classes or plain demonstrations
+     * @param onlyData whether there is no reward or teacher, so that the rows can be classes or plain demonstrations
      */
-    public Optional<Supervision> supervision(boolean alone) {
-        if (alone && classes().isPresent()) { return Optional.of(Supervision.CLASSES); }
-        if (data.hasStreams() || alone && namesTexts()) {
-            return Optional.of(Supervision.DEMONSTRATIONS).filter(_ -> alone);
+    public Optional<Supervision> supervision(boolean onlyData) {
+        if (onlyData && classes().isPresent()) { return Optional.of(Supervision.CLASSES); }
+        if (data.hasStreams() || onlyData && namesTexts()) {
+            return Optional.of(Supervision.DEMONSTRATIONS).filter(_ -> onlyData);
         }
         List<DataKind> found = new ArrayList<>(kinds(labelled.readOptions(data, DataKind.PROMPTS)));
-        if (alone && labelled.columns().isEmpty()) { found.addAll(kinds(data.readOptions())); }
+        if (onlyData && labelled.columns().isEmpty()) { found.addAll(kinds(data.readOptions())); }
         if (found.contains(DataKind.PREFERENCES)) { return Optional.of(Supervision.PAIRS); }
         if (found.contains(DataKind.JUDGED)) { return Optional.of(Supervision.VERDICTS); }
         if (found.contains(DataKind.GRADED)) { return Optional.of(Supervision.SCORES); }
-        return Optional.of(Supervision.DEMONSTRATIONS).filter(_ -> alone && found.contains(DataKind.DEMONSTRATIONS));
+        return Optional.of(Supervision.DEMONSTRATIONS).filter(_ -> onlyData && found.contains(DataKind.DEMONSTRATIONS));
     }
 
     /** The kinds of labelled data that the columns fit, whether or not they also fit demonstrations. */
@@ -138,7 +138,7 @@ public final class TaskReader {
                 IntStream.range(0, samples.size()).toArray(), data, RunSettings.TaskKind.AUTO, Optional.empty());
     }
 
-    /** What a method learns from; empty for reward models, which take several kinds of data. */
+    /** The supervision of a method; empty for reward models, which take several kinds of data. */
     public static Optional<Supervision> supervision(MethodKind method) {
         return switch (method) {
             case DEMONSTRATIONS -> Optional.of(Supervision.DEMONSTRATIONS);

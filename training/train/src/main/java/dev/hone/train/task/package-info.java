@@ -1,4 +1,4 @@
-/** Describes what the data asks a model to learn. */
+/** Describes the task that the data teaches. */
 @NullMarked
 package dev.hone.train.task;
 

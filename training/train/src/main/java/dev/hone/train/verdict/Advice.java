@@ -6,7 +6,7 @@ import dev.hone.train.report.Numbers;
 /**
  * One thing to try after a verdict.
  *
- * @param action what to do: a sentence, or the words before the changes
+ * @param action a sentence, or the words before the changes
  * @param changes the settings to change for it, by key
  */
 record Advice(String action, Map<String, Object> changes) {

@@ -34,7 +34,7 @@ public enum Alternative {
     /** Whether it ignores the input. A model that has learned anything must beat it. */
     boolean isGuess() { return recommendation.isEmpty(); }
 
-    /** What to do if it is clearly ahead of the model. */
+    /** The advice if it is clearly ahead of the model. */
     String recommendation() {
         return isGuess()
                 ? "The model is behind " + title + ". Check that the prompts tell which answer is right."

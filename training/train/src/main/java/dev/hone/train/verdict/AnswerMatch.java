@@ -48,7 +48,7 @@ public final class AnswerMatch {
                 .score(RewardInput.text("", reply, Map.of())).total() > 0;
     }
 
-    /** Whether a reply gives the answer, alone or within a sentence or a block of code. */
+    /** Whether a reply gives the answer, also within a sentence or a block of code. */
     boolean isRight(ReplyParts reply, ReplyParts answer) {
         if (key(reply).equals(key(answer))) { return true; }
         String text = reply.answer().strip();

@@ -8,7 +8,7 @@ import dev.hone.train.report.RunVerdict;
  *
  * @param claim the result as a clause, which can become part of the headline
  * @param difference the numbers behind it
- * @param alternative what the model was compared with, if not only with its initial weights
+ * @param alternative present if the check compares the model with an alternative
  */
 public record CheckResult(CheckName name, boolean failed, String claim, Optional<Difference> difference,
         Optional<Alternative> alternative) {

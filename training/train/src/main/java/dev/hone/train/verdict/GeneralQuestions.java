@@ -105,7 +105,7 @@ final class GeneralQuestions {
     double[] score(Decoder model) {
         ReplyWriter asked = new ReplyWriter(model, writer.text(), writer.guard());
         List<Rollout> replies = new ArrayList<>(asked.replies(prompts, limits, Sampling.GREEDY));
-        // A model without a chat template never ends a reply: it goes on to other questions.
+        // A model without a chat template never ends a reply: it continues with other questions.
         List<Integer> cut = IntStream.range(0, size()).filter(i -> writer.text().template().isPresent()
                 && replies.get(i).stop() == StopReason.LENGTH && !isRight(i, replies.get(i))).boxed().toList();
         List<Rollout> longer = asked.replies(cut.stream().map(prompts::get).toList(),

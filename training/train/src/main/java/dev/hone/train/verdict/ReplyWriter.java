@@ -37,7 +37,7 @@ record ReplyWriter(Decoder policy, ModelText text, LogitsProcessor constraint, b
         this(policy, text, LogitsProcessor.NONE, false, guard);
     }
 
-    /** Decodes as a program does that asks for a typed answer. */
+    /** The constraint with which a program gets a typed answer. */
     static LogitsProcessor constraint(JsonNode schema, ModelText text, Decoder policy) {
         return new ChatProtocol(text.tokenizer(), text.template(), text.defaults(), policy.longest())
                 .constraint(TextFormat.ofAnswer(schema));

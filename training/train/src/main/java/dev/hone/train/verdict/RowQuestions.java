@@ -207,7 +207,7 @@ final class RowQuestions {
         if (!prompts.stream().allMatch(model::fits)) { return Optional.empty(); }
         List<ReplyParts> answers = new ArrayList<>();
         for (Measurement.Reply reply : ask(model, asked, prompts, limit, Sampling.GREEDY)) {
-            // Without a chat template, the model goes on to invent the next example.
+            // Without a chat template, the model also invents the next example.
             boolean continues = asked.get(answers.size()).turn().prompt().messages().isEmpty()
                     && !reply.expected().contains("\n\n");
             answers.add(continues ? replies.format().read(reply.text().split("\n\n", 2)[0]) : reply.input().parts());

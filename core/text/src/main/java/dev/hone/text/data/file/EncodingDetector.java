@@ -20,7 +20,7 @@ final class EncodingDetector {
     private static final int LEAST_TRADITIONAL = 12;
 
     private static final Pattern BLANKS = Pattern.compile("[\\s,;\"]+");
-    /** What other encodings look like in a Latin one: a long run of accents, or a capital or symbol inside a word. */
+    /** Signs of another encoding in text that was read as Latin: a long run of accents, or a capital or symbol inside a word. */
     private static final Pattern GARBLED_LATIN = Pattern
             .compile("[^\\p{ASCII}\\p{P}\\xA0€]{4}|\\p{Ll}[\\p{Lu}&&\\P{ASCII}]"
                     + "|\\p{L}[^\\p{ASCII}\\p{L}‘’“”–—…´·×°\\xA0\\xAD]\\p{L}|[ƒˆ˜¤¦¨¬¯¸]");
@@ -31,7 +31,7 @@ final class EncodingDetector {
     private static final Pattern PAIR = Pattern
             .compile("([^\\p{ASCII}‘’“”„«–—…\\xA0])(?!\\1)[^\\p{ASCII}‘’“”–—…\\xA0]");
     private static final Pattern TWO_LETTERS = Pattern.compile("[A-Za-z].*[A-Za-z]");
-    /** What a Latin word with an accent looks like in an East Asian encoding. */
+    /** A Latin word with an accent that was read in an East Asian encoding. */
     private static final Pattern LATIN_WORD = Pattern.compile("(?=.*[a-z])\\p{ASCII}*+\\P{ASCII}\\p{ASCII}*+");
     private static final Pattern KANA = Pattern.compile("[\\p{IsHiragana}\\p{IsKatakana}]");
     /** Punctuation, kana, and letters and digits of full width. */
