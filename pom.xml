@@ -136,34 +136,6 @@
       -XX:CompileCommand=CompileThresholdScaling,dev.hone.tensor.*::*,0.1</hone.compiler>
     <!-- Error Prone only looks for what fails the build, which is faster; -Dhone.warnings= shows its warnings, too. -->
     <hone.warnings>-XepDisableAllWarnings</hone.warnings>
-    <!-- Checks for libraries and annotations that the main code does not use, such as Android, Guice, Protobuf, Guava and
-         JUnit 4. They would take a tenth of the compiler's time. The empty comments keep line breaks out of the value. -->
-    <hone.unusedChecks><!--
-      -->-Xep:AndroidInjectionBeforeSuper:OFF -Xep:BundleDeserializationCast:OFF -Xep:IsLoggableTagLength:OFF <!--
-      -->-Xep:MislabeledAndroidString:OFF -Xep:ParcelableCreator:OFF -Xep:RectIntersectReturnValueIgnored:OFF <!--
-      -->-Xep:GuiceAssistedInjectScoping:OFF -Xep:GuiceAssistedParameters:OFF -Xep:GuiceInjectOnFinalField:OFF <!--
-      -->-Xep:InjectOnMemberAndConstructor:OFF -Xep:JavaxInjectOnAbstractMethod:OFF -Xep:MisplacedScopeAnnotations:OFF <!--
-      -->-Xep:MoreThanOneInjectableConstructor:OFF -Xep:InjectMoreThanOneScopeAnnotationOnClass:OFF <!--
-      -->-Xep:OverlappingQualifierAndScopeAnnotation:OFF -Xep:OverridesJavaxInjectableMethod:OFF <!--
-      -->-Xep:ProvidesMethodOutsideOfModule:OFF -Xep:DaggerProvidesNull:OFF -Xep:LiteByteStringUtf8:OFF -Xep:MixedDescriptors:OFF <!--
-      -->-Xep:PrivateSecurityContractProtoAccess:OFF -Xep:ProtoBuilderReturnValueIgnored:OFF <!--
-      -->-Xep:ProtoStringFieldReferenceEquality:OFF -Xep:ProtoTruthMixedDescriptors:OFF -Xep:ProtocolBufferOrdinal:OFF <!--
-      -->-Xep:SetUnrecognized:OFF -Xep:WrongOneof:OFF -Xep:AsyncCallableReturnsNull:OFF -Xep:AsyncFunctionReturnsNull:OFF <!--
-      -->-Xep:CheckNotNullMultipleTimes:OFF -Xep:FuturesGetCheckedIllegalExceptionType:OFF <!--
-      -->-Xep:FuzzyEqualsShouldNotBeUsedInEqualsMethod:OFF -Xep:LenientFormatStringValidation:OFF <!--
-      -->-Xep:PreconditionsInvalidPlaceholder:OFF -Xep:ThrowIfUncheckedKnownChecked:OFF <!--
-      -->-Xep:AutoValueBuilderDefaultsInConstructor:OFF -Xep:AutoValueConstructorOrderChecker:OFF -Xep:FloggerFormatString:OFF <!--
-      -->-Xep:FloggerLogString:OFF -Xep:FloggerLogVarargs:OFF -Xep:FloggerSplitLogStatement:OFF -Xep:JodaToSelf:OFF <!--
-      -->-Xep:TreeToString:OFF -Xep:JUnit3TestNotRun:OFF -Xep:JUnit4ClassAnnotationNonStatic:OFF -Xep:JUnit4SetUpNotRun:OFF <!--
-      -->-Xep:JUnit4TearDownNotRun:OFF -Xep:JUnit4TestNotRun:OFF -Xep:JUnit4TestsNotRunWithinEnclosed:OFF <!--
-      -->-Xep:JUnitAssertSameCheck:OFF -Xep:JUnitParameterMethodNotFound:OFF -Xep:ParametersButNotParameterized:OFF <!--
-      -->-Xep:TestParametersNotInitialized:OFF -Xep:TheoryButNoTheories:OFF -Xep:MissingTestCall:OFF -Xep:DoNotMock:OFF <!--
-      -->-Xep:MockitoUsage:OFF -Xep:SelfAssertion:OFF -Xep:ShouldHaveEvenArgs:OFF -Xep:CompatibleWithAnnotationMisuse:OFF <!--
-      -->-Xep:IncompatibleArgumentType:OFF -Xep:CompileTimeConstant:OFF -Xep:NonFinalCompileTimeConstant:OFF -Xep:ForOverride:OFF <!--
-      -->-Xep:FormatStringAnnotation:OFF -Xep:GuardedBy:OFF -Xep:Immutable:OFF -Xep:IncompatibleModifiers:OFF <!--
-      -->-Xep:RequiredModifiers:OFF -Xep:InlineMeValidator:OFF -Xep:MissingSuperCall:OFF -Xep:MustBeClosedChecker:OFF <!--
-      -->-Xep:NoCanIgnoreReturnValueOnClasses:OFF -Xep:RestrictedApi:OFF <!--
-    --></hone.unusedChecks>
     <argLine/>
   </properties>
 
@@ -416,7 +388,7 @@
                     <arg>-XDcompilePolicy=simple</arg>
                     <arg>--should-stop=ifError=FLOW</arg>
                     <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                    <arg>-Xplugin:ErrorProne ${hone.warnings} ${hone.unusedChecks} -Xep:NullAway:ERROR -Xep:RemoveUnusedImports:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
+                    <arg>-Xplugin:ErrorProne ${hone.warnings} -Xep:NullAway:ERROR -Xep:RemoveUnusedImports:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
                     <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
                     <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
                     <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
