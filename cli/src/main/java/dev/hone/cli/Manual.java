@@ -18,7 +18,7 @@ public record Manual(String name, String summary, String usage, String purpose, 
             Objects.requireNonNull(Manual.class.getResourceAsStream("manuals.yaml"), "manuals.yaml is missing"));
 
     /**
-     * What shows that a training method learns.
+     * The evidence that a training method learns.
      *
      * @param result the section with a learning result, as a link from the folder {@code docs}
      * @param optimum whether a test trains the method to a known optimum
