@@ -54,7 +54,7 @@ public final class OnlinePreferenceRecipe extends OnlineRecipe<Decoder> {
         StepPlan steps = run.plan(size(shared, List.of()));
         Optional<RolloutCollector> rival = reference.filter(model -> online.rival())
                 .map(model -> sources.rival(model.decoder(), LogitsProcessor.NONE));
-        ExperienceMaker maker = new ComparisonMaker(online.comparison().orElseThrow(),
+        ExperienceMaker maker = new ComparisonMaker(online.penalty(),
                 rollouts.maskTruncatedCompletions(), rival,
                 Optional.empty(), shared,
                 rows -> inLoss.isEmpty() || rows.isEmpty() ? rows : withReference(rows, inLoss.get(), steps));

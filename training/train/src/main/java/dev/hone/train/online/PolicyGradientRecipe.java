@@ -137,7 +137,8 @@ public final class PolicyGradientRecipe extends OnlineRecipe<ActorCritic> {
         Supplier<Optional<String>> warning = maker::finalWarning;
         maker = withKlMetric(maker, reference, shared, run, steps);
         if (teacher.isPresent()) {
-            maker = new SolutionTeacher(maker, teacher.get(), gradient.hint().orElseThrow(), encoder(),
+            maker = new SolutionTeacher(maker, teacher.get(), gradient.hint().orElseThrow(), online.penalty(),
+                    encoder(),
                     rollouts.drawnAt(), comparesAll(), steps.microbatches());
         }
         if (rollouts.replayBufferSize() > 0) {
@@ -210,7 +211,8 @@ public final class PolicyGradientRecipe extends OnlineRecipe<ActorCritic> {
         CompletionCache cache = new CompletionCache(
                 method.valueCache().orElse(new RunFolder(settings.run().out()).reference()), form, collector.source());
         return reference.reading(
-                () -> OptimalValues.of(text.training(), method, collector.with(cache), run.listener().notices()));
+                () -> OptimalValues.of(text.training(), method, online.penalty(), collector.with(cache),
+                        run.listener().notices()));
     }
 
     /** Compares completions of the policy with completions of a mixture of policy and reference (Nash-MD). */
@@ -218,7 +220,7 @@ public final class PolicyGradientRecipe extends OnlineRecipe<ActorCritic> {
             Sources sources, StepPlan steps, boolean shared) {
         RolloutCollector rival = sources.rival(policy,
                 new GeometricMixture(reference.decoder(), opponent.mixtureCoef()));
-        return new ComparisonMaker(online.comparison().orElseThrow(), rollouts.maskTruncatedCompletions(),
+        return new ComparisonMaker(online.penalty(), rollouts.maskTruncatedCompletions(),
                 Optional.of(rival), Optional.of(opponent), shared,
                 rows -> withReference(rows, reference, steps));
     }

@@ -32,7 +32,7 @@ public final class SelectionRecipe extends OnlineRecipe<Decoder> {
         Optional<ReferenceModel> reference = reference(run, policy);
         Sources sources = sources(run, policy);
         StepPlan steps = run.plan(size(false, List.of()));
-        ExperienceMaker maker = new SelectionMaker(online.selection().orElseThrow(),
+        ExperienceMaker maker = new SelectionMaker(online.selection().orElseThrow(), online.penalty(),
                 rollouts.maskTruncatedCompletions());
         maker = withKlMetric(maker, reference, false, run, steps);
         return new Training(batches(run, sources, maker, steps), new TokenStep(policy, objective, steps.options()),

@@ -31,12 +31,11 @@ public record AdvantagePlan(RewardShaping shaping, KlController kl, Advantage ad
     /** @param standardised whether costs count in standard deviations */
     public record CostLimit(Lagrangian lagrangian, boolean standardised) {}
 
-    private static final RewardShaping PLAIN = new RewardShaping(KlEstimator.K1, Optional.empty(), List.of(),
-            Optional.empty());
-
     static AdvantagePlan of(JobSettings settings, Advantage advantage, Optional<KlSettings> kl, RewardPlan rewards) {
         Optional<Double> price = rewards.costSettings().flatMap(CostSettings::costPenalty);
-        return new AdvantagePlan(settings.find(RewardShaping.class).orElse(PLAIN),
+        RewardShaping shaping = settings.find(RewardShaping.class).orElseGet(() -> new RewardShaping(KlEstimator.K1,
+                OnlinePlan.penalty(settings).missingEosPenalty(), List.of(), Optional.empty()));
+        return new AdvantagePlan(shaping,
                 kl.map(KlSettings::controller).orElse(KlController.fixed(0)), advantage,
                 settings.find(ValueBins.class).orElse(ValueBins.NONE),
                 settings.objective().needs().contains(Need.REFERENCE),

@@ -4,6 +4,7 @@ import module java.base;
 import dev.hone.objective.PreferenceObjective;
 import dev.hone.objective.XpoInputs;
 import dev.hone.objective.advantage.MissingEosPenalty;
+import dev.hone.objective.advantage.RewardShaping;
 import dev.hone.objective.advantage.Selection;
 import dev.hone.objective.registry.MethodKind;
 import dev.hone.objective.registry.Objectives;
@@ -23,13 +24,13 @@ import dev.hone.train.settings.SamplerSettings;
  * @param rival whether a second policy completes the same prompts, as an opponent
  * @param gradient present for methods that follow the gradient of rewards
  * @param selection present for methods that imitate their best completions
- * @param comparison present for methods that compare two completions
+ * @param penalty for completions that do not end
  * @param klLimit in nats per completion; 0 = none
  * @param klSamples the most completions of a generation that the reference reads only for the KL metric
  */
 public record OnlinePlan(RolloutSettings rollouts, int prompts, int samples, Source source, Asynchronous asynchronous,
         SamplerSettings samplers, Corrections corrections, RewardPlan rewards, boolean rival,
-        Optional<PolicyGradientPlan> gradient, Optional<Selection> selection, Optional<MissingEosPenalty> comparison,
+        Optional<PolicyGradientPlan> gradient, Optional<Selection> selection, MissingEosPenalty penalty,
         double klLimit, int klSamples) {
     private static final double SELECTION_TEMPERATURE = 0.85;
     private static final double COMPARISON_TEMPERATURE = 0.9;
@@ -71,7 +72,13 @@ public record OnlinePlan(RolloutSettings rollouts, int prompts, int samples, Sou
                 ? Integer.MAX_VALUE
                 : settings.find(KlSettings.KlMetric.class).map(KlSettings.KlMetric::klSamples).orElse(0);
         return new OnlinePlan(rollouts, prompts, samples, source, asynchronous, samplers, corrections, rewards, rival,
-                gradient, selection, settings.find(MissingEosPenalty.class), klLimit, klSamples);
+                gradient, selection, penalty(settings), klLimit, klSamples);
+    }
+
+    /** The {@code missing_eos_penalty} of a run. Methods that shape their rewards have it among those settings. */
+    public static MissingEosPenalty penalty(JobSettings settings) {
+        return settings.find(MissingEosPenalty.class).orElseGet(() -> new MissingEosPenalty(
+                settings.find(RewardShaping.class).flatMap(RewardShaping::missingEosPenalty)));
     }
 
     /** Whether a penalty in the rewards or a limit needs the KL divergence of all completions. */

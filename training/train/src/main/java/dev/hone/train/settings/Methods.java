@@ -8,6 +8,7 @@ import dev.hone.config.ForeignTool;
 import dev.hone.config.Internal;
 import dev.hone.objective.Need;
 import dev.hone.objective.advantage.Advantage.Gae;
+import dev.hone.objective.advantage.MissingEosPenalty;
 import dev.hone.objective.advantage.ReferenceSync;
 import dev.hone.objective.advantage.RewardShaping;
 import dev.hone.objective.policy.Lagrangian;
@@ -72,6 +73,7 @@ public final class Methods {
         List<Class<? extends Record>> records = new ArrayList<>(List.of(entry.type(), RolloutSettings.class,
                 RewardSettings.class, RolloutSettings.Environment.class));
         records.addAll(entry.extraSettings());
+        if (!ConfigReader.of(records).knows("missing_eos_penalty")) { records.add(MissingEosPenalty.class); }
         records.add(SamplerSettings.class);
         if (entry.kind() != MethodKind.SELECTION) { records.add(FrozenReference.class); }
         if (entry.kind() == MethodKind.POLICY_GRADIENT) {

@@ -1,8 +1,10 @@
 package dev.hone.train.online.collect;
 
 import module java.base;
+import dev.hone.objective.advantage.MissingEosPenalty;
 import dev.hone.reward.Score;
 import dev.hone.rollout.Rollout;
+import dev.hone.rollout.StopReason;
 import dev.hone.text.data.file.JsonText;
 import dev.hone.train.data.PromptRow;
 
@@ -82,6 +84,11 @@ public record RolloutGroup(PromptRow prompt, List<Rollout> rollouts, List<Score>
     }
 
     private static <T> List<T> pick(List<T> all, int[] kept) { return IntStream.of(kept).mapToObj(all::get).toList(); }
+
+    /** The total of a usable score, less the penalty if the completion does not end. */
+    public double score(int index, MissingEosPenalty penalty) {
+        return penalty.score(scores.get(index).total(), rollouts.get(index).stop() != StopReason.LENGTH);
+    }
 
     public boolean usable() { return scores.stream().anyMatch(Score::usable); }
 

@@ -37,7 +37,7 @@ public record ComparisonMaker(MissingEosPenalty penalty, boolean endedOnly, Opti
     private OptionalDouble score(RolloutGroup group, int answer, boolean onlyEnded) {
         boolean ended = group.rollouts().get(answer).stop() != StopReason.LENGTH;
         return group.scores().get(answer).usable() && (ended || !onlyEnded)
-                ? OptionalDouble.of(penalty.score(group.scores().get(answer).total(), ended))
+                ? OptionalDouble.of(group.score(answer, penalty))
                 : OptionalDouble.empty();
     }
 

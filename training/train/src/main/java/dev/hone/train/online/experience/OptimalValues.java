@@ -2,7 +2,7 @@ package dev.hone.train.online.experience;
 
 import module java.base;
 import dev.hone.objective.advantage.Advantage.OptimalValue;
-import dev.hone.reward.Score;
+import dev.hone.objective.advantage.MissingEosPenalty;
 import dev.hone.text.DataException;
 import dev.hone.train.data.PromptRow;
 import dev.hone.train.online.collect.RolloutCollector;
@@ -27,7 +27,8 @@ public record OptimalValues(Map<Integer, Double> byPrompt) {
      * @param log receives progress messages
      * @throws DataException if no prompt has a value
      */
-    public static OptimalValues of(List<PromptRow> prompts, OptimalValue method, RolloutCollector reference,
+    public static OptimalValues of(List<PromptRow> prompts, OptimalValue method, MissingEosPenalty penalty,
+            RolloutCollector reference,
             Consumer<String> log) {
         Map<Integer, Double> values = new HashMap<>();
         int part = Math.max(reference.ranks().size(), Math.ceilDiv(TOGETHER, method.numValueSamples()));
@@ -35,7 +36,9 @@ public record OptimalValues(Map<Integer, Double> byPrompt) {
         for (int from = 0; from < prompts.size(); from += part) {
             List<PromptRow> batch = prompts.subList(from, Math.min(from + part, prompts.size()));
             for (RolloutGroup group : reference.collect(batch, method.numValueSamples(), 0, 0).groups()) {
-                method.value(group.scores().stream().filter(Score::usable).mapToDouble(Score::total).toArray())
+                RolloutGroup judged = group.judged();
+                method.value(
+                        IntStream.range(0, judged.scores().size()).mapToDouble(i -> judged.score(i, penalty)).toArray())
                         .ifPresent(value -> values.put(group.prompt().index(), value));
             }
             if (System.nanoTime() - reported > BETWEEN_WORDS) {

@@ -1,6 +1,7 @@
 package dev.hone.train.online.experience;
 
 import module java.base;
+import dev.hone.objective.advantage.MissingEosPenalty;
 import dev.hone.objective.advantage.Selection;
 import dev.hone.rollout.Rollout;
 import dev.hone.rollout.StopReason;
@@ -16,6 +17,7 @@ import dev.hone.train.online.collect.RolloutGroup;
  */
 public final class SelectionMaker implements ExperienceMaker {
     private final Selection selection;
+    private final MissingEosPenalty penalty;
     private final boolean endedOnly;
     private final List<Answer> pool = new ArrayList<>();
     /** The rows of each episode in the pool; empty for completions. */
@@ -23,8 +25,9 @@ public final class SelectionMaker implements ExperienceMaker {
     private long cycle = -1;
 
     /** @param endedOnly whether to exclude truncated completions */
-    public SelectionMaker(Selection selection, boolean endedOnly) {
+    public SelectionMaker(Selection selection, MissingEosPenalty penalty, boolean endedOnly) {
         this.selection = selection;
+        this.penalty = penalty;
         this.endedOnly = endedOnly;
     }
 
@@ -93,7 +96,7 @@ public final class SelectionMaker implements ExperienceMaker {
                 ofGroup[i] = learnable ? pool.size() : -1;
                 if (learnable) {
                     pool.add(new Answer(group.prompt().index(), group.prompt().ids(), rollout.completionIds(),
-                            group.scores().get(i).total()));
+                            group.score(i, penalty)));
                     episodes.add(Turns.of(group.attempts().get(i)));
                 }
             }

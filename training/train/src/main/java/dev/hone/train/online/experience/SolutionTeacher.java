@@ -1,6 +1,7 @@
 package dev.hone.train.online.experience;
 
 import module java.base;
+import dev.hone.objective.advantage.MissingEosPenalty;
 import dev.hone.objective.policy.SolutionHint;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Sample;
@@ -25,7 +26,7 @@ import dev.hone.train.online.collect.RolloutGroup;
  * @param later whether to add only the teacher's prompts, because the teacher is read in each step
  */
 public record SolutionTeacher(ExperienceMaker inner, ReferenceModel teacher, SolutionHint hint,
-        ExampleEncoder encoder, double temperature, boolean later,
+        MissingEosPenalty penalty, ExampleEncoder encoder, double temperature, boolean later,
         Microbatches microbatches) implements ExperienceMaker {
     /** The position of a completion: its row, and its index in the row. */
     private record Place(int row, int answer) {}
@@ -68,7 +69,7 @@ public record SolutionTeacher(ExperienceMaker inner, ReferenceModel teacher, Sol
         int[] usable = IntStream.range(0, group.rollouts().size()).filter(i -> group.scores().get(i).usable())
                 .toArray();
         int[] right = IntStream.of(usable)
-                .filter(i -> group.scores().get(i).total() >= hint.successRewardThreshold()).toArray();
+                .filter(i -> group.score(i, penalty) >= hint.successRewardThreshold()).toArray();
         for (int place = 0; place < usable.length; place++) {
             int answer = usable[place];
             OptionalInt solutionIndex = IntStream.of(right)
