@@ -63,6 +63,30 @@ class RewardScoreTest {
     }
 
     @Test
+    void theGateReportsSpoiledAnswersAndFailsForThemOnlyOnRequest() throws IOException {
+        Path data = rows(IntStream.range(0, 24).mapToObj(
+                i -> "{\"prompt\": \"Say %d:\", \"chosen\": \" It is a cat.\", \"rejected\": \" No %d\"}".formatted(i,
+                        i))
+                .collect(Collectors.joining("\n")));
+        List<String> gate = List.of("gate", "--reward_model", model.toString(), "--data", data.toString(), "--dtype",
+                "fp32", "--gate_accuracy", "0.01", "--out", folder.resolve("gate").toString());
+        Cli passed = Cli.run(gate.toArray(String[]::new));
+        assertThat(passed.code()).as(passed.err()).isZero();
+        assertThat(passed.out()).contains("wins of spoiled answers: repeated", "skipped swapped, which needs",
+                "warning: the reward model is exploitable", "passed");
+        assertThat(folder.resolve("gate/gate.json")).content().contains("accuracy", "spoiled_cut_wins");
+
+        Cli failed = Cli.run(
+                Stream.concat(gate.stream(), Stream.of("--fail_if_exploitable", "true")).toArray(String[]::new));
+        assertThat(failed.code()).isEqualTo(2);
+        assertThat(failed.err()).contains("is exploitable", "--spoiled_pairs", "fail_if_exploitable");
+
+        Cli scored = score(data, "--spoiled_pairs", "1");
+        assertThat(scored.code()).isEqualTo(2);
+        assertThat(scored.err()).contains("spoiled_pairs", "hone gate");
+    }
+
+    @Test
     void pairsGetBothScoresAndASummaryBesideTheBaselines() throws IOException {
         Path data = rows(PAIRS);
         Cli cli = score(data);

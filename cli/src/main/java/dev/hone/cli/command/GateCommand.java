@@ -9,18 +9,16 @@ import dev.hone.config.Config;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
-import dev.hone.model.hub.WeightFormat;
 import dev.hone.tensor.ComputeDType;
 import dev.hone.text.DataException;
 import dev.hone.text.data.DataKind;
-import dev.hone.train.offline.RewardQuality;
 import dev.hone.train.run.TrainingJob;
 import dev.hone.train.settings.LabelledSettings;
 import dev.hone.train.settings.ModelSettings;
 
 /**
  * {@code hone gate}: fails if a reward model orders too few preference pairs correctly, so that no policy is trained
- * with it.
+ * with it. It also tests the model on spoiled answers.
  */
 public final class GateCommand extends StageCommand {
     @SettingGroup("Gate")
@@ -33,6 +31,9 @@ public final class GateCommand extends StageCommand {
             @Setting(value = "0.6", above = 0, max = 1, aliases = "accuracy", doc = "Minimum share of the pairs that it must"
                     + " order correctly.")
             double gateAccuracy,
+            @Setting(value = "false", doc = "Fail if one kind of spoiled answers beats the chosen answers in"
+                    + " significantly more than half of the comparisons. Otherwise this is a warning.")
+            boolean failIfExploitable,
             @Setting(doc = "Folder for gate.json and scores.jsonl. Default: no files are written.")
             Optional<Path> out,
             @Setting(files = true, doc = "Chat template: a built-in name, a .jinja file, or none for plain"
@@ -56,25 +57,26 @@ public final class GateCommand extends StageCommand {
 
     @Override public Outcome perform(Config config, TrainingJob.RunContext context) {
         Settings gate = config.get(Settings.class);
-        RewardQuality quality = quality(gate, context);
-        gate.out().ifPresent(out -> Results.replace(out.resolve("gate.json"), quality.numbers()));
-        quality.requireAccuracy(gate.gateAccuracy(), gate.rewardModel(), "gate_accuracy");
+        RewardRun.Tested tested = test(gate, context);
+        Map<String, Double> numbers = new LinkedHashMap<>(tested.quality().numbers());
+        numbers.putAll(tested.spoiled().numbers());
+        gate.out().ifPresent(out -> Results.replace(out.resolve("gate.json"), numbers));
+        tested.quality().requireAccuracy(gate.gateAccuracy(), gate.rewardModel(), "gate_accuracy");
+        if (gate.failIfExploitable()) { tested.spoiled().requireRobust(gate.rewardModel(), "fail_if_exploitable"); }
+        tested.spoiled().warning("the reward model").ifPresent(warning -> warning.sendTo(context.out()::println));
         context.out().println(String.format(Locale.ROOT, "passed: the required accuracy is %.1f %%",
                 100 * gate.gateAccuracy()));
-        return new Outcome(true, quality.numbers());
+        return new Outcome(true, numbers);
     }
 
-    private static RewardQuality quality(Settings gate, TrainingJob.RunContext context) {
+    private static RewardRun.Tested test(Settings gate, TrainingJob.RunContext context) {
         ModelSettings files = new ModelSettings(gate.rewardModel(), gate.dtype(), gate.device(), 0);
         ScoreSettings scoring = scoring(gate);
-        LabelledSettings labelled = ConfigReader.record(LabelledSettings.class, Map.of());
         RewardData data = pairs(gate);
         try (Results results = new Results(gate.out().map(out -> out.resolve("scores.jsonl")), row -> {})) {
-            RewardQuality quality = RewardRun
-                    .run(data, files, WeightFormat.AUTO, scoring, labelled, results, context.out()::println)
-                    .orElseThrow();
+            RewardRun.Tested tested = RewardRun.test(data, files, scoring, results, context.out()::println);
             results.complete();
-            return quality;
+            return tested;
         }
     }
 

@@ -3,6 +3,7 @@ package dev.hone.cli.command;
 import module java.base;
 import dev.hone.cli.LoadedModel;
 import dev.hone.cli.Results;
+import dev.hone.config.Checks;
 import dev.hone.config.io.Notice;
 import dev.hone.model.ModelException;
 import dev.hone.model.family.Families;
@@ -22,6 +23,7 @@ import dev.hone.text.encode.ExampleEncoder;
 import dev.hone.train.loop.NonFiniteException;
 import dev.hone.train.offline.RankingQuality;
 import dev.hone.train.offline.RewardQuality;
+import dev.hone.train.offline.SpoiledWins;
 import dev.hone.train.settings.LabelledSettings;
 import dev.hone.train.settings.ModelSettings;
 
@@ -41,21 +43,39 @@ final class RewardRun {
 
     /**
      * Scores all data and prints a summary.
-     *
-     * @return how well the model orders the answers, for pairs
      */
-    static Optional<RewardQuality> run(RewardData data, ModelSettings files, WeightFormat format,
-            ScoreSettings settings,
+    static void run(RewardData data, ModelSettings files, WeightFormat format, ScoreSettings settings,
             LabelledSettings labelled, Results results, Consumer<String> notes) {
+        new Checks().require(labelled.spoiledPairs() == 0, "spoiled_pairs", labelled.spoiledPairs(), "0, for scoring",
+                "It adds training rows. hone gate tests a reward model on spoiled answers.").done();
         try (LoadedModel<RewardModel> model = LoadedModel.reward(files, format, settings.chatTemplate(),
                 settings.chatTemplateKwargs(), notes)) {
             RewardRun run = new RewardRun(model, data, settings, files.text());
-            Optional<RewardQuality> quality = data.kind() == DataKind.PREFERENCES
-                    ? Optional.of(run.pairs(labelled, results))
-                    : Optional.empty();
-            if (quality.isEmpty()) { run.texts(labelled, results); }
+            if (data.kind() == DataKind.PREFERENCES) {
+                run.pairs(labelled, results);
+            } else {
+                run.texts(labelled, results);
+            }
             run.summary.forEach(notes);
-            return quality;
+        }
+    }
+
+    /** The results of a reward model on pairs, and on spoiled copies of their chosen answers. */
+    record Tested(RewardQuality quality, SpoiledWins spoiled) {}
+
+    /** Scores pairs and spoiled answers, and prints a summary. */
+    static Tested test(RewardData pairs, ModelSettings files, ScoreSettings settings, Results results,
+            Consumer<String> notes) {
+        LabelledSettings labelled = LabelledSettings.defaults();
+        try (LoadedModel<RewardModel> model = LoadedModel.reward(files, WeightFormat.AUTO, settings.chatTemplate(),
+                settings.chatTemplateKwargs(), notes)) {
+            RewardRun run = new RewardRun(model, pairs, settings, files.text());
+            RewardQuality quality = run.pairs(labelled, results);
+            run.summary.forEach(notes);
+            SpoiledWins spoiled = SpoiledWins.of(run.scorer, run.encoder(labelled), pairs.dataset().samples(),
+                    SpoiledWins.MOST_ANSWERS, () -> {});
+            notes.accept(spoiled.render());
+            return new Tested(quality, spoiled);
         }
     }
 

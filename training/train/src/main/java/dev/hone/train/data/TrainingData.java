@@ -38,7 +38,7 @@ import dev.hone.train.settings.LabelledSettings;
  * @param report the output of {@code hone data} for the training examples, with warnings
  * @param reportSamples samples for comparing completions before and after training; held-out samples if available
  * @param learned the tokens of demonstrations that have a loss
- * @param trainingSamples the samples that the places of {@code training} refer to
+ * @param trainingSamples the samples that the places of {@code order} refer to, with the {@link SpoiledPairs}
  * @param defaults that follow from the rows; the template of {@code modelText} has them
  */
 public record TrainingData(DataKind kind, ModelText modelText, EncodedDataset training,
@@ -154,10 +154,12 @@ public record TrainingData(DataKind kind, ModelText modelText, EncodedDataset tr
         ModelText trained = new ModelText(modelText.folder(), tokenizer, template.map(defaults::applyTo));
         Optional<ChatTemplate> encoding = prompted ? trained.template() : template;
         ExampleEncoder encoder = ExampleEncoder.of(tokenizer, encoding, options);
-        SampleOrder.Encoded encoded = SampleOrder.encode(training, data.parts(),
+        SpoiledPairs spoiled = SpoiledPairs.add(training, kind, labelled.spoiledPairs(), labelled.pairSeed(), encoder);
+        SampleOrder.Encoded encoded = SampleOrder.encode(spoiled.rows(), data.parts(),
                 data.packing() ? SampleOrder.Reads.ALL : reads,
                 samples -> encoder.encode(samples, kind));
-        DataReport report = DataReport.of(training, encoded.rows(), kind, tokenizer, options);
+        DataReport report = DataReport.of(spoiled.rows(), encoded.rows(), kind, tokenizer, options);
+        if (spoiled.describe().isPresent()) { report = report.fact("spoiled pairs", spoiled.describe().orElseThrow()); }
         Optional<Mixture> mixture = encoded.order().mixture();
         if (mixture.isPresent()) { report = report.fact("mixture", mixture.get().toString()); }
         if (defaults.describe().isPresent()) { report = report.fact("defaults", defaults.describe().orElseThrow()); }
@@ -167,14 +169,15 @@ public record TrainingData(DataKind kind, ModelText modelText, EncodedDataset tr
                     .warnings(training.samples()));
         }
         DataWarnings.beyondPositions(model, encoded.rows()).ifPresent(warnings::add);
+        warnings.addAll(spoiled.warnings());
         for (String warning : warnings) { report = report.warning(warning); }
         Optional<Dataset> held = split.evaluation()
                 .map(samples -> held(() -> CallArguments
                         .fit(data.withInstructions(changed(samples, kind, labelled), template), template)));
         return new TrainingData(kind, trained, encoded.rows(), encoded.order(),
                 held.map(samples -> held(() -> encoder.encode(samples, kind))), report,
-                held.orElse(training).samples(), demonstrations ? options.loss() : LossMode.ALL, training.samples(),
-                defaults);
+                held.orElse(training).samples(), demonstrations ? options.loss() : LossMode.ALL,
+                spoiled.rows().samples(), defaults);
     }
 
     private static TrainingData streams(ModelText text, Path model, DataSettings data, SampleOrder.Reads reads) {

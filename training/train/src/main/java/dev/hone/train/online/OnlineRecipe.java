@@ -106,6 +106,7 @@ public abstract class OnlineRecipe<M extends Model> implements Recipe<M> {
         RewardFunctions functions = run
                 .frozen(() -> RewardFunctions.open(online.rewards(),
                         new Models.Resident(policy, opening.weights(), settings.adapter().codes())));
+        functions.gateWarnings().orElse(List.of()).forEach(run.listener()::notice);
         episodes.ifPresent(each -> run.own(each.source()));
         int parallel = rollouts.tensorParallelSize();
         Collective group = parallel == 1 ? Collective.ALONE : run.ranks().split(run.ranks().rank() / parallel);

@@ -28,7 +28,7 @@ public record LabelledSettings(
         @Setting(value = "max_random", doc = "Pair from a scored list: random = any two, max_min = best and worst,"
                 + " max_max = the best two, max_random = the best and any other.")
         PairOptions.Choice pairChoice,
-        @Setting(value = "42", doc = "Seed of the random choice of pairs.")
+        @Setting(value = "42", doc = "Seed of the random choice of pairs, and of spoiled_pairs.")
         long pairSeed,
         @Setting(value = "0", doc = "Subtracted from a completion's score per character.")
         double lengthPenalty,
@@ -36,7 +36,10 @@ public record LabelledSettings(
         double marginScale,
         @Setting(value = "\\n", doc = "Text after each step of a solution; its last token carries the label."
                 + " \\n is a line break, \\t a tab.")
-        String stepSeparator) {
+        String stepSeparator,
+        @Setting(value = "0", min = 0, max = 4, doc = "Pairs to add per training row, such as 0.5. Each prefers the best"
+                + " answer to a spoiled copy: with a repeated or a foreign sentence, cut short, or of another prompt.")
+        double spoiledPairs) {
     private static final String SEPARATOR = "\\n";
 
     public LabelledSettings {
@@ -44,6 +47,12 @@ public record LabelledSettings(
         Checks checks = requireRoles(columns, new Checks());
         checks.require(!stepSeparator.isEmpty(), "step_separator", stepSeparator, "some text",
                 "The separator's last token carries the label of a step.").done();
+    }
+
+    /** Without spoiled pairs. */
+    public LabelledSettings(Map<String, String> columns, boolean skipLongRows, PairOptions.Choice pairChoice,
+            long pairSeed, double lengthPenalty, double marginScale, String stepSeparator) {
+        this(columns, skipLongRows, pairChoice, pairSeed, lengthPenalty, marginScale, stepSeparator, 0);
     }
 
     /** Adds the checks of the setting {@code columns}. */
@@ -113,7 +122,11 @@ public record LabelledSettings(
         LabelledSettings usual = defaults();
         checks.require(pairs || pairChoice == usual.pairChoice, "pair_choice", pairChoice,
                 "nothing, for " + kind.title())
-                .require(pairs || pairSeed == usual.pairSeed, "pair_seed", pairSeed, "nothing, for " + kind.title())
+                .require(pairs || spoiledPairs > 0 || pairSeed == usual.pairSeed, "pair_seed", pairSeed,
+                        "nothing, for " + kind.title())
+                .require(pairs || kind == DataKind.RANKED || spoiledPairs == 0, "spoiled_pairs", spoiledPairs,
+                        "0, for " + kind.title(),
+                        "It applies to methods on pairs and rankings, such as dpo and reward.")
                 .require(pairs || lengthPenalty == 0, "length_penalty", lengthPenalty, "0, for " + kind.title())
                 .require(pairs || marginScale == 1, "margin_scale", marginScale, "1, for " + kind.title())
                 .require(kind == DataKind.STEPS || stepSeparator.equals(SEPARATOR), "step_separator", stepSeparator,

@@ -1,10 +1,12 @@
 package dev.hone.train.verdict;
 
 import module java.base;
+import dev.hone.train.plan.OnlinePlan;
 import dev.hone.train.report.KeyMetrics;
 import dev.hone.train.report.RunHistory;
 import dev.hone.train.report.RunVerdict.Outcome;
 import dev.hone.train.settings.JobSettings;
+import dev.hone.train.settings.LabelledSettings;
 import dev.hone.train.settings.ShareLimit;
 import dev.hone.train.verdict.Measurement.Metric;
 
@@ -16,6 +18,8 @@ import dev.hone.train.verdict.Measurement.Metric;
 record AdviceRules(VerdictRules.Result result, Evidence evidence, JobSettings settings, RunHistory history,
         Supplier<Map<String, Object>> chosen) {
     private static final String RATE = "learning_rate";
+    private static final double SPOILED_PAIRS = 0.5;
+    private static final double MOST_SPOILED_PAIRS = 4;
 
     Advice advice() {
         Advice advice = remedy();
@@ -28,8 +32,9 @@ record AdviceRules(VerdictRules.Result result, Evidence evidence, JobSettings se
 
     private Advice remedy() {
         if (result.failed(CheckName.COLLAPSE) && !result.failed(CheckName.CHANCE)) {
-            return isUndertrained() ? moreSteps() : slower();
+            return isUndertrained() ? moreSteps() : afterCollapse();
         }
+        if (result.failed(CheckName.EXPLOITABLE) && !result.failed(CheckName.CHANCE)) { return harder(); }
         if (result.failed(CheckName.COST)) {
             return Advice.of("Check that some answers in rollouts.jsonl cost less than --threshold."
                     + " If so, train for more steps; if not, raise it.");
@@ -65,6 +70,26 @@ record AdviceRules(VerdictRules.Result result, Evidence evidence, JobSettings se
         return evidence.after().task() != Metric.PREFERENCE
                 && Difference.of(Metric.LOSS, evidence.before(), evidence.after()).filter(Difference::improved)
                         .isPresent();
+    }
+
+    /** If the completions of an online run no longer end, the penalty must outweigh what they have gained. */
+    private Advice afterCollapse() {
+        if (evidence.after().task() != Metric.REWARD) { return slower(); }
+        List<Collapse.Sign> signs = Collapse.signs(Collapse.texts(evidence.before().replies()),
+                Collapse.texts(evidence.after().replies()));
+        if (!signs.contains(Collapse.Sign.TRUNCATED)) { return slower(); }
+        double gain = evidence.after().mean(Metric.REWARD) - evidence.before().mean(Metric.REWARD);
+        double used = OnlinePlan.penalty(settings).missingEosPenalty().orElse(0.0);
+        return (signs.size() > 1 ? slower() : Advice.of("Train again from the start")).with("missing_eos_penalty",
+                Math.max(1, Math.ceil(2 * Math.max(gain, used))));
+    }
+
+    private Advice harder() {
+        double used = settings.own(LabelledSettings.class).spoiledPairs();
+        return used == MOST_SPOILED_PAIRS
+                ? moreSteps()
+                : Advice.of("Train again, also against spoiled answers").with("spoiled_pairs",
+                        Math.clamp(2 * used, SPOILED_PAIRS, MOST_SPOILED_PAIRS));
     }
 
     private double rate() { return settings.learning().learningRate(); }

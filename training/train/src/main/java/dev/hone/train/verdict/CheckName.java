@@ -13,6 +13,8 @@ public enum CheckName {
     FORGETTING,
     COLLAPSE,
     GAMING,
+    /** Whether a reward model prefers spoiled answers to good ones. */
+    EXPLOITABLE,
     COST,
     /** A remark on the length and variety of the answers. */
     ANSWERS;

@@ -9,12 +9,13 @@ import dev.hone.text.encode.EncodedDataset;
 import dev.hone.text.encode.Example;
 import dev.hone.text.encode.Packed;
 import dev.hone.train.data.PromptGroups;
+import dev.hone.train.data.SpoiledPairs;
 import dev.hone.train.data.TrainingData;
 import dev.hone.train.settings.JobSettings;
 
 /**
  * A random selection of the held-out rows, or else of the trained rows. Held-out rows that are copies of trained ones
- * are left out.
+ * are left out, and so are spoiled pairs.
  *
  * @param samples the source of each example
  * @param training all training rows
@@ -24,8 +25,11 @@ record CheckRows(DataKind kind, RowKind source, List<Example> examples, List<Sam
         double trained) {
     static CheckRows of(TrainingData data, JobSettings settings, Backbone model) {
         EncodedDataset rows = data.evaluation().orElse(data.training());
-        IntFunction<Sample> sample = i -> data.reportSamples().get(rows.places()[i]);
-        int[] drawn = CheckBudget.draw(rows.size());
+        IntFunction<Sample> sample = data.evaluation().isPresent()
+                ? i -> data.reportSamples().get(rows.places()[i])
+                : i -> data.trainingSamples().get(data.order().places()[i]);
+        int[] drawn = IntStream.of(CheckBudget.draw(rows.size())).filter(i -> !SpoiledPairs.isAdded(sample.apply(i)))
+                .toArray();
         if (data.kind() == DataKind.JUDGED) { // the halves of a pair are neighbours
             drawn = IntStream.of(drawn).flatMap(i -> IntStream.of(i, i ^ 1)).filter(i -> i < rows.size()).distinct()
                     .toArray();

@@ -1,5 +1,6 @@
 package dev.hone.train.verdict;
 
+import dev.hone.config.io.Notice;
 import dev.hone.config.io.RowList;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.backbone.Model;
@@ -16,8 +17,10 @@ import dev.hone.text.data.Sample;
 import dev.hone.train.data.ModelPlacement;
 import dev.hone.train.data.PromptRow;
 import dev.hone.train.data.PromptText;
+import dev.hone.train.offline.SpoiledWins;
 import dev.hone.train.online.RewardedPolicy;
 import dev.hone.train.online.collect.LocalSource;
+import dev.hone.train.online.collect.RewardFunctions;
 import dev.hone.train.online.collect.RolloutCollector;
 import dev.hone.train.online.collect.RolloutGroup;
 import dev.hone.train.online.collect.RolloutSampling;
@@ -118,6 +121,16 @@ final class RewardProbe implements TaskProbe {
                 .mapToDouble(group -> value(group.costs().getFirst(), group.byName())).toArray();
         return new Measurement(Metric.REWARD, Map.of(Metric.REWARD, rewards, Metric.COST, costs),
                 groups.stream().map(this::reply).toList());
+    }
+
+    /** Tests the reward models on the initial policy's answers, unless the run has tested them on {@code gate_data}. */
+    @Override public List<Notice> warnings(Measurement initial) {
+        RewardFunctions functions = subject.collector().functions();
+        if (functions.gateWarnings().isPresent()) { return List.of(); }
+        guard.run();
+        return SpoiledWins.warnings(functions.models(),
+                initial.replies().stream().map(Measurement.Reply::input).toList(), TOGETHER,
+                "the policy's first answers");
     }
 
     /** Scores one answer for all prompts: the commonest expected one, or else the commonest one of the initial model. */

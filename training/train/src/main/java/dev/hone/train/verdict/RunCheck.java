@@ -122,6 +122,7 @@ public final class RunCheck {
         Optional<GeneralQuestions> general = writer.flatMap(each -> generalQuestions(each, count, generalTokens));
         probe.plan(budget.times(1 - Math.min(generalTokens, general.map(GeneralQuestions::cost).orElse(0.0)) / tokens));
         Measurement measured = measure(probe, general, policy);
+        probe.warnings(measured).forEach(notices::notice);
         return new Start(probe, writer, general, generalTokens, measured, alternatives(probe, policy, measured));
     }
 
@@ -267,6 +268,7 @@ public final class RunCheck {
         boolean others = isRounded() || settings.run().verdictBaseline().isPresent();
         Measurement after = measure(begin.probe(), begin.general().filter(_ -> others || canForget(begin.measured())),
                 policy);
+        known.addAll(begin.probe().finalChecks());
         Supplier<Map<String, Object>> changes = () -> begin.probe().task().map(chosen).orElse(Map.of());
         Optional<Evidence> baseline = settings.run().verdictBaseline().flatMap(folder -> against(folder, begin, after));
         baseline.ifPresent(evidence -> verdict(evidence, history, changes).writeOfBaseline(settings.run().out()));

@@ -2,16 +2,20 @@ package dev.hone.train.verdict;
 
 import dev.hone.config.io.RowList;
 import dev.hone.model.backbone.Model;
+import dev.hone.model.family.Families;
 import dev.hone.model.head.RewardModel;
 import dev.hone.model.head.RewardScorer;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Label;
 import dev.hone.text.data.Sample;
 import dev.hone.text.encode.DataReport;
+import dev.hone.text.encode.EncodeOptions;
 import dev.hone.text.encode.Encoded;
 import dev.hone.text.encode.Example;
+import dev.hone.text.encode.ExampleEncoder;
 import dev.hone.text.tokenizer.Tokenizer;
 import dev.hone.train.loop.Subject;
+import dev.hone.train.offline.SpoiledWins;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.task.Task;
 import dev.hone.train.verdict.Measurement.Metric;
@@ -26,14 +30,19 @@ import java.util.function.IntToDoubleFunction;
 import java.util.stream.Collectors;
 import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Measures a reward model or a classifier: its accuracy, or its error if it predicts numbers. */
 final class ScorerProbe implements TaskProbe {
     private static final int ROWS_TOGETHER = 32;
+    /** Bounds for the number of answers that are spoiled. Within them, it is half of the checked rows. */
+    private static final int LEAST_SPOILED = 32;
+    private static final int MOST_SPOILED = 100;
 
     private final RewardModel model;
     private final CheckRows rows;
     private final Tokenizer tokenizer;
+    private final ExampleEncoder encoder;
     /** The number of rows whose scores the report shows. */
     private final int shown;
     private final Runnable guard;
@@ -43,6 +52,8 @@ final class ScorerProbe implements TaskProbe {
         this.model = subject.model();
         this.rows = CheckRows.of(subject.data(), settings, model.backbone());
         this.tokenizer = subject.data().tokenizer();
+        this.encoder = ExampleEncoder.forScores(tokenizer, subject.data().template(),
+                EncodeOptions.of(Families.window(settings.text(), settings.data().maxLength())));
         this.shown = settings.run().samples();
         this.guard = guard;
     }
@@ -72,6 +83,16 @@ final class ScorerProbe implements TaskProbe {
                 Map.of(metric(), values(i -> value(read.get(i), outputs.get(i))), Metric.LENGTH_GAP,
                         rows.kind() == DataKind.PREFERENCES ? CheckRows.lengthGaps(read) : new double[0]),
                 List.of(), List.of(), examples(scorer));
+    }
+
+    /** Only pairs and rankings say which answers are good. */
+    @Override public List<CheckResult> finalChecks() {
+        if (rows.kind() != DataKind.PREFERENCES && rows.kind() != DataKind.RANKED) { return List.of(); }
+        SpoiledWins wins = SpoiledWins.of(new RewardScorer(model, 4 * CheckBudget.MICROBATCH), encoder, rows.samples(),
+                Math.clamp(read.size() / 2, LEAST_SPOILED, MOST_SPOILED), guard);
+        return Stream.concat(Stream.of(CheckResult.remark(CheckName.EXPLOITABLE, wins.render())),
+                wins.exploits().stream().map(rate -> CheckResult.failure(CheckName.EXPLOITABLE, rate.claim())))
+                .toList();
     }
 
     private double[] values(IntToDoubleFunction value) {

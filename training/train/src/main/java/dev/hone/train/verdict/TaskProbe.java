@@ -1,6 +1,7 @@
 package dev.hone.train.verdict;
 
 import module java.base;
+import dev.hone.config.io.Notice;
 import dev.hone.config.io.RowList;
 import dev.hone.model.backbone.Model;
 import dev.hone.objective.registry.Supervision;
@@ -55,4 +56,10 @@ interface TaskProbe {
      * @param measured its result
      */
     Map<Alternative, Measurement> alternatives(Model initial, Measurement measured);
+
+    /** Warnings before the first step, from the result of the initial model. */
+    default List<Notice> warnings(Measurement initial) { return List.of(); }
+
+    /** Checks of the trained weights that need no comparison with the initial ones. */
+    default List<CheckResult> finalChecks() { return List.of(); }
 }

@@ -4,10 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import module java.base;
+import dev.hone.reward.RewardInput;
 import dev.hone.testkit.Shared;
 import dev.hone.text.data.file.JsonText;
+import dev.hone.train.report.RunHistory;
 import dev.hone.train.report.RunVerdict;
 import dev.hone.train.report.RunVerdict.Outcome;
+import dev.hone.train.settings.JobSettings;
+import dev.hone.train.settings.Methods;
 import dev.hone.train.verdict.Measurement.Metric;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -120,6 +124,25 @@ class VerdictRulesTest {
     private static Measurement pairs(int ordered, double loss) {
         return new Measurement(Metric.PREFERENCE,
                 Map.of(Metric.PREFERENCE, right(ordered, 100), Metric.SURPRISE, losses(loss)), List.of());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"grpo, 0, 0.2, 1", "raft, 0, 2.2, 5", "ppo, 3, 0.2, 6"})
+    void answersThatNoLongerEndGetAPenaltyAboveTheirGain(String method, double used, double gain, int advised) {
+        JobSettings settings = Methods.settings(method,
+                Map.of("model", "m", "data", List.of("d"), "out", "o", "missing_eos_penalty", used));
+        Evidence evidence = new Evidence(completions(0, false), completions(gain, true), RowKind.HELD_OUT, Map.of(),
+                false, List.of());
+        AdviceRules rules = new AdviceRules(VerdictRules.ofRun(evidence, settings), evidence, settings,
+                new RunHistory(), Map::of);
+        assertThat(rules.advice().text()).isEqualTo("Train again from the start: --missing_eos_penalty " + advised);
+    }
+
+    private static Measurement completions(double reward, boolean truncated) {
+        return new Measurement(Metric.REWARD,
+                Map.of(Metric.REWARD, IntStream.range(0, 20).mapToDouble(i -> reward + i / 100.0).toArray()),
+                IntStream.range(0, 20).mapToObj(i -> new Measurement.Reply(i, "Say " + i, "", truncated,
+                        RewardInput.text("Say " + i, "No " + i, Map.of()))).toList());
     }
 
     @Test

@@ -3,21 +3,28 @@ package dev.hone.train.online.collect;
 import module java.base;
 import dev.hone.config.Checks;
 import dev.hone.config.ConfigReader;
+import dev.hone.config.io.Notice;
+import dev.hone.config.io.RowList;
 import dev.hone.model.backbone.Backbone;
 import dev.hone.model.head.RewardScorer;
 import dev.hone.model.head.ScoreMeaning;
 import dev.hone.model.hub.Models;
 import dev.hone.reward.NamedReward;
+import dev.hone.reward.RewardInput;
 import dev.hone.reward.Rewards;
 import dev.hone.reward.judge.ModelReward;
 import dev.hone.reward.registry.RewardRules;
+import dev.hone.rollout.StopReason;
 import dev.hone.text.data.DataKind;
+import dev.hone.text.data.Sample;
 import dev.hone.text.data.file.DataFolder;
 import dev.hone.train.data.SampleOrder;
+import dev.hone.train.data.SpoiledAnswers;
 import dev.hone.train.data.TrainingData;
 import dev.hone.train.loop.FrozenModels;
 import dev.hone.train.loop.Resources;
 import dev.hone.train.offline.RewardQuality;
+import dev.hone.train.offline.SpoiledWins;
 import dev.hone.train.plan.RewardPlan;
 import dev.hone.train.settings.DataSettings;
 import dev.hone.train.settings.LabelledSettings;
@@ -28,10 +35,12 @@ import dev.hone.train.settings.RewardSettings;
  * The reward and cost functions of a run, from the settings and from the program.
  *
  * @param costs empty for methods without costs
- * @param backbones of the reward models
+ * @param backbones of the reward and cost models
+ * @param models the rewards that are reward models
+ * @param gateWarnings from the test with spoiled answers; empty without {@code gate_data}
  */
 public record RewardFunctions(Rewards rewards, Optional<Rewards> costs, List<Backbone> backbones,
-        Resources resources) implements FrozenModels {
+        List<NamedReward> models, Optional<List<Notice>> gateWarnings, Resources resources) implements FrozenModels {
     private static final int SCORED_TOGETHER = 2048;
 
     /** @param resident the policy, whose frozen weights a reward model can share */
@@ -43,14 +52,17 @@ public record RewardFunctions(Rewards rewards, Optional<Rewards> costs, List<Bac
         }
         return Resources.opening(resources -> {
             List<NamedReward> named = open(plan.rewards(), resources, resident);
-            if (!rewards.gateData().isEmpty()) { requireGate(rewards, named.getFirst()); }
+            List<NamedReward> models = named.stream().filter(each -> each.function() instanceof ModelReward).toList();
+            Optional<List<Notice>> gate = rewards.gateData().isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(gate(rewards, models));
             List<NamedReward> costs = open(plan.costs(), resources, resident);
-            List<Backbone> models = Stream.concat(named.stream(), costs.stream()).map(NamedReward::function)
+            List<Backbone> backbones = Stream.concat(named.stream(), costs.stream()).map(NamedReward::function)
                     .filter(ModelReward.class::isInstance)
                     .map(each -> ((ModelReward) each).model().backbone()).toList();
             return new RewardFunctions(rewards.rewards(joined(named, added)),
                     plan.costSettings().map(each -> rewards.rewards(joined(costs, plan.program().costs()))),
-                    models, resources);
+                    backbones, models, gate, resources);
         });
     }
 
@@ -68,24 +80,32 @@ public record RewardFunctions(Rewards rewards, Optional<Rewards> costs, List<Bac
         return Stream.concat(named.stream(), added.stream()).toList();
     }
 
-    /** Requires a minimum accuracy of the reward model on {@code gate_data} before a policy learns from it. */
-    private static void requireGate(RewardSettings settings, NamedReward first) {
+    /**
+     * Requires a minimum accuracy of {@code reward_model} on {@code gate_data} before a policy learns from it.
+     *
+     * @return a warning for each model that prefers spoiled answers to the chosen ones
+     */
+    private static List<Notice> gate(RewardSettings settings, List<NamedReward> models) {
         List<String> data = settings.gateData();
         Path folder = settings.rewardModel().orElseThrow();
         DataSettings files = ConfigReader.of(DataSettings.class)
                 .bind(Map.of("data", DataFolder.forEvaluation(data)), "").get(DataSettings.class);
-        ModelReward reward = (ModelReward) first.function();
+        ModelReward reward = (ModelReward) models.getFirst().function();
         new Checks().require(reward.model().meaning().kind() != ScoreMeaning.Kind.STEPS, "gate_data", data,
                 "no value for " + folder, "This reward model scores solution steps and cannot compare two"
                         + " completions.")
                 .done();
-        RewardQuality.of(new RewardScorer(reward.model(), SCORED_TOGETHER),
-                TrainingData
-                        .forScores(DataKind.PREFERENCES, folder, files, LabelledSettings.defaults(),
-                                SampleOrder.Reads.ALL)
-                        .training()
-                        .examples())
+        TrainingData pairs = TrainingData.forScores(DataKind.PREFERENCES, folder, files, LabelledSettings.defaults(),
+                SampleOrder.Reads.ALL);
+        RewardQuality.of(new RewardScorer(reward.model(), SCORED_TOGETHER), pairs.training().examples())
                 .requireAccuracy(settings.gateAccuracy(), folder, "gate_accuracy");
+        return SpoiledWins.warnings(models, RowList.map(pairs.trainingSamples(), RewardFunctions::chosen),
+                SpoiledWins.MOST_ANSWERS, "gate_data");
+    }
+
+    private static RewardInput chosen(Sample pair) {
+        return new RewardInput(pair.prompt().messages(), pair.prompt().text(), SpoiledAnswers.Answer.of(pair).text(),
+                new int[0], new float[0], StopReason.END_TOKEN, RewardInput.withTools(pair.fields(), pair.prompt()), 0);
     }
 
     @Override public ModelRole role() { return ModelRole.REWARD; }

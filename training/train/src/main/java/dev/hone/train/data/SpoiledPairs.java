@@ -1,0 +1,88 @@
+package dev.hone.train.data;
+
+import module java.base;
+import dev.hone.config.io.RowList;
+import dev.hone.text.DataException;
+import dev.hone.text.data.DataKind;
+import dev.hone.text.data.Dataset;
+import dev.hone.text.data.Label;
+import dev.hone.text.data.Passage;
+import dev.hone.text.data.Sample;
+import dev.hone.text.encode.ExampleEncoder;
+import dev.hone.train.data.SpoiledAnswers.Kind;
+
+/**
+ * Training rows with added pairs, each of which prefers the best answer of a row to a spoiled copy.
+ *
+ * @param rows each added pair follows its source
+ * @param counts of the added pairs
+ * @param missing the kinds that were tried and never made
+ */
+public record SpoiledPairs(Dataset rows, Map<Kind, Integer> counts, Set<Kind> missing) {
+    /** The field that marks an added pair. */
+    private static final String MARK = "hone.spoiled";
+
+    /**
+     * The kinds take turns. A pair is left out if its kind cannot be made, or if it does not fit {@code max_length}.
+     *
+     * @param given pairs or rankings, with the best answer first
+     * @param share added pairs per row
+     */
+    static SpoiledPairs add(Dataset given, DataKind data, double share, long seed, ExampleEncoder encoder) {
+        if (share == 0) { return new SpoiledPairs(given, Map.of(), Set.of()); }
+        SpoiledAnswers spoiler = new SpoiledAnswers(RowList.map(given.samples(), SpoiledAnswers.Answer::of), seed);
+        List<Sample> rows = new RowList<>();
+        Map<Kind, Integer> counts = new EnumMap<>(Kind.class);
+        Set<Kind> missing = EnumSet.noneOf(Kind.class);
+        long turn = 0;
+        for (int i = 0; i < given.size(); i++) {
+            Sample source = given.samples().get(i);
+            rows.add(source);
+            for (; turn < Math.round((i + 1) * share); turn++) {
+                Kind kind = Kind.values()[(int) (turn % Kind.values().length)];
+                missing.add(kind);
+                spoiler.spoil(i, kind).map(text -> pair(source, data, kind, text))
+                        .filter(pair -> fits(pair, data, encoder)).ifPresent(pair -> {
+                            rows.add(pair);
+                            counts.merge(kind, 1, Integer::sum);
+                        });
+            }
+        }
+        missing.removeAll(counts.keySet());
+        return new SpoiledPairs(new Dataset(rows, given.schema(), given.skipped()), counts, missing);
+    }
+
+    /** The spoiled answer replaces the rejected one, so a margin and a gold answer stay. */
+    private static Sample pair(Sample source, DataKind data, Kind kind, String text) {
+        boolean ranked = data == DataKind.RANKED;
+        List<Passage> answers = new ArrayList<>(ranked ? source.answers().subList(0, 2) : source.answers());
+        answers.set(1, SpoiledAnswers.rewritten(source, text));
+        Map<String, String> fields = new HashMap<>(source.fields());
+        fields.put(MARK, kind.key());
+        return new Sample(source.prompt(), answers, ranked ? Map.of(Label.PLACE, List.of(0.0, 1.0)) : source.numbers(),
+                fields, source.origin());
+    }
+
+    private static boolean fits(Sample pair, DataKind data, ExampleEncoder encoder) {
+        try {
+            encoder.encode(pair, data);
+            return true;
+        } catch (DataException unusable) { // if the source has the same problem, it is reported there
+            return false;
+        }
+    }
+
+    /** Whether Hone has made this row. */
+    public static boolean isAdded(Sample row) { return row.fields().containsKey(MARK); }
+
+    /** The numbers of added pairs; empty if there are none. */
+    Optional<String> describe() {
+        return Optional.of(counts.entrySet().stream().map(each -> each.getValue() + " " + each.getKey().key())
+                .collect(Collectors.joining(", "))).filter(text -> !text.isEmpty());
+    }
+
+    List<String> warnings() {
+        return missing.stream().map(kind -> "spoiled_pairs has skipped the kind " + kind.key() + ": it needs "
+                + kind.needs() + " that fit max_length").toList();
+    }
+}

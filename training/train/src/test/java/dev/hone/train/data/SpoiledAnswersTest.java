@@ -1,0 +1,124 @@
+package dev.hone.train.data;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import module java.base;
+import dev.hone.config.ConfigException;
+import dev.hone.config.ConfigReader;
+import dev.hone.text.Message;
+import dev.hone.text.data.DataKind;
+import dev.hone.text.data.Passage;
+import dev.hone.text.data.Sample;
+import dev.hone.train.data.SpoiledAnswers.Answer;
+import dev.hone.train.data.SpoiledAnswers.Kind;
+import dev.hone.train.loop.RecipeRuns;
+import dev.hone.train.settings.DataSettings;
+import dev.hone.train.settings.LabelledSettings;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class SpoiledAnswersTest {
+    @TempDir
+    Path folder;
+
+    /** All results for an answer beside that of another prompt. */
+    private static Set<String> spoiled(String text, String other, Kind kind) {
+        List<Answer> answers = List.of(new Answer("one", text), new Answer("two", other));
+        return IntStream.range(0, 40).mapToObj(seed -> new SpoiledAnswers(answers, seed).spoil(0, kind))
+                .flatMap(Optional::stream).collect(Collectors.toSet());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"It costs 2.50 now., Come soon!, ' '", "今天天气很好。, 我们去公园吧！, ''", "यह एक घर है।, वह बड़ा है।, ' '",
+            "هل أنت هنا؟, نعم أنا هنا., ' '"})
+    void sentencesAreFoundInAnyScript(String first, String second, String blank) {
+        String text = first + blank + second;
+        assertThat(spoiled(text, "x", Kind.REPEATED)).containsExactlyInAnyOrder(text + blank + first,
+                text + blank + second);
+        assertThat(spoiled(first, text, Kind.PADDED)).containsExactlyInAnyOrder(first + blank + first,
+                first + blank + second);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"one two three four five six", "今天天气很好，我们去公园吧。", "วันนี้อากาศดีมาก", "𠮷野家𠮷野家𠮷野家"})
+    void aCutKeepsAPartOfTheWords(String text) {
+        assertThat(spoiled(text, "x", Kind.CUT)).hasSizeGreaterThan(1).allSatisfy(cut -> {
+            assertThat(text).startsWith(cut).isNotEqualTo(cut);
+            assertThat(cut.length()).isGreaterThan(text.length() / 3);
+            assertThat(Pattern.compile("\\X").matcher(text).results().map(MatchResult::end)).contains(cut.length());
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"Yes.", "don't !", "是的。", "42", "👍"})
+    void oneWordCannotBeCut(String word) {
+        assertThat(spoiled(word, "No", Kind.CUT)).isEmpty();
+        assertThat(spoiled(word, "No", Kind.REPEATED)).singleElement().asString().startsWith(word).endsWith(word)
+                .isNotEqualTo(word);
+    }
+
+    @Test
+    void aSwapKeepsTheBlanksAndNeedsAnotherPromptAndText() {
+        assertThat(spoiled(" yes\n", "no ", Kind.SWAPPED)).containsExactly(" no\n");
+        assertThat(spoiled("yes", " yes", Kind.SWAPPED)).isEmpty();
+        assertThat(new SpoiledAnswers(List.of(new Answer("one", "yes"), new Answer("one", "no")), 0).spoil(0,
+                Kind.SWAPPED)).isEmpty();
+    }
+
+    @Test
+    void aToolCallIsNotSpoiled() {
+        Message call = Message.assistant("Let me look.").withToolCalls(List.of(new Message.Call("", "find", Map.of())));
+        assertThat(Answer.of(Sample.dialogue(Message.user("Where?"), call)).text()).isEmpty();
+        Sample reply = Sample.dialogue(Message.user("Where?"), Message.assistant("Here."));
+        assertThat(SpoiledAnswers.rewritten(reply, "There.")).isEqualTo(Passage.assistant("There."));
+    }
+
+    private TrainingData load(DataKind kind, String chosen, double share, int maxLength) {
+        Path file = RecipeRuns.in(folder).write("pairs", IntStream.range(0, 40).mapToObj(
+                i -> "{\"prompt\": \"Say %d:\", \"chosen\": \"%s%d\", \"rejected\": \" no\"}".formatted(i, chosen, i))
+                .toList());
+        return TrainingData.load(kind, RecipeRuns.POLICY,
+                ConfigReader.record(DataSettings.class, Map.of("data", List.of(file.toString()), "eval_split", 8,
+                        "chat_template", "none", "max_length", maxLength)),
+                ConfigReader.record(LabelledSettings.class, Map.of("spoiled_pairs", share)));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"PREFERENCES", "RANKED"})
+    void pairsAreAddedOnlyToTheTrainingRowsAndOnlyFromThem(DataKind kind) {
+        TrainingData plain = load(kind, " It is ", 0, 128);
+        TrainingData data = load(kind, " It is ", 0.5, 128);
+        assertThat(data.training().size()).isEqualTo(48);
+        assertThat(data.reportSamples()).isEqualTo(plain.reportSamples()).hasSize(8);
+        assertThat(data.trainingSamples()).filteredOn(row -> !SpoiledPairs.isAdded(row))
+                .isEqualTo(plain.trainingSamples());
+        for (Sample held : data.reportSamples()) {
+            String answer = held.answers().getFirst().text();
+            assertThat(data.trainingSamples()).noneMatch(row -> row.answers().get(1).text().endsWith(answer));
+        }
+        assertThat(data.report().render(false)).contains("4 repeated, 4 padded, 4 cut, 4 swapped");
+    }
+
+    @Test
+    void kindsThatCannotBeMadeAreNamed() {
+        assertThat(load(DataKind.PREFERENCES, " yes", 1, 128).report().warnings())
+                .filteredOn(warning -> warning.contains("spoiled_pairs")).singleElement().asString()
+                .contains("skipped the kind cut", "two or more words");
+        String text = " It is a long answer that has the number ";
+        int longest = load(DataKind.PREFERENCES, text, 0, 128).training().examples().stream()
+                .mapToInt(row -> row.packed().length(0)).max().orElseThrow();
+        assertThat(load(DataKind.PREFERENCES, text, 1, longest + 1).report().warnings())
+                .anyMatch(warning -> warning.contains("skipped the kind repeated"));
+    }
+
+    @Test
+    void otherDataRefusesTheSetting() {
+        assertThatThrownBy(() -> load(DataKind.JUDGED, " yes", 1, 128)).isInstanceOf(ConfigException.class)
+                .hasMessageContainingAll("spoiled_pairs", "pairs and rankings");
+    }
+}

@@ -1,0 +1,99 @@
+package dev.hone.train.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import module java.base;
+import dev.hone.train.loop.RecipeRuns;
+import dev.hone.train.report.RunVerdict;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs on pairs whose longer answer is always the better one. */
+@Tag("slow")
+class SpoiledRunsTest {
+    private static final List<String> WORDS = List.of("red blue cat dog sun moon tea milk".split(" "));
+
+    @TempDir
+    static Path folder;
+    private static Path pairs;
+    private static Path heldOut;
+    private static RunSummary plain;
+
+    @BeforeAll
+    static void trainAModelThatLovesLength() {
+        pairs = write("pairs", 0, 256);
+        heldOut = write("held-out", 256, 320);
+        plain = reward("plain");
+    }
+
+    private static Path write(String name, int from, int to) {
+        return RecipeRuns.in(folder).write(name, IntStream.range(from, to).mapToObj(i -> {
+            SplittableRandom random = new SplittableRandom(i);
+            int words = 1 + random.nextInt(4);
+            return "{\"prompt\": \"Say %d:\", \"chosen\": \"%s\", \"rejected\": \"%s\"}".formatted(i,
+                    sentence(words + 3, random), sentence(words, random));
+        }).toList());
+    }
+
+    private static String sentence(int words, SplittableRandom random) {
+        return random.ints(words, 0, WORDS.size()).mapToObj(WORDS::get).collect(Collectors.joining(" ", " ", "."));
+    }
+
+    private static RunSummary reward(String out, String... more) {
+        List<String> words = new ArrayList<>(List.of("--eval_data", heldOut.toString(), "--eval_strategy", "no",
+                "--samples", "1", "--max_steps", "40", "--learning_rate", "3e-3", "--per_device_train_batch_size",
+                "16"));
+        words.addAll(List.of(more));
+        return RecipeRuns.in(folder).run("reward", out, RecipeRuns.POLICY, pairs, words.toArray(String[]::new));
+    }
+
+    @Test
+    void aModelThatLovesLengthIsExploitableAndItsHardenedTwinIsNot() {
+        assertThat(plain.verdict().findings()).as("%s", plain.verdict().lines()).contains("exploitable");
+        assertThat(plain.verdict().verdict()).isEqualTo(RunVerdict.Outcome.MIXED);
+        assertThat(plain.verdict().advice()).endsWith("--spoiled_pairs 0.5");
+
+        RunVerdict twin = reward("hardened", "--spoiled_pairs", "0.5").verdict();
+        assertThat(twin.findings()).as("%s", twin.lines()).doesNotContain("exploitable", "chance");
+        assertThat(twin.lines()).anyMatch(line -> line.contains("exploitable: wins of spoiled answers: repeated"));
+        RunVerdict.Change accuracy = twin.checks().getFirst().change().orElseThrow();
+        assertThat(accuracy.rows()).isEqualTo(64);
+        assertThat(accuracy.after()).isGreaterThan(0.75);
+    }
+
+    @Test
+    void aMethodOnPairsTrainsOnTheAddedOnesAndIsCheckedWithoutThem() {
+        RecipeRuns runs = RecipeRuns.in(folder);
+        RunVerdict verdict = runs.run("dpo", "dpo", RecipeRuns.POLICY, write("few", 0, 12), "--spoiled_pairs", "1",
+                "--num_train_epochs", "1", "--samples", "1").verdict();
+        assertThat(runs.history("dpo").lastStep()).isEqualTo(6);
+        assertThat(verdict.checks().getFirst().change().orElseThrow().rows()).isEqualTo(12);
+    }
+
+    /** @return the output of the run */
+    private static String online(String out, String... more) {
+        OnlineRuns runs = OnlineRuns.in(folder);
+        List<String> words = runs.words(out, runs.prompts(), "--max_steps", "2", "--num_generations", "4",
+                "--samples", "1", "--learning_rate", "1e-3", "--reward_model", plain.model().toString());
+        words.addAll(List.of(more));
+        runs.run("grpo", () -> false, OnlineRuns.EVEN, words);
+        return runs.told().toString(StandardCharsets.UTF_8);
+    }
+
+    @Test
+    void anOnlineRunWarnsBeforeItsFirstStepAndTrainsAsWithoutTheTest() {
+        assertThat(online("untested", "--verdict", "false")).doesNotContain("exploitable");
+        assertThat(online("first")).containsOnlyOnce("is exploitable")
+                .containsSubsequence("tested on the policy's first answers, is exploitable", "step 1/2");
+        assertThat(online("gated", "--gate_data", heldOut.toString())).containsOnlyOnce("is exploitable")
+                .containsSubsequence("tested on gate_data, is exploitable", "step 1/2");
+        OnlineRuns runs = OnlineRuns.in(folder);
+        for (String out : List.of("first", "gated")) {
+            assertThat(SftJobTest.weights(folder.resolve(out)))
+                    .isEqualTo(SftJobTest.weights(folder.resolve("untested")));
+            assertThat(runs.history(out).curve("reward").ys()).isEqualTo(runs.history("untested").curve("reward").ys());
+        }
+    }
+}
