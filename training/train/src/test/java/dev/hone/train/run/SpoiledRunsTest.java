@@ -3,6 +3,7 @@ package dev.hone.train.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
+import dev.hone.tensor.collective.RankThreads;
 import dev.hone.train.loop.RecipeRuns;
 import dev.hone.train.report.RunVerdict;
 import org.junit.jupiter.api.BeforeAll;
@@ -72,14 +73,36 @@ class SpoiledRunsTest {
         assertThat(verdict.checks().getFirst().change().orElseThrow().rows()).isEqualTo(12);
     }
 
+    private static List<String> onlineWords(String out, String... more) {
+        OnlineRuns runs = OnlineRuns.in(folder);
+        List<String> words = runs.words(out, runs.prompts(), "--max_steps", "2", "--num_generations", "4", "--samples",
+                "1", "--learning_rate", "1e-3", "--reward_model", plain.model().toString());
+        words.addAll(List.of(more));
+        return words;
+    }
+
     /** @return the output of the run */
     private static String online(String out, String... more) {
         OnlineRuns runs = OnlineRuns.in(folder);
-        List<String> words = runs.words(out, runs.prompts(), "--max_steps", "2", "--num_generations", "4",
-                "--samples", "1", "--learning_rate", "1e-3", "--reward_model", plain.model().toString());
-        words.addAll(List.of(more));
-        runs.run("grpo", () -> false, OnlineRuns.EVEN, words);
+        runs.run("grpo", () -> false, OnlineRuns.EVEN, onlineWords(out, more));
         return runs.told().toString(StandardCharsets.UTF_8);
+    }
+
+    /** @return the output of the first rank */
+    private static String onTwoRanks(String out, String... more) throws Exception {
+        List<String> words = onlineWords(out, more);
+        words.addAll(List.of("--sharding", "zero3", "--model_placement", "policy,reward"));
+        ByteArrayOutputStream log = new ByteArrayOutputStream();
+        RankThreads.run(2, ranks -> Recipes.job(RecipeRuns.settings("grpo", words), new TrainingJob.RunContext(words,
+                new PrintStream(ranks.isFirst() ? log : OutputStream.nullOutputStream(), true, StandardCharsets.UTF_8),
+                () -> false, ranks), List.of()).run());
+        return log.toString(StandardCharsets.UTF_8);
+    }
+
+    private static void requireSame(String out, String other) {
+        OnlineRuns runs = OnlineRuns.in(folder);
+        assertThat(SftJobTest.weights(folder.resolve(out))).isEqualTo(SftJobTest.weights(folder.resolve(other)));
+        assertThat(runs.history(out).curve("reward").ys()).isEqualTo(runs.history(other).curve("reward").ys());
     }
 
     @Test
@@ -89,11 +112,16 @@ class SpoiledRunsTest {
                 .containsSubsequence("tested on the policy's first answers, is exploitable", "step 1/2");
         assertThat(online("gated", "--gate_data", heldOut.toString())).containsOnlyOnce("is exploitable")
                 .containsSubsequence("tested on gate_data, is exploitable", "step 1/2");
-        OnlineRuns runs = OnlineRuns.in(folder);
-        for (String out : List.of("first", "gated")) {
-            assertThat(SftJobTest.weights(folder.resolve(out)))
-                    .isEqualTo(SftJobTest.weights(folder.resolve("untested")));
-            assertThat(runs.history(out).curve("reward").ys()).isEqualTo(runs.history("untested").curve("reward").ys());
-        }
+        OnlineRuns.in(folder).run("grpo", () -> true, OnlineRuns.EVEN, onlineWords("resumed"));
+        assertThat(online("resumed", "--resume", "true")).contains("is exploitable", "resuming after step 1");
+        List.of("first", "gated", "resumed").forEach(out -> requireSame(out, "untested"));
+    }
+
+    @Test
+    void theTestChangesNothingOnSeveralRanks() throws Exception {
+        assertThat(onTwoRanks("ranks-untested", "--verdict", "false")).doesNotContain("exploitable");
+        assertThat(onTwoRanks("ranks-first")).containsOnlyOnce("is exploitable");
+        assertThat(onTwoRanks("ranks-gated", "--gate_data", heldOut.toString())).containsOnlyOnce("is exploitable");
+        List.of("ranks-first", "ranks-gated").forEach(out -> requireSame(out, "ranks-untested"));
     }
 }
