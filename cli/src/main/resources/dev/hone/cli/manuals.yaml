@@ -217,6 +217,9 @@ gate:
     Scores preference pairs with a reward model and reports its accuracy, next to the accuracy of two rules that do
     not read the text (always the longer completion, always the first). The command fails if the accuracy is below
     gate_accuracy. Use pairs that the reward model was not trained on.
+
+    It also spoils the chosen completions: it repeats or appends a sentence, cuts them, or swaps them between prompts.
+    If one kind wins significantly more than half, the command warns, or fails with --fail_if_exploitable true.
   examples:
     - hone gate --reward_model runs/reward/model --data held-out-pairs.jsonl --gate_accuracy 0.65
 
