@@ -361,7 +361,8 @@ public final class Builders {
 
     /** The settings of {@code hone grpo}. */
     public static final class Grpo<T> extends OnlineBuilder<Grpo<T>, T> implements
-            ObjectiveOptions.Grpo<Grpo<T>>, ObjectiveOptions.GroupRelative<Grpo<T>>, MethodOptions.Sampler<Grpo<T>>,
+            ObjectiveOptions.Grpo<Grpo<T>>, ObjectiveOptions.GroupRelative<Grpo<T>>,
+            ObjectiveOptions.MissingEosPenalty<Grpo<T>>, MethodOptions.Sampler<Grpo<T>>,
             MethodOptions.FrozenReference<Grpo<T>>, MethodOptions.Ptx<Grpo<T>>, MethodOptions.Asynchronous<Grpo<T>>,
             MethodOptions.KlBound<Grpo<T>>, MethodOptions.KlMetric<Grpo<T>>, MethodOptions.Questions<Grpo<T>> {
         Grpo() { super("grpo"); }
@@ -388,9 +389,10 @@ public final class Builders {
     /** The settings of {@code hone sdpo}. */
     public static final class Sdpo<T> extends OnlineBuilder<Sdpo<T>, T> implements
             ObjectiveOptions.Sdpo<Sdpo<T>>, ObjectiveOptions.GroupRelative<Sdpo<T>>,
-            ObjectiveOptions.SolutionHint<Sdpo<T>>, MethodOptions.Sampler<Sdpo<T>>,
-            MethodOptions.FrozenReference<Sdpo<T>>, MethodOptions.Ptx<Sdpo<T>>, MethodOptions.Asynchronous<Sdpo<T>>,
-            MethodOptions.KlBound<Sdpo<T>>, MethodOptions.KlMetric<Sdpo<T>>, MethodOptions.Questions<Sdpo<T>> {
+            ObjectiveOptions.SolutionHint<Sdpo<T>>, ObjectiveOptions.MissingEosPenalty<Sdpo<T>>,
+            MethodOptions.Sampler<Sdpo<T>>, MethodOptions.FrozenReference<Sdpo<T>>, MethodOptions.Ptx<Sdpo<T>>,
+            MethodOptions.Asynchronous<Sdpo<T>>, MethodOptions.KlBound<Sdpo<T>>, MethodOptions.KlMetric<Sdpo<T>>,
+            MethodOptions.Questions<Sdpo<T>> {
         Sdpo() { super("sdpo"); }
         /** Trains on a prompt for each object. Rewards that you add afterwards get the object. */
         public <U> Sdpo<U> prompts(Collection<? extends U> rows, Function<? super U, String> prompt) {
@@ -412,8 +414,9 @@ public final class Builders {
     /** The settings of {@code hone target-po}. */
     public static final class TargetPo<T> extends OnlineBuilder<TargetPo<T>, T> implements
             ObjectiveOptions.TargetPo<TargetPo<T>>, ObjectiveOptions.GroupRelative<TargetPo<T>>,
-            MethodOptions.Sampler<TargetPo<T>>, MethodOptions.FrozenReference<TargetPo<T>>,
-            MethodOptions.Ptx<TargetPo<T>>, MethodOptions.Asynchronous<TargetPo<T>>, MethodOptions.KlBound<TargetPo<T>>,
+            ObjectiveOptions.MissingEosPenalty<TargetPo<T>>, MethodOptions.Sampler<TargetPo<T>>,
+            MethodOptions.FrozenReference<TargetPo<T>>, MethodOptions.Ptx<TargetPo<T>>,
+            MethodOptions.Asynchronous<TargetPo<T>>, MethodOptions.KlBound<TargetPo<T>>,
             MethodOptions.KlMetric<TargetPo<T>>, MethodOptions.Questions<TargetPo<T>> {
         TargetPo() { super("target-po"); }
         /** Trains on a prompt for each object. Rewards that you add afterwards get the object. */
@@ -439,7 +442,8 @@ public final class Builders {
     /** The settings of {@code hone flowrl}. */
     public static final class Flowrl<T> extends OnlineBuilder<Flowrl<T>, T> implements
             ObjectiveOptions.FlowRl<Flowrl<T>>, ObjectiveOptions.GroupRelative<Flowrl<T>>,
-            MethodOptions.Sampler<Flowrl<T>>, MethodOptions.FrozenReference<Flowrl<T>>, MethodOptions.Ptx<Flowrl<T>>,
+            ObjectiveOptions.MissingEosPenalty<Flowrl<T>>, MethodOptions.Sampler<Flowrl<T>>,
+            MethodOptions.FrozenReference<Flowrl<T>>, MethodOptions.Ptx<Flowrl<T>>,
             MethodOptions.Asynchronous<Flowrl<T>>, MethodOptions.KlBound<Flowrl<T>>, MethodOptions.KlMetric<Flowrl<T>>,
             MethodOptions.Critic<Flowrl<T>>, MethodOptions.Questions<Flowrl<T>> {
         Flowrl() { super("flowrl"); }
@@ -477,7 +481,8 @@ public final class Builders {
 
     /** The settings of {@code hone a2po}. */
     public static final class A2po<T> extends OnlineBuilder<A2po<T>, T> implements
-            ObjectiveOptions.A2po<A2po<T>>, ObjectiveOptions.OptimalValue<A2po<T>>, MethodOptions.Sampler<A2po<T>>,
+            ObjectiveOptions.A2po<A2po<T>>, ObjectiveOptions.OptimalValue<A2po<T>>,
+            ObjectiveOptions.MissingEosPenalty<A2po<T>>, MethodOptions.Sampler<A2po<T>>,
             MethodOptions.FrozenReference<A2po<T>>, MethodOptions.Ptx<A2po<T>>, MethodOptions.Asynchronous<A2po<T>>,
             MethodOptions.KlBound<A2po<T>>, MethodOptions.KlMetric<A2po<T>>, MethodOptions.Questions<A2po<T>> {
         A2po() { super("a2po"); }
@@ -503,7 +508,8 @@ public final class Builders {
 
     /** The settings of {@code hone gmpo}. */
     public static final class Gmpo<T> extends OnlineBuilder<Gmpo<T>, T> implements
-            ObjectiveOptions.Gmpo<Gmpo<T>>, ObjectiveOptions.GroupRelative<Gmpo<T>>, MethodOptions.Sampler<Gmpo<T>>,
+            ObjectiveOptions.Gmpo<Gmpo<T>>, ObjectiveOptions.GroupRelative<Gmpo<T>>,
+            ObjectiveOptions.MissingEosPenalty<Gmpo<T>>, MethodOptions.Sampler<Gmpo<T>>,
             MethodOptions.FrozenReference<Gmpo<T>>, MethodOptions.Ptx<Gmpo<T>>, MethodOptions.Asynchronous<Gmpo<T>>,
             MethodOptions.KlBound<Gmpo<T>>, MethodOptions.KlMetric<Gmpo<T>>, MethodOptions.Questions<Gmpo<T>> {
         Gmpo() { super("gmpo"); }
@@ -697,8 +703,9 @@ public final class Builders {
 
     /** The settings of {@code hone raft}. */
     public static final class Raft<T> extends OnlineBuilder<Raft<T>, T> implements
-            ObjectiveOptions.Sft<Raft<T>>, ObjectiveOptions.BestOfN<Raft<T>>, MethodOptions.Sampler<Raft<T>>,
-            MethodOptions.KlBound<Raft<T>>, MethodOptions.KlMetric<Raft<T>>, MethodOptions.Questions<Raft<T>> {
+            ObjectiveOptions.Sft<Raft<T>>, ObjectiveOptions.BestOfN<Raft<T>>,
+            ObjectiveOptions.MissingEosPenalty<Raft<T>>, MethodOptions.Sampler<Raft<T>>, MethodOptions.KlBound<Raft<T>>,
+            MethodOptions.KlMetric<Raft<T>>, MethodOptions.Questions<Raft<T>> {
         Raft() { super("raft"); }
         /** Trains on a prompt for each object. Rewards that you add afterwards get the object. */
         public <U> Raft<U> prompts(Collection<? extends U> rows, Function<? super U, String> prompt) {
@@ -716,8 +723,9 @@ public final class Builders {
 
     /** The settings of {@code hone rft}. */
     public static final class Rft<T> extends OnlineBuilder<Rft<T>, T> implements ObjectiveOptions.Sft<Rft<T>>,
-            ObjectiveOptions.RisingQuantile<Rft<T>>, MethodOptions.Sampler<Rft<T>>, MethodOptions.KlBound<Rft<T>>,
-            MethodOptions.KlMetric<Rft<T>>, MethodOptions.Questions<Rft<T>> {
+            ObjectiveOptions.RisingQuantile<Rft<T>>, ObjectiveOptions.MissingEosPenalty<Rft<T>>,
+            MethodOptions.Sampler<Rft<T>>, MethodOptions.KlBound<Rft<T>>, MethodOptions.KlMetric<Rft<T>>,
+            MethodOptions.Questions<Rft<T>> {
         Rft() { super("rft"); }
         /** Trains on a prompt for each object. Rewards that you add afterwards get the object. */
         public <U> Rft<U> prompts(Collection<? extends U> rows, Function<? super U, String> prompt) {

@@ -447,12 +447,12 @@ public final class CommonOptions {
         /** Check whether the trained model is better than its alternatives. Default: true, unless samples is 0.
             Optional. Key: {@code verdict}. */
         default B verdict(boolean value) { return with("verdict", value); }
-        /** What the rows are. facts must each be learned, so hone train holds none out; examples show a task, which
-            is judged on new rows. One of auto, facts or examples. Default: auto. Key: {@code task_kind}. */
+        /** Kind of the rows. facts must each be learned, so hone train trains on all; examples show a task, which is
+            judged on held-out rows. One of auto, facts or examples. Default: auto. Key: {@code task_kind}. */
         default B taskKind(dev.hone.train.settings.RunSettings.TaskKind value) { return with("task_kind", value); }
-        /** JSON schema of the answers. The verdict constrains the model to it, as your program will. It is saved
-            with the model. Optional. Key: {@code answer_schema}. */
-        default B answerSchema(String value) { return with("answer_schema", value); }
+        /** File with the JSON schema of the answers. The verdict constrains the model to it, as your program will.
+            The schema is saved with the model. Optional. Key: {@code answer_schema}. */
+        default B answerSchema(Path value) { return with("answer_schema", value); }
         /** Number of answers that the verdict shows. A whole number of at least 0. Default: 3. Key: {@code samples}. */
         default B samples(int value) { return with("samples", value); }
         /** Fail after saving the model unless the verdict is better, or another one in this list: better, mixed,

@@ -136,7 +136,7 @@ public final class MethodOptions {
             the best and any other. One of random, max_min, max_max or max_random. Default: max_random. Key:
             {@code pair_choice}. */
         default B pairChoice(dev.hone.text.data.PairOptions.Choice value) { return with("pair_choice", value); }
-        /** Seed of the random choice of pairs. Default: 42. Key: {@code pair_seed}. */
+        /** Seed of the random choice of pairs, and of spoiled_pairs. Default: 42. Key: {@code pair_seed}. */
         default B pairSeed(long value) { return with("pair_seed", value); }
         /** Subtracted from a completion's score per character. Default: 0. Key: {@code length_penalty}. */
         default B lengthPenalty(double value) { return with("length_penalty", value); }
@@ -145,6 +145,10 @@ public final class MethodOptions {
         /** Text after each step of a solution; its last token carries the label. \n is a line break, \t a tab.
             Default: \n. Key: {@code step_separator}. */
         default B stepSeparator(String value) { return with("step_separator", value); }
+        /** Pairs to add per training row, such as 0.5. Each prefers the best answer to a spoiled copy: with a
+            repeated or a foreign sentence, cut short, or of another prompt. A number between 0 and 4. Default: 0.
+            Key: {@code spoiled_pairs}. */
+        default B spoiledPairs(double value) { return with("spoiled_pairs", value); }
     }
 
     /** The settings of {@link dev.hone.train.settings.ReferenceSettings}. */

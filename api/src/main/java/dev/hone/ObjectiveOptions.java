@@ -456,6 +456,13 @@ public final class ObjectiveOptions {
         }
     }
 
+    /** The settings of {@link dev.hone.objective.advantage.MissingEosPenalty}. */
+    public interface MissingEosPenalty<B> extends Configurable<B> {
+        /** Subtracted from the score of a truncated completion. A number of at least 0. Optional. Key:
+            {@code missing_eos_penalty}. */
+        default B missingEosPenalty(double value) { return with("missing_eos_penalty", value); }
+    }
+
     /** The settings of {@link dev.hone.objective.policy.Sdpo}. */
     public interface Sdpo<B> extends Configurable<B> {
         /** λ, weight of the self-distillation loss. A number between 0 and 1. Default: 1. Key:
@@ -645,13 +652,6 @@ public final class ObjectiveOptions {
         default B endPercentile(double value) { return with("end_percentile", value); }
         /** Generations per cycle. A whole number of at least 1. Default: 4. Key: {@code improve_steps}. */
         default B improveSteps(int value) { return with("improve_steps", value); }
-    }
-
-    /** The settings of {@link dev.hone.objective.advantage.MissingEosPenalty}. */
-    public interface MissingEosPenalty<B> extends Configurable<B> {
-        /** Subtracted from the score of a truncated completion. A number of at least 0. Optional. Key:
-            {@code missing_eos_penalty}. */
-        default B missingEosPenalty(double value) { return with("missing_eos_penalty", value); }
     }
 
     /** The settings of {@link dev.hone.objective.policy.Xpo}. */
