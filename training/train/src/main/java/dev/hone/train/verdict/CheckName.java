@@ -4,11 +4,11 @@ import module java.base;
 
 /** The checks of a verdict. */
 public enum CheckName {
-    /** The task's measure, beside that of the initial model. */
+    /** Compares the model with the initial model. */
     TASK,
-    /** The model beside an answer that ignores the input. */
+    /** Compares the model with an answer that ignores the input. */
     CHANCE,
-    /** The model beside another way to do the task without training. */
+    /** Compares the model with another way to do the task without training. */
     ALTERNATIVE,
     FORGETTING,
     COLLAPSE,

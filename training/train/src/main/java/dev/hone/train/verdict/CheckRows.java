@@ -45,7 +45,7 @@ record CheckRows(DataKind kind, RowKind source, List<Example> examples, List<Sam
                 settings.data().packing() ? settings.data().maxLength() : trainedTokens(data, settings, model));
     }
 
-    /** Those of some rows whose prompt no training row has. */
+    /** Returns the rows whose prompt is in no training row. */
     static int[] unseen(int[] rows, IntFunction<Sample> sample, List<Sample> training) {
         Map<Integer, UUID> prompts = new HashMap<>();
         for (int row : rows) {

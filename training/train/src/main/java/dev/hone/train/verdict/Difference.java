@@ -16,11 +16,11 @@ import dev.hone.train.verdict.Measurement.Metric;
 public record Difference(Metric metric, double before, double after, Comparison comparison, double p, double unit) {
     private static final double LEVEL = 0.05;
 
-    /** What the interval of a difference shows. */
+    /** The conclusion from the interval of a difference. */
     public enum Decision {
         BETTER,
         WORSE,
-        /** The interval lies within a small margin around zero. */
+        /** The interval is within a small margin around zero. */
         SAME,
         /** The interval includes both zero and a change that would matter. */
         UNDECIDED
@@ -113,7 +113,7 @@ public record Difference(Metric metric, double before, double after, Comparison 
 
     boolean worsened() { return decision() == Decision.WORSE; }
 
-    /** About how many rows would show a change of this size, or show that there is none. */
+    /** Estimates the number of rows that would give a decision. */
     long rowsNeeded() {
         double half = (comparison.interval().high() - comparison.interval().low()) / 2;
         // Four of five runs find a change of 2.8 standard errors, and the interval reaches 1.96 of them.
@@ -128,7 +128,7 @@ public record Difference(Metric metric, double before, double after, Comparison 
                 : String.format(Locale.ROOT, "%.3g", value);
     }
 
-    /** @param rows what the rows are, such as "held-out rows" */
+    /** @param rows a name for the rows, such as "held-out rows" */
     String sentence(String rows) {
         String verb = !improved() && !worsened() ? " went" : after > before ? " rose" : " fell";
         return metric.label() + verb + " from " + number(before) + " to " + number(after) + " on "

@@ -4,7 +4,7 @@ import module java.base;
 import dev.hone.reward.RewardInput;
 
 /**
- * What a model or an {@link Alternative} achieves on the rows of a check.
+ * The results of a model or an {@link Alternative} on the rows of a check.
  *
  * @param task the metric that decides
  * @param values of each row, or of each reply if {@link Metric#isOfReplies}; NaN if there is none

@@ -20,7 +20,7 @@ public final class VerdictRules {
     private static final double DAMAGE = 0.1;
     /** Training on pairs always makes the chosen answers somewhat less probable. This rise of their loss is damage. */
     private static final double DRAINED = 0.5;
-    /** If nothing gives this share of the expected answers, they are worded too freely to be counted. */
+    /** If no model and no alternative gives this share of the expected answers, they are worded too freely to be counted. */
     private static final double COUNTABLE = 0.1;
 
     private static final String ONLY_COPIES = "every held-out row is a copy of a trained one";
@@ -148,7 +148,7 @@ public final class VerdictRules {
                 + Math.round(right.before() * asked) + " before)";
     }
 
-    /** The loss can show damage that wrong answers hide. A lower loss is no gain, because the form alone lowers it. */
+    /** The loss can show damage that wrong answers hide. A lower loss is no gain, because learning the form lowers it too. */
     private void lossOfAnswers(Difference right, Difference loss) {
         harmed = loss.worsened() && right.gain() <= 0 && -loss.gain() > DAMAGE * loss.unit();
         checks.add(CheckResult.of(CheckName.TASK, harmed, loss.sentence(rows), loss));
