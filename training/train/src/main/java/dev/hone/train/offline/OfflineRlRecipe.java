@@ -19,6 +19,7 @@ import dev.hone.text.encode.Column;
 import dev.hone.text.encode.Example;
 import dev.hone.train.data.RowColumns;
 import dev.hone.train.data.SampleOrder;
+import dev.hone.train.loop.ModelOpening;
 import dev.hone.train.loop.Resources;
 import dev.hone.train.loop.Run;
 import dev.hone.train.loop.SequenceStep;

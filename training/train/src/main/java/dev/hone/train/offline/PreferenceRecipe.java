@@ -21,6 +21,7 @@ import dev.hone.text.encode.Packed;
 import dev.hone.train.checkpoint.RunFolder;
 import dev.hone.train.data.RowColumns;
 import dev.hone.train.data.SampleOrder;
+import dev.hone.train.loop.ModelOpening;
 import dev.hone.train.loop.Run;
 import dev.hone.train.loop.SequenceStep;
 import dev.hone.train.loop.StepPlan;

@@ -33,6 +33,7 @@ import dev.hone.train.data.RowColumns;
 import dev.hone.train.data.SampleOrder;
 import dev.hone.train.data.TrainingData;
 import dev.hone.train.loop.LossInputBuilder;
+import dev.hone.train.loop.ModelOpening;
 import dev.hone.train.loop.Outputs;
 import dev.hone.train.loop.Run;
 import dev.hone.train.loop.SequenceStep;

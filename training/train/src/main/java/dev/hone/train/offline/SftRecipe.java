@@ -10,6 +10,7 @@ import dev.hone.text.encode.LossMode;
 import dev.hone.train.data.RowColumns;
 import dev.hone.train.data.SampleOrder;
 import dev.hone.train.data.TrainingData;
+import dev.hone.train.loop.ModelOpening;
 import dev.hone.train.loop.Run;
 import dev.hone.train.loop.StepPlan;
 import dev.hone.train.loop.TokenStep;

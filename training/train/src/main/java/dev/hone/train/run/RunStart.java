@@ -18,7 +18,7 @@ import dev.hone.train.checkpoint.CheckpointFolder;
 import dev.hone.train.checkpoint.FileDigest;
 import dev.hone.train.checkpoint.RunFiles;
 import dev.hone.train.checkpoint.RunFolder;
-import dev.hone.train.offline.ModelOpening;
+import dev.hone.train.loop.ModelOpening;
 import dev.hone.train.plan.OnlinePlan;
 import dev.hone.train.plan.RunPlan;
 import dev.hone.train.report.RunManifest;

@@ -16,6 +16,7 @@ import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.autograd.Tape;
 import dev.hone.text.encode.Packed;
 import dev.hone.text.tokenizer.HubTokenizer;
+import dev.hone.train.loop.ModelOpening;
 import dev.hone.train.loop.RecipeRuns;
 import dev.hone.train.optim.ParameterPlan;
 import dev.hone.train.run.OnlineRuns;

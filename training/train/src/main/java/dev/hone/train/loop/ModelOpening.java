@@ -1,4 +1,4 @@
-package dev.hone.train.offline;
+package dev.hone.train.loop;
 
 import module java.base;
 import dev.hone.model.AdapterFolder;
@@ -30,7 +30,6 @@ import dev.hone.tensor.Device;
 import dev.hone.text.encode.Example;
 import dev.hone.text.tokenizer.Tokenizer;
 import dev.hone.train.checkpoint.FolderDigests;
-import dev.hone.train.loop.Resources;
 import dev.hone.train.optim.Optimizer;
 import dev.hone.train.settings.AdapterSettings;
 import dev.hone.train.settings.JobSettings;
@@ -127,7 +126,7 @@ public record ModelOpening(ModelSettings model, AdapterSettings adapter, long se
      *
      * @param rows training data
      */
-    Decoder policy(DType dtype, Device device, Tokenizer tokenizer, List<Example> rows) {
+    public Decoder policy(DType dtype, Device device, Tokenizer tokenizer, List<Example> rows) {
         return adapted(trainable(() -> frozen(weights(), dtype, device)), tokenizer, rows);
     }
 
@@ -165,7 +164,7 @@ public record ModelOpening(ModelSettings model, AdapterSettings adapter, long se
                 : spec), tokenizer);
     }
 
-    static Decoder fitting(Decoder decoder, Tokenizer tokenizer) {
+    public static Decoder fitting(Decoder decoder, Tokenizer tokenizer) {
         return Resources.opening(open -> {
             open.add(decoder).requireFits(tokenizer.vocabulary());
             return decoder;
@@ -173,7 +172,7 @@ public record ModelOpening(ModelSettings model, AdapterSettings adapter, long se
     }
 
     /** Opens a frozen decoder, with its adapter if the folder contains one. */
-    Decoder frozen(Path folder, DType dtype, Device device) {
+    public Decoder frozen(Path folder, DType dtype, Device device) {
         if (!adapter.codes().equals(Quantisation.NONE)) {
             CLibrary.returnLargeBlocks(8 << 20); // memory is scarce, and matrices become dense one at a time
         }
@@ -198,7 +197,7 @@ public record ModelOpening(ModelSettings model, AdapterSettings adapter, long se
     }
 
     /** Opens a model that scores completions. */
-    RewardModel scorer(HeadOptions options, DType dtype, Device device) {
+    public RewardModel scorer(HeadOptions options, DType dtype, Device device) {
         return scorer(weights(), former(), options, dtype, device);
     }
 

@@ -1,4 +1,4 @@
-package dev.hone.train.offline;
+package dev.hone.train.loop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -18,7 +18,6 @@ import dev.hone.tensor.Scope;
 import dev.hone.tensor.autograd.Tape;
 import dev.hone.testkit.Golden;
 import dev.hone.text.encode.Packed;
-import dev.hone.train.loop.RecipeRuns;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
