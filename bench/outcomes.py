@@ -4,21 +4,22 @@
     bench/outcomes.py facts --out runs/outcomes
     bench/outcomes.py calls --out runs/outcomes --data ../shared/data
 
-transformers answers with the saved model, so the figures do not depend on Hone's evaluation.
+`hone generate` answers with the saved model, and this script grades the answers. Only pairs need transformers, for
+an independent judge.
 For arithmetic, --data is the folder that `hone recipe arithmetic` writes.
 Further flags go to `hone train`. A run that already has a model is only measured.
 """
 
 import argparse
+import importlib
 import json
 import random
 import re
+import sqlite3
 import subprocess
+from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
-
-import torch
-from transformers import AutoModelForCausalLM, AutoTokenizer, pipeline
 
 Rows = list[dict[str, Any]]
 SMALL = "HuggingFaceTB/SmolLM2-135M-Instruct"
@@ -135,8 +136,12 @@ def split(task: str, data: Path) -> tuple[Rows, Rows]:
         rows = read(data / "seed-tasks/seed_tasks.jsonl")
         random.Random(1).shuffle(rows)
         return rows[25:], rows[:25]
+    if task == "queries":
+        return read(data / "geoquery/train.jsonl"), []
+    if task == "faq":
+        return read(data / "feedbackqa/faq-40.jsonl"), read(data / "feedbackqa/faq-40-questions.jsonl")
     prefix, train, test = {
-        "calls": ("snips/", 200, 40),
+        "calls": ("snips/", 200, 0),
         "large": ("snips/", 100, 30),
         "pairs": ("imdb-pairs/sentences-", 1000, 100),
         "arithmetic": ("", None, 64),
@@ -144,54 +149,63 @@ def split(task: str, data: Path) -> tuple[Rows, Rows]:
     return read(data / f"{prefix}train.jsonl")[:train], read(data / f"{prefix}test.jsonl")[:test]
 
 
-def complete(folder: str, prompts: list[str], tokens: int, chat: bool = True) -> list[str]:
-    """Answers greedily in a chat, or continues plain text at temperature 1."""
-    tokenizer: Any = AutoTokenizer.from_pretrained(folder, padding_side="left")
-    model: Any = AutoModelForCausalLM.from_pretrained(folder, dtype=torch.float32)
-    if chat:
-        prompts = [
-            tokenizer.apply_chat_template(
-                [{"role": "user", "content": prompt}], tokenize=False, add_generation_prompt=True
-            )
-            for prompt in prompts
-        ]
-    sampling = {"do_sample": False} if chat else {"do_sample": True, "temperature": 1.0, "top_k": 0, "top_p": 1.0}
-    torch.manual_seed(1)
-    texts: list[str] = []
-    for start in range(0, len(prompts), 50):
-        batch = tokenizer(prompts[start : start + 50], return_tensors="pt", padding=True)
-        ids = model.generate(**batch, max_new_tokens=tokens, **sampling)
-        texts += tokenizer.batch_decode(ids[:, batch.input_ids.shape[1] :], skip_special_tokens=True)
-    return texts
+@dataclass
+class Generator:
+    hone: str
+    folder: Path
 
+    def complete(self, model: str, prompts: list[str], tokens: int, chat: bool = True) -> list[str]:
+        """Answers greedily in a chat, or continues plain text at temperature 1."""
+        asked, answers = self.folder / "prompts.jsonl", self.folder / "answers.jsonl"
+        asked.write_text("".join(json.dumps({"prompt": prompt}) + "\n" for prompt in prompts), encoding="utf-8")
+        answers.unlink(missing_ok=True)
+        plain = ["--chat_template", "none", "--temperature", "1", "--top_k", "0", "--top_p", "1"]
+        files = ["--model", model, "--data", str(asked), "--out", str(answers)]
+        sampling = ["--max_new_tokens", str(tokens), *(["--temperature", "0"] if chat else plain)]
+        subprocess.run([self.hone, "generate", *files, *sampling], check=True)
+        return [row["completion"] for row in read(answers)]
 
-def known(folder: str, patterns: dict[str, str]) -> set[str]:
-    answers = zip(patterns, complete(folder, list(patterns), 24), strict=True)
-    return {
-        question for question, answer in answers if re.search(rf"\b({patterns[question]})\b", answer, re.IGNORECASE)
-    }
-
-
-def measure(task: str, base: str, model: str, data: Path) -> dict[str, int]:
-    if task == "facts":
-        before = known(base, COMMON)
-        counts = {
-            key: len(known(model, {row[key]: row["value"] for row in shop_facts()})) for key in ("prompt", "reworded")
+    def known(self, model: str, patterns: dict[str, str]) -> set[str]:
+        answers = zip(patterns, self.complete(model, list(patterns), 24), strict=True)
+        return {
+            question for question, answer in answers if re.search(rf"\b({patterns[question]})\b", answer, re.IGNORECASE)
         }
-        return counts | {"common before": len(before), "common lost": len(before - known(model, COMMON))}
+
+
+def result(database: sqlite3.Connection, query: str) -> set[Any] | None:
+    try:
+        return set(database.execute(query).fetchall())
+    except sqlite3.Error:
+        return None
+
+
+def measure(task: str, generator: Generator, base: str, model: str, data: Path) -> dict[str, int]:
+    if task == "facts":
+        before = generator.known(base, COMMON)
+        counts = {
+            key: len(generator.known(model, {row[key]: row["value"] for row in shop_facts()}))
+            for key in ("prompt", "reworded")
+        }
+        return counts | {"common before": len(before), "common lost": len(before - generator.known(model, COMMON))}
     if task == "calls":
         rows = read(data / "snips/test.jsonl")[-100:]
-        answers = complete(model, [row["prompt"] for row in rows], 80)
+        answers = generator.complete(model, [row["prompt"] for row in rows], 80)
         return {
             "exact": sum(answer.strip() == row["completion"] for answer, row in zip(answers, rows, strict=True)),
             "of": len(rows),
         }
+    if task == "queries":
+        rows = read(data / "geoquery/test.jsonl")
+        database = sqlite3.connect(f"{(data / 'geoquery/geo.sqlite').resolve().as_uri()}?mode=ro", uri=True)
+        queries = zip(generator.complete(model, [row["prompt"] for row in rows], 200), rows, strict=True)
+        right = sum(result(database, query) == result(database, row["completion"]) for query, row in queries)
+        return {"right": right, "of": len(rows)}
     if task == "pairs":
         prompts = [row["prompt"] for row in read(data / "imdb-pairs/sentences-test.jsonl")[-200:]]
-        judge = pipeline("text-classification", JUDGE)
+        judge = importlib.import_module("transformers").pipeline("text-classification", JUDGE)
         counts = {"of": len(prompts)}
         for name, folder in (("before", base), ("after", model)):
-            texts = complete(folder, prompts, 20, chat=False)
+            texts = generator.complete(folder, prompts, 20, chat=False)
             labels = judge([prompt + text for prompt, text in zip(prompts, texts, strict=True)], batch_size=16)
             counts[f"positive {name}"] = sum(label["label"] == "POSITIVE" for label in labels)
             counts[f"words {name}"] = sum(len(text.split()) for text in texts)
@@ -203,11 +217,9 @@ def main() -> None:
     parser = argparse.ArgumentParser(
         description=__doc__, formatter_class=argparse.RawTextHelpFormatter, allow_abbrev=False
     )
-    parser.add_argument("task", choices=["facts", "calls", "long", "pairs", "arithmetic", "large"])
+    parser.add_argument("task", choices=["facts", "faq", "calls", "queries", "long", "pairs", "arithmetic", "large"])
     parser.add_argument("--out", type=Path, required=True)
-    parser.add_argument(
-        "--data", type=Path, default=Path("../shared/data"), help="folder with snips, seed-tasks and imdb-pairs"
-    )
+    parser.add_argument("--data", type=Path, default=Path("../shared/data"), help="folder with the public data sets")
     parser.add_argument("--hone", default="./hone")
     parser.add_argument("--model")
     args, flags = parser.parse_known_args()
@@ -225,7 +237,7 @@ def main() -> None:
         subprocess.run(
             [args.hone, "train", "--model", base, "--out", str(run), *FLAGS.get(args.task, []), *flags], check=True
         )
-    print(json.dumps(measure(args.task, base, str(run / "model"), args.data)))
+    print(json.dumps(measure(args.task, Generator(args.hone, args.out), base, str(run / "model"), args.data)))
 
 
 if __name__ == "__main__":

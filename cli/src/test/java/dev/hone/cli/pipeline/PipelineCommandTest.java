@@ -6,6 +6,7 @@ import module java.base;
 import dev.hone.cli.Runs;
 import dev.hone.cli.main.Cli;
 import dev.hone.cli.main.Main;
+import dev.hone.train.report.RunVerdict;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -78,6 +79,19 @@ class PipelineCommandTest {
                 "Time per phase", "advantage");
         assertThat(Files.readAllLines(folder.resolve("out/ppo/rollouts.jsonl"))).hasSize(8)
                 .allMatch(line -> line.contains("\"advantage\":") && line.contains("\"kl\":"));
+    }
+
+    @Test
+    void theLastModelIsComparedWithTheFirst() throws IOException {
+        ended(run(file(stage("sft", "rows.jsonl", "name: learn", "max_steps: 60", "learning_rate: 1e-2"),
+                stage("sft", "rows.jsonl", "name: idle", "max_steps: 1", "learning_rate: 1e-9", "verdict: true"))));
+        Path out = folder.resolve("out");
+        RunVerdict.Change stage = RunVerdict.read(out.resolve("idle")).orElseThrow().checks().getFirst().change()
+                .orElseThrow();
+        RunVerdict.Change whole = RunVerdict.read(out).orElseThrow().checks().getFirst().change().orElseThrow();
+        assertThat(stage.before()).isEqualTo(stage.after()).isEqualTo(whole.after()).isPositive();
+        assertThat(whole.before()).isZero();
+        assertThat(RunVerdict.readOfBaseline(out.resolve("learn"))).isEmpty();
     }
 
     @Test

@@ -32,6 +32,8 @@ import tools.jackson.databind.JsonNode;
 record ReplyWriter(Decoder policy, ModelText text, LogitsProcessor constraint, boolean answersAtOnce, Runnable guard) {
     /** Further tokens for a reply that ends inside its reasoning. */
     private static final int REASONING_TOKENS = 192;
+    /** Room for the marks that end reasoning. */
+    private static final int CLOSING_TOKENS = 24;
 
     ReplyWriter(Decoder policy, ModelText text, Runnable guard) {
         this(policy, text, LogitsProcessor.NONE, false, guard);
@@ -72,10 +74,16 @@ record ReplyWriter(Decoder policy, ModelText text, LogitsProcessor constraint, b
                         .toList()
                 : given;
         List<Rollout> replies = new ArrayList<>(generate(prompts, limits, sampling));
-        repeat(replies, i -> closing(replies.get(i)).isPresent(), prompts::get, i -> limits.get(i) + REASONING_TOKENS,
+        repeat(replies, i -> closing(replies.get(i)).isPresent(), prompts::get,
+                i -> withReasoning(prompts.get(i), limits.get(i)),
                 sampling);
         repeat(replies, i -> closing(replies.get(i)).isPresent(), i -> closed(replies.get(i)), limits::get, sampling);
         return replies;
+    }
+
+    /** A higher limit, which leaves the model enough positions for the end of its reasoning and for its answer. */
+    private int withReasoning(int[] prompt, int limit) {
+        return Math.clamp(policy.longest() - prompt.length - limit - CLOSING_TOKENS, limit, limit + REASONING_TOKENS);
     }
 
     /** Replaces some replies. */

@@ -160,7 +160,8 @@ public final class RunCheck {
         if (stop.getAsBoolean()) {
             throw new NoVerdictException("the check was interrupted. Repeat the command with --resume true");
         }
-        if ((System.nanoTime() - begun) / 1e9 > allowedSeconds) {
+        // With update_share auto the measurements choose the saved weights, which must not depend on the machine's load.
+        if (!settings.run().updateShare().equals("auto") && (System.nanoTime() - begun) / 1e9 > allowedSeconds) {
             throw new NoVerdictException(
                     "the check took too much time. Repeat the command with --resume true when the machine is idle");
         }
