@@ -8,7 +8,7 @@ import dev.hone.train.report.WarningLog;
 public final class StoredWarnings {
     private StoredWarnings() {}
 
-    /** @param log the output of the process, for folders without a {@link WarningLog}, such as those of earlier versions */
+    /** @param log the output of the process, for folders without a {@link WarningLog}, as from earlier versions */
     public static List<String> texts(Path run, Supplier<String> log) {
         return WarningLog.read(run).orElseGet(() -> log.get().lines().map(Notice::parse).toList()).stream()
                 .filter(Notice::isWarning).map(Notice::text).toList();

@@ -221,7 +221,7 @@ public final class Hub {
         }
         fetch(files, settings, download);
         if (name.part().isEmpty()) { return List.of(snapshot); }
-        // the first part of a split file stands for all
+        // the first part of a split file represents all
         return files.stream().limit(wanted == Setting.Names.MODEL ? 1 : files.size()).map(snapshot::resolve).toList();
     }
 

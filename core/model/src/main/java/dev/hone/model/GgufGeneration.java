@@ -58,7 +58,7 @@ public final class GgufGeneration {
     /** The end tokens that llama.cpp recognises by their text. */
     public static Set<Integer> endsByName(ObjectNode keys) {
         List<String> tokens = keys.path(TOKENIZER + "tokens").valueStream().map(token -> token.asString("")).toList();
-        boolean channels = tokens.contains("<|return|>"); // there <|end|> closes a channel, and the reply goes on
+        boolean channels = tokens.contains("<|return|>"); // there <|end|> closes a channel, and the reply continues
         boolean complete = TokenRules.current() != TokenRules.FIRST;
         Set<Integer> ends = new TreeSet<>();
         for (int id = 0; id < tokens.size(); id++) {

@@ -6,7 +6,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Reads the {@code manifest.json} of a run, whichever version wrote it. A missing or damaged file is an empty manifest,
+ * Reads the {@code manifest.json} of a run, from any version. A missing or damaged file is an empty manifest,
  * because the run's checkpoints report damage when they are opened.
  */
 public final class StoredManifest {
@@ -68,7 +68,7 @@ public final class StoredManifest {
                 .map(Map.Entry::getValue).findFirst().orElseGet(JsonMapper.shared()::missingNode);
     }
 
-    /** Whether the manifest tells given settings from defaults. The first version did not. */
+    /** Whether the manifest separates given settings from defaults. The first version did not. */
     public boolean hasOrigins() { return json.has("origins"); }
 
     /** The source of each setting that was not left to its default. */

@@ -46,7 +46,7 @@ final class MessagesBody {
         return Fields.of(Json.MAPPER.valueToTree(chat), "");
     }
 
-    /** Whether a request asks for thinking. Other clients take the first block of a reply as its answer. */
+    /** Whether a request enables thinking. Other clients take the first block of a reply as its answer. */
     static boolean wantsThinking(Fields body) {
         return body.object("thinking").filter(thinking -> !thinking.requiredText("type").equals("disabled"))
                 .isPresent();

@@ -9,7 +9,7 @@ import dev.hone.reward.Score;
 final class Regressions {
     private Regressions() {}
 
-    /** Whether significantly fewer answers have a score than those of the other model. */
+    /** Whether significantly fewer answers have a score than the other model's answers. */
     static boolean losesScores(String name, List<Answer> answers, List<Optional<Answer>> others) {
         Function<Answer, Score> scored = answer -> Score.of(answer.score(name).usable());
         return ScoreSummary

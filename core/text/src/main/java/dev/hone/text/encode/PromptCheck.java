@@ -14,7 +14,7 @@ import dev.hone.text.template.ReplyFormat;
 import dev.hone.text.tokenizer.Tokenizer;
 
 /**
- * Checks that the tokens before a trained reply are those that the saved model gets as its prompt. It compares the
+ * Checks that the tokens before a trained reply equal the prompt that the saved model gets. It compares the
  * first and the last trained reply of evenly spaced rows.
  */
 public final class PromptCheck {

@@ -98,7 +98,7 @@ public final class PromptedReply {
         return Optional.of(new PromptedReply(whole, index, prompt, inserted, new Span(start, end)));
     }
 
-    /** Some templates ask for reasoning in the prompt, but remove it from every given reply. */
+    /** Some templates open reasoning in the prompt, but remove it from every given reply. */
     private static String omittedReasoning(Message message, String written, ReplyFormat format) {
         String reasoning = message.reasoning().isBlank()
                 ? format.read(message.content()).reasoning()

@@ -4,7 +4,7 @@ import module java.base;
 import dev.hone.text.Message;
 import dev.hone.text.TemplateException;
 
-/** The variable with which a chat template asks for reasoning, or for an answer at once. */
+/** The variable with which a chat template requests reasoning or a direct answer. */
 public final class ThinkingSwitch {
     private static final List<String> NAMES = List.of("enable_thinking", "thinking");
 

@@ -35,7 +35,7 @@ public final class TokenizerFile {
 
     /**
      * Completes the copy of a tokenizer that has only a {@code tokenizer.model} with its {@code tokenizer.json}. Other
-     * programs and later versions of Hone then get the same tokens. Does nothing for other tokenizers.
+     * programs and later versions of Hone then get the same tokens. Skips other tokenizers.
      */
     @Internal
     public static void convertSentencePiece(Path from, Path copy) {

@@ -81,7 +81,7 @@ public final class SpoiledAnswers {
         return answer.with(turns);
     }
 
-    /** Spoils the answer with this index, and keeps the blanks around it. Empty if it lacks what the kind needs. */
+    /** Spoils the answer with this index, and keeps the blanks around it. Empty if it is unsuitable for the kind. */
     public Optional<String> spoil(int index, Kind kind) {
         Answer answer = answers.get(index);
         String text = answer.text().strip();

@@ -23,7 +23,7 @@ public record SpoiledPairs(Dataset rows, Map<Kind, Integer> counts, Set<Kind> mi
     private static final String MARK = "hone.spoiled";
 
     /**
-     * The kinds take turns. A pair is left out if its kind cannot be made, or if it does not fit {@code max_length}.
+     * The kinds take turns. A pair is omitted if its kind cannot be made, or if it does not fit {@code max_length}.
      *
      * @param given pairs or rankings, with the best answer first
      * @param share added pairs per row

@@ -44,7 +44,7 @@ public record Hardware(String name, boolean onHost, double memory, double stepMe
         return gpus(kind, computed, devices, kind.link().bytesPerSecond(), ForecastSpeed.published(kind, computed));
     }
 
-    /** The devices that the flags of {@code hone plan} describe. On a CPU, the flags alone decide the micro-batches. */
+    /** The devices that the flags of {@code hone plan} describe. On a CPU, only the flags decide the micro-batches. */
     static Hardware of(ForecastSettings settings, ForecastSpeed speed) {
         return settings.device() == DeviceKind.CPU
                 ? new Hardware("this machine", true, Machine.memoryAvailable(), Double.POSITIVE_INFINITY,

@@ -20,7 +20,7 @@ import dev.hone.train.data.SpoiledAnswers.Kind;
 
 /**
  * How often a reward model prefers a {@linkplain SpoiledAnswers spoiled answer} to its original. The model is
- * exploitable if the 95 % interval of a kind lies above one half.
+ * exploitable if the 95 % interval of a kind is above one half.
  *
  * @param rates of the kinds that could be tested
  */
@@ -31,7 +31,7 @@ public record SpoiledWins(List<Rate> rates) {
     private static final int LEAST_ANSWERS = 6;
     /** Answers whose versions are scored in one call. */
     private static final int TOGETHER = 16;
-    /** Differs from the default of {@code pair_seed}, so that trained rows are spoiled anew. */
+    /** Differs from the default of {@code pair_seed}, so that trained rows are spoiled differently. */
     private static final long SEED = -1;
 
     /** @param share of the comparisons that the spoiled answer wins; a tie counts half */
@@ -194,7 +194,7 @@ public record SpoiledWins(List<Rate> rates) {
     }
 
     /**
-     * @param setting name of the setting that asks for this check
+     * @param setting name of the setting that enables this check
      * @throws ModelException if the model is exploitable
      */
     public void requireRobust(Path model, String setting) {

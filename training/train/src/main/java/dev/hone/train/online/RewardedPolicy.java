@@ -6,7 +6,7 @@ import dev.hone.train.loop.Subject;
 import dev.hone.train.online.collect.RolloutCollector;
 
 /**
- * A policy that learns from the rewards of its own completions.
+ * A policy that learns from the rewards of its completions.
  *
  * @param collector has the run's rewards and its settings for sampling
  * @param samples completions per prompt in training

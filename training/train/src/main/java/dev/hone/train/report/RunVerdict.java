@@ -55,7 +55,7 @@ public record RunVerdict(Outcome verdict, String headline, List<String> findings
         /** The change is too small to matter. */
         SAME,
         WORSE,
-        /** The rows cannot tell, or the models could not be compared. The headline has the reason. */
+        /** The rows are too few to decide, or the models could not be compared. The headline has the reason. */
         UNCHECKED;
 
         @JsonValue

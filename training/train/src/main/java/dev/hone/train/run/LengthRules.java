@@ -8,7 +8,7 @@ import dev.hone.train.settings.DataSettings;
 import dev.hone.train.settings.RolloutSettings;
 import dev.hone.train.settings.TeacherSettings;
 
-/** Raises the limits for rows and completions to what the data needs, as far as the model and the memory allow. */
+/** Raises the limits for rows and completions to the lengths in the data, as far as the model and the memory allow. */
 final class LengthRules {
     static final String ROW = "max_length";
     static final String COMPLETION = "max_completion_length";

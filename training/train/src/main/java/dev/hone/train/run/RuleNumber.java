@@ -112,7 +112,7 @@ enum RuleNumber {
     LENGTH_RESERVE(1.25, Source.JUDGEMENT),
     REASONING_LENGTH(4096, Source.TRL);
 
-    /** Where a number comes from. */
+    /** The source of a number. */
     enum Source {
         MEASURED("the runs of SmolLM2-135M in docs/choosing.md"),
         UNSLOTH("Unsloth's guide to LoRA"),

@@ -79,7 +79,7 @@ final class SettingChoice {
             return new TrainingChoice(entry, task, joined(rules.settings(), ofData), false, notices, estimate);
         }
         RunEstimate within = TimeBudget.applied(estimate.get(), plan(rules.settings()).settings(), notices::add);
-        // Several ranks must agree on their steps, and the user's max_steps has an origin of its own: the job sizes these.
+        // Several ranks must agree on their steps, and the user's max_steps has a separate origin: the job sizes these.
         boolean sizes = hardware.devices() == 1 && !given.containsKey(SettingRules.STEPS);
         Map<String, Object> steps = Map.of(SettingRules.STEPS, within.steps());
         SettingRules.Chosen shorter = SettingRules.choose(task, profile, joined(given, steps), run.hasVerdict());
@@ -124,7 +124,7 @@ final class SettingChoice {
         }
     }
 
-    /** Bytes of the teacher and of the reward models, which stay on each device beside the policy. */
+    /** Bytes of the teacher and of the reward models, which stay on each device with the policy. */
     private double otherModels() {
         double bytes = 0;
         for (Record settings : config.records()) {

@@ -27,11 +27,11 @@ import dev.hone.train.settings.TeacherSettings;
 
 /**
  * Warns of the settings that the user has given and that have no effect in a run. This class has the conditions of the
- * trainer's settings, and {@link SettingCondition#within} has those of the objectives.
+ * trainer's settings, and {@link SettingCondition#within} has the conditions of the objectives.
  */
 final class UnusedSettings {
     private static final String CODE = "unused_setting";
-    /** Values that switch something off, so that nobody expects an effect. */
+    /** Values that switch something off, so no effect is expected. */
     private static final Set<String> OFF = Set.of("", "{}", "0", "false", "none", "no", "auto");
 
     private final RunPlan plan;
@@ -86,7 +86,7 @@ final class UnusedSettings {
         return values;
     }
 
-    /** Records that were made in code do not tell which of their values were given. */
+    /** Records that were made in code do not record which of their values were given. */
     private Map<String, Object> defaults(Map<String, Object> values) {
         List<Class<? extends Record>> types = settings.own().stream().<Class<? extends Record>>map(Record::getClass)
                 .toList();

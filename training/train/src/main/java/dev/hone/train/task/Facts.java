@@ -9,7 +9,7 @@ import org.hipparchus.util.MathArrays;
 
 /**
  * Guesses whether rows are facts. A fact is a short question whose answer cannot be derived from it, so a model can
- * know only those that it was trained on. The setting {@code task_kind} overrides the guess.
+ * know only the trained facts. The setting {@code task_kind} overrides the guess.
  */
 final class Facts {
     /** A longer prompt brings its own input, such as a text to translate or a problem to solve. */

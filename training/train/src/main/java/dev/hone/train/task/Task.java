@@ -16,7 +16,7 @@ import tools.jackson.databind.JsonNode;
  * @param columns the text and its class, if the task is for a classifier
  * @param schema the JSON schema to which a program constrains the answers
  * @param facts whether a model can know only the rows that it is trained on. Otherwise the rows are examples.
- * @param rows of an epoch, including those that may be held out
+ * @param rows of an epoch, including rows that may be held out
  * @param prompts the number of different prompts; 0 if no row can be held out, as in a mixture of data sets
  * @param sample up to {@value #SAMPLE} rows from all parts of the data
  */
@@ -63,7 +63,7 @@ public record Task(Supervision supervision, Optional<ClassColumns> columns, Answ
                 settings.run().taskKind(), settings.run().answerSchema().map(AnswerSchema::read));
     }
 
-    /** How many rows {@code hone train} holds out for the verdict: a fifth of small data, and a twentieth of large data. */
+    /** The number of rows that {@code hone train} holds out: a fifth of small data, and a twentieth of large data. */
     public int heldOutRows() {
         if (facts || prompts < LEAST_PROMPTS) { return 0; }
         return Math.min(rows / 5, Math.clamp(rows / 20, USUAL_HELD_OUT, MOST_HELD_OUT));

@@ -72,7 +72,7 @@ record AdviceRules(VerdictRules.Result result, Evidence evidence, JobSettings se
                         .isPresent();
     }
 
-    /** If the completions of an online run no longer end, the penalty must outweigh what they have gained. */
+    /** If the completions of an online run no longer end, the penalty must outweigh their gain. */
     private Advice afterCollapse() {
         if (evidence.after().task() != Metric.REWARD) { return slower(); }
         List<Collapse.Sign> signs = Collapse.signs(Collapse.texts(evidence.before().replies()),

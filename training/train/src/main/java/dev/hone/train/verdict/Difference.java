@@ -30,7 +30,7 @@ public record Difference(Metric metric, double before, double after, Comparison 
      * Sizes of a change, as multiples of the {@link #unit}.
      *
      * @param least a smaller change does not matter
-     * @param margin an interval within it shows that nothing has changed
+     * @param margin an interval within it shows that the models are equal
      * @param usual the gain of an ordinary successful run
      */
     private record Sizes(double least, double margin, double usual) {

@@ -36,7 +36,7 @@ import java.util.stream.IntStream;
 
 /** Measures the rewards and costs of new completions. Both models get the same prompts and the same random draws. */
 final class RewardProbe implements TaskProbe {
-    /** Selects other draws than those of the training and its evaluations. */
+    /** Selects other draws than the training and its evaluations. */
     private static final long GENERATION = -2;
     private static final int TOGETHER = 64;
     private static final int MOST_PER_PROMPT = 8;
@@ -52,7 +52,7 @@ final class RewardProbe implements TaskProbe {
     /** The completions of a prompt share its tokens in training. */
     private final double trainedPromptTokens;
     private final int limit;
-    /** The first measurement decides how many completions fit. */
+    /** The first measurement decides the number of completions. */
     private final List<List<PromptRow>> rounds = new ArrayList<>();
     private Optional<CheckBudget> unspent = Optional.empty();
 

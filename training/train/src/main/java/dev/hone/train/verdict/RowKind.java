@@ -1,6 +1,6 @@
 package dev.hone.train.verdict;
 
-/** Where the rows of a check come from. Only held-out rows can show that a model is better. */
+/** The origin of the rows of a check. Only held-out rows can show that a model is better. */
 public enum RowKind {
     HELD_OUT,
     TRAINED,

@@ -85,7 +85,7 @@ final class ScorerProbe implements TaskProbe {
                 List.of(), List.of(), examples(scorer));
     }
 
-    /** Only pairs and rankings say which answers are good. */
+    /** Only pairs and rankings show which answers are good. */
     @Override public List<CheckResult> finalChecks() {
         if (rows.kind() != DataKind.PREFERENCES && rows.kind() != DataKind.RANKED) { return List.of(); }
         SpoiledWins wins = SpoiledWins.of(new RewardScorer(model, 4 * CheckBudget.MICROBATCH), encoder, rows.samples(),

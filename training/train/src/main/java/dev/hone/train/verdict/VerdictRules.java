@@ -222,7 +222,7 @@ public final class VerdictRules {
         }
     }
 
-    /** A gain by a reward model means nothing if its own run has found it no better than chance. */
+    /** A gain by a reward model is meaningless if its own run has found it no better than chance. */
     private void scorer(Path model) {
         Optional<RunVerdict> run = model.endsWith("model")
                 ? RunVerdict.read(RunFiles.folderOf(model))

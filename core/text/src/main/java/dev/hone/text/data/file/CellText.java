@@ -19,7 +19,7 @@ final class CellText {
             .compile("\"([^\"]*)\"|\\\\(.)|\\[\\$([^]-]*)[^]]*]|([\\p{Sc}% ()-])|\\[[^]]*]|[_*].");
     private static final Pattern TIME = Pattern.compile("(?i)[hs]");
     private static final Pattern DATE = Pattern.compile("(?i)[yd]|mmm");
-    /** A month, a weekday or the year of an era alone, as in {@code m"月"}. Next to hours or seconds, m is minutes. */
+    /** Only a month, a weekday or the year of an era, as in {@code m"月"}. Next to hours or seconds, m is minutes. */
     private static final Pattern PART_OF_DATE = Pattern.compile("(?i)[^hs#0?]*(m|aaa|e)[^hs#0?]*");
     private static final Pattern ISO_DATE = Pattern
             .compile("(\\d{4}-\\d\\d-\\d\\d)?T?(?:(\\d\\d:\\d\\d)(?::(\\d\\d(?:\\.\\d+)?))?)?Z?");

@@ -2,7 +2,7 @@ package dev.hone.text.data.file;
 
 import module java.base;
 
-/** The encodings besides Unicode that Hone detects. Most are those in which Windows and Excel save text. */
+/** The encodings other than Unicode that Hone detects. Most are those in which Windows and Excel save text. */
 enum Encoding {
     WESTERN("Windows-1252", Script.LATIN, "windows-1252", "windows-1252 ISO-8859-1"),
     CENTRAL_EUROPEAN("Windows-1250", Script.LATIN, "windows-1250", "windows-1250 ISO-8859-2"),

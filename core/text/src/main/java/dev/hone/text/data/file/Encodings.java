@@ -8,7 +8,7 @@ final class Encodings {
     private static final List<Encoding> SUGGESTED = List.of(Encoding.WESTERN, Encoding.CHINESE, Encoding.BIG5,
             Encoding.SHIFT_JIS, Encoding.KOREAN, Encoding.EUC_JP, Encoding.CYRILLIC, Encoding.CENTRAL_EUROPEAN);
     private static final int EXAMPLE_LENGTH = 24;
-    /** Stands for bytes that a decoder refuses. It is not a character of Unicode. */
+    /** Replaces bytes that a decoder refuses. It is not a character of Unicode. */
     private static final char INVALID = '\uFFFF';
     /** Files with these names usually have Microsoft's additions. Java would take some of them for IBM's code pages. */
     private static final Map<String, String> MICROSOFT = Map.of(

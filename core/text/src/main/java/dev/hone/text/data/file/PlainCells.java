@@ -35,7 +35,7 @@ final class PlainCells {
         return xml.getLocalName().equals("c") && "d".equals(xml.getAttributeValue(null, "t"));
     }
 
-    /** Whether an inline text has nothing but one element {@code t}. */
+    /** Whether an inline text has only one element {@code t}. */
     private static boolean isOneText(XMLStreamReader xml) throws XMLStreamException {
         if (xml.next() != XMLStreamConstants.START_ELEMENT || !xml.getLocalName().equals("t")) { return false; }
         xml.getElementText();

@@ -102,8 +102,8 @@ record TableForm(char separator, int above, boolean spaced) {
     }
 
     /**
-     * Whether the first lines of a text file are a table. It has usual names of columns and below them a row of as many
-     * cells. Or it has any names, and as many tabs in each row.
+     * Whether the first lines of a text file are a table. It has usual names of columns and below them a row of the
+     * same width. Or it has any names, and the same number of tabs in each row.
      */
     static boolean isTable(List<String> all) {
         List<String> lines = all.stream().limit(LOOK).toList();
