@@ -166,7 +166,7 @@ class NlpoTest {
     void heldOutPromptsAreAnsweredWithoutTheMask() {
         OnlineRuns runs = OnlineRuns.in(folder);
         for (String command : List.of("ppo", "nlpo --top_mask 0.1 --min_tokens_to_keep 1")) {
-            String[] words = (command + " --max_steps 1 --learning_rate 1e-12 --eval_split 0.5 --eval_steps 1")
+            String[] words = (command + " --max_steps 3 --learning_rate 1e-12 --eval_split 0.5 --eval_steps 1")
                     .split(" ");
             runs.run(words[0], words[0], Arrays.copyOfRange(words, 1, words.length));
         }
