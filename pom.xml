@@ -30,6 +30,7 @@
     <module>training/objective</module>
     <module>core/model</module>
     <module>core/rollout</module>
+    <module>core/runtime</module>
     <module>training/reward</module>
     <module>training/environment</module>
     <module>training/train</module>
@@ -157,6 +158,7 @@
       <dependency><groupId>dev.hone</groupId><artifactId>hone-objective</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.hone</groupId><artifactId>hone-model</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.hone</groupId><artifactId>hone-rollout</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.hone</groupId><artifactId>hone-runtime</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.hone</groupId><artifactId>hone-reward</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.hone</groupId><artifactId>hone-environment</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.hone</groupId><artifactId>hone-train</artifactId><version>${project.version}</version></dependency>

@@ -26,6 +26,7 @@
       <dependency><groupId>dev.hone</groupId><artifactId>hone-objective</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.hone</groupId><artifactId>hone-model</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.hone</groupId><artifactId>hone-rollout</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.hone</groupId><artifactId>hone-runtime</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.hone</groupId><artifactId>hone-reward</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.hone</groupId><artifactId>hone-environment</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.hone</groupId><artifactId>hone-train</artifactId><version>${project.version}</version></dependency>

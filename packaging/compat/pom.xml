@@ -84,6 +84,7 @@
                 <configurationFile><path>${project.basedir}/../../training/objective/target/hone-objective-${project.version}.jar</path></configurationFile>
                 <configurationFile><path>${project.basedir}/../../core/model/target/hone-model-${project.version}.jar</path></configurationFile>
                 <configurationFile><path>${project.basedir}/../../core/rollout/target/hone-rollout-${project.version}.jar</path></configurationFile>
+                <configurationFile><path>${project.basedir}/../../core/runtime/target/hone-runtime-${project.version}.jar</path></configurationFile>
                 <configurationFile><path>${project.basedir}/../../training/reward/target/hone-reward-${project.version}.jar</path></configurationFile>
                 <configurationFile><path>${project.basedir}/../../training/train/target/hone-train-${project.version}.jar</path></configurationFile>
                 <configurationFile><path>${project.basedir}/../../training/environment/target/hone-environment-${project.version}.jar</path></configurationFile>

@@ -4,8 +4,8 @@
 # reads  ROOT (the clone), STATE (a folder for results), JDK, and the function say
 # sets   classes (the class path); HONE_CUDA_LIBS if it finds the user's CUDA libraries
 
-MODULES="core/config core/hub core/text core/tensor core/model core/rollout training/objective training/reward
-    training/environment training/train training/tracker serve cli"
+MODULES="core/config core/hub core/text core/tensor core/model core/rollout core/runtime training/objective
+    training/reward training/environment training/train training/tracker serve cli"
 LIBRARIES_MB=320
 LARGE="org/bytedeco org/duckdb ai/djl" # groups in a Maven repository
 TRIES=5

@@ -43,6 +43,7 @@
       <testResource><directory>../../training/objective/target/test-classes</directory></testResource>
       <testResource><directory>../../core/model/target/test-classes</directory></testResource>
       <testResource><directory>../../core/rollout/target/test-classes</directory></testResource>
+      <testResource><directory>../../core/runtime/target/test-classes</directory></testResource>
       <testResource><directory>../../training/reward/target/test-classes</directory></testResource>
       <testResource><directory>../../training/environment/target/test-classes</directory></testResource>
       <testResource><directory>../../training/train/target/test-classes</directory></testResource>

@@ -19,6 +19,12 @@
     <dependency><groupId>dev.hone</groupId><artifactId>hone-objective</artifactId></dependency>
     <dependency><groupId>dev.hone</groupId><artifactId>hone-environment</artifactId></dependency>
     <dependency><groupId>dev.hone</groupId><artifactId>hone-reward</artifactId></dependency>
+    <dependency><groupId>dev.hone</groupId><artifactId>hone-runtime</artifactId></dependency>
+    <!-- The readers of data files. A program may get hone-text through hone-runtime, which excludes them. -->
+    <dependency><groupId>org.duckdb</groupId><artifactId>duckdb_jdbc</artifactId><classifier>${natives.duckdb}</classifier></dependency>
+    <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><classifier>${natives.zstd}</classifier></dependency>
+    <dependency><groupId>org.dhatim</groupId><artifactId>fastexcel-reader</artifactId></dependency>
+    <dependency><groupId>com.ibm.icu</groupId><artifactId>icu4j</artifactId></dependency>
     <dependency><groupId>tools.jackson.dataformat</groupId><artifactId>jackson-dataformat-yaml</artifactId></dependency>
     <dependency><groupId>com.cybozu.labs</groupId><artifactId>langdetect</artifactId></dependency>
     <dependency><groupId>org.hipparchus</groupId><artifactId>hipparchus-core</artifactId></dependency>

@@ -1,18 +1,12 @@
 package dev.hone;
 
 import module java.base;
-import dev.hone.config.Checks;
 import dev.hone.config.Config;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
-import dev.hone.config.io.Log;
-import dev.hone.model.ModelException;
-import dev.hone.model.hub.Models;
 import dev.hone.model.hub.WeightFormat;
-import dev.hone.reward.judge.TextClassifier;
-import dev.hone.rollout.chat.LocalModel;
-import dev.hone.tensor.Engine;
+import dev.hone.runtime.ModelLoader;
 import dev.hone.train.settings.ModelSettings;
 
 /** How to open a model: {@code Hone.open(tuned, with -> with.device("cpu").threads(4).quantisation("int8"))}. */
@@ -40,33 +34,16 @@ public final class OpenBuilder implements CommonOptions.Model<OpenBuilder> {
     /** The format of the weights by its name: auto, none, nf4, int8 or stored. */
     public OpenBuilder quantisation(String format) { return with("quantisation", format); }
 
-    LanguageModel languageModel() {
-        return open((files, format) -> {
-            if (!TextClassifier.classes(files.model()).isEmpty()) {
-                throw new ModelException("the model in " + files.model()
-                        + " scores texts, expected one that writes text: open it with Hone.classifier");
-            }
-            return new LanguageModel(LocalModel.open(files.model(),
-                    () -> Models.decoder(files.model(), files.computed(), files.place(), format), "",
-                    Integer.MAX_VALUE));
-        });
-    }
+    LanguageModel languageModel() { return open(loader -> new LanguageModel(loader.languageModel())); }
 
-    Classifier classifier() {
-        return open((files, format) -> {
-            new Checks().require(format == WeightFormat.AUTO, "quantisation", format, "auto",
-                    "A classifier opens with the weights of its training.").done();
-            return new Classifier(new TextClassifier(files.model(), files.computed(), files.place()));
-        });
-    }
+    Classifier classifier() { return open(loader -> new Classifier(loader.textClassifier())); }
 
-    private <M> M open(BiFunction<ModelSettings, WeightFormat, M> opener) {
+    private <M> M open(Function<ModelLoader, M> opener) {
         return BuilderNames.in(getClass(), () -> {
-            Config config = Models.names(Log.NOTICES)
-                    .resolve(ConfigReader.of(List.of(ModelSettings.class, Weights.class)).bind(values, "Java program"));
+            Config config = ConfigReader.of(List.of(ModelSettings.class, Weights.class)).bind(values, "Java program");
             ModelSettings files = config.get(ModelSettings.class);
-            if (files.threads() > 0) { Engine.threads(files.threads()); }
-            return opener.apply(files, config.get(Weights.class).quantisation());
+            return opener.apply(ModelLoader.of(files.model()).dtype(files.dtype()).device(files.device())
+                    .threads(files.threads()).quantisation(config.get(Weights.class).quantisation()));
         });
     }
 }

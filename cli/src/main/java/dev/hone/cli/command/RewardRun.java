@@ -11,7 +11,7 @@ import dev.hone.model.head.RewardModel;
 import dev.hone.model.head.RewardScorer;
 import dev.hone.model.head.ScoreMeaning;
 import dev.hone.model.hub.WeightFormat;
-import dev.hone.reward.judge.Calibration;
+import dev.hone.runtime.classify.Calibration;
 import dev.hone.text.DataException;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Dataset;

@@ -179,6 +179,10 @@ public final class Hub {
 
     public <R extends Record> R resolve(R settings) { return ConfigReader.renamed(settings, this::places); }
 
+    /** The folder of a local model or of a model on the hub. */
+    @Internal
+    public Path folder(String model) { return Path.of(places(Setting.Names.MODEL, model).getFirst()); }
+
     private List<String> places(Setting.Names wanted, String given) {
         if (wanted == Setting.Names.DATASET && given.startsWith(BuiltInData.PREFIX)) {
             return List.of(

@@ -26,6 +26,7 @@ class ArrowsTest {
             Map.entry("objective", List.of("config", "tensor")),
             Map.entry("model", List.of("config", "hub", "text", "tensor")),
             Map.entry("rollout", List.of("config", "hub", "text", "tensor", "model")),
+            Map.entry("runtime", List.of("config", "hub", "text", "tensor", "model", "rollout")),
             Map.entry("reward", List.of("config", "hub", "text", "tensor", "model", "rollout")),
             Map.entry("environment", List.of("config", "text", "model", "rollout", "reward")),
             Map.entry("train", upTo("tracker")),

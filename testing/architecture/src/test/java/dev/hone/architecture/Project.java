@@ -7,7 +7,7 @@ import dev.hone.testkit.Clone;
 final class Project {
     /** The modules whose code is the product, each a folder and a package of the same name. */
     static final List<String> MODULES = List.of("config", "hub", "text", "tensor", "objective", "model", "rollout",
-            "reward", "environment", "train", "eval", "tracker", "serve", "cli");
+            "runtime", "reward", "environment", "train", "eval", "tracker", "serve", "cli");
 
     private static final Map<String, List<Path>> SOURCES = new ConcurrentHashMap<>();
     private static final Map<String, Optional<Path>> FOUND = new ConcurrentHashMap<>();

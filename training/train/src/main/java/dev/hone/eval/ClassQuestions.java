@@ -1,7 +1,7 @@
 package dev.hone.eval;
 
 import module java.base;
-import dev.hone.reward.judge.TextClassifier;
+import dev.hone.runtime.classify.TextClassifier;
 import dev.hone.text.Message;
 import dev.hone.text.data.ClassColumns;
 import dev.hone.text.data.Dataset;

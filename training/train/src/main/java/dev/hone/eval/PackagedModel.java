@@ -1,6 +1,7 @@
 package dev.hone.eval;
 
 import module java.base;
+import dev.hone.runtime.JarModels;
 
 /**
  * Finds models that the Maven plugin has added to the resources of a program. A model in a jar is unpacked once into a
@@ -8,62 +9,19 @@ import module java.base;
  */
 public final class PackagedModel {
     /** Resource folder of the models. */
-    public static final String ROOT = "META-INF/hone/";
+    public static final String ROOT = JarModels.ROOT;
     /** Lists the files of a model, one per line. */
-    public static final String INDEX = "files.txt";
-
-    private static final Map<String, Path> UNPACKED = new ConcurrentHashMap<>();
+    public static final String INDEX = JarModels.INDEX;
 
     private PackagedModel() {}
 
     /** Whether the resources contain a model with this name. */
-    public static boolean exists(String name) { return index(name).isPresent(); }
-
-    private static Optional<URL> index(String name) {
-        ClassLoader loader = Optional.ofNullable(Thread.currentThread().getContextClassLoader())
-                .orElseGet(PackagedModel.class::getClassLoader);
-        return name.isBlank() ? Optional.empty() : Optional.ofNullable(loader.getResource(ROOT + name + "/" + INDEX));
-    }
+    public static boolean exists(String name) { return JarModels.exists(name); }
 
     /**
      * Returns the folder of a model, for use in other methods.
      *
      * @param name of its settings file in {@code src/main/model}, without the extension
      */
-    public static Path folder(String name) {
-        URL index = index(name).orElseThrow(() -> new IllegalArgumentException("no model " + name
-                + " among the resources: expected " + ROOT + name + ", which the goal hone:train writes"));
-        return UNPACKED.computeIfAbsent(name, key -> folder(index));
-    }
-
-    private static Path folder(URL index) {
-        try {
-            if (index.getProtocol().equals("file")) { return Path.of(index.toURI()).resolveSibling(""); }
-            Path folder = Files.createTempDirectory("hone-model-");
-            Runtime.getRuntime().addShutdownHook(new Thread(() -> delete(folder)));
-            String base = index.toString().substring(0, index.toString().length() - INDEX.length());
-            try (InputStream names = index.openStream()) {
-                for (String file : new String(names.readAllBytes(), StandardCharsets.UTF_8).lines().toList()) {
-                    Path target = folder.resolve(file).normalize();
-                    if (!target.startsWith(folder)) { throw new IOException("a file outside of the model: " + file); }
-                    Files.createDirectories(target.resolveSibling(""));
-                    try (InputStream content = URI.create(base + file).toURL().openStream()) {
-                        Files.copy(content, target);
-                    }
-                }
-            }
-            return folder;
-        } catch (IOException | URISyntaxException failure) {
-            throw new IllegalStateException("the model " + index + " cannot be unpacked: " + failure.getMessage(),
-                    failure);
-        }
-    }
-
-    private static void delete(Path folder) {
-        try (Stream<Path> files = Files.walk(folder)) {
-            files.sorted(Comparator.reverseOrder()).forEach(file -> file.toFile().delete());
-        } catch (IOException | UncheckedIOException gone) { // the system may have deleted the temporary folder
-            return;
-        }
-    }
+    public static Path folder(String name) { return JarModels.folder(name); }
 }

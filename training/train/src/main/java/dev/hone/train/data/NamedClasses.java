@@ -2,7 +2,7 @@ package dev.hone.train.data;
 
 import module java.base;
 import dev.hone.config.io.RowList;
-import dev.hone.reward.judge.TextClassifier;
+import dev.hone.runtime.classify.TextClassifier;
 import dev.hone.text.DataException;
 import dev.hone.text.data.ClassColumns;
 import dev.hone.text.data.DataKind;

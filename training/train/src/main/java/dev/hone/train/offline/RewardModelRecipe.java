@@ -16,7 +16,7 @@ import dev.hone.objective.LossDivisors;
 import dev.hone.objective.LossInputs;
 import dev.hone.objective.Objective;
 import dev.hone.reward.answer.FieldAccuracy;
-import dev.hone.reward.judge.Calibration;
+import dev.hone.runtime.classify.Calibration;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.RunningMeanStd;

@@ -1,21 +1,17 @@
 package dev.hone.train.run;
 
 import module java.base;
-import dev.hone.config.ConfigReader;
-import dev.hone.config.io.Log;
 import dev.hone.environment.EnvironmentFactory;
 import dev.hone.environment.EpisodeLimits;
 import dev.hone.environment.EpisodePlayer;
-import dev.hone.model.hub.Models;
-import dev.hone.model.hub.WeightFormat;
 import dev.hone.objective.registry.Supervision;
 import dev.hone.reward.NamedReward;
 import dev.hone.reward.RewardFunction;
 import dev.hone.rollout.chat.LocalModel;
+import dev.hone.runtime.ModelLoader;
 import dev.hone.train.report.RunListener;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.Methods;
-import dev.hone.train.settings.ModelSettings;
 import dev.hone.train.settings.RolloutSettings;
 
 /**
@@ -70,14 +66,7 @@ public record Hone(Map<String, Object> settings, List<NamedReward> rewards, List
      *
      * @param model a model or adapter folder, a GGUF file, or a name on the hub
      */
-    public static LocalModel open(String model) {
-        ModelSettings files = Models.names(Log.NOTICES)
-                .resolve(ConfigReader.of(List.of(ModelSettings.class)).bind(Map.of("model", model), ""))
-                .get(ModelSettings.class);
-        return LocalModel.open(files.model(),
-                () -> Models.decoder(files.model(), files.computed(), files.place(), WeightFormat.AUTO), "",
-                Integer.MAX_VALUE);
-    }
+    public static LocalModel open(String model) { return ModelLoader.of(model).languageModel(); }
 
     /** Adds a reward function for the model's completions. The total reward is the sum of all functions. */
     public Hone reward(String name, RewardFunction function) {

@@ -1,8 +1,8 @@
 package dev.hone.train.verdict;
 
 import module java.base;
-import dev.hone.reward.judge.Calibration;
 import dev.hone.reward.metric.Scripts;
+import dev.hone.runtime.classify.Calibration;
 
 /** Answers and classifies texts by TF-IDF of their words and character groups, in time linear in the training rows. */
 final class WordCounts {

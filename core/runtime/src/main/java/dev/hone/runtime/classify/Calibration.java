@@ -1,4 +1,4 @@
-package dev.hone.reward.judge;
+package dev.hone.runtime.classify;
 
 import module java.base;
 

@@ -1,4 +1,4 @@
-package dev.hone.reward.judge;
+package dev.hone.runtime.classify;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;

@@ -1,0 +1,119 @@
+package dev.hone.runtime;
+
+import module java.base;
+import dev.hone.config.Checks;
+import dev.hone.config.Internal;
+import dev.hone.config.io.Log;
+import dev.hone.model.ModelException;
+import dev.hone.model.hub.Models;
+import dev.hone.model.hub.WeightFormat;
+import dev.hone.rollout.chat.LocalModel;
+import dev.hone.runtime.classify.TextClassifier;
+import dev.hone.tensor.ComputeDType;
+import dev.hone.tensor.Device;
+import dev.hone.tensor.Engine;
+
+/**
+ * Opens a language model or a classifier in this process.
+ *
+ * <pre>{@code
+ * try (LocalModel model = ModelLoader.of("runs/chat/model").device("cpu").languageModel()) {
+ *     System.out.println(model.answer("What is the capital of France?"));
+ * }
+ * }</pre>
+ */
+public final class ModelLoader {
+    private final Supplier<Path> folder;
+    private ComputeDType dtype = ComputeDType.AUTO;
+    private String device = "auto";
+    private int threads;
+    private WeightFormat quantisation = WeightFormat.AUTO;
+    private int maxWaiting = Integer.MAX_VALUE;
+
+    private ModelLoader(Supplier<Path> folder) { this.folder = folder; }
+
+    /** @param model a model or adapter folder, a GGUF file, or a name on the hub */
+    public static ModelLoader of(String model) {
+        return new ModelLoader(() -> Models.names(Log.NOTICES).folder(model));
+    }
+
+    /** @param model a model or adapter folder, or a GGUF file */
+    public static ModelLoader of(Path model) { return of(model.toString()); }
+
+    /** @param name a model that Hone's Maven plugin has added to the resources of this program */
+    public static ModelLoader packaged(String name) { return new ModelLoader(() -> JarModels.folder(name)); }
+
+    /** The number type of the computation. Default: the fastest for the device. */
+    public ModelLoader dtype(ComputeDType value) {
+        dtype = Objects.requireNonNull(value);
+        return this;
+    }
+
+    /** The device: auto, cpu, cuda or cuda:N. Default: auto. */
+    public ModelLoader device(String value) {
+        if (!value.equals("auto")) { Device.parse(value); }
+        device = value;
+        return this;
+    }
+
+    /** CPU threads per operation, for the whole process. Default: 0, which keeps the current number. */
+    public ModelLoader threads(int value) {
+        new Checks().require(value >= 0, "threads", value, "at least 0", "").done();
+        threads = value;
+        return this;
+    }
+
+    /** The format of the weights. Default: as in training for a QLoRA adapter, and as stored for a GGUF file. */
+    public ModelLoader quantisation(WeightFormat value) {
+        quantisation = Objects.requireNonNull(value);
+        return this;
+    }
+
+    /**
+     * The number of requests that may wait for a language model. Further ones get a
+     * {@link dev.hone.rollout.QueueFullException}. Default: no limit.
+     */
+    public ModelLoader maxWaiting(int value) {
+        new Checks().require(value >= 1, "max_waiting", value, "at least 1", "").done();
+        maxWaiting = value;
+        return this;
+    }
+
+    /**
+     * Opens a model that writes text. It is thread-safe; close it after use.
+     *
+     * @throws dev.hone.config.HoneException if the model is missing or damaged, or if it is a classifier
+     */
+    public LocalModel languageModel() {
+        Path model = prepare();
+        if (!TextClassifier.classes(model).isEmpty()) {
+            throw new ModelException("the model in " + model
+                    + " scores texts, expected one that writes text: open it with Hone.classifier");
+        }
+        Device place = Device.here(device);
+        return LocalModel.open(model, () -> Models.decoder(model, dtype.on(place), place, quantisation), "",
+                maxWaiting);
+    }
+
+    /**
+     * Opens a model with named classes. It is thread-safe; close it after use.
+     *
+     * @throws dev.hone.config.HoneException if the model is missing or damaged, or if it has no named classes
+     */
+    public LocalClassifier classifier() { return new LocalClassifier(textClassifier()); }
+
+    @Internal
+    public TextClassifier textClassifier() {
+        new Checks().require(quantisation == WeightFormat.AUTO, "quantisation", quantisation, "auto",
+                "A classifier opens with the weights of its training.").done();
+        Path model = prepare();
+        Device place = Device.here(device);
+        return new TextClassifier(model, dtype.on(place), place);
+    }
+
+    private Path prepare() {
+        Path model = folder.get();
+        if (threads > 0) { Engine.threads(threads); }
+        return model;
+    }
+}
