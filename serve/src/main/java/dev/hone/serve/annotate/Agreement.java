@@ -1,6 +1,7 @@
 package dev.hone.serve.annotate;
 
 import module java.base;
+import dev.hone.text.annotation.Judgement;
 
 /**
  * Agreement between annotators. Ranks are compared by pairs of answers: better, equal or worse.

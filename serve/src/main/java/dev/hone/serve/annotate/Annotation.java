@@ -11,6 +11,10 @@ import dev.hone.serve.Response;
 import dev.hone.serve.Route;
 import dev.hone.text.Image;
 import dev.hone.text.Message;
+import dev.hone.text.annotation.AnnotationFolder;
+import dev.hone.text.annotation.Item;
+import dev.hone.text.annotation.Judgement;
+import dev.hone.text.annotation.SyncedLog;
 import dev.hone.text.data.Passage;
 import dev.hone.train.settings.ColumnSettings;
 
@@ -69,7 +73,8 @@ public final class Annotation implements AutoCloseable {
         this.writer = writer;
         this.notes = notes;
         Map<String, Item> stored = new LinkedHashMap<>();
-        this.records = SyncedLog.open(settings.out().resolve("records.jsonl"), row -> {
+        AnnotationFolder folder = new AnnotationFolder(settings.out());
+        this.records = SyncedLog.open(folder.records(), row -> {
             Item item = Item.of(row);
             stored.put(item.id(), item);
         }, notes);
@@ -79,14 +84,20 @@ public final class Annotation implements AutoCloseable {
                     : ItemReader.read(settings.data(), columns, variables::put, notes);
             this.task = settings.task().orElseGet(() -> usual(Stream.concat(stored.values().stream(), data.stream())
                     .toList(), writer.isPresent(), settings.newPrompts()));
+            if (folder.isRecorded()) { requireTask(AnnotationFolder.RECORDED_TASK); }
             List<Judgement> former = new ArrayList<>();
-            this.log = SyncedLog.open(settings.out().resolve("annotations.jsonl"), row -> {
+            this.log = SyncedLog.open(folder.judgements(), row -> {
                 requireTask(row.path("task").asString(task.text()));
                 former.add(Judgement.of(row));
             }, notes);
             this.annotations = new Annotations(task, settings, InstantSource.system(), log,
                     new OpenRecords(settings.out().resolve("open.jsonl")), former);
-            take(stored, task == Task.TREE ? Trees.roots(settings.newPrompts(), data) : data);
+            try {
+                take(stored, task == Task.TREE ? Trees.roots(settings.newPrompts(), data) : data);
+            } catch (RuntimeException refused) {
+                log.close();
+                throw refused;
+            }
         } catch (RuntimeException refused) {
             records.close();
             throw refused;
@@ -218,7 +229,7 @@ public final class Annotation implements AutoCloseable {
                 again(asked.get(i));
                 continue;
             }
-            Item item = Item.written(asked.get(i), answers.get(i), model);
+            Item item = written(asked.get(i), answers.get(i), model);
             if (!item.truncated().isEmpty() && !warned) {
                 warned = true;
                 Notice.warning("truncated", "some answers reach the length limit" + (settings.keepTruncated()
@@ -229,6 +240,13 @@ public final class Annotation implements AutoCloseable {
             records.append(item.json());
             annotations.add(List.of(item));
         }
+    }
+
+    /** A record with the answers of a model. */
+    private static Item written(List<Message> prompt, List<AnswerWriter.Answer> answers, String model) {
+        Item item = Item.of(prompt, answers.stream().map(AnswerWriter.Answer::text).toList(), model);
+        return new Item(item.id(), item.prompt(), item.answers(), model, answers.stream()
+                .filter(AnswerWriter.Answer::truncated).map(AnswerWriter.Answer::text).collect(Collectors.toSet()));
     }
 
     /** Puts a prompt whose answers are all the same at the end of the queue. */
@@ -334,14 +352,14 @@ public final class Annotation implements AutoCloseable {
         List<String> answers = item.order(annotator).stream().map(item.answers()::get).toList();
         return Json.object("item", item.id(), "prompt", Item.turns(item.prompt()), "answers", answers, "truncated",
                 answers.stream().map(item.truncated()::contains).toList(), "judgement",
-                Json.orNull(judgement.map(each -> each.view(item))));
+                Json.orNull(judgement.map(each -> JudgementForm.view(each, item))));
     }
 
     private Response judge(Request request) throws IOException {
         Fields form = request.json();
         String annotator = annotator(form.text("annotator"));
         Item item = annotations.require(form.requiredText("item"));
-        Judgement judgement = Judgement.of(form, item, annotator, task, settings.scale(), Instant.now());
+        Judgement judgement = JudgementForm.read(form, item, annotator, task, settings.scale(), Instant.now());
         try {
             annotations.submit(judgement);
         } catch (UncheckedIOException full) {

@@ -2,6 +2,10 @@ package dev.hone.serve.annotate;
 
 import module java.base;
 import dev.hone.serve.ApiException;
+import dev.hone.text.annotation.Item;
+import dev.hone.text.annotation.Judgement;
+import dev.hone.text.annotation.Judgements;
+import dev.hone.text.annotation.SyncedLog;
 
 /**
  * The records with their judgements. Each change is in the log before it counts. Records are handed out so that each is
@@ -17,8 +21,7 @@ final class Annotations {
     private final Trees trees;
     /** The records from which those of {@link Task#TREE} grow. */
     private final List<Item> roots = new ArrayList<>();
-    /** Latest judgements by record and annotator. */
-    private final Map<String, Map<String, Judgement>> judgements = new HashMap<>();
+    private final Judgements judgements = new Judgements();
     private final OpenRecords open;
     /** Records that an annotator has finished, for undo. */
     private final Map<String, Deque<String>> finished = new HashMap<>();
@@ -39,15 +42,10 @@ final class Annotations {
     private void count(Judgement judgement) {
         seen.add(judgement.id());
         version++;
-        Map<String, Judgement> byAnnotator = judgements.computeIfAbsent(judgement.item(), _ -> new LinkedHashMap<>());
+        judgements.add(judgement);
         Deque<String> past = finished.computeIfAbsent(judgement.annotator(), _ -> new ArrayDeque<>());
         past.remove(judgement.item());
-        if (judgement.state() == Judgement.State.UNDONE) {
-            byAnnotator.remove(judgement.annotator());
-        } else {
-            byAnnotator.put(judgement.annotator(), judgement);
-            past.addLast(judgement.item());
-        }
+        if (judgement.state() != Judgement.State.UNDONE) { past.addLast(judgement.item()); }
     }
 
     /** Adds records; those with the same content exist once. */
@@ -73,11 +71,11 @@ final class Annotations {
     /** Changes with each judgement. */
     synchronized long version() { return version; }
 
-    private Map<String, Judgement> of(String item) { return judgements.getOrDefault(item, Map.of()); }
+    private Map<String, Judgement> of(String item) { return judgements.of(item); }
 
     /** Finished judgements of a record. */
     synchronized List<Judgement> done(String item) {
-        return of(item).values().stream().filter(judgement -> judgement.state() == Judgement.State.DONE).toList();
+        return judgements.done(item);
     }
 
     synchronized Optional<Judgement> judgement(String item, String annotator) {
@@ -110,7 +108,8 @@ final class Annotations {
     /** Stores a judgement. A repeated request, or one that was stored before a crash, changes nothing. */
     synchronized void submit(Judgement judgement) {
         if (seen.contains(judgement.id())) { return; }
-        log.append(judgement.json(require(judgement.item()), task));
+        Item item = require(judgement.item());
+        log.append(judgement.json(task.text(), item.model(), item.order(judgement.annotator())));
         count(judgement);
         if (task == Task.TREE) {
             items.clear();

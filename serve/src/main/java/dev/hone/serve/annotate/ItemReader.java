@@ -3,6 +3,7 @@ package dev.hone.serve.annotate;
 import module java.base;
 import dev.hone.text.DataException;
 import dev.hone.text.Message;
+import dev.hone.text.annotation.Item;
 import dev.hone.text.data.ImageOptions;
 import dev.hone.text.data.Passage;
 import dev.hone.text.data.Sample;

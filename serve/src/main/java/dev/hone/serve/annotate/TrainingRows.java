@@ -5,6 +5,9 @@ import dev.hone.config.io.AtomicFiles;
 import dev.hone.serve.Json;
 import dev.hone.text.Message;
 import dev.hone.text.Role;
+import dev.hone.text.annotation.Item;
+import dev.hone.text.annotation.Judgement;
+import dev.hone.text.annotation.Judgements;
 import dev.hone.text.data.RowImages;
 
 /**
@@ -96,13 +99,10 @@ final class TrainingRows {
 
     /** Mean label, or mean place for ranks, of each answer; empty if nobody labelled them. */
     private List<Double> values(Item item, List<Judgement> done) {
-        List<List<Double>> all = done.stream().map(each -> task == Task.RANK
-                ? each.places(item.answers().size()).stream().map(Integer::doubleValue).toList()
-                : each.scores()).filter(each -> !each.isEmpty()).toList();
-        return all.isEmpty()
-                ? List.of()
-                : IntStream.range(0, item.answers().size()).mapToObj(
-                        i -> all.stream().mapToDouble(each -> each.get(i)).average().orElseThrow()).toList();
+        int answers = item.answers().size();
+        return Judgements.means(done.stream().map(each -> task == Task.RANK
+                ? each.places(answers).stream().map(Integer::doubleValue).toList()
+                : each.scores()), answers);
     }
 
     private void ranks(Item item, List<Map<String, Object>> prompt, List<Judgement> done, List<Double> places) {

@@ -5,6 +5,8 @@ import dev.hone.config.io.Sha256;
 import dev.hone.serve.Json;
 import dev.hone.text.Message;
 import dev.hone.text.Role;
+import dev.hone.text.annotation.Item;
+import dev.hone.text.annotation.Judgement;
 
 /**
  * The conversations of {@link Task#TREE}. A record is a conversation so far, and a judgement is its next turn. Each

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import module java.base;
+import dev.hone.text.annotation.Judgement;
 import org.junit.jupiter.api.Test;
 
 class AgreementTest {

@@ -9,6 +9,7 @@ import dev.hone.config.ConfigException;
 import dev.hone.serve.Json;
 import dev.hone.testkit.Golden;
 import dev.hone.text.Message;
+import dev.hone.text.annotation.Item;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Dataset;
 import dev.hone.text.data.Label;

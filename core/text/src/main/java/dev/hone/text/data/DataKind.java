@@ -1,6 +1,9 @@
 package dev.hone.text.data;
 
 import module java.base;
+import dev.hone.text.data.file.DataFiles;
+import dev.hone.text.data.file.FeedbackForm;
+import dev.hone.text.data.file.RowReader;
 
 /** The kind of data that a method needs, which determines how columns are interpreted. */
 public enum DataKind {
@@ -34,6 +37,15 @@ public enum DataKind {
 
     /** The accepted shapes, in the order of detection. */
     public List<Shape> shapes() { return shapes; }
+
+    /** Opens a file for rows of this kind. */
+    RowReader open(Path file) {
+        return DataFiles.open(file, this == RANKED, switch (this) {
+            case PREFERENCES, RANKED, SAFETY -> FeedbackForm.PAIRS;
+            case JUDGED -> FeedbackForm.LABELS;
+            case DEMONSTRATIONS, GRADED, STEPS, PROMPTS -> FeedbackForm.DEMONSTRATIONS;
+        });
+    }
 
     /** The main kind of a shape. */
     static DataKind of(Shape shape) {

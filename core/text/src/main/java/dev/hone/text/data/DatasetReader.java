@@ -4,6 +4,7 @@ import module java.base;
 import dev.hone.text.DataException;
 import dev.hone.text.data.file.BadRowException;
 import dev.hone.text.data.file.DataFiles;
+import dev.hone.text.data.file.FeedbackForm;
 import dev.hone.text.data.file.JsonText;
 import dev.hone.text.data.file.Row;
 import dev.hone.text.data.file.RowReader;
@@ -56,7 +57,9 @@ final class DatasetReader {
             schema = null;
             seen.clear();
             columns.clear();
-            try (RowReader rows = DataFiles.open(file, options.kind() == DataKind.RANKED)) {
+            try (RowReader rows = anyKind
+ ? DataFiles.open(file, options.kind() == DataKind.RANKED, FeedbackForm.RECORDS)
+ : options.kind().open(file)) {
                 GroupedRows grouped = new GroupedRows(rows);
                 while (readNext(grouped)) {}
             }
@@ -65,7 +68,7 @@ final class DatasetReader {
         if (first == null) {
             throw new DataException(files + (skipped > 0
                     ? " has only unusable rows; the first: " + examples.getFirst()
-                    : " has no rows: expected at least one row"));
+                    : " has no rows: expected at least one row" + DataFiles.adviceForNoRows(inputs)));
         }
         if (samples.all().isEmpty()) {
             throw new DataException(examples.isEmpty()

@@ -55,7 +55,7 @@ public final class SchemaDetector {
      */
     public static List<String> requireUsable(List<String> inputs, ReadOptions options) {
         List<Row> rows = firstRows(inputs, options);
-        if (rows.isEmpty()) { throw new DataException(inputs + " has no readable rows: expected at least one row"); }
+        if (rows.isEmpty()) { throw new DataException(inputs + " has no readable rows: expected at least one row" + DataFiles.adviceForNoRows(inputs)); }
         SchemaDetector detector = new SchemaDetector(rows);
         detector.any(options.columns());
         return detector.sampled.all();
@@ -117,7 +117,7 @@ public final class SchemaDetector {
         List<Row> rows = new ArrayList<>();
         for (Path file : DataFiles.find(inputs)) {
             if (rows.size() == ROWS) { break; }
-            try (RowReader reader = DataFiles.open(file, options.kind() == DataKind.RANKED)) {
+            try (RowReader reader = options.kind().open(file)) {
                 GroupedRows grouped = new GroupedRows(reader);
                 for (boolean more = true; more && rows.size() < ROWS;) {
                     try {

@@ -29,7 +29,7 @@ public final class DataFiles {
      * {@code data/train-*.parquet}. They are sorted by name within each input, without duplicates.
      *
      * <p>An input can name the encoding of its text files: {@code faq.csv(encoding=gbk)}. Their paths then end in this
-     * option too, which {@link #open} reads and {@link #onDisk} removes.
+     * option too, which {@link #open(Path, boolean)} reads and {@link #onDisk} removes.
      *
      * @throws DataException if an input matches no file, or a file of an unknown type
      */
@@ -85,6 +85,13 @@ public final class DataFiles {
 
     private static List<Path> files(String input) {
         if (isFolder(input)) { return below(Path.of(input)); }
+        if (!FeedbackRows.part(input).isEmpty()) {
+            List<Path> whole = path(FeedbackRows.withoutPart(input)).filter(Files::exists)
+                    .map(path -> Files.isDirectory(path) ? below(path) : List.of(path)).orElse(List.of());
+            if (!whole.isEmpty() && whole.stream().allMatch(FeedbackRows::isNamed)) {
+                return whole.stream().map(file -> Path.of(file + FeedbackRows.part(input))).toList();
+            }
+        }
         List<Path> files = path(input).filter(path -> Files.isRegularFile(onDisk(path))).stream().toList();
         if (files.isEmpty()) {
             Matcher glob = GLOB.matcher(input);
@@ -104,7 +111,7 @@ public final class DataFiles {
 
     /** The sorted data files below a folder, without hidden files, .txt files and metadata; or else its workbooks. */
     static List<Path> below(Path folder) {
-        List<Path> all = below(folder, file -> !isHidden(folder.relativize(file)));
+        List<Path> all = below(folder, file -> !isHidden(folder.relativize(file)) && !FeedbackRows.isBeside(file, folder));
         List<Path> files = all.stream().filter(file -> {
             Matcher name = matched(file);
             return name.matches() && !"txt".equals(name.group(2)) && !NOTES.contains(file.getFileName().toString());
@@ -134,6 +141,7 @@ public final class DataFiles {
     @Internal
     public static Path onDisk(Path found) {
         String name = String.valueOf(found.getFileName());
+        if (FeedbackRows.isNamed(found)) { return Path.of(FeedbackRows.withoutPart(found.toString())); }
         return withoutEncoding(name).equals(name) ? Workbook.file(found) : found.resolveSibling(withoutEncoding(name));
     }
 
@@ -183,7 +191,12 @@ public final class DataFiles {
      *
      * @param ranked whether lines of a .tsv file without a header are ranked lists
      */
-    public static RowReader open(Path file, boolean ranked) {
+    public static RowReader open(Path file, boolean ranked) { return open(file, ranked, FeedbackForm.DEMONSTRATIONS); }
+
+    /** Like {@link #open(Path, boolean)}, with the rows that the folder of a recorder yields. */
+    @Internal
+    public static RowReader open(Path file, boolean ranked, FeedbackForm form) {
+        if (FeedbackRows.isNamed(file)) { return FeedbackRows.open(file, form); }
         if (isTokens(file.toString())) {
             throw new DataException(
                     file + " is named like a binidx file with tokens, which only hone sft reads: expected"
@@ -214,6 +227,15 @@ public final class DataFiles {
         }
         // A table in a text file is separated by tabs if it comes from a spreadsheet.
         return new CsvRows(file, new Lines(file, text.open()), kind.equals("csv") ? ',' : '\t');
+    }
+
+    /** What to add to the message that some inputs have no rows; usually an empty text. */
+    @Internal
+    public static String adviceForNoRows(List<String> inputs) {
+        return find(inputs).stream().noneMatch(FeedbackRows::isNamed)
+                ? ""
+                : ". The folder of a recorder yields corrections and replies that were rated good; pairs need corrections."
+                        + " Collect more feedback, or rate the replies with hone annotate";
     }
 
     /** Whether a name is that of a binidx file, which has tokens instead of rows. */

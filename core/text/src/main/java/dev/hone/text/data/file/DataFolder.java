@@ -59,6 +59,7 @@ public final class DataFolder {
         List<String> notes = new ArrayList<>();
         try {
             for (Path file : DataFiles.find(forTraining(inputs)).stream().limit(LISTED_FILES).toList()) {
+                if (FeedbackRows.isNamed(file)) { notes.addAll(FeedbackRows.damage(file)); }
                 try (RowReader rows = DataFiles.open(file, false)) {
                     if (!rows.note().isEmpty()) { notes.add(rows.file + ": reading a table: " + rows.note()); }
                 }

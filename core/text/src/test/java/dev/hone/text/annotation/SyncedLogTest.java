@@ -1,4 +1,4 @@
-package dev.hone.serve.annotate;
+package dev.hone.text.annotation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,0 +1,155 @@
+package dev.hone.text.annotation;
+
+import module java.base;
+import dev.hone.config.Checks;
+import dev.hone.config.io.AtomicFiles;
+import dev.hone.config.io.Notice;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/**
+ * A JSON Lines file to which one process appends. A row is on the disk before {@link #append} returns, so neither a
+ * killed process nor a power failure loses it. An interrupt of the calling thread does not close the file.
+ */
+public final class SyncedLog implements AutoCloseable {
+    static final JsonMapper JSON = JsonMapper
+            .builder(JsonFactory.builder()
+                    .streamReadConstraints(StreamReadConstraints.builder().maxStringLength(Integer.MAX_VALUE).build())
+                    .build())
+            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS).build();
+
+    /**
+     * The lock files of this process. A POSIX process loses its lock when it closes any handle of the file. For this
+     * reason, the lock is not on the log, which others read, and no lock file is opened twice.
+     */
+    private static final Set<Path> LOCKED = ConcurrentHashMap.newKeySet();
+
+    private final Path path;
+    private final RandomAccessFile file;
+    private final Closeable lock;
+    private long end;
+    private boolean closed;
+
+    private SyncedLog(Path path, RandomAccessFile file, Closeable lock) {
+        this.path = path;
+        this.file = file;
+        this.lock = lock;
+    }
+
+    /** Opens the log of {@code hone annotate}; see {@link #open(Path, String, Consumer, Consumer)}. */
+    public static SyncedLog open(Path path, Consumer<JsonNode> rows, Consumer<String> notes) {
+        return open(path, "out", rows, notes);
+    }
+
+    /**
+     * Opens a file and reads its rows. An incomplete last row is removed: its writer was killed before it confirmed it.
+     *
+     * @param key the name of the folder's setting, for messages
+     * @param notes receives a message about damaged rows, which stay in the file
+     * @throws dev.hone.config.ConfigException if another process writes to the file
+     */
+    public static SyncedLog open(Path path, String key, Consumer<JsonNode> rows, Consumer<String> notes) {
+        Path folder = AtomicFiles.folderOf(path);
+        AtomicFiles.createFolder(folder);
+        try {
+            Optional<Closeable> lock = lock(folder.toRealPath().resolve("." + path.getFileName() + ".lock"));
+            new Checks().require(lock.isPresent(), key, folder,
+                    "a folder that no other hone annotate or recorder writes to",
+                    "Give each process its own folder. One hone annotate supports any number of annotators.").done();
+            Closeable opened = lock.orElseThrow();
+            try {
+                SyncedLog log = new SyncedLog(path, new RandomAccessFile(path.toFile(), "rw"), opened);
+                opened = log::close;
+                log.read(rows, notes);
+                AtomicFiles.syncFolder(folder);
+                return log;
+            } catch (IOException | RuntimeException refused) {
+                opened.close();
+                throw refused;
+            }
+        } catch (IOException failure) {
+            throw AtomicFiles.unwritable(path, failure);
+        }
+    }
+
+    /** Empty if this process or another one has the lock. */
+    private static Optional<Closeable> lock(Path path) throws IOException {
+        if (!LOCKED.add(path)) { return Optional.empty(); }
+        boolean locked = false;
+        try {
+            RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw");
+            try {
+                locked = file.getChannel().tryLock() != null;
+            } catch (OverlappingFileLockException otherClassLoader) {
+                return Optional.empty();
+            } finally {
+                if (!locked) { file.close(); }
+            }
+            Closeable release = () -> {
+                file.close();
+                LOCKED.remove(path);
+            };
+            return locked ? Optional.of(release) : Optional.empty();
+        } finally {
+            if (!locked) { LOCKED.remove(path); }
+        }
+    }
+
+    private synchronized void read(Consumer<JsonNode> rows, Consumer<String> notes) throws IOException {
+        try (LogReader reader = new LogReader(path)) {
+            reader.forEach(rows);
+            reader.firstDamaged().ifPresent(line -> Notice
+                    .warning("damaged_file", path + ", line " + line + " is damaged and left out").sendTo(notes));
+            end = reader.end();
+        }
+        file.setLength(end);
+    }
+
+    /** @throws UncheckedIOException if the row could not be stored; then nothing of it is in the file */
+    public void append(Object row) { write(row, true); }
+
+    /** Like {@link #append}, but faster. The row survives a killed process, and after {@link #sync} a power failure. */
+    public void appendWithoutSync(Object row) { write(row, false); }
+
+    /** Writes all rows to the disk. Other threads can append meanwhile. */
+    public void sync() {
+        try {
+            file.getFD().sync();
+        } catch (IOException failure) {
+            throw AtomicFiles.unwritable(path, failure);
+        }
+    }
+
+    private void write(Object row, boolean sync) {
+        byte[] bytes = (JSON.writeValueAsString(row) + "\n").getBytes(StandardCharsets.UTF_8);
+        synchronized (this) {
+            try {
+                file.seek(end);
+                file.write(bytes);
+                if (sync) { file.getFD().sync(); }
+                end += bytes.length;
+            } catch (IOException failure) {
+                UncheckedIOException unwritable = AtomicFiles.unwritable(path, failure);
+                try {
+                    file.setLength(end);
+                } catch (IOException second) {
+                    unwritable.addSuppressed(second);
+                }
+                throw unwritable;
+            }
+        }
+    }
+
+    @Override public synchronized void close() {
+        if (closed) { return; }
+        closed = true;
+        try (lock) {
+            file.close();
+        } catch (IOException failure) {
+            throw AtomicFiles.unwritable(path, failure);
+        }
+    }
+}

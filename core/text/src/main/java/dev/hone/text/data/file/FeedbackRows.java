@@ -1,0 +1,158 @@
+package dev.hone.text.data.file;
+
+import module java.base;
+import dev.hone.text.DataException;
+import dev.hone.text.Message;
+import dev.hone.text.annotation.AnnotationFolder;
+import dev.hone.text.annotation.Item;
+import dev.hone.text.annotation.Judgement;
+import dev.hone.text.annotation.Judgements;
+import dev.hone.text.annotation.LogReader;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * Reads the folder of a recorder: joins each reply with its ratings and corrections. The folder's {@code records.jsonl}
+ * stands for it, and {@code #classes} or {@code #replies} after the name selects a part. The recorder can be open.
+ */
+final class FeedbackRows extends RowReader {
+    private static final Pattern PART = Pattern.compile("(?s)(.+)(#(?:classes|replies))");
+    private static final double NEUTRAL = 0.5;
+
+    private final LogReader records;
+    private final Judgements judgements;
+    private final FeedbackForm form;
+    private final String part;
+    private final Deque<ObjectNode> pending = new ArrayDeque<>();
+    /** For the rows so far, whether they are classes. */
+    private final Set<Boolean> kinds = new HashSet<>();
+
+    private record Recorded(Item item, boolean isClass) {}
+
+    private FeedbackRows(Path found, LogReader records, Judgements judgements, FeedbackForm form) {
+        super(found, records);
+        this.records = records;
+        this.judgements = judgements;
+        this.form = form;
+        this.part = part(found.toString());
+    }
+
+    /** The end of an input that selects a part, such as {@code #classes}; or an empty text. */
+    static String part(String input) {
+        Matcher name = PART.matcher(input);
+        return name.matches() ? name.group(2) : "";
+    }
+
+    static String withoutPart(String input) { return input.substring(0, input.length() - part(input).length()); }
+
+    private static AnnotationFolder folder(Path file) {
+        return new AnnotationFolder(Objects.requireNonNullElse(file.getParent(), Path.of("")));
+    }
+
+    /** Whether a file, with or without a part, stands for the folder of a recorder. */
+    static boolean isNamed(Path found) {
+        return folder(found).records().toString().equals(withoutPart(found.toString())) && folder(found).isRecorded();
+    }
+
+    /** Whether a file is another one in the folder of a recorder, such as an export or a run, within a root folder. */
+    static boolean isBeside(Path file, Path root) {
+        return !isNamed(file) && Stream.iterate(file.getParent(), Objects::nonNull, Path::getParent)
+                .takeWhile(folder -> folder.startsWith(root))
+                .anyMatch(folder -> new AnnotationFolder(folder).isRecorded());
+    }
+
+    static RowReader open(Path found, FeedbackForm form) {
+        AnnotationFolder folder = folder(found);
+        Judgements judgements = new Judgements();
+        // The judgements come first, so that their records exist while the recorder continues.
+        try (LogReader log = new LogReader(folder.judgements())) {
+            log.forEach(row -> judgements.add(Judgement.of(row)));
+            return new FeedbackRows(found, new LogReader(folder.records()), judgements, form);
+        } catch (IOException failure) {
+            throw unreadable(found, failure);
+        }
+    }
+
+    /** Messages about the damaged rows of a folder, which are left out. */
+    static List<String> damage(Path found) {
+        List<String> notes = new ArrayList<>();
+        for (Path file : List.of(folder(found).records(), folder(found).judgements())) {
+            try (LogReader log = new LogReader(file)) {
+                log.forEach(file.equals(folder(found).records()) ? Item::of : Judgement::of);
+                log.firstDamaged().ifPresent(line -> notes.add(Origin.line(file, line) + " is damaged and left out"));
+            } catch (IOException failure) {
+                throw unreadable(file, failure);
+            }
+        }
+        return notes;
+    }
+
+    @Override public Optional<Row> next() {
+        try {
+            while (pending.isEmpty()) {
+                Optional<Recorded> next = records
+                        .next(row -> new Recorded(Item.of(row), row.path(AnnotationFolder.CLASS).asBoolean(false)));
+                if (next.isEmpty()) { return Optional.empty(); }
+                if (!part.equals(next.get().isClass ? "#replies" : "#classes")) { add(next.get()); }
+            }
+        } catch (IOException failure) {
+            throw unreadable(file, failure);
+        }
+        return Optional.of(new Row(pending.removeFirst(), Origin.line(file, records.line())));
+    }
+
+    private void add(Recorded recorded) {
+        Item item = recorded.item;
+        if (item.prompt().isEmpty()) { return; }
+        List<Judgement> done = judgements.done(item.id());
+        List<Double> ratings = Judgements.means(done.stream().map(Judgement::scores), item.answers().size());
+        List<String> corrections = done.stream().map(Judgement::text).filter(text -> !text.isBlank()).distinct()
+                .toList();
+        List<String> good = new ArrayList<>(corrections);
+        List<String> bad = new ArrayList<>();
+        for (int i = 0; i < item.answers().size(); i++) {
+            String answer = item.answers().get(i);
+            if (answer.isBlank() || corrections.contains(answer.strip())) { continue; }
+            double rating = !corrections.isEmpty() ? 0 : ratings.isEmpty() ? NEUTRAL : ratings.get(i);
+            if (rating > NEUTRAL && !item.truncated().contains(answer)) { good.add(answer); }
+            if (rating < NEUTRAL) { bad.add(answer); }
+        }
+        if (form == FeedbackForm.RECORDS) {
+            item.answers().stream().filter(answer -> !answer.isBlank()).forEach(answer -> row(item, "completion", answer));
+        } else if (form == FeedbackForm.DEMONSTRATIONS) {
+            good.forEach(answer -> demonstration(recorded, answer));
+        } else if (!recorded.isClass && form == FeedbackForm.LABELS) {
+            good.forEach(answer -> row(item, "completion", answer).put("label", true));
+            bad.forEach(answer -> row(item, "completion", answer).put("label", false));
+        } else if (!recorded.isClass) {
+            good.forEach(chosen -> bad.forEach(answer -> row(item, "chosen", chosen).set("rejected", reply(answer))));
+        }
+    }
+
+    private void demonstration(Recorded recorded, String answer) {
+        if (kinds.add(recorded.isClass) && kinds.size() > 1) {
+            Path folder = folder(file).path();
+            throw new DataException(folder + " has feedback on classes and on replies, expected one kind: name "
+                    + folder + "#classes or " + folder + "#replies");
+        }
+        if (recorded.isClass) {
+            pending.add(JsonText.MAPPER.createObjectNode().put("text", recorded.item.prompt().getLast().content())
+                    .put("label", answer));
+        } else {
+            row(recorded.item, "completion", answer);
+        }
+    }
+
+    /** Adds a row with a prompt and a reply. Earlier replies are in the prompt, because nobody has rated them. */
+    private ObjectNode row(Item item, String column, String answer) {
+        ObjectNode row = JsonText.MAPPER.createObjectNode();
+        row.set("prompt", JsonText.MAPPER.valueToTree(Item.turns(item.prompt())));
+        row.set(column, reply(answer));
+        pending.add(row);
+        return row;
+    }
+
+    private static JsonNode reply(String text) {
+        return JsonText.MAPPER.valueToTree(Item.turns(List.of(Message.assistant(text))));
+    }
+}
