@@ -47,9 +47,7 @@ public final class LogReader implements Closeable {
         while (next(passed).isPresent()) { /* until the end */ }
     }
 
-    private void markDamaged() {
-        if (firstDamaged == 0) { firstDamaged = line; }
-    }
+    private void markDamaged() { if (firstDamaged == 0) { firstDamaged = line; } }
 
     private boolean readLine() throws IOException {
         row.reset();
@@ -76,7 +74,9 @@ public final class LogReader implements Closeable {
     long end() { return end; }
 
     /** The line of the first damaged row so far. */
-    public OptionalLong firstDamaged() { return firstDamaged == 0 ? OptionalLong.empty() : OptionalLong.of(firstDamaged); }
+    public OptionalLong firstDamaged() {
+        return firstDamaged == 0 ? OptionalLong.empty() : OptionalLong.of(firstDamaged);
+    }
 
     @Override public void close() throws IOException { in.close(); }
 }

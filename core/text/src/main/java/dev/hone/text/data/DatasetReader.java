@@ -58,8 +58,8 @@ final class DatasetReader {
             seen.clear();
             columns.clear();
             try (RowReader rows = anyKind
- ? DataFiles.open(file, options.kind() == DataKind.RANKED, FeedbackForm.RECORDS)
- : options.kind().open(file)) {
+                    ? DataFiles.open(file, options.kind() == DataKind.RANKED, FeedbackForm.RECORDS)
+                    : options.kind().open(file)) {
                 GroupedRows grouped = new GroupedRows(rows);
                 while (readNext(grouped)) {}
             }

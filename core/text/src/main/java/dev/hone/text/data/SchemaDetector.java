@@ -55,7 +55,10 @@ public final class SchemaDetector {
      */
     public static List<String> requireUsable(List<String> inputs, ReadOptions options) {
         List<Row> rows = firstRows(inputs, options);
-        if (rows.isEmpty()) { throw new DataException(inputs + " has no readable rows: expected at least one row" + DataFiles.adviceForNoRows(inputs)); }
+        if (rows.isEmpty()) {
+            throw new DataException(
+                    inputs + " has no readable rows: expected at least one row" + DataFiles.adviceForNoRows(inputs));
+        }
         SchemaDetector detector = new SchemaDetector(rows);
         detector.any(options.columns());
         return detector.sampled.all();

@@ -111,7 +111,8 @@ public final class DataFiles {
 
     /** The sorted data files below a folder, without hidden files, .txt files and metadata; or else its workbooks. */
     static List<Path> below(Path folder) {
-        List<Path> all = below(folder, file -> !isHidden(folder.relativize(file)) && !FeedbackRows.isBeside(file, folder));
+        List<Path> all = below(folder,
+                file -> !isHidden(folder.relativize(file)) && !FeedbackRows.isBeside(file, folder));
         List<Path> files = all.stream().filter(file -> {
             Matcher name = matched(file);
             return name.matches() && !"txt".equals(name.group(2)) && !NOTES.contains(file.getFileName().toString());
@@ -191,7 +192,9 @@ public final class DataFiles {
      *
      * @param ranked whether lines of a .tsv file without a header are ranked lists
      */
-    public static RowReader open(Path file, boolean ranked) { return open(file, ranked, FeedbackForm.DEMONSTRATIONS); }
+    public static RowReader open(Path file, boolean ranked) {
+        return open(file, ranked, FeedbackForm.DEMONSTRATIONS);
+    }
 
     /** Like {@link #open(Path, boolean)}, with the rows that the folder of a recorder yields. */
     @Internal

@@ -3,6 +3,7 @@ package dev.hone.text.data.file;
 import module java.base;
 import dev.hone.text.DataException;
 import dev.hone.text.Message;
+import dev.hone.text.Role;
 import dev.hone.text.annotation.AnnotationFolder;
 import dev.hone.text.annotation.Item;
 import dev.hone.text.annotation.Judgement;
@@ -103,7 +104,7 @@ final class FeedbackRows extends RowReader {
 
     private void add(Recorded recorded) {
         Item item = recorded.item;
-        if (item.prompt().isEmpty()) { return; }
+        if (item.prompt().stream().allMatch(turn -> turn.role() == Role.SYSTEM || turn.content().isBlank())) { return; }
         List<Judgement> done = judgements.done(item.id());
         List<Double> ratings = Judgements.means(done.stream().map(Judgement::scores), item.answers().size());
         List<String> corrections = done.stream().map(Judgement::text).filter(text -> !text.isBlank()).distinct()
@@ -118,7 +119,8 @@ final class FeedbackRows extends RowReader {
             if (rating < NEUTRAL) { bad.add(answer); }
         }
         if (form == FeedbackForm.RECORDS) {
-            item.answers().stream().filter(answer -> !answer.isBlank()).forEach(answer -> row(item, "completion", answer));
+            item.answers().stream().filter(answer -> !answer.isBlank())
+                    .forEach(answer -> row(item, "completion", answer));
         } else if (form == FeedbackForm.DEMONSTRATIONS) {
             good.forEach(answer -> demonstration(recorded, answer));
         } else if (!recorded.isClass && form == FeedbackForm.LABELS) {
