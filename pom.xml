@@ -71,7 +71,9 @@
     <fastexcel.version>0.20.2</fastexcel.version>
     <icu.version>78.3</icu.version>
     <twelvemonkeys.version>3.15.2</twelvemonkeys.version>
-    <jackson.version>3.2.4</jackson.version>
+    <!-- Spring Boot 3.5 selects the annotations 2.21, which suit no newer Jackson. Boot 4.0 can select Jackson 3.0, so
+         the code uses only its methods. BootVersionsTest checks that. -->
+    <jackson.version>3.1.8</jackson.version>
     <snakeyaml.version>3.0.1</snakeyaml.version>
     <wordnet.version>1.2</wordnet.version>
     <mcp.version>2.2.0</mcp.version>

@@ -1,6 +1,7 @@
 package dev.hone;
 
 import module java.base;
+import dev.hone.config.io.JsonNodes;
 import dev.hone.model.HubFolder;
 import dev.hone.reward.NamedReward;
 import dev.hone.reward.RewardInput;
@@ -198,7 +199,7 @@ final class Inputs {
         sources.forEach((key, source) -> written.put(key, source.write(out)));
         Optional<JsonNode> schema = Optional.ofNullable(typed).flatMap(TypedAnswers::schema);
         Path file = out.resolve("answer-schema.json");
-        schema.ifPresent(each -> HubFolder.write(file, each.asObject()));
+        schema.ifPresent(each -> HubFolder.write(file, JsonNodes.object(each)));
         return new Files(written, schema.map(_ -> file));
     }
 }

@@ -27,6 +27,7 @@ public final class ConfigReader {
      *         bug in the program
      */
     public static ConfigReader of(List<? extends Class<? extends Record>> records) {
+        LibraryCheck.require();
         return new ConfigReader(new Keys(records), Dialect.NONE, Defaults.NONE, List.of());
     }
 

@@ -6,6 +6,7 @@ import dev.hone.config.Config;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.Internal;
 import dev.hone.config.Setting;
+import dev.hone.config.io.JsonNodes;
 import dev.hone.config.io.Log;
 import dev.hone.config.io.Notice;
 import dev.hone.config.io.Notices;
@@ -281,7 +282,7 @@ public final class Hub {
             JsonNode answer = kept.isPresent()
                     ? client.jsonSoon(request, address, name)
                     : client.json(request, address, name);
-            if (Listing.of(answer).mayLackFiles()) { complete(answer.asObject(), client, name, kind); }
+            if (Listing.of(answer).mayLackFiles()) { complete(JsonNodes.object(answer), client, name, kind); }
             return cached.keep(name.revision(), answer);
         } catch (HubException refused) {
             kept.ifPresent(listing -> lines.accept(refused.getMessage() + ". Using the cached copy of " + name));

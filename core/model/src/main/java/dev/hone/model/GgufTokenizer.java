@@ -2,6 +2,7 @@ package dev.hone.model;
 
 import module java.base;
 import dev.hone.config.Internal;
+import dev.hone.config.io.JsonNodes;
 import dev.hone.text.DataException;
 import dev.hone.text.TokenRules;
 import dev.hone.text.tokenizer.BpeTrainer;
@@ -157,10 +158,10 @@ public final class GgufTokenizer {
 
     private static ObjectNode byteLevel(ObjectNode keys) {
         Cut cut = cut(keys);
-        ObjectNode root = JSON.readTree("""
+        ObjectNode root = JsonNodes.object(JSON.readTree("""
                 {"version": "1.0", "pre_tokenizer": {"type": "Sequence", "pretokenizers": []},
                  "decoder": {"type": "ByteLevel", "add_prefix_space": true, "trim_offsets": true, "use_regex": true},
-                 "model": {"type": "BPE", "fuse_unk": false, "byte_fallback": false}}""").asObject();
+                 "model": {"type": "BPE", "fuse_unk": false, "byte_fallback": false}}"""));
         if (cut.name().equals("qwen2")) { root.putObject("normalizer").put("type", "NFC"); }
         ArrayNode steps = root.withArray("/pre_tokenizer/pretokenizers");
         cut.patterns().forEach(pattern -> steps.addObject().put("type", "Split").put("behavior", "Isolated")
@@ -221,7 +222,7 @@ public final class GgufTokenizer {
         Vocabulary vocabulary = tokenizer.vocabulary();
         Path file = Tokenizer.file(folder).orElseThrow();
         requireRows(vocabulary, rows, file);
-        ObjectNode root = JSON.readTree(Tokenizer.json(folder)).asObject();
+        ObjectNode root = JsonNodes.object(JSON.readTree(Tokenizer.json(folder)));
         boolean pieces = root.path("model").path("byte_fallback").asBoolean(false);
         boolean spacedDigits = !pieces && cut(root, file).patterns().contains(BpeTrainer.SPLIT);
         Predicate<String> digit = token -> spacedDigits && SPACED_DIGIT.matcher(token).matches();

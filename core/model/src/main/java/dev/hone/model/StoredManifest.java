@@ -50,7 +50,9 @@ public final class StoredManifest {
     public Map<String, Object> settings() {
         Map<String, Object> values = new LinkedHashMap<>();
         json.path("configuration").forEachEntry((key, value) -> {
-            if (!value.isNull()) { values.put(currentName(key), JsonMapper.shared().treeToValue(value, Object.class)); }
+            if (!value.isNull()) {
+                values.put(currentName(key), JsonMapper.shared().readerFor(Object.class).readValue(value));
+            }
         });
         return values;
     }

@@ -3,6 +3,7 @@ package dev.hone.runtime;
 import module java.base;
 import dev.hone.config.Checks;
 import dev.hone.config.Internal;
+import dev.hone.config.LibraryCheck;
 import dev.hone.config.io.Log;
 import dev.hone.model.ModelException;
 import dev.hone.model.hub.Models;
@@ -30,7 +31,10 @@ public final class ModelLoader {
     private WeightFormat quantisation = WeightFormat.AUTO;
     private int maxWaiting = Integer.MAX_VALUE;
 
-    private ModelLoader(Supplier<Path> folder) { this.folder = folder; }
+    private ModelLoader(Supplier<Path> folder) {
+        LibraryCheck.require();
+        this.folder = folder;
+    }
 
     /** @param model a model or adapter folder, a GGUF file, or a name on the hub */
     public static ModelLoader of(String model) {

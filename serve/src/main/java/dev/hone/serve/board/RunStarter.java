@@ -7,6 +7,7 @@ import dev.hone.config.ConfigReader;
 import dev.hone.config.Descriptions;
 import dev.hone.config.Problem;
 import dev.hone.config.io.AtomicFiles;
+import dev.hone.config.io.JsonNodes;
 import dev.hone.serve.ApiException;
 import dev.hone.serve.Fields;
 import dev.hone.serve.JavaProcess;
@@ -205,7 +206,7 @@ public final class RunStarter {
                 throw ApiException.badField("run", "the run '" + run.id() + "' cannot be resumed here: expected a run"
                         + " that the board started, and that is neither running nor finished");
             }
-            JsonNode form = form(run).orElseThrow().json().asObject().put("name", run.id());
+            JsonNode form = JsonNodes.object(form(run).orElseThrow().json()).put("name", run.id());
             List<String> words = words(Fields.of(form, ""));
             if (method(words.getFirst()).reader().get().knows("resume")) { words.add("--resume=true"); }
             started.put(run.folder().root(), start(words, run.folder().root().resolve(RunFinder.LOG)));

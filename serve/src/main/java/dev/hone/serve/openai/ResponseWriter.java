@@ -1,6 +1,7 @@
 package dev.hone.serve.openai;
 
 import module java.base;
+import dev.hone.config.io.JsonNodes;
 import dev.hone.rollout.Token;
 import dev.hone.rollout.chat.Replies;
 import dev.hone.rollout.chat.Reply;
@@ -69,9 +70,9 @@ final class ResponseWriter {
     /** Clients require both fields. */
     private static JsonNode tool(JsonNode given) {
         JsonNode tool = given.deepCopy();
-        tool.asObject().putIfAbsent("strict", NullNode.instance);
-        tool.asObject().putIfAbsent("parameters", NullNode.instance);
-        return tool.asObject().put("type", "function");
+        JsonNodes.object(tool).putIfAbsent("strict", NullNode.instance);
+        JsonNodes.object(tool).putIfAbsent("parameters", NullNode.instance);
+        return JsonNodes.object(tool).put("type", "function");
     }
 
     String id() { return id; }

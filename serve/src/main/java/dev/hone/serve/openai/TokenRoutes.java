@@ -1,6 +1,7 @@
 package dev.hone.serve.openai;
 
 import module java.base;
+import dev.hone.config.io.JsonNodes;
 import dev.hone.rollout.chat.LocalModel;
 import dev.hone.serve.Fields;
 import dev.hone.serve.Json;
@@ -35,7 +36,7 @@ final class TokenRoutes {
         LocalModel model = served.model();
         int[] ids;
         if (body.has("messages")) { // the template alone writes the special tokens
-            Fields chat = Fields.of(body.json().deepCopy().asObject().without("add_special_tokens"), "");
+            Fields chat = Fields.of(JsonNodes.object(body.json().deepCopy()).without("add_special_tokens"), "");
             ids = Answering.begun(() -> model.tokens(ChatBody.read(chat, served.adapter())));
         } else {
             ids = encode(body, model, body.requiredText("prompt"));

@@ -148,7 +148,7 @@ public record ModelProbe(List<Reading> readings, double tolerance) {
         if (!file.has(KEY)) { return Optional.empty(); }
         String expected = "the outputs that the run has stored: restore the file, or remove this key";
         try {
-            ModelProbe probe = JsonMapper.shared().treeToValue(file.json().get(KEY), ModelProbe.class);
+            ModelProbe probe = JsonMapper.shared().readerFor(ModelProbe.class).readValue(file.json().get(KEY));
             if (probe.readings.size() == TEXTS.size()) { return Optional.of(probe); }
             throw file.wrong(KEY, probe.readings.size() + " texts", expected);
         } catch (JacksonException damaged) {

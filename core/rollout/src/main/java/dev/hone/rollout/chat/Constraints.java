@@ -1,6 +1,7 @@
 package dev.hone.rollout.chat;
 
 import module java.base;
+import dev.hone.config.io.JsonNodes;
 import dev.hone.rollout.constraint.ForcedCall;
 import dev.hone.rollout.constraint.GbnfGrammar;
 import dev.hone.rollout.constraint.Grammar;
@@ -126,7 +127,7 @@ final class Constraints {
         for (Map<String, Object> tool : tools) {
             JsonNode function = JSON.valueToTree(tool.getOrDefault("function", tool));
             ObjectNode schema = function.path("parameters").isObject()
-                    ? function.get("parameters").asObject()
+                    ? JsonNodes.object(function.get("parameters"))
                     : JSON.createObjectNode();
             if (schema.isEmpty()) { schema.putObject("properties"); }
             schema.putIfAbsent("type", JSON.stringNode("object")); // arguments are always an object

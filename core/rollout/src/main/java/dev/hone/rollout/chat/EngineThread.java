@@ -4,6 +4,7 @@ import module java.base;
 import dev.hone.model.adapter.Adapter;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.rollout.Request;
+import dev.hone.rollout.RequestEvents;
 import dev.hone.rollout.Rollout;
 import dev.hone.rollout.RolloutEngine;
 import dev.hone.rollout.TokenListener;
@@ -16,6 +17,7 @@ final class EngineThread implements AutoCloseable {
     private final Set<CompletableFuture<?>> calls = ConcurrentHashMap.newKeySet();
     private final List<Adapter> adapters = new ArrayList<>();
     private final Map<CompletableFuture<Rollout>, Adapter> adapted = new ConcurrentHashMap<>();
+    private final RequestEvents events = new RequestEvents();
     private final Thread thread;
     private volatile boolean closing;
 
@@ -35,6 +37,10 @@ final class EngineThread implements AutoCloseable {
 
     /** @throws CancellationException after {@link #close} */
     void requireOpen() { if (closing) { throw closed(); } }
+
+    boolean isOpen() { return !closing; }
+
+    RequestEvents events() { return events; }
 
     private static CancellationException closed() { return new CancellationException("the model is closed"); }
 
@@ -93,12 +99,24 @@ final class EngineThread implements AutoCloseable {
 
     CompletableFuture<Rollout> submit(Request request, TokenListener listener) {
         requireOpen();
-        CompletableFuture<Rollout> future = engine().submit(request, listener);
+        long start = System.nanoTime();
+        CompletableFuture<Rollout> future;
+        try {
+            future = engine().submit(request, listener);
+        } catch (RuntimeException refused) {
+            events.failed(start, refused);
+            throw refused;
+        }
         running.add(future);
         request.adapter().ifPresent(adapter -> adapted.put(future, adapter));
         future.whenComplete((rollout, failure) -> {
             running.remove(future);
             adapted.remove(future);
+            if (failure == null) {
+                events.answered(start, rollout.promptIds().length, rollout.completionIds().length);
+            } else {
+                events.failed(start, failure);
+            }
         });
         if (closing) { future.cancel(true); }
         return future;

@@ -2,6 +2,7 @@ package dev.hone.text.template;
 
 import module java.base;
 import dev.hone.config.io.AtomicFiles;
+import dev.hone.config.io.JsonNodes;
 import dev.hone.text.TemplateException;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -76,7 +77,7 @@ record ChatTemplateFolder(Path folder) {
             AtomicFiles.replace(folder.resolve(KEY + JINJA), source.getBytes(StandardCharsets.UTF_8));
             return;
         }
-        ObjectNode config = object(CONFIG).asObject();
+        ObjectNode config = JsonNodes.object(object(CONFIG));
         ArrayNode templates = config.putArray(KEY);
         templates.addObject().put("name", DEFAULT).put("template", source);
         templates.addObject().put("name", TOOLS).put("template", toolSource.get());
@@ -90,7 +91,7 @@ record ChatTemplateFolder(Path folder) {
         } catch (IOException e) {
             throw AtomicFiles.unwritable(folder, e);
         }
-        ObjectNode config = object(CONFIG).asObject();
+        ObjectNode config = JsonNodes.object(object(CONFIG));
         if (config.remove(KEY) != null) { writeConfig(config); }
     }
 

@@ -1,6 +1,7 @@
 package dev.hone.text.tokenizer;
 
 import module java.base;
+import dev.hone.config.io.JsonNodes;
 import dev.hone.text.DataException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.SerializationFeature;
@@ -92,7 +93,7 @@ public final class AddedTokens {
 
     /** The object that a file holds, empty if there is no file. */
     static ObjectNode read(Path file) {
-        return Files.isRegularFile(file) ? JSON.readTree(file.toFile()).asObject() : JSON.createObjectNode();
+        return Files.isRegularFile(file) ? JsonNodes.object(JSON.readTree(file.toFile())) : JSON.createObjectNode();
     }
 
     static void change(Path file, Consumer<ObjectNode> how) {

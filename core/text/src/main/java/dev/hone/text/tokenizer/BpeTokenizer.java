@@ -1,6 +1,7 @@
 package dev.hone.text.tokenizer;
 
 import module java.base;
+import dev.hone.config.io.JsonNodes;
 import dev.hone.text.DataException;
 import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
@@ -101,7 +102,7 @@ public record BpeTokenizer(BpeSettings settings, List<String> tokens, List<Merge
     }
 
     private ObjectNode tokenizer() {
-        ObjectNode root = JSON.readTree(TOKENIZER).asObject();
+        ObjectNode root = JsonNodes.object(JSON.readTree(TOKENIZER));
         ArrayNode added = root.withArray("/added_tokens");
         settings.specialTokens().forEach(token -> describe(added.addObject().put("id", idOf(token)), token));
         root.withObject("/pre_tokenizer/pretokenizers/0/pattern").put("Regex", BpeTrainer.SPLIT);

@@ -1,6 +1,7 @@
 package dev.hone.text.tokenizer;
 
 import module java.base;
+import dev.hone.config.io.JsonNodes;
 import dev.hone.text.TokenRules;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
@@ -22,13 +23,12 @@ public final class ScoredBpe {
      * @param spaced whether a space is added before each text
      */
     public static ObjectNode json(List<String> tokens, List<Float> scores, int unknown, boolean spaced) {
-        ObjectNode root = JsonMapper.shared().readTree("""
+        ObjectNode root = JsonNodes.object(JsonMapper.shared().readTree("""
                 {"version": "1.0", "normalizer": {"type": "Sequence", "normalizers": []},
                  "decoder": {"type": "Sequence", "decoders": [
                      {"type": "Replace", "pattern": {"String": "\u2581"}, "content": " "}, {"type": "ByteFallback"},
                      {"type": "Fuse"}]},
-                 "model": {"type": "BPE", "fuse_unk": true, "byte_fallback": true, "ignore_merges": false}}""")
-                .asObject();
+                 "model": {"type": "BPE", "fuse_unk": true, "byte_fallback": true, "ignore_merges": false}}"""));
         ArrayNode steps = root.withArray("/normalizer/normalizers");
         if (spaced) {
             steps.addObject().put("type", "Prepend").put("prepend", SPACE);

@@ -1,6 +1,7 @@
 package dev.hone.text.tokenizer;
 
 import module java.base;
+import dev.hone.config.io.JsonNodes;
 import dev.hone.text.DataException;
 import dev.hone.text.TokenRules;
 import org.jspecify.annotations.Nullable;
@@ -141,7 +142,7 @@ final class SlowTokenizer {
     private void byteLevel(Path file) throws IOException {
         ObjectNode model = root.putObject("model").put("type", "BPE").put("continuing_subword_prefix", "")
                 .put("end_of_word_suffix", "").put("fuse_unk", false);
-        ObjectNode vocabulary = JSON.readTree(file.toFile()).asObject();
+        ObjectNode vocabulary = JsonNodes.object(JSON.readTree(file.toFile()));
         model.set("vocab", vocabulary);
         ArrayNode merges = model.putArray("merges");
         Files.readAllLines(folder.resolve(MERGES)).stream()

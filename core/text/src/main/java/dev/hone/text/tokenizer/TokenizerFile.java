@@ -2,6 +2,7 @@ package dev.hone.text.tokenizer;
 
 import module java.base;
 import dev.hone.config.Internal;
+import dev.hone.config.io.JsonNodes;
 import dev.hone.text.DataException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -26,7 +27,7 @@ public final class TokenizerFile {
         }
         this.folder = folder;
         this.vocabulary = Vocabulary.read(folder);
-        this.json = JsonMapper.shared().readTree(Tokenizer.json(folder)).asObject();
+        this.json = JsonNodes.object(JsonMapper.shared().readTree(Tokenizer.json(folder)));
         this.model = json.withObject("/model");
     }
 

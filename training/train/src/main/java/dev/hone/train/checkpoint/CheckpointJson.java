@@ -31,7 +31,7 @@ public final class CheckpointJson {
         try {
             JsonNode root = MAPPER.readTree(json);
             if (root.isObject() && root.valueStream().noneMatch(JsonNode::isNull)) {
-                return MAPPER.treeToValue(root, type);
+                return MAPPER.readerFor(type).readValue(root);
             }
             throw wrong("not an object, or an object with a null value", file, null);
         } catch (JacksonException e) {

@@ -2,7 +2,6 @@ package dev.hone.train.report;
 
 import module java.base;
 import dev.hone.train.checkpoint.CheckpointJson;
-import tools.jackson.core.type.TypeReference;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -46,9 +45,8 @@ final class Secrets {
 
     /** Returns the settings as JSON values with masked secrets. */
     static Map<String, Object> masked(Map<String, ?> settings) {
-        return CheckpointJson.MAPPER.treeToValue(masked(CheckpointJson.MAPPER.<JsonNode>valueToTree(settings)),
-                new TypeReference<LinkedHashMap<String, Object>>() {
-                });
+        return CheckpointJson.MAPPER.readerForMapOf(Object.class)
+                .readValue(masked(CheckpointJson.MAPPER.<JsonNode>valueToTree(settings)));
     }
 
     /** Masks secrets in command-line arguments, for both {@code --hub_token=x} and {@code --hub_token x}. */

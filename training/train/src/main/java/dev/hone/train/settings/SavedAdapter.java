@@ -84,7 +84,8 @@ record SavedAdapter(ObjectNode config, ObjectNode trained) {
         if (!training.isQlora()) { return settings; }
         Map<String, Object> values = ConfigWriter.toMap(settings);
         ObjectNode trained = training.settings().json().retain(AdapterChecks.OF_CODES);
-        trained.forEachEntry((key, value) -> values.put(key, JsonMapper.shared().treeToValue(value, Object.class)));
+        trained.forEachEntry(
+                (key, value) -> values.put(key, JsonMapper.shared().readerFor(Object.class).readValue(value)));
         return ConfigReader.record(AdapterSettings.class, values);
     }
 }
