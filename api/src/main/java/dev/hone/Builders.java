@@ -67,8 +67,8 @@ public final class Builders {
 
     /** The settings of {@code hone dpo}. */
     public static final class Dpo extends OfflineBuilder<Dpo, Preference> implements
-            MethodOptions.Labelled<Dpo>, ObjectiveOptions.Dpo<Dpo>, MethodOptions.Reference<Dpo>,
-            ObjectiveOptions.ReferenceSync<Dpo>, MethodOptions.Questions<Dpo> {
+            MethodOptions.Labelled<Dpo>, ObjectiveOptions.Dpo<Dpo>, MethodOptions.Imitation<Dpo>,
+            MethodOptions.Reference<Dpo>, ObjectiveOptions.ReferenceSync<Dpo>, MethodOptions.Questions<Dpo> {
         Dpo() { super("dpo"); }
         /** Peak learning rate. With train_mode lora or qlora, the default is ten times as high. A number between 0
             and 1000. Default: 1.0E-6. Key: {@code learning_rate}. */
@@ -77,8 +77,8 @@ public final class Builders {
 
     /** The settings of {@code hone cpo}. */
     public static final class Cpo extends OfflineBuilder<Cpo, Preference> implements
-            MethodOptions.Labelled<Cpo>, ObjectiveOptions.Cpo<Cpo>, MethodOptions.Reference<Cpo>,
-            ObjectiveOptions.ReferenceSync<Cpo>, MethodOptions.Questions<Cpo> {
+            MethodOptions.Labelled<Cpo>, ObjectiveOptions.Cpo<Cpo>, MethodOptions.Imitation<Cpo>,
+            MethodOptions.Reference<Cpo>, ObjectiveOptions.ReferenceSync<Cpo>, MethodOptions.Questions<Cpo> {
         Cpo() { super("cpo"); }
         /** Peak learning rate. With train_mode lora or qlora, the default is ten times as high. A number between 0
             and 1000. Default: 1.0E-6. Key: {@code learning_rate}. */
@@ -87,8 +87,8 @@ public final class Builders {
 
     /** The settings of {@code hone simpo}. */
     public static final class Simpo extends OfflineBuilder<Simpo, Preference> implements
-            MethodOptions.Labelled<Simpo>, ObjectiveOptions.Simpo<Simpo>, MethodOptions.Reference<Simpo>,
-            ObjectiveOptions.ReferenceSync<Simpo>, MethodOptions.Questions<Simpo> {
+            MethodOptions.Labelled<Simpo>, ObjectiveOptions.Simpo<Simpo>, MethodOptions.Imitation<Simpo>,
+            MethodOptions.Reference<Simpo>, ObjectiveOptions.ReferenceSync<Simpo>, MethodOptions.Questions<Simpo> {
         Simpo() { super("simpo"); }
         /** Peak learning rate. With train_mode lora or qlora, the default is ten times as high. A number between 0
             and 1000. Default: 1.0E-6. Key: {@code learning_rate}. */
@@ -97,8 +97,9 @@ public final class Builders {
 
     /** The settings of {@code hone cpo-simpo}. */
     public static final class CpoSimpo extends OfflineBuilder<CpoSimpo, Preference> implements
-            MethodOptions.Labelled<CpoSimpo>, ObjectiveOptions.CpoSimpo<CpoSimpo>, MethodOptions.Reference<CpoSimpo>,
-            ObjectiveOptions.ReferenceSync<CpoSimpo>, MethodOptions.Questions<CpoSimpo> {
+            MethodOptions.Labelled<CpoSimpo>, ObjectiveOptions.CpoSimpo<CpoSimpo>, MethodOptions.Imitation<CpoSimpo>,
+            MethodOptions.Reference<CpoSimpo>, ObjectiveOptions.ReferenceSync<CpoSimpo>,
+            MethodOptions.Questions<CpoSimpo> {
         CpoSimpo() { super("cpo-simpo"); }
         /** Peak learning rate. With train_mode lora or qlora, the default is ten times as high. A number between 0
             and 1000. Default: 1.0E-6. Key: {@code learning_rate}. */
@@ -107,8 +108,8 @@ public final class Builders {
 
     /** The settings of {@code hone orpo}. */
     public static final class Orpo extends OfflineBuilder<Orpo, Preference> implements
-            MethodOptions.Labelled<Orpo>, ObjectiveOptions.Orpo<Orpo>, MethodOptions.Reference<Orpo>,
-            ObjectiveOptions.ReferenceSync<Orpo>, MethodOptions.Questions<Orpo> {
+            MethodOptions.Labelled<Orpo>, ObjectiveOptions.Orpo<Orpo>, MethodOptions.Imitation<Orpo>,
+            MethodOptions.Reference<Orpo>, ObjectiveOptions.ReferenceSync<Orpo>, MethodOptions.Questions<Orpo> {
         Orpo() { super("orpo"); }
         /** Peak learning rate. With train_mode lora or qlora, the default is ten times as high. A number between 0
             and 1000. Default: 1.0E-6. Key: {@code learning_rate}. */
@@ -137,8 +138,8 @@ public final class Builders {
 
     /** The settings of {@code hone tpo}. */
     public static final class Tpo extends OfflineBuilder<Tpo, Record> implements MethodOptions.Labelled<Tpo>,
-            ObjectiveOptions.Tpo<Tpo>, MethodOptions.Reference<Tpo>, ObjectiveOptions.ReferenceSync<Tpo>,
-            MethodOptions.Questions<Tpo> {
+            ObjectiveOptions.Tpo<Tpo>, MethodOptions.Imitation<Tpo>, MethodOptions.Reference<Tpo>,
+            ObjectiveOptions.ReferenceSync<Tpo>, MethodOptions.Questions<Tpo> {
         Tpo() { super("tpo"); }
         /** Peak learning rate. With train_mode lora or qlora, the default is ten times as high. A number between 0
             and 1000. Default: 1.0E-6. Key: {@code learning_rate}. */
@@ -220,9 +221,9 @@ public final class Builders {
     /** The settings of {@code hone ppo}. */
     public static final class Ppo<T> extends OnlineBuilder<Ppo<T>, T> implements ObjectiveOptions.Ppo<Ppo<T>>,
             ObjectiveOptions.Gae<Ppo<T>>, ObjectiveOptions.ValueBins<Ppo<T>>, ObjectiveOptions.RewardShaping<Ppo<T>>,
-            MethodOptions.Sampler<Ppo<T>>, MethodOptions.FrozenReference<Ppo<T>>, MethodOptions.Ptx<Ppo<T>>,
-            MethodOptions.Asynchronous<Ppo<T>>, MethodOptions.Kl<Ppo<T>>, MethodOptions.KlMetric<Ppo<T>>,
-            MethodOptions.Critic<Ppo<T>>, MethodOptions.Questions<Ppo<T>> {
+            MethodOptions.Protection<Ppo<T>>, MethodOptions.Sampler<Ppo<T>>, MethodOptions.FrozenReference<Ppo<T>>,
+            MethodOptions.Ptx<Ppo<T>>, MethodOptions.Asynchronous<Ppo<T>>, MethodOptions.Kl<Ppo<T>>,
+            MethodOptions.KlMetric<Ppo<T>>, MethodOptions.Critic<Ppo<T>>, MethodOptions.Questions<Ppo<T>> {
         Ppo() { super("ppo"); }
         /** Trains on a prompt for each object. Rewards that you add afterwards get the object. */
         public <U> Ppo<U> prompts(Collection<? extends U> rows, Function<? super U, String> prompt) {
@@ -266,7 +267,8 @@ public final class Builders {
     public static final class PpoLag<T> extends OnlineBuilder<PpoLag<T>, T> implements
             ObjectiveOptions.Ppo<PpoLag<T>>, ObjectiveOptions.Gae<PpoLag<T>>, ObjectiveOptions.ValueBins<PpoLag<T>>,
             ObjectiveOptions.RewardShaping<PpoLag<T>>, ObjectiveOptions.Lagrangian<PpoLag<T>>,
-            MethodOptions.Sampler<PpoLag<T>>, MethodOptions.FrozenReference<PpoLag<T>>, MethodOptions.Ptx<PpoLag<T>>,
+            MethodOptions.Protection<PpoLag<T>>, MethodOptions.Sampler<PpoLag<T>>,
+            MethodOptions.FrozenReference<PpoLag<T>>, MethodOptions.Ptx<PpoLag<T>>,
             MethodOptions.Asynchronous<PpoLag<T>>, MethodOptions.Kl<PpoLag<T>>, MethodOptions.KlMetric<PpoLag<T>>,
             MethodOptions.Critic<PpoLag<T>>, MethodOptions.Cost<PpoLag<T>>, MethodOptions.Questions<PpoLag<T>> {
         PpoLag() { super("ppo-lag"); }
@@ -316,10 +318,10 @@ public final class Builders {
     /** The settings of {@code hone nlpo}. */
     public static final class Nlpo<T> extends OnlineBuilder<Nlpo<T>, T> implements
             ObjectiveOptions.Ppo<Nlpo<T>>, ObjectiveOptions.Gae<Nlpo<T>>, ObjectiveOptions.ValueBins<Nlpo<T>>,
-            ObjectiveOptions.RewardShaping<Nlpo<T>>, ObjectiveOptions.TopMask<Nlpo<T>>, MethodOptions.Sampler<Nlpo<T>>,
-            MethodOptions.FrozenReference<Nlpo<T>>, MethodOptions.Ptx<Nlpo<T>>, MethodOptions.Asynchronous<Nlpo<T>>,
-            MethodOptions.Kl<Nlpo<T>>, MethodOptions.KlMetric<Nlpo<T>>, MethodOptions.Critic<Nlpo<T>>,
-            MethodOptions.Questions<Nlpo<T>> {
+            ObjectiveOptions.RewardShaping<Nlpo<T>>, ObjectiveOptions.TopMask<Nlpo<T>>,
+            MethodOptions.Protection<Nlpo<T>>, MethodOptions.Sampler<Nlpo<T>>, MethodOptions.FrozenReference<Nlpo<T>>,
+            MethodOptions.Ptx<Nlpo<T>>, MethodOptions.Asynchronous<Nlpo<T>>, MethodOptions.Kl<Nlpo<T>>,
+            MethodOptions.KlMetric<Nlpo<T>>, MethodOptions.Critic<Nlpo<T>>, MethodOptions.Questions<Nlpo<T>> {
         Nlpo() { super("nlpo"); }
         /** Trains on a prompt for each object. Rewards that you add afterwards get the object. */
         public <U> Nlpo<U> prompts(Collection<? extends U> rows, Function<? super U, String> prompt) {
@@ -362,9 +364,10 @@ public final class Builders {
     /** The settings of {@code hone grpo}. */
     public static final class Grpo<T> extends OnlineBuilder<Grpo<T>, T> implements
             ObjectiveOptions.Grpo<Grpo<T>>, ObjectiveOptions.GroupRelative<Grpo<T>>,
-            ObjectiveOptions.MissingEosPenalty<Grpo<T>>, MethodOptions.Sampler<Grpo<T>>,
-            MethodOptions.FrozenReference<Grpo<T>>, MethodOptions.Ptx<Grpo<T>>, MethodOptions.Asynchronous<Grpo<T>>,
-            MethodOptions.KlBound<Grpo<T>>, MethodOptions.KlMetric<Grpo<T>>, MethodOptions.Questions<Grpo<T>> {
+            ObjectiveOptions.MissingEosPenalty<Grpo<T>>, MethodOptions.Protection<Grpo<T>>,
+            MethodOptions.Sampler<Grpo<T>>, MethodOptions.FrozenReference<Grpo<T>>, MethodOptions.Ptx<Grpo<T>>,
+            MethodOptions.Asynchronous<Grpo<T>>, MethodOptions.KlBound<Grpo<T>>, MethodOptions.KlMetric<Grpo<T>>,
+            MethodOptions.Questions<Grpo<T>> {
         Grpo() { super("grpo"); }
         /** Trains on a prompt for each object. Rewards that you add afterwards get the object. */
         public <U> Grpo<U> prompts(Collection<? extends U> rows, Function<? super U, String> prompt) {
@@ -390,9 +393,9 @@ public final class Builders {
     public static final class Sdpo<T> extends OnlineBuilder<Sdpo<T>, T> implements
             ObjectiveOptions.Sdpo<Sdpo<T>>, ObjectiveOptions.GroupRelative<Sdpo<T>>,
             ObjectiveOptions.SolutionHint<Sdpo<T>>, ObjectiveOptions.MissingEosPenalty<Sdpo<T>>,
-            MethodOptions.Sampler<Sdpo<T>>, MethodOptions.FrozenReference<Sdpo<T>>, MethodOptions.Ptx<Sdpo<T>>,
-            MethodOptions.Asynchronous<Sdpo<T>>, MethodOptions.KlBound<Sdpo<T>>, MethodOptions.KlMetric<Sdpo<T>>,
-            MethodOptions.Questions<Sdpo<T>> {
+            MethodOptions.Protection<Sdpo<T>>, MethodOptions.Sampler<Sdpo<T>>, MethodOptions.FrozenReference<Sdpo<T>>,
+            MethodOptions.Ptx<Sdpo<T>>, MethodOptions.Asynchronous<Sdpo<T>>, MethodOptions.KlBound<Sdpo<T>>,
+            MethodOptions.KlMetric<Sdpo<T>>, MethodOptions.Questions<Sdpo<T>> {
         Sdpo() { super("sdpo"); }
         /** Trains on a prompt for each object. Rewards that you add afterwards get the object. */
         public <U> Sdpo<U> prompts(Collection<? extends U> rows, Function<? super U, String> prompt) {
@@ -414,9 +417,9 @@ public final class Builders {
     /** The settings of {@code hone target-po}. */
     public static final class TargetPo<T> extends OnlineBuilder<TargetPo<T>, T> implements
             ObjectiveOptions.TargetPo<TargetPo<T>>, ObjectiveOptions.GroupRelative<TargetPo<T>>,
-            ObjectiveOptions.MissingEosPenalty<TargetPo<T>>, MethodOptions.Sampler<TargetPo<T>>,
-            MethodOptions.FrozenReference<TargetPo<T>>, MethodOptions.Ptx<TargetPo<T>>,
-            MethodOptions.Asynchronous<TargetPo<T>>, MethodOptions.KlBound<TargetPo<T>>,
+            ObjectiveOptions.MissingEosPenalty<TargetPo<T>>, MethodOptions.Protection<TargetPo<T>>,
+            MethodOptions.Sampler<TargetPo<T>>, MethodOptions.FrozenReference<TargetPo<T>>,
+            MethodOptions.Ptx<TargetPo<T>>, MethodOptions.Asynchronous<TargetPo<T>>, MethodOptions.KlBound<TargetPo<T>>,
             MethodOptions.KlMetric<TargetPo<T>>, MethodOptions.Questions<TargetPo<T>> {
         TargetPo() { super("target-po"); }
         /** Trains on a prompt for each object. Rewards that you add afterwards get the object. */
@@ -442,8 +445,8 @@ public final class Builders {
     /** The settings of {@code hone flowrl}. */
     public static final class Flowrl<T> extends OnlineBuilder<Flowrl<T>, T> implements
             ObjectiveOptions.FlowRl<Flowrl<T>>, ObjectiveOptions.GroupRelative<Flowrl<T>>,
-            ObjectiveOptions.MissingEosPenalty<Flowrl<T>>, MethodOptions.Sampler<Flowrl<T>>,
-            MethodOptions.FrozenReference<Flowrl<T>>, MethodOptions.Ptx<Flowrl<T>>,
+            ObjectiveOptions.MissingEosPenalty<Flowrl<T>>, MethodOptions.Protection<Flowrl<T>>,
+            MethodOptions.Sampler<Flowrl<T>>, MethodOptions.FrozenReference<Flowrl<T>>, MethodOptions.Ptx<Flowrl<T>>,
             MethodOptions.Asynchronous<Flowrl<T>>, MethodOptions.KlBound<Flowrl<T>>, MethodOptions.KlMetric<Flowrl<T>>,
             MethodOptions.Critic<Flowrl<T>>, MethodOptions.Questions<Flowrl<T>> {
         Flowrl() { super("flowrl"); }
@@ -482,9 +485,10 @@ public final class Builders {
     /** The settings of {@code hone a2po}. */
     public static final class A2po<T> extends OnlineBuilder<A2po<T>, T> implements
             ObjectiveOptions.A2po<A2po<T>>, ObjectiveOptions.OptimalValue<A2po<T>>,
-            ObjectiveOptions.MissingEosPenalty<A2po<T>>, MethodOptions.Sampler<A2po<T>>,
-            MethodOptions.FrozenReference<A2po<T>>, MethodOptions.Ptx<A2po<T>>, MethodOptions.Asynchronous<A2po<T>>,
-            MethodOptions.KlBound<A2po<T>>, MethodOptions.KlMetric<A2po<T>>, MethodOptions.Questions<A2po<T>> {
+            ObjectiveOptions.MissingEosPenalty<A2po<T>>, MethodOptions.Protection<A2po<T>>,
+            MethodOptions.Sampler<A2po<T>>, MethodOptions.FrozenReference<A2po<T>>, MethodOptions.Ptx<A2po<T>>,
+            MethodOptions.Asynchronous<A2po<T>>, MethodOptions.KlBound<A2po<T>>, MethodOptions.KlMetric<A2po<T>>,
+            MethodOptions.Questions<A2po<T>> {
         A2po() { super("a2po"); }
         /** Trains on a prompt for each object. Rewards that you add afterwards get the object. */
         public <U> A2po<U> prompts(Collection<? extends U> rows, Function<? super U, String> prompt) {
@@ -509,9 +513,10 @@ public final class Builders {
     /** The settings of {@code hone gmpo}. */
     public static final class Gmpo<T> extends OnlineBuilder<Gmpo<T>, T> implements
             ObjectiveOptions.Gmpo<Gmpo<T>>, ObjectiveOptions.GroupRelative<Gmpo<T>>,
-            ObjectiveOptions.MissingEosPenalty<Gmpo<T>>, MethodOptions.Sampler<Gmpo<T>>,
-            MethodOptions.FrozenReference<Gmpo<T>>, MethodOptions.Ptx<Gmpo<T>>, MethodOptions.Asynchronous<Gmpo<T>>,
-            MethodOptions.KlBound<Gmpo<T>>, MethodOptions.KlMetric<Gmpo<T>>, MethodOptions.Questions<Gmpo<T>> {
+            ObjectiveOptions.MissingEosPenalty<Gmpo<T>>, MethodOptions.Protection<Gmpo<T>>,
+            MethodOptions.Sampler<Gmpo<T>>, MethodOptions.FrozenReference<Gmpo<T>>, MethodOptions.Ptx<Gmpo<T>>,
+            MethodOptions.Asynchronous<Gmpo<T>>, MethodOptions.KlBound<Gmpo<T>>, MethodOptions.KlMetric<Gmpo<T>>,
+            MethodOptions.Questions<Gmpo<T>> {
         Gmpo() { super("gmpo"); }
         /** Trains on a prompt for each object. Rewards that you add afterwards get the object. */
         public <U> Gmpo<U> prompts(Collection<? extends U> rows, Function<? super U, String> prompt) {
@@ -536,7 +541,7 @@ public final class Builders {
     /** The settings of {@code hone rloo}. */
     public static final class Rloo<T> extends OnlineBuilder<Rloo<T>, T> implements
             ObjectiveOptions.Rloo<Rloo<T>>, ObjectiveOptions.LeaveOneOut<Rloo<T>>,
-            ObjectiveOptions.RewardShaping<Rloo<T>>, MethodOptions.Sampler<Rloo<T>>,
+            ObjectiveOptions.RewardShaping<Rloo<T>>, MethodOptions.Protection<Rloo<T>>, MethodOptions.Sampler<Rloo<T>>,
             MethodOptions.FrozenReference<Rloo<T>>, MethodOptions.Ptx<Rloo<T>>, MethodOptions.Asynchronous<Rloo<T>>,
             MethodOptions.Kl<Rloo<T>>, MethodOptions.KlMetric<Rloo<T>>, MethodOptions.Questions<Rloo<T>> {
         Rloo() { super("rloo"); }
@@ -563,8 +568,9 @@ public final class Builders {
     /** The settings of {@code hone reinforce}. */
     public static final class Reinforce<T> extends OnlineBuilder<Reinforce<T>, T> implements
             ObjectiveOptions.Reinforce<Reinforce<T>>, ObjectiveOptions.RewardShaping<Reinforce<T>>,
-            MethodOptions.Sampler<Reinforce<T>>, MethodOptions.FrozenReference<Reinforce<T>>,
-            MethodOptions.Ptx<Reinforce<T>>, MethodOptions.Asynchronous<Reinforce<T>>, MethodOptions.Kl<Reinforce<T>>,
+            MethodOptions.Protection<Reinforce<T>>, MethodOptions.Sampler<Reinforce<T>>,
+            MethodOptions.FrozenReference<Reinforce<T>>, MethodOptions.Ptx<Reinforce<T>>,
+            MethodOptions.Asynchronous<Reinforce<T>>, MethodOptions.Kl<Reinforce<T>>,
             MethodOptions.KlMetric<Reinforce<T>>, MethodOptions.Questions<Reinforce<T>> {
         Reinforce() { super("reinforce"); }
         /** Trains on a prompt for each object. Rewards that you add afterwards get the object. */
@@ -591,10 +597,11 @@ public final class Builders {
     public static final class ReinforcePlusPlus<T> extends OnlineBuilder<ReinforcePlusPlus<T>, T> implements
             ObjectiveOptions.ReinforcePlusPlus<ReinforcePlusPlus<T>>,
             ObjectiveOptions.BatchNormalized<ReinforcePlusPlus<T>>,
-            ObjectiveOptions.RewardShaping<ReinforcePlusPlus<T>>, MethodOptions.Sampler<ReinforcePlusPlus<T>>,
-            MethodOptions.FrozenReference<ReinforcePlusPlus<T>>, MethodOptions.Ptx<ReinforcePlusPlus<T>>,
-            MethodOptions.Asynchronous<ReinforcePlusPlus<T>>, MethodOptions.Kl<ReinforcePlusPlus<T>>,
-            MethodOptions.KlMetric<ReinforcePlusPlus<T>>, MethodOptions.Questions<ReinforcePlusPlus<T>> {
+            ObjectiveOptions.RewardShaping<ReinforcePlusPlus<T>>, MethodOptions.Protection<ReinforcePlusPlus<T>>,
+            MethodOptions.Sampler<ReinforcePlusPlus<T>>, MethodOptions.FrozenReference<ReinforcePlusPlus<T>>,
+            MethodOptions.Ptx<ReinforcePlusPlus<T>>, MethodOptions.Asynchronous<ReinforcePlusPlus<T>>,
+            MethodOptions.Kl<ReinforcePlusPlus<T>>, MethodOptions.KlMetric<ReinforcePlusPlus<T>>,
+            MethodOptions.Questions<ReinforcePlusPlus<T>> {
         ReinforcePlusPlus() { super("reinforce++"); }
         /** Trains on a prompt for each object. Rewards that you add afterwards get the object. */
         public <U> ReinforcePlusPlus<U> prompts(Collection<? extends U> rows, Function<? super U, String>
@@ -622,9 +629,9 @@ public final class Builders {
     /** The settings of {@code hone a2c}. */
     public static final class A2c<T> extends OnlineBuilder<A2c<T>, T> implements ObjectiveOptions.A2c<A2c<T>>,
             ObjectiveOptions.Gae<A2c<T>>, ObjectiveOptions.ValueBins<A2c<T>>, ObjectiveOptions.RewardShaping<A2c<T>>,
-            MethodOptions.Sampler<A2c<T>>, MethodOptions.FrozenReference<A2c<T>>, MethodOptions.Ptx<A2c<T>>,
-            MethodOptions.Asynchronous<A2c<T>>, MethodOptions.Kl<A2c<T>>, MethodOptions.KlMetric<A2c<T>>,
-            MethodOptions.Critic<A2c<T>>, MethodOptions.Questions<A2c<T>> {
+            MethodOptions.Protection<A2c<T>>, MethodOptions.Sampler<A2c<T>>, MethodOptions.FrozenReference<A2c<T>>,
+            MethodOptions.Ptx<A2c<T>>, MethodOptions.Asynchronous<A2c<T>>, MethodOptions.Kl<A2c<T>>,
+            MethodOptions.KlMetric<A2c<T>>, MethodOptions.Critic<A2c<T>>, MethodOptions.Questions<A2c<T>> {
         A2c() { super("a2c"); }
         /** Trains on a prompt for each object. Rewards that you add afterwards get the object. */
         public <U> A2c<U> prompts(Collection<? extends U> rows, Function<? super U, String> prompt) {
@@ -661,7 +668,7 @@ public final class Builders {
     /** The settings of {@code hone trpo}. */
     public static final class Trpo<T> extends OnlineBuilder<Trpo<T>, T> implements
             ObjectiveOptions.Trpo<Trpo<T>>, ObjectiveOptions.Gae<Trpo<T>>, ObjectiveOptions.ValueBins<Trpo<T>>,
-            ObjectiveOptions.RewardShaping<Trpo<T>>, MethodOptions.Sampler<Trpo<T>>,
+            ObjectiveOptions.RewardShaping<Trpo<T>>, MethodOptions.Protection<Trpo<T>>, MethodOptions.Sampler<Trpo<T>>,
             MethodOptions.FrozenReference<Trpo<T>>, MethodOptions.Ptx<Trpo<T>>, MethodOptions.Asynchronous<Trpo<T>>,
             MethodOptions.Kl<Trpo<T>>, MethodOptions.KlMetric<Trpo<T>>, MethodOptions.Critic<Trpo<T>>,
             MethodOptions.Questions<Trpo<T>> {
@@ -704,8 +711,9 @@ public final class Builders {
     /** The settings of {@code hone raft}. */
     public static final class Raft<T> extends OnlineBuilder<Raft<T>, T> implements
             ObjectiveOptions.Sft<Raft<T>>, ObjectiveOptions.BestOfN<Raft<T>>,
-            ObjectiveOptions.MissingEosPenalty<Raft<T>>, MethodOptions.Sampler<Raft<T>>, MethodOptions.KlBound<Raft<T>>,
-            MethodOptions.KlMetric<Raft<T>>, MethodOptions.Questions<Raft<T>> {
+            ObjectiveOptions.MissingEosPenalty<Raft<T>>, MethodOptions.Protection<Raft<T>>,
+            MethodOptions.Sampler<Raft<T>>, MethodOptions.KlBound<Raft<T>>, MethodOptions.KlMetric<Raft<T>>,
+            MethodOptions.Questions<Raft<T>> {
         Raft() { super("raft"); }
         /** Trains on a prompt for each object. Rewards that you add afterwards get the object. */
         public <U> Raft<U> prompts(Collection<? extends U> rows, Function<? super U, String> prompt) {
@@ -724,8 +732,8 @@ public final class Builders {
     /** The settings of {@code hone rft}. */
     public static final class Rft<T> extends OnlineBuilder<Rft<T>, T> implements ObjectiveOptions.Sft<Rft<T>>,
             ObjectiveOptions.RisingQuantile<Rft<T>>, ObjectiveOptions.MissingEosPenalty<Rft<T>>,
-            MethodOptions.Sampler<Rft<T>>, MethodOptions.KlBound<Rft<T>>, MethodOptions.KlMetric<Rft<T>>,
-            MethodOptions.Questions<Rft<T>> {
+            MethodOptions.Protection<Rft<T>>, MethodOptions.Sampler<Rft<T>>, MethodOptions.KlBound<Rft<T>>,
+            MethodOptions.KlMetric<Rft<T>>, MethodOptions.Questions<Rft<T>> {
         Rft() { super("rft"); }
         /** Trains on a prompt for each object. Rewards that you add afterwards get the object. */
         public <U> Rft<U> prompts(Collection<? extends U> rows, Function<? super U, String> prompt) {
@@ -744,9 +752,9 @@ public final class Builders {
     /** The settings of {@code hone online-dpo}. */
     public static final class OnlineDpo<T> extends OnlineBuilder<OnlineDpo<T>, T> implements
             ObjectiveOptions.Dpo<OnlineDpo<T>>, ObjectiveOptions.MissingEosPenalty<OnlineDpo<T>>,
-            MethodOptions.Sampler<OnlineDpo<T>>, MethodOptions.FrozenReference<OnlineDpo<T>>,
-            MethodOptions.KlBound<OnlineDpo<T>>, MethodOptions.KlMetric<OnlineDpo<T>>,
-            MethodOptions.Questions<OnlineDpo<T>> {
+            MethodOptions.Protection<OnlineDpo<T>>, MethodOptions.Sampler<OnlineDpo<T>>,
+            MethodOptions.FrozenReference<OnlineDpo<T>>, MethodOptions.KlBound<OnlineDpo<T>>,
+            MethodOptions.KlMetric<OnlineDpo<T>>, MethodOptions.Questions<OnlineDpo<T>> {
         OnlineDpo() { super("online-dpo"); }
         /** Trains on a prompt for each object. Rewards that you add afterwards get the object. */
         public <U> OnlineDpo<U> prompts(Collection<? extends U> rows, Function<? super U, String> prompt) {
@@ -770,7 +778,7 @@ public final class Builders {
 
     /** The settings of {@code hone xpo}. */
     public static final class Xpo<T> extends OnlineBuilder<Xpo<T>, T> implements ObjectiveOptions.Xpo<Xpo<T>>,
-            ObjectiveOptions.MissingEosPenalty<Xpo<T>>, MethodOptions.Sampler<Xpo<T>>,
+            ObjectiveOptions.MissingEosPenalty<Xpo<T>>, MethodOptions.Protection<Xpo<T>>, MethodOptions.Sampler<Xpo<T>>,
             MethodOptions.FrozenReference<Xpo<T>>, MethodOptions.KlBound<Xpo<T>>, MethodOptions.KlMetric<Xpo<T>>,
             MethodOptions.Questions<Xpo<T>> {
         Xpo() { super("xpo"); }
@@ -797,8 +805,8 @@ public final class Builders {
     /** The settings of {@code hone nash-md}. */
     public static final class NashMd<T> extends OnlineBuilder<NashMd<T>, T> implements
             ObjectiveOptions.NashMd<NashMd<T>>, ObjectiveOptions.MissingEosPenalty<NashMd<T>>,
-            ObjectiveOptions.MixturePolicy<NashMd<T>>, MethodOptions.Sampler<NashMd<T>>,
-            MethodOptions.FrozenReference<NashMd<T>>, MethodOptions.Ptx<NashMd<T>>,
+            ObjectiveOptions.MixturePolicy<NashMd<T>>, MethodOptions.Protection<NashMd<T>>,
+            MethodOptions.Sampler<NashMd<T>>, MethodOptions.FrozenReference<NashMd<T>>, MethodOptions.Ptx<NashMd<T>>,
             MethodOptions.Asynchronous<NashMd<T>>, MethodOptions.KlBound<NashMd<T>>, MethodOptions.KlMetric<NashMd<T>>,
             MethodOptions.Questions<NashMd<T>> {
         NashMd() { super("nash-md"); }

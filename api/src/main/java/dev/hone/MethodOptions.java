@@ -151,6 +151,14 @@ public final class MethodOptions {
         default B spoiledPairs(double value) { return with("spoiled_pairs", value); }
     }
 
+    /** The settings of {@link dev.hone.train.settings.ImitationSettings}. */
+    public interface Imitation<B> extends Configurable<B> {
+        /** Share of the steps that only imitate the chosen completions, from 0 to below 1. The later steps add a
+            quarter of the method's loss. auto = 0.5 if the model cannot write such completions yet, otherwise 0.
+            Default: 0. Key: {@code imitation_share}. */
+        default B imitationShare(String value) { return with("imitation_share", value); }
+    }
+
     /** The settings of {@link dev.hone.train.settings.ReferenceSettings}. */
     public interface Reference<B> extends Configurable<B> {
         /** Reference model. Default: the model before the first step. Also accepts a hub name (org/name). Optional.
@@ -313,6 +321,17 @@ public final class MethodOptions {
         /** Maximum number of open environments. A whole number of at least 1. Default: 64. Key:
             {@code max_environments}. */
         default B maxEnvironments(int value) { return with("max_environments", value); }
+    }
+
+    /** The settings of {@link dev.hone.train.settings.ProtectionSettings}. */
+    public interface Protection<B> extends Configurable<B> {
+        /** Penalty for completions that are cut off, or much longer, shorter or more repetitive than usual, in
+            standard deviations of the first rewards. Usual are the answers that the reward model was trained on, or
+            else the first completions. 0 = none. A number of at least 0. Default: 0. Key: {@code outlier_penalty}. */
+        default B outlierPenalty(double value) { return with("outlier_penalty", value); }
+        /** End the run when its completions collapse, and save the last healthy weights as the model. Default:
+            false. Key: {@code stop_on_collapse}. */
+        default B stopOnCollapse(boolean value) { return with("stop_on_collapse", value); }
     }
 
     /** The settings of {@link dev.hone.train.settings.SamplerSettings}. */

@@ -38,6 +38,12 @@ public final class RowList<T> extends AbstractList<T> implements RandomAccess {
         return derived(rows.size(), index -> function.apply(rows.get(index)), rows);
     }
 
+    /** At most this number of evenly spaced rows, beginning with the first. */
+    public static <T> List<T> spaced(List<T> rows, int most) {
+        int count = Math.min(most, rows.size());
+        return IntStream.range(0, count).mapToObj(i -> rows.get((int) ((long) i * rows.size() / count))).toList();
+    }
+
     /** The rows with these indices. */
     public static <T> List<T> part(List<T> rows, int[] places) {
         return derived(places.length, index -> rows.get(places[index]), rows);

@@ -1,6 +1,7 @@
 package dev.hone.train.loop;
 
 import module java.base;
+import dev.hone.config.Internal;
 import dev.hone.model.adapter.Adapter;
 import dev.hone.model.adapter.CheckpointWeights;
 import dev.hone.model.adapter.LoraSpec;
@@ -210,6 +211,20 @@ public final class Checkpointing implements AutoCloseable {
 
     /** Restores the best checkpoint of the run, if there is one. */
     public Optional<CheckpointState> best() { return store.best().map(this::restoreAndClose); }
+
+    /** Replaces the weights by those of a model or an adapter that this run has saved. All other state stays. */
+    @Internal
+    public void restoreWeights(Path folder) {
+        try (CheckpointWeights stored = new CheckpointWeights(policy, folder)) {
+            weights(stored);
+            for (Parameter parameter : policy.parameters()) {
+                if (!parameter.trainable() || !optimizer.shards().owns(parameter)) { continue; }
+                try (Scope scope = Scope.open()) {
+                    optimizer.assign(parameter, weights(parameter, stored));
+                }
+            }
+        }
+    }
 
     private CheckpointState restoreAndClose(Checkpoint checkpoint) {
         try (checkpoint) {

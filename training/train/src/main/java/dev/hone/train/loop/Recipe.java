@@ -27,6 +27,9 @@ public interface Recipe<M extends Model> {
     /** Returns the number of held-out rows, which determines the noise of an evaluation. */
     default int heldOut() { return 0; }
 
+    /** Facts about the data that the saved model keeps in its {@link dev.hone.model.TrainingRecord}, by key. */
+    default Map<String, Object> recorded() { return Map.of(); }
+
     /** Whether the data has images, so that the run needs the vision tower. */
     default boolean hasImages() { return false; }
 

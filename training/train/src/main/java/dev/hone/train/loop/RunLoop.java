@@ -54,7 +54,7 @@ public final class RunLoop {
     /** Reason for the end of a run. */
     public enum End {
         FINISHED,
-        /** The evaluations have stopped improving, or {@code max_time} has passed. */
+        /** The evaluations have stopped improving, {@code max_time} has passed, or the policy has collapsed. */
         EARLY_STOPPED,
         INTERRUPTED,
         /** The run was stopped by a {@link StepCallback} and has the weights of an earlier checkpoint. */
@@ -161,6 +161,7 @@ public final class RunLoop {
         boolean evaluatesFirst = settings.evalOnStart() || settings.metricForBestModel().isPresent();
         if (trainer.stepsDone() == 0 && evaluatesFirst && evaluates()) { measure(0); }
         logsEvery = settings.logsEvery(total, source.stepsPerEpoch());
+        if (trainer.stepsDone() < total && trainer.endsRun()) { return End.EARLY_STOPPED; } // as before it was resumed
         while (trainer.stepsDone() < settings.stopsAt(total)) {
             Batch batch = source.batch(trainer.stepsDone());
             Optional<StepCallback.RollBack> rollBack = trainer.rollBack(batch);
@@ -205,7 +206,7 @@ public final class RunLoop {
         Optional<End> end = Optional.empty();
         if (watch.stop().getAsBoolean()) {
             end = Optional.of(End.INTERRUPTED);
-        } else if (late || best.isPatienceUsed()) {
+        } else if (late || best.isPatienceUsed() || step < total && trainer.endsRun()) {
             end = Optional.of(End.EARLY_STOPPED);
         } else if (step == until) { end = Optional.of(step < total ? End.INTERRUPTED : End.FINISHED); }
         boolean isBest = evaluated.isPresent() && evaluated.equals(best.value());

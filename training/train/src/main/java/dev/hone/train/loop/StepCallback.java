@@ -24,6 +24,9 @@ public interface StepCallback extends Stateful {
     /** @param step number of completed steps */
     default Optional<RollBack> before(Batch batch, long step) { return Optional.empty(); }
 
+    /** Returns whether the run should end now, although it has further steps. */
+    default boolean endsRun() { return false; }
+
     /** Returns whether to train on this step. If false, the step has no gradients. */
     default boolean learns(long step) { return true; }
 

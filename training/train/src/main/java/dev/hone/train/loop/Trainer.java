@@ -110,6 +110,9 @@ public final class Trainer {
     /** Returns whether {@link #rollBack} can return a request. */
     boolean canRollBack() { return callbacks.stream().anyMatch(StepCallback::canRollBack); }
 
+    /** Returns whether a callback ends the run. */
+    boolean endsRun() { return callbacks.stream().anyMatch(StepCallback::endsRun); }
+
     /** Returns a request to restore an earlier checkpoint instead of training on this batch. */
     Optional<StepCallback.RollBack> rollBack(Batch batch) {
         return callbacks.stream().flatMap(callback -> callback.before(batch, stepsDone).stream()).toList().stream()

@@ -30,6 +30,7 @@ import dev.hone.train.loop.Training;
 import dev.hone.train.loop.TrainingRows;
 import dev.hone.train.plan.RunPlan;
 import dev.hone.train.settings.ForecastSettings;
+import dev.hone.train.settings.ImitationSettings;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.ReferenceSettings;
 
@@ -89,12 +90,33 @@ public final class PreferenceRecipe extends OfflineRecipe<Decoder> {
         CompletionReader reader = new CompletionReader(policy, plan.options(), moving.map(FollowingCopy::decoder))
                 .serving(objective);
         TrainStep step = switch (objective) {
-            case PreferenceObjective pairs -> new SequenceStep<>(new PairInputBuilder(reader), pairs);
+            case PreferenceObjective pairs -> pairStep(run, policy, plan, new PairInputBuilder(reader), pairs);
             case UnpairedObjective judged -> new SequenceStep<>(new UnpairedInputBuilder(reader), judged);
             default -> throw new IllegalArgumentException(objective + " is not a preference objective");
         };
         return rows.trainedBy(step, plan, reference, subject(policy)).with(moving)
                 .with(needs(Need.REFERENCE) ? Optional.of(new ChosenAlarm()) : Optional.empty());
+    }
+
+    private TrainStep pairStep(Run run, Decoder policy, StepPlan plan, PairInputBuilder inputs,
+            PreferenceObjective pairs) {
+        double share = settings.find(ImitationSettings.class)
+                .map(imitation -> imitation.share().orElseGet(() -> neededShare(run, policy))).orElse(0.0);
+        if (share == 0) { return new SequenceStep<>(inputs, pairs); }
+        long steps = Math.round(share * plan.to());
+        run.listener().message("the first " + steps + " steps only imitate the chosen answers");
+        return ImitationStep.of(policy, plan.options(), inputs, pairs, steps);
+    }
+
+    /** The first rank measures the initial weights. A resumed run has not loaded its checkpoint yet. */
+    private double neededShare(Run run, Decoder policy) {
+        boolean needed = false;
+        if (run.ranks().isFirst()) {
+            ImitationNeed need = ImitationNeed.of(policy, data.modelText(), data.training().examples());
+            run.listener().message(need.describe());
+            needed = need.exists();
+        }
+        return run.ranks().sum(needed ? 1 : 0)[0] > 0 ? ImitationStep.AUTO_SHARE : 0;
     }
 
     private List<Example> rows(List<Example> examples, Set<Need> needs, boolean shared) {

@@ -27,10 +27,13 @@ import dev.hone.text.data.Label;
 import dev.hone.text.encode.Encoded;
 import dev.hone.text.encode.EncodedDataset;
 import dev.hone.text.encode.Example;
+import dev.hone.train.data.AnswerRange;
 import dev.hone.train.data.Batch;
 import dev.hone.train.data.NamedClasses;
 import dev.hone.train.data.RowColumns;
 import dev.hone.train.data.SampleOrder;
+import dev.hone.train.data.SpoiledAnswers;
+import dev.hone.train.data.SpoiledPairs;
 import dev.hone.train.data.TrainingData;
 import dev.hone.train.loop.LossInputBuilder;
 import dev.hone.train.loop.ModelOpening;
@@ -108,6 +111,14 @@ public final class RewardModelRecipe<S extends LossInputs> extends OfflineRecipe
 
     @Override public String title() {
         return classNames.isEmpty() ? "A model that scores answers" : "A model that classifies texts";
+    }
+
+    /** Only pairs and rankings show which answers are good. */
+    @Override public Map<String, Object> recorded() {
+        if (data.kind() != DataKind.PREFERENCES && data.kind() != DataKind.RANKED) { return Map.of(); }
+        List<String> preferred = RowList.spaced(data.trainingSamples(), MOST_SCORED).stream()
+                .filter(row -> !SpoiledPairs.isAdded(row)).map(row -> SpoiledAnswers.Answer.of(row).text()).toList();
+        return Map.of(AnswerRange.KEY, AnswerRange.of(preferred).toMap());
     }
 
     @Override public RewardModel open(DType dtype, Device device) {

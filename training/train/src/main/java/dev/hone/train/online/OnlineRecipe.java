@@ -4,6 +4,7 @@ import module java.base;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.backbone.Model;
 import dev.hone.model.hub.Models;
+import dev.hone.reward.NamedReward;
 import dev.hone.rollout.RolloutEngine;
 import dev.hone.rollout.sampling.LogitsProcessor;
 import dev.hone.tensor.DType;
@@ -34,6 +35,7 @@ import dev.hone.train.online.collect.CompletionSource;
 import dev.hone.train.online.collect.EpisodeStore;
 import dev.hone.train.online.collect.Episodes;
 import dev.hone.train.online.collect.LocalSource;
+import dev.hone.train.online.collect.OutlierPenalty;
 import dev.hone.train.online.collect.RemoteSource;
 import dev.hone.train.online.collect.RewardFunctions;
 import dev.hone.train.online.collect.RolloutCollector;
@@ -49,6 +51,7 @@ import dev.hone.train.plan.RunPlan;
 import dev.hone.train.settings.ForecastSettings.Sharding;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.ModelRole;
+import dev.hone.train.settings.ProtectionSettings;
 import dev.hone.train.settings.RolloutSettings;
 
 /** Base class of recipes that learn from completions of the policy. It provides prompts, rewards and sampling. */
@@ -128,10 +131,20 @@ public abstract class OnlineRecipe<M extends Model> implements Recipe<M> {
         boolean sharded = models && settings.training().sharding() == Sharding.ZERO3;
         RolloutSampling sampling = new RolloutSampling(rollouts, text.modelText().stop(rollouts.stopStrings()),
                 settings.training().seed());
-        return new Sources(new RolloutCollector(current, sampling, episodes, functions, run.ranks(),
-                placed ? run.placement() : ModelPlacement.everywhere(run.ranks())),
+        RolloutCollector collector = new RolloutCollector(current, sampling, episodes, functions, run.ranks(),
+                placed ? run.placement() : ModelPlacement.everywhere(run.ranks()));
+        Optional<NamedReward> penalty = outlierPenalty(collector.with(new LocalSource(policy, exact, group)), run);
+        return new Sources(penalty.map(functions::with).map(collector::with).orElse(collector),
                 new RolloutBatches.Background(ahead, !placed && !sharded),
                 model -> new LocalSource(model, exact, group));
+    }
+
+    /** A resumed run has not loaded its checkpoint yet, so it measures the same initial weights. */
+    private Optional<NamedReward> outlierPenalty(RolloutCollector initial, Run run) {
+        double weight = settings.find(ProtectionSettings.class).map(ProtectionSettings::outlierPenalty).orElse(0.0);
+        return weight == 0 || episodes.isPresent()
+                ? Optional.empty()
+                : OutlierPenalty.of(initial, text.training(), online.rewards(), weight, run.listener());
     }
 
     /** The trainer gathers and frees sharded matrices at any time, so a copy cannot share them. */

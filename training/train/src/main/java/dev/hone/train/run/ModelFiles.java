@@ -31,11 +31,12 @@ final class ModelFiles {
     /** Of the base of each part with an adapter, at the start of the run. */
     private final Map<Model, String> fingerprints = new IdentityHashMap<>();
 
-    ModelFiles(JobSettings settings, Recipe.Reading reading, Model policy) {
+    ModelFiles(JobSettings settings, Recipe<?> recipe, Model policy) {
         this.settings = settings;
-        this.reading = reading;
+        this.reading = recipe.reading();
         this.text = settings.text();
         this.recorded = new HashMap<>(settings.adapterRecord());
+        recorded.putAll(recipe.recorded());
         settings.run().answerSchema().ifPresent(file -> recorded.put(AnswerSchema.KEY, AnswerSchema.read(file)));
         for (Model.Part part : policy.parts()) {
             Model model = part.model();

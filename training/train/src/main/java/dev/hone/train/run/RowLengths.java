@@ -1,6 +1,7 @@
 package dev.hone.train.run;
 
 import module java.base;
+import dev.hone.config.io.RowList;
 import dev.hone.objective.ClassObjective;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Sample;
@@ -87,9 +88,7 @@ record RowLengths(int rows, int heldOut, double tokens, double shared, double tr
     private static RowLengths prompts(JobSettings job) {
         PromptText text = PromptText.load(job.text(), job.data());
         List<PromptRow> all = text.training();
-        int count = Math.min(all.size(), SAMPLE);
-        List<PromptRow> rows = IntStream.range(0, count).mapToObj(i -> all.get((int) ((long) i * all.size() / count)))
-                .toList();
+        List<PromptRow> rows = RowList.spaced(all, SAMPLE);
         List<int[]> ids = rows.stream().map(PromptRow::ids).toList();
         int answer = rows.stream().map(PromptRow::prompt).map(Sample::expected)
                 .mapToInt(expected -> text.tokenizer().encode(expected).length).max().orElse(0);

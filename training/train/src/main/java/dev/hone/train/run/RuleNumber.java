@@ -26,6 +26,7 @@ enum RuleNumber {
     SHORT_FACTOR(0.5, Source.JUDGEMENT),
     LONG_FACTOR(0.2, Source.MEASURED),
     PAIRS_FACTOR(0.2, Source.MEASURED),
+    REWARD_MODEL_FACTOR(0.5, Source.MEASURED),
     DECODER_CLASSES_FACTOR(0.5, Source.JUDGEMENT),
     TEACHER_FACTOR(0.25, Source.JUDGEMENT),
     REWARD_FACTOR(0.35, Source.MEASURED),
@@ -38,6 +39,7 @@ enum RuleNumber {
     PUBLISHED_LONG_RATE(3e-4, Source.TINKER),
     PUBLISHED_PAIRS_RATE(1e-5, Source.TINKER),
     PUBLISHED_REWARD_RATE(2e-5, Source.TRL),
+    PUBLISHED_REWARD_MODEL_RATE(1e-4, Source.TRL),
     PUBLISHED_FULL_RATE(5e-6, Source.TULU),
     /** A user's rate from this value on was probably meant for LoRA. */
     USUAL_LORA_RATE(1e-4, Source.JUDGEMENT),
@@ -86,7 +88,13 @@ enum RuleNumber {
     MOST_REWARD_STEPS(500, Source.JUDGEMENT),
     SMALL_POLICY_PARAMETERS(5e8, Source.JUDGEMENT),
     SMALL_POLICY_STEPS(48, Source.JUDGEMENT),
+    /** A long run finds the faults of a learned reward. */
+    SMALL_POLICY_LEARNED_STEPS(24, Source.MEASURED),
     LEARNED_REWARD_BETA(0.05, Source.JUDGEMENT),
+    OUTLIER_PENALTY(4, Source.MEASURED),
+    SHARED_CRITIC_RATE(3e-4, Source.JUDGEMENT),
+    /** For each pair of a reward model. */
+    SPOILED_PAIRS(0.5, Source.MEASURED),
 
     // Schedule and evaluations.
     WARMUP_RATIO(0.05, Source.JUDGEMENT),

@@ -45,7 +45,7 @@ record RunIdentity(Map<String, Object> settings, Map<String, Object> data, Map<S
             "gradient_checkpointing", "gradient_checkpointing_layers", "activation_offloading", "max_skipped_steps",
             "optim_offload", "sharding", "context_parallel_size", "model_placement", "tensor_parallel_size",
             "samplers", "sampler_weights", "sampler_format", "sampler_token_env", "sampler_timeout",
-            "sampler_request_timeout", "sampler_concurrency", "sampler_tolerance");
+            "sampler_request_timeout", "sampler_concurrency", "sampler_tolerance", "stop_on_collapse");
     private static final String ROWS_PER_STEP = "per_device_train_batch_size x gradient_accumulation_steps";
     private static final String ORDER = "shuffle_dataset";
     private static final List<String> STEP_SIZE = List.of(ROWS_PER_STEP, "num_generations", "num_iterations",

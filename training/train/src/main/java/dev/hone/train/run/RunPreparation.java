@@ -37,6 +37,7 @@ import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.RolloutSettings;
 import dev.hone.train.settings.TrainingSettings;
 import dev.hone.train.task.Task;
+import dev.hone.train.verdict.CollapseMonitor;
 import dev.hone.train.verdict.RunCheck;
 
 /** Builds the optimizer, the recipe's components, the checkpoints and the trainer for an open policy. */
@@ -71,7 +72,7 @@ final class RunPreparation<M extends Model> {
         double length = host.ranks().size() > 1 ? RankStart.length(policy.parameters()) : 0;
         opened.models().spread(shards, policy);
         RunManifest manifest = manifest();
-        ModelFiles files = new ModelFiles(settings, recipe.reading(), policy);
+        ModelFiles files = new ModelFiles(settings, recipe, policy);
         Adapter.of(policy).filter(adapter -> adapter.spec() instanceof LoraSpec).map(Adapter::coverage)
                 .ifPresent(host.notices());
         UnusedSettings.warnings(opened, host).forEach(host.listener()::notice);
@@ -86,15 +87,14 @@ final class RunPreparation<M extends Model> {
                 options.dropout(recipe.dropout()));
         JobRun run = resources.add(new JobRun(settings, host.ranks(), host.listener(), opened.models(), learner,
                 opened.resumption(), () -> claimFolder(manifest)));
-        Training training = recipe.prepare(run, policy);
+        Training prepared = recipe.prepare(run, policy);
         long total = run.identity().totalSteps();
 
         RunCheck check = new RunCheck(settings, policy, host.notices());
         if (host.isFirst() && settings.run().hasVerdict()) {
-            check.begin(training.subject(), task, recipe.reading(), total);
-            host.listener().add(check.monitor(total,
-                    () -> SavedModel.of(settings, files, optimizer).writeAs(RunFolder.HEALTHY, policy, host.folder())));
+            check.begin(prepared.subject(), task, recipe.reading(), total);
         }
+        Training training = prepared.with(watchCollapse(check, total, SavedModel.of(settings, files, optimizer)));
         UpdateShare share = resources.add(new UpdateShare(settings, policy, optimizer, check, host.notices()));
 
         CheckpointLayout layout = resources.add(new CheckpointLayout(policy));
@@ -113,6 +113,17 @@ final class RunPreparation<M extends Model> {
         tryLongest(training.batches(), total, trainer, gradients);
         return new PreparedRun(opened, manifest, files, optimizer, shards, training, trainer, checkpointing, resumed,
                 total, check, share);
+    }
+
+    /** Starts to watch the completions. Returns the callback that ends the run after a collapse, if the user wants that. */
+    private Optional<CollapseStop> watchCollapse(RunCheck check, long total, SavedModel model) {
+        boolean stops = CollapseStop.isOn(settings);
+        Optional<CollapseMonitor> monitor = host.isFirst() && (stops || settings.run().hasVerdict())
+                ? Optional
+                        .of(check.monitor(total, stops, () -> model.writeAs(RunFolder.HEALTHY, policy, host.folder())))
+                : Optional.empty();
+        monitor.ifPresent(host.listener()::add);
+        return stops ? Optional.of(new CollapseStop(monitor, host)) : Optional.empty();
     }
 
     private RunManifest manifest() {

@@ -66,7 +66,7 @@ final class SettingChoice {
         RunSettings run = config.get(RunSettings.class);
         ModelProfile profile = profile(config.get(ModelSettings.class), config.get(AdapterSettings.class), hardware,
                 otherModels());
-        SettingRules.Chosen rules = SettingRules.choose(task, profile, given, run.hasVerdict());
+        SettingRules.Chosen rules = SettingRules.choose(entry, task, profile, given, run.hasVerdict());
         Map<String, Object> ofData = columns();
         Optional<RunEstimate> estimate = unlessRefused(() -> {
             RunPlan plan = plan(joined(rules.settings(), ofData));
@@ -82,7 +82,7 @@ final class SettingChoice {
         // Several ranks must agree on their steps, and the user's max_steps has a separate origin: the job sizes these.
         boolean sizes = hardware.devices() == 1 && !given.containsKey(SettingRules.STEPS);
         Map<String, Object> steps = Map.of(SettingRules.STEPS, within.steps());
-        SettingRules.Chosen shorter = SettingRules.choose(task, profile, joined(given, steps), run.hasVerdict());
+        SettingRules.Chosen shorter = SettingRules.choose(entry, task, profile, joined(given, steps), run.hasVerdict());
         notices.addAll((sizes ? shorter : rules).notices());
         Map<String, Object> chosen = joined(sizes ? joined(shorter.settings(), steps) : rules.settings(), ofData);
         return new TrainingChoice(entry, task, chosen, sizes, notices, Optional.of(within));

@@ -39,6 +39,7 @@ import static dev.hone.train.run.RuleNumber.MOST_ENCODER_RATE;
 import static dev.hone.train.run.RuleNumber.MOST_EVALUATED_EPOCHS;
 import static dev.hone.train.run.RuleNumber.MOST_NARROWNESS;
 import static dev.hone.train.run.RuleNumber.MOST_REWARD_STEPS;
+import static dev.hone.train.run.RuleNumber.OUTLIER_PENALTY;
 import static dev.hone.train.run.RuleNumber.PAIRS_EPOCHS;
 import static dev.hone.train.run.RuleNumber.PAIRS_FACTOR;
 import static dev.hone.train.run.RuleNumber.PAIRS_SEEN;
@@ -46,17 +47,21 @@ import static dev.hone.train.run.RuleNumber.PUBLISHED_FULL_RATE;
 import static dev.hone.train.run.RuleNumber.PUBLISHED_LONG_RATE;
 import static dev.hone.train.run.RuleNumber.PUBLISHED_PAIRS_RATE;
 import static dev.hone.train.run.RuleNumber.PUBLISHED_PARAMETERS;
+import static dev.hone.train.run.RuleNumber.PUBLISHED_REWARD_MODEL_RATE;
 import static dev.hone.train.run.RuleNumber.PUBLISHED_REWARD_RATE;
 import static dev.hone.train.run.RuleNumber.PUBLISHED_SHORT_RATE;
 import static dev.hone.train.run.RuleNumber.REWARD_COMPLETIONS;
 import static dev.hone.train.run.RuleNumber.REWARD_FACTOR;
 import static dev.hone.train.run.RuleNumber.REWARD_GROUP;
+import static dev.hone.train.run.RuleNumber.REWARD_MODEL_FACTOR;
 import static dev.hone.train.run.RuleNumber.REWARD_STEP_WEIGHT;
 import static dev.hone.train.run.RuleNumber.ROWS_PER_HELD_OUT;
+import static dev.hone.train.run.RuleNumber.SHARED_CRITIC_RATE;
 import static dev.hone.train.run.RuleNumber.SHORT_EPOCHS;
 import static dev.hone.train.run.RuleNumber.SHORT_FACTOR;
 import static dev.hone.train.run.RuleNumber.SHORT_SEEN;
 import static dev.hone.train.run.RuleNumber.SIMILAR_SIZE;
+import static dev.hone.train.run.RuleNumber.SMALL_POLICY_LEARNED_STEPS;
 import static dev.hone.train.run.RuleNumber.SMALL_POLICY_PARAMETERS;
 import static dev.hone.train.run.RuleNumber.SMALL_POLICY_STEPS;
 import static dev.hone.train.run.RuleNumber.SOME_ROWS;
@@ -64,6 +69,7 @@ import static dev.hone.train.run.RuleNumber.SOME_TEXTS;
 import static dev.hone.train.run.RuleNumber.SPECIALIST_EPOCHS;
 import static dev.hone.train.run.RuleNumber.SPECIALIST_SEEN;
 import static dev.hone.train.run.RuleNumber.SPECIALIST_WIDTH_EXPONENT;
+import static dev.hone.train.run.RuleNumber.SPOILED_PAIRS;
 import static dev.hone.train.run.RuleNumber.TEACHER_EPOCHS;
 import static dev.hone.train.run.RuleNumber.TEACHER_FACTOR;
 import static dev.hone.train.run.RuleNumber.TEACHER_SEEN;
@@ -75,6 +81,9 @@ import static dev.hone.train.run.RuleNumber.WIDE_SPECIALIST_SEEN;
 
 import module java.base;
 import dev.hone.config.io.Notice;
+import dev.hone.objective.advantage.Advantage.Gae;
+import dev.hone.objective.registry.MethodKind;
+import dev.hone.objective.registry.Objectives;
 import dev.hone.objective.registry.Supervision;
 import dev.hone.train.settings.ShareLimit;
 import dev.hone.train.task.AnswerForm;
@@ -92,9 +101,16 @@ final class SettingRules {
     private static final String HYBRID = "uld_use_hybrid_loss";
     private static final String SPLIT = "eval_split";
     private static final String BEST = "load_best_model_at_end";
+    private static final String GROUP = "num_generations";
+    private static final String OUTLIERS = "outlier_penalty";
+    private static final String STOP = "stop_on_collapse";
+    private static final String IMITATION = "imitation_share";
+    private static final String SPOILED = "spoiled_pairs";
     /** All keys that {@code hone train} can choose. */
     private static final List<String> KEYS = List.of(MODE, MERGE, SHARDING, "lora_r", "lora_dropout", RATE, BATCH,
-            EPOCHS, STEPS, "warmup_ratio", "beta", HYBRID, SPLIT, "eval_steps", BEST, "update_share", LengthRules.ROW,
+            EPOCHS, STEPS, "warmup_ratio", GROUP, "num_iterations", "temperature", "critic", "critic_learning_rate",
+            "lam", "beta", OUTLIERS, STOP, IMITATION, SPOILED, HYBRID, SPLIT, "eval_steps", BEST, "update_share",
+            LengthRules.ROW,
             LengthRules.COMPLETION, LengthRules.NEW_TOKENS, "columns");
     /** Settings with which the user also decides a key. */
     private static final Map<String, List<String>> DECIDED_BY = Map.of(
@@ -149,9 +165,15 @@ final class SettingRules {
      * @param checked whether the run has a verdict
      */
     static Chosen choose(Task task, ModelProfile model, Map<String, Object> given, boolean checked) {
+        return choose(Objectives.find(task.supervision().method()).orElseThrow(), task, model, given, checked);
+    }
+
+    /** Chooses for another method than the usual one of the task. */
+    static Chosen choose(Objectives.Entry method, Task task, ModelProfile model, Map<String, Object> given,
+            boolean checked) {
         SettingRules rules = new SettingRules(task, model, given, checked);
         rules.weights();
-        rules.steps();
+        rules.steps(method);
         return new Chosen(open(rules.chosen, given.keySet()), List.copyOf(rules.notices));
     }
 
@@ -200,16 +222,17 @@ final class SettingRules {
 
     private boolean fitsSharded(double room) { return model.gpus() > 1 && model.frozenBytes() / model.gpus() <= room; }
 
-    private void steps() {
+    private void steps(Objectives.Entry method) {
         if (chosenSplit() > 0) { chosen.put(SPLIT, chosenSplit()); }
         // Without it, the student learns the sizes of the probabilities, but not the tokens that have them.
         if (task.supervision() == Supervision.FOREIGN_TEACHER) { chosen.put(HYBRID, true); }
         switch (task.supervision()) {
             case DEMONSTRATIONS -> demonstrations();
-            case PAIRS, VERDICTS -> preferences(Optional.of(PUBLISHED_PAIRS_RATE));
+            case PAIRS -> pairs(method);
+            case VERDICTS -> preferences(Optional.of(PUBLISHED_PAIRS_RATE));
             case SCORES -> preferences(Optional.empty());
             case CLASSES -> classes();
-            case REWARD -> rewards();
+            case REWARD -> rewards(method);
             case TEACHER, FOREIGN_TEACHER, HINT -> rate(TEACHER_FACTOR.value(), Optional.empty(),
                     epochs(widerBatch(), toSee(TEACHER_SEEN.value(), TEACHER_EPOCHS)));
         }
@@ -244,6 +267,18 @@ final class SettingRules {
         return Optional.of(isFull() ? PUBLISHED_FULL_RATE : lora);
     }
 
+    private void pairs(Objectives.Entry method) {
+        if (method.kind() != MethodKind.REWARD_MODEL) {
+            preferences(Optional.of(PUBLISHED_PAIRS_RATE));
+            chosen.put(IMITATION, "auto");
+            return;
+        }
+        int batch = Math.max(batch(), doubled(WIDER_BATCH, MANY_PAIRS));
+        rate(REWARD_MODEL_FACTOR.value(), published(PUBLISHED_REWARD_MODEL_RATE),
+                epochs(batch, toSee(PAIRS_SEEN.value(), PAIRS_EPOCHS)));
+        chosen.put(SPOILED, SPOILED_PAIRS.value());
+    }
+
     private void preferences(Optional<RuleNumber> lora) {
         int batch = Math.max(batch(), doubled(WIDER_BATCH, MANY_PAIRS));
         rate(PAIRS_FACTOR.value(), lora.filter(_ -> !isFull()), epochs(batch, toSee(PAIRS_SEEN.value(), PAIRS_EPOCHS)));
@@ -261,21 +296,36 @@ final class SettingRules {
         chosen.put(BEST, false);
     }
 
-    private void rewards() {
-        int group = (int) number("num_generations", REWARD_GROUP.value());
+    private void rewards(Objectives.Entry method) {
+        boolean learned = given.containsKey("reward_model")
+                || String.valueOf(given.get("reward")).matches(".*\\b(model|judge)\\(.*");
+        int group = (int) number(GROUP, REWARD_GROUP.value());
+        if (!method.name().equals(task.supervision().method())) { chosen.put(GROUP, group); }
+        if (method.extraSettings().contains(Gae.class)) { critic(); }
         int prompts = Math.min(rows, shared(Math.max(Math.ceilDiv(REWARD_COMPLETIONS.count(), group), batch() / 2)));
         chosen.put(BATCH, prompts * group);
-        RuleNumber most = model.parameters() < SMALL_POLICY_PARAMETERS.value() ? SMALL_POLICY_STEPS : MOST_REWARD_STEPS;
-        int steps = Math.clamp(rows / prompts, LEAST_REWARD_STEPS.count(), most.count());
+        RuleNumber most = model.parameters() >= SMALL_POLICY_PARAMETERS.value()
+                ? MOST_REWARD_STEPS
+                : learned ? SMALL_POLICY_LEARNED_STEPS : SMALL_POLICY_STEPS;
+        int steps = Math.min(Math.max(rows / prompts, LEAST_REWARD_STEPS.count()), most.count());
         chosen.put(STEPS, steps);
         chosen.put("eval_steps", 0.5);
         if (heldOut() > 0) { chosen.put(BEST, false); }
         rate((isFull() ? FULL_REWARD_FACTOR : REWARD_FACTOR).value(),
                 Optional.of(PUBLISHED_REWARD_RATE).filter(_ -> !isFull()), REWARD_STEP_WEIGHT.value() * steps);
-        // A policy can exploit a learned reward, so it must stay near the initial model.
-        if (given.containsKey("reward_model")
-                || String.valueOf(given.get("reward")).matches(".*\\b(model|judge)\\(.*")) {
+        chosen.put(STOP, true);
+        if (learned) { // a policy can exploit such a reward, so it must stay near the answers that the reward knows
             chosen.put("beta", LEARNED_REWARD_BETA.value());
+            if (!given.containsKey("environment")) { chosen.put(OUTLIERS, OUTLIER_PENALTY.value()); }
+        }
+    }
+
+    /** A critic has little time to learn in a short run, so it shares the policy and only provides a baseline. */
+    private void critic() {
+        chosen.putAll(Map.of("num_iterations", 1, "temperature", 1.0, "lam", 1.0));
+        if (!given.containsKey("value_model")) { chosen.put("critic", "shared"); }
+        if (given.getOrDefault("critic", chosen.getOrDefault("critic", "")).equals("shared")) {
+            chosen.put("critic_learning_rate", SHARED_CRITIC_RATE.value());
         }
     }
 

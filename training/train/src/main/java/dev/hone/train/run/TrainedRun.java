@@ -9,6 +9,7 @@ import dev.hone.train.loop.Evaluator;
 import dev.hone.train.loop.ModelEvaluation;
 import dev.hone.train.loop.Resources;
 import dev.hone.train.loop.RunLoop;
+import dev.hone.train.loop.StepCallback;
 import dev.hone.train.settings.ForecastSettings.Sharding;
 import dev.hone.train.settings.RunSettings;
 
@@ -37,13 +38,28 @@ record TrainedRun(RunLoop.End end, long done, long kept, Duration time, List<Str
         if (run.settings().training().sharding() != Sharding.NONE) { best = host.ranks().sum(best ? 1 : 0)[0] > 0; }
         long kept = best ? run.checkpointing().best().map(CheckpointState::step).orElse(done) : done;
         run.optimizer().finished(true);
+        OptionalLong healthy = end.isComplete() ? restoreHealthy(run) : OptionalLong.empty();
         resources.add(run.shards()::meet); // the first rank reads the parts of the other ranks until it has finished
 
         List<String> warnings = new ArrayList<>(loop.warnings());
         if (end == RunLoop.End.INTERRUPTED) {
             warnings.addFirst("Stopped after step " + done + " of " + run.total() + ": continue with --resume.");
         }
-        return new TrainedRun(end, done, kept, time, warnings, loop.phases(), loop.unsaved());
+        if (healthy.isPresent()) {
+            warnings.add("the policy has collapsed, so the run ends after step " + done + " of " + run.total()
+                    + " and saves the weights after step " + healthy.getAsLong()
+                    + ". --resume true --stop_on_collapse false continues from the last weights.");
+            host.warn("collapse", warnings.getLast());
+        }
+        return new TrainedRun(end, done, healthy.orElse(kept), time, warnings, loop.phases(), loop.unsaved());
+    }
+
+    /** Returns the step of the restored weights; empty unless the run stops on a collapse and has seen one. */
+    private static OptionalLong restoreHealthy(PreparedRun run) {
+        for (StepCallback callback : run.training().callbacks()) {
+            if (callback instanceof CollapseStop stop) { return stop.restore(run); }
+        }
+        return OptionalLong.empty();
     }
 
     private static Optional<ModelEvaluation> evaluation(PreparedRun run, RunHost host) {

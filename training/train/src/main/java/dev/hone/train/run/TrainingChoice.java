@@ -12,6 +12,7 @@ import dev.hone.objective.registry.Supervision;
 import dev.hone.train.memory.Hardware;
 import dev.hone.train.plan.RunPlan;
 import dev.hone.train.run.SettingRules.ModelProfile;
+import dev.hone.train.settings.DataSettings;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.LabelledSettings;
 import dev.hone.train.settings.Methods;
@@ -78,6 +79,24 @@ public record TrainingChoice(Objectives.Entry entry, Task task, Map<String, Obje
      */
     public static TrainingChoice of(Map<String, ?> given, boolean rewarded, Consumer<String> notes) {
         return choose(common(given, notes), rewarded, reader -> reader.bind(given, ""), Site.local(1, notes));
+    }
+
+    /**
+     * Chooses the settings of a given method for a new run.
+     *
+     * @param supervision of the method's rows
+     */
+    public static TrainingChoice of(Objectives.Entry method, Supervision supervision, Map<String, ?> given, Site site) {
+        Config named = Methods.reader(method).bind(given, "");
+        Config config = site.files().apply(named);
+        Map<String, Object> paths = paths(named, config);
+        ModelSettings model = config.get(ModelSettings.class);
+        LabelledSettings labelled = JobSettings.of(config, Methods.settings(method)).find(LabelledSettings.class)
+                .orElseGet(LabelledSettings::defaults);
+        Task task = new TaskReader(config.get(DataSettings.class), labelled, false).read(supervision, model.text(),
+                config.get(RunSettings.class));
+        return new SettingChoice(method, task, config, site.hardware().apply(model),
+                values -> withValues(Methods.reader(method).preset(values, ORIGIN).bind(given, ""), paths)).fresh();
     }
 
     /** Reads the settings that determine the method, and resolves hub names. */

@@ -14,13 +14,14 @@ import dev.hone.train.optim.Schedule;
 import dev.hone.train.plan.OnlinePlan;
 import dev.hone.train.plan.PlannedModel;
 import dev.hone.train.plan.RunPlan;
-import dev.hone.train.settings.RolloutSettings.Asynchronous.Correction;
 import dev.hone.train.settings.ComparisonSettings;
 import dev.hone.train.settings.CostSettings;
 import dev.hone.train.settings.CriticSettings;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.KlSettings;
+import dev.hone.train.settings.ProtectionSettings;
 import dev.hone.train.settings.PtxSettings;
+import dev.hone.train.settings.RolloutSettings.Asynchronous.Correction;
 import dev.hone.train.settings.RunSettings;
 import dev.hone.train.settings.TeacherServer;
 import dev.hone.train.settings.TeacherSettings;
@@ -173,6 +174,9 @@ final class UnusedSettings {
             case KlSettings kl -> List.of(of(kl.klCoef() > 0, "kl_coef above 0", "kl_target", "kl_horizon"),
                     of(kl.klTarget() > 0, "kl_target", "kl_horizon"));
             case CriticSettings critic -> ofCritic(critic);
+            case ProtectionSettings _ ->
+                List.of(of(plan.online().filter(online -> online.rewards().hasEnvironment()).isEmpty(),
+                        "a run without an environment", "outlier_penalty"));
             case CostSettings costs -> List.of(of(costs.bounded(), "a run without cost_penalty", "lambda_init",
                     "lambda_max", "lambda_lr", "lambda_update_delay_steps"));
             case PtxSettings ptx -> List.of(of(!ptx.ptxData().isEmpty(), "ptx_data", "ptx_coef", "ptx_batch_size"));

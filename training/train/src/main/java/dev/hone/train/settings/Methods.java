@@ -50,7 +50,8 @@ public final class Methods {
             case DEMONSTRATIONS -> List.of(objective, questions);
             case DISTILLATION -> List.of(objective, TeacherSettings.class, TeacherServer.class, questions);
             case PAIRS ->
-                List.of(LabelledSettings.class, objective, ReferenceSettings.class, ReferenceSync.class, questions);
+                List.of(LabelledSettings.class, objective, ImitationSettings.class, ReferenceSettings.class,
+                        ReferenceSync.class, questions);
             case LABELS -> List.of(LabelledSettings.class, objective, ReferenceSettings.class, questions);
             case OFFLINE_RL -> List.of(LabelledSettings.class, objective, QHeadSettings.class);
             case REWARD_MODEL -> List.of(LabelledSettings.class, objective, ScoreSettings.class);
@@ -74,7 +75,7 @@ public final class Methods {
                 RewardSettings.class, RolloutSettings.Environment.class));
         records.addAll(entry.extraSettings());
         if (!ConfigReader.of(records).knows("missing_eos_penalty")) { records.add(MissingEosPenalty.class); }
-        records.add(SamplerSettings.class);
+        records.addAll(List.of(ProtectionSettings.class, SamplerSettings.class));
         if (entry.kind() != MethodKind.SELECTION) { records.add(FrozenReference.class); }
         if (entry.kind() == MethodKind.POLICY_GRADIENT) {
             records.addAll(List.of(PtxSettings.class, RolloutSettings.Asynchronous.class));

@@ -1,8 +1,7 @@
 package dev.hone.train.verdict;
 
-import java.util.ArrayList;
+import dev.hone.train.data.Repetition;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -15,8 +14,6 @@ public final class Collapse {
     private static final int GRAM = 6;
     /** Characters that are read of each text, so that long and short texts can be compared. */
     private static final int WINDOW = 160;
-    /** A longer group of characters that recurs anywhere in an answer is a repeated phrase. */
-    private static final int PHRASE = 12;
     private static final double RISE = 0.4;
 
     private Collapse() {}
@@ -47,14 +44,14 @@ public final class Collapse {
 
         double share(List<Text> texts) {
             return switch (this) {
-                case REPETITION -> mean(texts, each -> recurring(List.of(each.text()), GRAM, WINDOW) > 0.55
-                        || recurring(List.of(each.text()), PHRASE, Integer.MAX_VALUE) > 0.1);
+                case REPETITION -> mean(texts, each -> Repetition.of(List.of(each.text()), GRAM, WINDOW) > 0.55
+                        || Repetition.ofPhrases(each.text()) > 0.1);
                 case EMPTY -> mean(texts, each -> each.text().isBlank());
                 case TRUNCATED -> mean(texts, Text::truncated);
                 case SAME -> commonest(onePerPrompt(texts));
                 case UNIFORM ->
                     texts.stream().allMatch(each -> each.expected().isEmpty())
-                            ? recurring(onePerPrompt(texts), GRAM, WINDOW)
+                            ? Repetition.of(onePerPrompt(texts), GRAM, WINDOW)
                             : 0;
             };
         }
@@ -116,14 +113,4 @@ public final class Collapse {
                 .orElse(0);
     }
 
-    /** The share of character n-grams that have occurred before, in a window at the end of each text. */
-    private static double recurring(List<String> texts, int gram, int window) {
-        List<String> grams = new ArrayList<>();
-        for (String text : texts) {
-            for (int i = Math.max(0, text.length() - window); i + gram <= text.length(); i++) {
-                grams.add(text.substring(i, i + gram));
-            }
-        }
-        return grams.size() <= gram * texts.size() ? 0 : 1 - (double) new HashSet<>(grams).size() / grams.size();
-    }
 }

@@ -24,7 +24,6 @@ import dev.hone.train.loop.ModelOpening;
 import dev.hone.train.loop.Recipe;
 import dev.hone.train.loop.Subject;
 import dev.hone.train.report.RunHistory;
-import dev.hone.train.report.RunListener;
 import dev.hone.train.report.RunVerdict;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.RewardSettings;
@@ -214,19 +213,23 @@ public final class RunCheck {
         return scores.map(right -> Arrays.stream(right).average()).orElse(OptionalDouble.empty());
     }
 
-    /** @param save saves the current weights as the last healthy ones */
-    public RunListener monitor(long steps, Runnable save) {
-        Runnable tolerant = () -> {
+    /**
+     * @param restores whether the run ends with the last healthy weights after a collapse
+     * @param save saves the current weights as the last healthy ones
+     */
+    public CollapseMonitor monitor(long steps, boolean restores, Runnable save) {
+        BooleanSupplier tolerant = () -> {
             try {
                 save.run();
+                return true;
             } catch (RuntimeException failure) {
                 notices.notice(
                         Notice.warning("not_saved", "the healthy weights were not saved: " + failure.getMessage()));
+                return false;
             }
         };
         return new CollapseMonitor(Collapse.texts(start.map(each -> each.measured().replies()).orElse(List.of())),
-                steps,
-                tolerant, (step, sign) -> {
+                steps, restores, tolerant, (step, sign) -> {
                     known.add(CheckResult.remark(CheckName.COLLAPSE,
                             "during training, the policy collapsed after step " + step + ": " + sign));
                     notices.notice(

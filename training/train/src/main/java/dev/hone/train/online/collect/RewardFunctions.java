@@ -108,6 +108,13 @@ public record RewardFunctions(Rewards rewards, Optional<Rewards> costs, List<Bac
                 new int[0], new float[0], StopReason.END_TOKEN, RewardInput.withTools(pair.fields(), pair.prompt()), 0);
     }
 
+    /** These functions with a further reward. Closing either closes the models of both. */
+    public RewardFunctions with(NamedReward added) {
+        return new RewardFunctions(
+                new Rewards(joined(rewards.rewards(), List.of(added)), rewards.limits(), rewards.missing()),
+                costs, backbones, models, gateWarnings, resources);
+    }
+
     @Override public ModelRole role() { return ModelRole.REWARD; }
 
     @Override public void close() { resources.close(); }

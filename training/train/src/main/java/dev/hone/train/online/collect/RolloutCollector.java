@@ -74,6 +74,10 @@ public record RolloutCollector(CompletionSource source, RolloutSampling sampling
         return new RolloutCollector(other, sampling, episodes, functions, ranks, placement);
     }
 
+    public RolloutCollector with(RewardFunctions other) {
+        return new RolloutCollector(source, sampling, episodes, other, ranks, placement);
+    }
+
     public RolloutCollector with(RolloutSampling other) {
         return new RolloutCollector(source, other, episodes, functions, ranks, placement);
     }

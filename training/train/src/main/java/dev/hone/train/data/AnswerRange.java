@@ -1,0 +1,74 @@
+package dev.hone.train.data;
+
+import dev.hone.model.TrainingRecord;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.ToDoubleFunction;
+
+/**
+ * The usual length and repetition of some answers. A reward model stores those of its preferred answers, because its
+ * scores mean little outside this range.
+ *
+ * @param shortest in characters, so that models with different tokenizers agree
+ * @param repetition the share of an answer that repeats earlier phrases
+ */
+public record AnswerRange(int shortest, int longest, double repetition) {
+    /** The key in a model's {@link TrainingRecord}. */
+    public static final String KEY = "answer_range";
+    private static final String SHORTEST = "shortest";
+    private static final String LONGEST = "longest";
+    private static final String REPETITION = "repetition";
+    /** The share of the answers that are unusually long, and of those that repeat unusually much. */
+    private static final double TAIL = 0.1;
+    /** This much more repetition than usual counts as one unit of {@link #excess}. */
+    private static final double REPETITION_UNIT = 0.1;
+
+    /** @param answers at least one */
+    public static AnswerRange of(List<String> answers) {
+        return new AnswerRange((int) quantile(answers, AnswerRange::length, TAIL) / 2,
+                (int) Math.max(1, quantile(answers, AnswerRange::length, 1 - TAIL)),
+                Math.ceil(1000 * quantile(answers, AnswerRange::repetition, 1 - TAIL)) / 1000);
+    }
+
+    private static double quantile(List<String> answers, ToDoubleFunction<String> measure, double share) {
+        return answers.stream().mapToDouble(measure).sorted().toArray()[(int) (share * answers.size())];
+    }
+
+    private static int length(String answer) { return (int) answer.strip().codePoints().count(); }
+
+    private static double repetition(String answer) { return Repetition.ofPhrases(answer.toLowerCase(Locale.ROOT)); }
+
+    /** The range that a reward model has stored; empty for models of other programs and of earlier versions. */
+    public static Optional<AnswerRange> read(Path model) {
+        return Optional.of(TrainingRecord.read(model).settings().json().path(KEY)).filter(json -> json.has(LONGEST))
+                .map(json -> new AnswerRange(json.path(SHORTEST).asInt(0), Math.max(1, json.path(LONGEST).asInt(1)),
+                        json.path(REPETITION).asDouble(0)));
+    }
+
+    /** The value to store under {@link #KEY}. */
+    public Map<String, Object> toMap() {
+        return new TreeMap<>(Map.of(SHORTEST, shortest, LONGEST, longest, REPETITION, repetition));
+    }
+
+    /** The smallest range that contains both. */
+    public AnswerRange with(AnswerRange other) {
+        return new AnswerRange(Math.min(shortest, other.shortest), Math.max(longest, other.longest),
+                Math.max(repetition, other.repetition));
+    }
+
+    /**
+     * How far an answer is outside the range; 0 inside it. An answer of twice the longest length, an empty answer and
+     * an answer that repeats a sentence each have about 1.
+     */
+    public double excess(String answer) {
+        int length = length(answer);
+        double ofLength = length < shortest
+                ? 1 - (double) length / shortest
+                : Math.log(Math.max(1, (double) length / longest)) / Math.log(2);
+        return ofLength + Math.clamp((repetition(answer) - repetition) / REPETITION_UNIT, 0, 1);
+    }
+}

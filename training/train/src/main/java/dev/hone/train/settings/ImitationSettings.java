@@ -1,0 +1,28 @@
+package dev.hone.train.settings;
+
+import module java.base;
+import dev.hone.config.Checks;
+import dev.hone.config.Setting;
+import dev.hone.config.SettingGroup;
+
+/** Whether a run on pairs first learns to write the chosen completions. */
+@SettingGroup("Imitation")
+public record ImitationSettings(
+        @Setting(value = "0", doc = "Share of the steps that only imitate the chosen completions, from 0 to below 1."
+                + " The later steps add a quarter of the method's loss. auto = 0.5 if the model cannot write such"
+                + " completions yet, otherwise 0.")
+        String imitationShare) {
+    private static final String AUTO = "auto";
+
+    public ImitationSettings {
+        new Checks().require(imitationShare.matches(AUTO + "|0|0?\\.\\d+"), "imitation_share", imitationShare,
+                "auto, or a number from 0 to below 1").done();
+    }
+
+    /** The share; empty if a measurement decides. */
+    public OptionalDouble share() {
+        return imitationShare.equals(AUTO)
+                ? OptionalDouble.empty()
+                : OptionalDouble.of(Double.parseDouble(imitationShare));
+    }
+}
