@@ -1,6 +1,7 @@
 package dev.hone.runtime;
 
 import module java.base;
+import dev.hone.config.LibraryCheck;
 import dev.hone.config.io.Log;
 import dev.hone.config.io.Notice;
 import dev.hone.rollout.constraint.AnswerType;
@@ -63,6 +64,7 @@ public final class Recorder implements AutoCloseable {
      * @throws UncheckedIOException if the folder cannot be written
      */
     public static Recorder open(Path folder, UnaryOperator<String> redactor) {
+        LibraryCheck.require();
         AnnotationFolder files = new AnnotationFolder(folder);
         ReplyIds ids = new ReplyIds();
         try {

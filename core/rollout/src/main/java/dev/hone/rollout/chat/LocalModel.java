@@ -16,6 +16,7 @@ import dev.hone.rollout.EngineLoad;
 import dev.hone.rollout.GenerationDefaults;
 import dev.hone.rollout.ModelText;
 import dev.hone.rollout.Request;
+import dev.hone.rollout.RequestEvents;
 import dev.hone.rollout.Rollout;
 import dev.hone.rollout.RolloutEngine;
 import dev.hone.rollout.TokenListener;
@@ -122,6 +123,13 @@ public class LocalModel implements AutoCloseable {
     public int positions() { return engine.engine().positions(); }
 
     public EngineLoad load() { return engine.engine().load(); }
+
+    /** False after {@link #close}. */
+    public boolean isOpen() { return engine.isOpen(); }
+
+    /** The ends of requests, for meters. */
+    @Internal
+    public RequestEvents events() { return engine.events(); }
 
     /** The names of the adapters that requests can use. */
     public Set<String> adapters() { return Collections.unmodifiableSet(new TreeSet<>(adapters.keySet())); }

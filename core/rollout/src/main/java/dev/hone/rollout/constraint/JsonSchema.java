@@ -1,6 +1,7 @@
 package dev.hone.rollout.constraint;
 
 import module java.base;
+import dev.hone.config.io.JsonNodes;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.JsonNodeFactory;
@@ -65,17 +66,17 @@ public final class JsonSchema {
         if (++depth > DEPTH) { throw refused(path, "nests more than " + DEPTH + " schemas"); }
         if (++count > MOST_SCHEMAS) { throw refused("#", "expands to more than " + MOST_SCHEMAS + " schemas"); }
         try {
-            if (COMBINATIONS.stream().noneMatch(schema::has)) { return expand(schema.asObject(), path); }
+            if (COMBINATIONS.stream().noneMatch(schema::has)) { return expand(JsonNodes.object(schema), path); }
             Grammar.Reference made = new Grammar.Reference();
             Grammar known = combined.putIfAbsent(schema, made);
-            return known != null ? known : made.to(expand(schema.asObject(), path));
+            return known != null ? known : made.to(expand(JsonNodes.object(schema), path));
         } finally {
             depth--;
         }
     }
 
     private Grammar expand(ObjectNode schema, String path) {
-        if (schema.has("not") && schema.get("not").isObject() && isPlain(schema.get("not").asObject())) {
+        if (schema.has("not") && schema.get("not").isObject() && isPlain(JsonNodes.object(schema.get("not")))) {
             return Grammar.choice(); // zod writes this for a missing value
         }
         for (String keyword : REFUSED) {
@@ -154,12 +155,12 @@ public final class JsonSchema {
         JsonNode found = schema;
         for (int steps = 0; found.has("$ref"); steps++) {
             if (steps > DEPTH) { throw refused(path, "refers to itself"); }
-            ObjectNode rest = without(found.asObject(), "$ref");
+            ObjectNode rest = without(JsonNodes.object(found), "$ref");
             JsonNode target = target(found.get("$ref").asString(""), path);
             found = isPlain(rest) ? target : merged(resolvedTarget(target, path), rest, path);
         }
         if (!found.isObject()) { throw refused(path, "combines " + found + ", expected schemas that are objects"); }
-        return found.asObject();
+        return JsonNodes.object(found);
     }
 
     private ObjectNode resolvedTarget(JsonNode target, String path) {
@@ -206,7 +207,7 @@ public final class JsonSchema {
                 incoming.forEach(names::add);
                 both.putArray(keyword).addAll(names);
             } else if (keyword.equals("properties")) {
-                ObjectNode properties = both.putObject(keyword).setAll(existing.asObject());
+                ObjectNode properties = both.putObject(keyword).setAll(JsonNodes.object(existing));
                 incoming.properties()
                         .forEach(property -> properties.set(property.getKey(), properties.has(property.getKey())
                                 ? JsonNodeFactory.instance.objectNode().set("allOf",
@@ -214,7 +215,7 @@ public final class JsonSchema {
                                                 .add(properties.get(property.getKey())).add(property.getValue()))
                                 : property.getValue()));
             } else if (keyword.equals("allOf") && existing.isArray() && incoming.isArray()) {
-                both.putArray(keyword).addAll(existing.asArray()).addAll(incoming.asArray());
+                both.putArray(keyword).addAll(JsonNodes.array(existing)).addAll(JsonNodes.array(incoming));
             } else if (keyword.equals("pattern")) { // a lookahead tests the first pattern
                 both.put(keyword, "^(?=" + anywhere(existing.asString("")) + ")" + anywhere(incoming.asString("")));
             } else if (keyword.equals("additionalProperties")) {

@@ -40,7 +40,7 @@ public record Item(String id, List<Message> prompt, List<String> answers, String
     private static Message message(JsonNode turn) {
         Map<String, Object> extras = new HashMap<>();
         turn.forEachEntry((name, value) -> {
-            if (!value.isNull()) { extras.put(name, SyncedLog.JSON.treeToValue(value, Object.class)); }
+            if (!value.isNull()) { extras.put(name, SyncedLog.JSON.readerFor(Object.class).readValue(value)); }
         });
         extras.keySet().removeAll(Set.of("role", "content"));
         return new Message(Role.of(turn.path("role").asString("")).orElse(Role.USER), turn.path("content").asString(""),
