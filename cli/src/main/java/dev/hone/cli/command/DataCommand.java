@@ -13,12 +13,14 @@ import dev.hone.model.HubConfig;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.objective.registry.Supervision;
 import dev.hone.text.data.ClassColumns;
+import dev.hone.text.data.ClassNames;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Dataset;
 import dev.hone.text.data.ReadOptions;
 import dev.hone.text.data.Sample;
 import dev.hone.text.data.file.DataFolder;
 import dev.hone.text.encode.Example;
+import dev.hone.train.data.ClassWarnings;
 import dev.hone.train.data.TrainingData;
 import dev.hone.train.settings.DataSettings;
 import dev.hone.train.settings.LabelledSettings;
@@ -49,7 +51,7 @@ public final class DataCommand extends Command {
                 folder.filter(DataCommand::hasConfig).filter(TaskReader::isEncoder).isPresent());
         Optional<DataKind> asked = call.get(Settings.class).kind();
         if (asked.orElse(DataKind.GRADED) == DataKind.GRADED && reader.classes().isPresent()) {
-            showClasses(reader, terminal);
+            showClasses(reader, data.skipBadRows(), terminal);
             return 0;
         }
         DataKind kind = asked.orElseGet(() -> detected(reader, data, labelled, terminal));
@@ -87,16 +89,24 @@ public final class DataCommand extends Command {
                 .ifPresent(found -> terminal.result("task            " + reader.of(found, rows).describe()));
     }
 
-    private static void showClasses(TaskReader reader, Terminal terminal) {
+    private static void showClasses(TaskReader reader, boolean skipBadRows, Terminal terminal) {
         ClassColumns columns = reader.classes().orElseThrow();
-        Dataset rows = reader.classified(List.of());
-        Map<String, Integer> counts = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-        rows.samples().forEach(row -> counts.merge(columns.name(row), 1, Integer::sum));
-        terminal.result("columns         text (" + columns.text() + "), class (" + columns.label() + ")");
+        Dataset all = reader.classified(List.of());
+        ClassNames names = new ClassNames(columns, all.samples());
+        Dataset rows = names.labelled(all, skipBadRows);
+        terminal.result(
+                "columns         " + (columns.isPair() ? "first text (" + columns.first() + "), " : "") + "text ("
+                        + columns.text() + "), "
+                        + (names.isMultiLabel() ? "labels" : names.areAnswers() ? "answer" : "class") + " ("
+                        + columns.label() + ")");
         terminal.result(String.format(Locale.ROOT, "samples         %,d", rows.size()));
         terminal.result("task            " + reader.of(Supervision.CLASSES, rows.samples()).describe());
-        counts.forEach((name, count) -> terminal
-                .result(String.format(Locale.ROOT, "class           %s: %,d", excerpt(name), count)));
+        for (int k = 0; k < names.names().size(); k++) {
+            terminal.result(String.format(Locale.ROOT, "class           %s: %,d", excerpt(names.names().get(k)),
+                    names.count(k)));
+        }
+        ClassWarnings.of(names, rows.samples())
+                .forEach(warning -> terminal.result(Notice.warning("data", warning).line()));
         showSkipped(rows, terminal);
     }
 

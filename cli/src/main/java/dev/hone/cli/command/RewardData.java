@@ -1,15 +1,19 @@
 package dev.hone.cli.command;
 
 import module java.base;
+import dev.hone.cli.LoadedModel;
 import dev.hone.config.ConfigReader;
+import dev.hone.runtime.classify.TextClassifier;
 import dev.hone.text.DataException;
 import dev.hone.text.data.AnswerChoice;
+import dev.hone.text.data.ClassColumns;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Dataset;
 import dev.hone.text.data.ImageOptions;
 import dev.hone.text.data.Label;
 import dev.hone.text.data.ReadOptions;
 import dev.hone.text.data.Sample;
+import dev.hone.text.data.SchemaDetector;
 import dev.hone.text.data.file.Origin;
 import dev.hone.train.settings.DataSettings;
 import dev.hone.train.settings.LabelledSettings;
@@ -23,6 +27,22 @@ import dev.hone.train.task.TaskReader;
 record RewardData(DataKind kind, Dataset dataset, Map<Origin, Boolean> firstBetter, Optional<Dataset> lists) {
     private static final List<DataKind> ANSWERS = List.of(DataKind.DEMONSTRATIONS, DataKind.PREFERENCES,
             DataKind.GRADED, DataKind.JUDGED);
+
+    /** A classifier gets the texts of tables that {@code hone train} reads as classes, with or without their labels. */
+    static RewardData read(ScoreSettings settings, LabelledSettings labelled, Path model) {
+        ImageOptions images = LoadedModel.images(model, Optional.empty());
+        if (TextClassifier.classes(model).isEmpty()) { return read(settings, labelled, images); }
+        ClassColumns trained = TextClassifier.spec(model).columns();
+        ReadOptions options = labelled.readOptions(settings.asData(), DataKind.GRADED).withImages(images);
+        Optional<ClassColumns> found = ClassColumns.texts(settings.data(), options, trained)
+                .filter(columns -> columns.isPair() == trained.isPair() && settings.messagesField().isEmpty());
+        boolean certain = trained.isPair() || !labelled.columns().isEmpty()
+                || found.filter(columns -> columns.text().equals(trained.text())).isPresent()
+                || Collections.disjoint(ANSWERS, SchemaDetector.kinds(settings.data(), settings.readOptions()));
+        return found.isPresent() && certain
+                ? texts(found.get().read(settings.data(), options))
+                : read(settings, labelled, images);
+    }
 
     static RewardData read(ScoreSettings settings, LabelledSettings labelled, ImageOptions images) {
         ReadOptions options = settings.readOptions();

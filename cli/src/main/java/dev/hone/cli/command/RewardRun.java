@@ -5,17 +5,21 @@ import dev.hone.cli.LoadedModel;
 import dev.hone.cli.Results;
 import dev.hone.config.Checks;
 import dev.hone.config.io.Notice;
+import dev.hone.config.io.RowList;
 import dev.hone.model.ModelException;
 import dev.hone.model.family.Families;
+import dev.hone.model.head.ClassifierSpec;
 import dev.hone.model.head.RewardModel;
 import dev.hone.model.head.RewardScorer;
 import dev.hone.model.head.ScoreMeaning;
 import dev.hone.model.hub.WeightFormat;
 import dev.hone.runtime.classify.Calibration;
 import dev.hone.text.DataException;
+import dev.hone.text.data.ClassColumns;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Dataset;
 import dev.hone.text.data.DialogueFormat;
+import dev.hone.text.data.Sample;
 import dev.hone.text.data.file.Origin;
 import dev.hone.text.encode.EncodedDataset;
 import dev.hone.text.encode.Example;
@@ -31,9 +35,12 @@ import dev.hone.train.settings.ModelSettings;
 final class RewardRun {
     /** Maximum number of rows whose results are in memory. */
     private static final int ROWS = 256;
+    /** Longer names are the answers of a FAQ, which every row of the results would repeat. */
+    private static final int LONGEST_NAME = 100;
 
     private final LoadedModel<RewardModel> model;
     private final RewardData data;
+    private final ClassifierSpec spec;
     private final int window;
     private final DialogueFormat format;
     private final RewardScorer scorer;
@@ -82,7 +89,8 @@ final class RewardRun {
     private RewardRun(LoadedModel<RewardModel> model, RewardData data, ScoreSettings settings, Path text) {
         this.model = model;
         this.data = data;
-        this.window = settings.window(Families.window(text, model.positions()));
+        this.spec = model.model().classifier();
+        this.window = settings.window(Families.window(text, spec.window(model.positions())));
         this.format = settings.dialogueFormat();
         this.scorer = new RewardScorer(model.model(), settings.microbatchTokens());
         this.labels = model.model().labelNames();
@@ -144,6 +152,10 @@ final class RewardRun {
     }
 
     private void texts(LabelledSettings labelled, Results results) {
+        if (spec.isKnown()) {
+            classes(labelled, results);
+            return;
+        }
         EncodedDataset texts = encoder(labelled).encode(data.dataset(), DataKind.GRADED);
         double[][] all = new double[labels.size()][texts.size()];
         double[] numbers = new double[texts.size()];
@@ -163,17 +175,51 @@ final class RewardRun {
         }
     }
 
+    /** Cuts and joins the texts as the training of the classifier did. */
+    private void classes(LabelledSettings labelled, Results results) {
+        List<Sample> rows = data.dataset().samples();
+        if (spec.readsPairs() && rows.getFirst().prompt().isBlank()) {
+            throw new DataException(
+                    rows.getFirst().origin() + ": found one text, but the classifier reads pairs: name both"
+                            + " columns with --columns prompt=FIRST,completion=SECOND");
+        }
+        List<Sample> inputs = new RowList<>();
+        BitSet cut = new BitSet();
+        for (Sample row : rows) {
+            ClassifierSpec.Input input = spec.input(row.prompt(), row.answers().getFirst(), model.tokenizer(), window);
+            cut.set(inputs.size(), input.cut());
+            inputs.add(input.sample().at(row.origin()));
+        }
+        EncodedDataset texts = encoder(labelled)
+                .encode(new Dataset(inputs, data.dataset().schema(), data.dataset().skipped()), DataKind.GRADED);
+        BitSet declined = new BitSet();
+        score(texts, 1, (number, scores) -> {
+            int place = texts.places()[number];
+            Map<String, Object> json = json(number, texts.origins().get(number), scores.getFirst(),
+                    texts.examples().get(number).answerLength(0));
+            declined.set(number, spec.declines(scores.getFirst(), ClassColumns.text(rows.get(place))));
+            if (spec.threshold() > 0) { json.put("declined", declined.get(number)); }
+            if (cut.get(place)) { json.put("truncated", true); }
+            results.write(json);
+        });
+        summary.add(left(texts.counts()) + Results.remark(cut.cardinality(), "texts were cut to " + window + " tokens")
+                + Results.remark(declined.cardinality(), "texts were declined"));
+    }
+
     private Map<String, Object> json(int row, Origin origin, double[] score, int tokens) {
         Map<String, Object> json = Results.row("row", row, "source", origin.toString());
         if (score.length == 1 || bins) { json.put("score", scorer.meaning().number(score)); }
         if (score.length > 1) {
             Map<String, Double> scores = new LinkedHashMap<>();
             IntStream.range(0, score.length).forEach(label -> scores.put(labels.get(label), score[label]));
-            json.put("scores", scores);
+            boolean sentences = spec.isKnown() && labels.stream().anyMatch(name -> name.length() > LONGEST_NAME);
+            if (!sentences) { json.put("scores", scores); }
             int best = Calibration.best(score);
             json.put("label", labels.get(best));
-            if (!scorer.meaning().classes().isEmpty()) {
-                json.put("probability", Calibration.probabilities(score, 1)[best]);
+            if (!scorer.meaning().classes().isEmpty()) { json.put("probability", spec.probabilities(score)[best]); }
+            if (spec.multiLabel()) {
+                json.put("labels", spec.labels(score).stream().map(labels::get).toList());
+                json.put("confidence", spec.confidence(score));
             }
         }
         json.put("token_count", tokens);

@@ -66,7 +66,7 @@ public final class ScoreCommand extends Command {
                     .require(weights.gpuLayers().isEmpty(), "gpu_layers", weights.gpuLayers().orElse(0),
                             "no value with reward", "The layers of reward models are not streamed.")
                     .done();
-            RewardData data = RewardData.read(settings, labelled, LoadedModel.images(files.model(), Optional.empty()));
+            RewardData data = RewardData.read(settings, labelled, files.model());
             try (Results results = new Results(settings.out(), terminal::result)) {
                 RewardRun.run(data, files, weights.quantisation(), settings, labelled, results, terminal::note);
                 results.complete();

@@ -12,6 +12,8 @@ record Selection(HubName name, List<String> files) {
             + "|added_tokens|vocab|chat_template|hone)\\.json|(merges|vocab|rwkv_vocab_v20230424)\\.txt"
             + "|(tokenizer|spiece)\\.model"
             + "|(processor|(video_)?preprocessor)_config\\.json|(additional_chat_templates/)?[\\w.-]+\\.jinja";
+    /** The pooling with which sentence-transformers has trained an encoder. */
+    private static final String POOLING = "1_Pooling/config\\.json";
     /** The ending of a file that lists the files of sharded weights, whose names can be chosen freely. */
     static final String INDEX = ".index.json";
     /** The forms of a model's weights, by priority. */
@@ -41,7 +43,7 @@ record Selection(HubName name, List<String> files) {
 
     private List<String> model() {
         String weights = WEIGHTS + "|" + Pattern.quote(FORMS.stream().filter(files::contains).findFirst().orElse(""));
-        if (!matching(weights).isEmpty()) { return matching(TOKENIZER + "|" + weights); }
+        if (!matching(weights).isEmpty()) { return matching(TOKENIZER + "|" + POOLING + "|" + weights); }
         List<String> comet = List.of("hparams.yaml", "checkpoints/model.ckpt");
         if (files.containsAll(comet)) { return comet; }
         List<String> others = matching(OTHER_WEIGHTS);

@@ -1,6 +1,7 @@
 package dev.hone.model;
 
 import module java.base;
+import dev.hone.config.Internal;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.json.JsonReadFeature;
 import tools.jackson.databind.JsonNode;
@@ -83,6 +84,10 @@ public final class HubConfig {
 
     /** A copy of the configuration, for saving. Of a multimodal model, this is the text side's. */
     public ObjectNode json() { return root.deepCopy(); }
+
+    /** This configuration with other values. */
+    @Internal
+    public HubConfig with(ObjectNode json) { return new HubConfig(json, Optional.empty(), where, folder); }
 
     /** The folder from which this configuration was read. */
     public Optional<Path> folder() { return folder; }

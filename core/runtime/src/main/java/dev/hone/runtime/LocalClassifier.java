@@ -3,35 +3,90 @@ package dev.hone.runtime;
 import module java.base;
 import dev.hone.config.Internal;
 import dev.hone.model.ModelException;
+import dev.hone.model.head.ClassifierSpec;
+import dev.hone.rollout.RequestEvents;
+import dev.hone.rollout.chat.PromptTooLongException;
 import dev.hone.runtime.classify.TextClassifier;
 import dev.hone.tensor.HelperThreads;
 
-/** A model with one output for each named class. It is thread-safe and computes one text at a time; close it after use. */
+/**
+ * A model with one output for each named class. It is thread-safe and computes one batch at a time; close it after use.
+ *
+ * <p>A text that is longer than those of the training loses its end. {@link Prediction#truncated} tells that, and
+ * {@link #requireFits} throws a {@link PromptTooLongException} for such a text. After {@link #close}, all methods that
+ * take a text throw an {@link IllegalStateException}.
+ */
 public class LocalClassifier implements AutoCloseable {
+    /** Other threads get their turn after this many texts. */
+    private static final int BATCH = 256;
+
     private final TextClassifier model;
-    private boolean closed;
+    private final RequestEvents events = new RequestEvents();
+    private volatile boolean closed;
 
     @Internal
     protected LocalClassifier(TextClassifier model) { this.model = model; }
 
+    /**
+     * The result for a text.
+     *
+     * @param answer the most probable class, even if the text is declined
+     * @param labels only the answer; with several labels, all whose probability is above a half
+     * @param confidence the probability that the labels are exactly right
+     * @param declined whether the confidence is below the threshold that the training has saved
+     * @param truncated whether the text was too long and has lost its end
+     * @param probabilities of all classes, the most probable one first
+     */
+    public record Prediction(String answer, List<String> labels, double confidence, boolean declined, boolean truncated,
+            SequencedMap<String, Double> probabilities) {
+        /** The answer, unless the text is declined or has no label. */
+        public Optional<String> confidentAnswer() {
+            return Optional.of(answer).filter(_ -> !declined && !labels.isEmpty());
+        }
+    }
+
     public List<String> classes() { return model.classes(); }
 
-    /** The most probable class. */
-    public String answer(String text) { return probabilities(text).firstEntry().getKey(); }
+    /** The most probable class. It is also given for a text that the classifier declines. */
+    public String answer(String text) { return predict(text).answer(); }
 
     /** The most probable class as a constant; see {@link #probabilities(String, Class)}. */
     public <E extends Enum<E>> E answer(String text, Class<E> type) {
         return probabilities(text, type).firstEntry().getKey();
     }
 
+    /** The most probable class; empty if the text is declined. Train with {@code target_accuracy} or {@code decline_below}. */
+    public Optional<String> confidentAnswer(String text) { return predict(text).confidentAnswer(); }
+
+    /** {@link #confidentAnswer(String)} as a constant; see {@link #probabilities(String, Class)}. */
+    public <E extends Enum<E>> Optional<E> confidentAnswer(String text, Class<E> type) {
+        return confidentAnswer(text).map(name -> constant(name, type));
+    }
+
+    /** All labels of a text, if the classifier was trained with several. Otherwise its only class. */
+    public List<String> labels(String text) { return predict(text).labels(); }
+
+    /** The most probable class of each text, computed in batches. */
+    public List<String> answers(List<String> texts) {
+        return predict(texts).stream().map(Prediction::answer).toList();
+    }
+
+    /** {@link #answers(List)} as constants; see {@link #probabilities(String, Class)}. */
+    public <E extends Enum<E>> List<E> answers(List<String> texts, Class<E> type) {
+        return predict(texts).stream().map(each -> constants(each, type).firstEntry().getKey()).toList();
+    }
+
+    /** The {@link #confidentAnswer(String)} of each text, computed in batches. */
+    public List<Optional<String>> confidentAnswers(List<String> texts) {
+        return predict(texts).stream().map(Prediction::confidentAnswer).toList();
+    }
+
     /** The probability of each class, the most probable one first. */
-    public synchronized SequencedMap<String, Double> probabilities(String text) {
-        if (closed) { throw new IllegalStateException("the classifier is closed"); }
-        double[] found = model.probabilities(List.of(text)).getFirst();
-        SequencedMap<String, Double> sorted = new LinkedHashMap<>();
-        IntStream.range(0, found.length).boxed().sorted(Comparator.comparingDouble(k -> -found[k]))
-                .forEach(k -> sorted.put(classes().get(k), found[k]));
-        return sorted;
+    public SequencedMap<String, Double> probabilities(String text) { return predict(text).probabilities(); }
+
+    /** The {@link #probabilities(String)} of each text, computed in batches. */
+    public List<SequencedMap<String, Double>> probabilities(List<String> texts) {
+        return predict(texts).stream().map(Prediction::probabilities).toList();
     }
 
     /**
@@ -41,20 +96,104 @@ public class LocalClassifier implements AutoCloseable {
      * @throws ModelException if a class has no constant
      */
     public <E extends Enum<E>> SequencedMap<E, Double> probabilities(String text, Class<E> type) {
-        List<E> constants = List.of(type.getEnumConstants());
-        List<String> names = constants.stream().map(Enum::name).toList();
+        return constants(predict(text), type);
+    }
+
+    private static <E extends Enum<E>> SequencedMap<E, Double> constants(Prediction prediction, Class<E> type) {
         SequencedMap<E, Double> sorted = new LinkedHashMap<>();
-        probabilities(text).forEach((name, probability) -> {
-            int index = TextClassifier.index(names, name.replaceAll("(?U)\\W+", " ").strip().replace(' ', '_'));
-            if (index < 0) {
-                throw new ModelException(
-                        type.getSimpleName() + " has no constant for the model's class " + name + ": add one");
-            }
-            sorted.merge(constants.get(index), probability, Double::sum);
-        });
-        constants.forEach(constant -> sorted.putIfAbsent(constant, 0.0));
+        prediction.probabilities()
+                .forEach((name, probability) -> sorted.merge(constant(name, type), probability, Double::sum));
+        Stream.of(type.getEnumConstants()).forEach(constant -> sorted.putIfAbsent(constant, 0.0));
         return sorted;
     }
+
+    private static <E extends Enum<E>> E constant(String name, Class<E> type) {
+        List<E> constants = List.of(type.getEnumConstants());
+        int index = TextClassifier.index(constants.stream().map(Enum::name).toList(),
+                name.replaceAll("(?U)\\W+", " ").strip().replace(' ', '_'));
+        if (index < 0) {
+            throw new ModelException(
+                    type.getSimpleName() + " has no constant for the model's class " + name + ": add one");
+        }
+        return constants.get(index);
+    }
+
+    /** @throws IllegalArgumentException if the classifier reads pairs */
+    public Prediction predict(String text) { return predict(List.of(text)).getFirst(); }
+
+    /** The result for each text, in their order and computed in batches. */
+    public List<Prediction> predict(List<String> texts) {
+        return compute(texts.stream().map(text -> new TextClassifier.Texts("", text)).toList(), false);
+    }
+
+    /** @throws IllegalArgumentException unless the classifier was trained on pairs of texts */
+    public Prediction predict(String first, String second) {
+        return predict(List.of(first), List.of(second)).getFirst();
+    }
+
+    /** The result for each pair. Both lists have the same size. */
+    public List<Prediction> predict(List<String> first, List<String> second) {
+        if (first.size() != second.size()) {
+            throw new IllegalArgumentException(
+                    first.size() + " first texts and " + second.size() + " second ones: expected equally many");
+        }
+        return compute(IntStream.range(0, first.size())
+                .mapToObj(i -> new TextClassifier.Texts(first.get(i), second.get(i))).toList(), true);
+    }
+
+    /** @throws PromptTooLongException if the classifier would not read the whole text */
+    public void requireFits(String text) {
+        requireOpen();
+        model.requireFits(new TextClassifier.Texts("", text));
+    }
+
+    private List<Prediction> compute(List<TextClassifier.Texts> texts, boolean pairs) {
+        long start = System.nanoTime();
+        try {
+            requireOpen();
+            if (pairs != model.spec().readsPairs()) {
+                throw new IllegalArgumentException(pairs
+                        ? "found a pair, but the classifier reads single texts: call predict(text)"
+                        : "found a single text, but the classifier reads pairs: call predict(first, second)");
+            }
+            List<Prediction> predictions = new ArrayList<>();
+            for (int from = 0; from < texts.size(); from += BATCH) {
+                for (TextClassifier.Scored scored : score(texts.subList(from, Math.min(texts.size(), from + BATCH)))) {
+                    predictions.add(prediction(scored, texts.get(predictions.size()).text()));
+                }
+            }
+            texts.forEach(_ -> events.answered(start, 0, 0));
+            return List.copyOf(predictions);
+        } catch (RuntimeException failure) {
+            events.failed(start, failure);
+            throw failure;
+        }
+    }
+
+    private synchronized List<TextClassifier.Scored> score(List<TextClassifier.Texts> texts) {
+        requireOpen();
+        return model.score(texts);
+    }
+
+    private void requireOpen() { if (closed) { throw new IllegalStateException("the classifier is closed"); } }
+
+    private Prediction prediction(TextClassifier.Scored scored, String text) {
+        ClassifierSpec spec = model.spec();
+        double[] scores = scored.scores();
+        double[] found = spec.probabilities(scores);
+        SequencedMap<String, Double> sorted = new LinkedHashMap<>();
+        IntStream.range(0, found.length).boxed().sorted(Comparator.comparingDouble(k -> -scores[k]))
+                .forEach(k -> sorted.put(classes().get(k), found[k]));
+        return new Prediction(sorted.firstEntry().getKey(), spec.labels(scores).stream().map(classes()::get).toList(),
+                spec.confidence(scores), spec.declines(scores, text), scored.cut(), sorted);
+    }
+
+    /** Whether {@link #close} has not been called. It does not wait for a running batch. */
+    public boolean isOpen() { return !closed; }
+
+    /** Reports one request for each text. */
+    @Internal
+    public RequestEvents events() { return events; }
 
     @Override public synchronized void close() {
         if (closed) { return; }

@@ -2,6 +2,7 @@ package dev.hone.serve.openai;
 
 import module java.base;
 import dev.hone.model.ModelException;
+import dev.hone.model.head.ClassifierSpec;
 import dev.hone.model.head.ScoreMeaning;
 import dev.hone.serve.ApiException;
 import dev.hone.serve.Fields;
@@ -23,6 +24,7 @@ record ScoreRoutes(ServedModels models) {
     private static final String ROW_TOKENS = "truncate_prompt_tokens";
     private static final String QUERY_TOKENS = "max_tokens_per_query";
     private static final String DOCUMENT_TOKENS = "max_tokens_per_doc";
+    private static final String PAIR = "text_pair";
     private static final String SIDE = "truncation_side";
     /** The names of both sides of the pairs in different versions of vLLM. */
     private static final List<String> FIRST = List.of("text_1", "queries", "data_1");
@@ -223,30 +225,49 @@ record ScoreRoutes(ServedModels models) {
 
     private Response classify(Request request) throws IOException, InterruptedException {
         Fields body = request.json();
-        Call call = call(request, body, List.of("input", "messages"));
+        Call call = call(request, body, List.of("input", "messages", PAIR));
         if (call.model.judgesSteps()) {
             throw ApiException.badField("model", call.name + " judges steps and has no labels: use /v1/score");
         }
         boolean activated = body.flag(ACTIVATION).orElse(true);
-        List<Example> rows = new ArrayList<>();
-        if (oneOf(body, List.of("input", "messages")).equals("input")) {
-            for (String text : texts(body, "input")) {
-                rows.add(call.encode(rows.size(), new Passage.Plain(""), new Passage.Plain(text)));
-            }
-        } else {
+        List<Sample> texts = classified(call);
+        List<Example> rows = IntStream.range(0, texts.size())
+                .mapToObj(i -> call.encode(i, texts.get(i).prompt(), texts.get(i).answers().getFirst())).toList();
+        return call.respond("classify-", rows, scores -> Map.of("data", IntStream.range(0, scores.size())
+                .mapToObj(i -> result(call.model, i, scores.get(i), texts.get(i), activated)).toList()));
+    }
+
+    /** The texts of a request. A classifier of pairs takes the second texts from {@code text_pair}. */
+    private static List<Sample> classified(Call call) {
+        Fields body = call.body;
+        boolean single = oneOf(body, List.of("input", "messages")).equals("input");
+        boolean pairs = single && call.model.classifier().readsPairs();
+        if (!pairs && body.has(PAIR)) {
+            throw body.wrong(PAIR, "no value, except with input for a classifier of pairs");
+        }
+        if (!single) {
             List<Message> messages = messages(body.json().get("messages"), "messages");
             Sample dialogue = Answering.begun(() -> Sample.dialogue(messages, List.of()));
             if (dialogue.answers().isEmpty()) { throw body.wrong("messages", "an assistant's message at the end"); }
-            rows.add(call.encode(0, dialogue.prompt(), dialogue.answers().getFirst()));
+            return List.of(dialogue);
         }
-        return call.respond("classify-", rows, scores -> Map.of("data", IntStream.range(0, scores.size())
-                .mapToObj(i -> classified(call.model, i, scores.get(i), activated)).toList()));
+        List<String> first = texts(body, "input");
+        if (!pairs) { return first.stream().map(Sample::document).toList(); }
+        List<String> second = texts(body, PAIR);
+        if (first.size() != second.size()) { throw body.wrong(PAIR, first.size() + " texts, as in input"); }
+        return IntStream.range(0, first.size())
+                .mapToObj(i -> Sample.document(second.get(i)).withPrompt(new Passage.Plain(first.get(i)))).toList();
     }
 
-    private static Map<String, Object> classified(ScoringModel model, int index, double[] scores, boolean activated) {
+    private static Map<String, Object> result(ScoringModel model, int index, double[] scores, Sample text,
+            boolean activated) {
         Arrays.stream(scores).forEach(ScoreRoutes::finite);
         int best = IntStream.range(0, scores.length).reduce((a, b) -> scores[b] > scores[a] ? b : a).orElseThrow();
-        return Json.object("index", index, "label", model.labels().get(best), "probs",
+        Map<String, Object> result = Json.object("index", index, "label", model.labels().get(best), "probs",
                 activated ? model.probabilities(scores) : scores, "num_classes", scores.length);
+        ClassifierSpec spec = model.classifier();
+        if (spec.multiLabel()) { result.put("labels", spec.labels(scores).stream().map(model.labels()::get).toList()); }
+        if (spec.threshold() > 0) { result.put("declined", spec.declines(scores, text.answers().getFirst().text())); }
+        return result;
     }
 }

@@ -4,6 +4,7 @@ import module java.base;
 import dev.hone.model.AdapterFolder;
 import dev.hone.model.HubConfig;
 import dev.hone.model.family.Families;
+import dev.hone.model.head.ClassifierSpec;
 import dev.hone.model.head.RewardModel;
 import dev.hone.model.head.RewardScorer;
 import dev.hone.model.head.ScoreConfig;
@@ -28,6 +29,7 @@ import dev.hone.text.tokenizer.Tokenizer;
 public final class ScoringModel implements AutoCloseable {
     /** Tokens in a forward pass. */
     private static final int BATCH_TOKENS = 4096;
+    private static final int UNLIMITED = 1 << 30;
 
     private final RewardModel model;
     private final RewardScorer scorer;
@@ -44,11 +46,12 @@ public final class ScoringModel implements AutoCloseable {
         this.model = model;
         this.scorer = new RewardScorer(model, BATCH_TOKENS);
         this.tokenizer = text.tokenizer();
-        this.window = Math.max(2, Families.window(text.folder(), model.backbone().longest()));
+        this.window = Math.max(2,
+                Families.window(text.folder(), model.classifier().window(model.backbone().longest())));
         this.encoder = ExampleEncoder.forScores(text.tokenizer(), text.template(),
                 EncodeOptions.of(window).withStepSeparator(model.meaning().stepSeparator()));
         this.unlimited = ExampleEncoder.forScores(text.tokenizer(), text.template(),
-                EncodeOptions.of(1 << 30).withStepSeparator(model.meaning().stepSeparator()));
+                EncodeOptions.of(UNLIMITED).withStepSeparator(model.meaning().stepSeparator()));
     }
 
     /** Whether a folder has a model or an adapter with a score head. */
@@ -64,15 +67,10 @@ public final class ScoringModel implements AutoCloseable {
 
     boolean judgesSteps() { return meaning().kind() == ScoreMeaning.Kind.STEPS; }
 
+    ClassifierSpec classifier() { return model.classifier(); }
+
     /** The probability of each label. */
-    double[] probabilities(double[] scores) {
-        boolean independent = scores.length == 1 || model.backbone().config().text("problem_type")
-                .equals(Optional.of("multi_label_classification"));
-        if (independent) { return Arrays.stream(scores).map(score -> 1 / (1 + Math.exp(-score))).toArray(); }
-        double most = Arrays.stream(scores).max().orElseThrow();
-        double sum = Arrays.stream(scores).map(score -> Math.exp(score - most)).sum();
-        return Arrays.stream(scores).map(score -> Math.exp(score - most) / sum).toArray();
-    }
+    double[] probabilities(double[] scores) { return classifier().probabilities(scores); }
 
     /**
      * The limits of a request in tokens; 0 = none.
@@ -91,13 +89,14 @@ public final class ScoringModel implements AutoCloseable {
     Example encode(Passage wholePrompt, Passage wholeAnswer, Limits limits) {
         Passage prompt = cut(wholePrompt, limits.prompt, false);
         Passage answer = cut(wholeAnswer, limits.answer, false);
-        if (limits.row == 0) { return encode(encoder, prompt, answer); }
+        if (limits.row == 0) { return encode(encoder, window, prompt, answer); }
         int most = limits.row < 0 ? window : Math.min(window, limits.row);
         Optional<Example> best = Optional.empty();
         int low = 1;
         int high = most;
         for (int tokens = high; low <= high; tokens = (low + high) >>> 1) {
-            Example row = encode(unlimited, cut(prompt, tokens, limits.keepsEnd), cut(answer, tokens, limits.keepsEnd));
+            Example row = encode(unlimited, UNLIMITED, cut(prompt, tokens, limits.keepsEnd),
+                    cut(answer, tokens, limits.keepsEnd));
             if (row.sequence(0).length() <= most) {
                 best = Optional.of(row);
                 low = tokens + 1;
@@ -126,7 +125,10 @@ public final class ScoringModel implements AutoCloseable {
                 : text.substring(0, spans.ends()[tokens - 1]);
     }
 
-    private Example encode(ExampleEncoder chosen, Passage prompt, Passage answer) {
+    private Example encode(ExampleEncoder chosen, int room, Passage prompt, Passage answer) {
+        if (classifier().isKnown()) {
+            return chosen.encode(classifier().input(prompt, answer, tokenizer, room).sample(), DataKind.GRADED);
+        }
         if (!judgesSteps()) { return chosen.encode(Sample.labelled(prompt, answer, Label.SCORE, 0), DataKind.GRADED); }
         String text = answer instanceof Passage.Plain plain ? plain.text() : answer.messages().getLast().content();
         List<Passage> steps = Arrays.stream(text.split(Pattern.quote(meaning().stepSeparator())))

@@ -87,26 +87,35 @@ public sealed interface ScoreInputs extends LossInputs {
      * Logits over k classes for completions or their steps, and the correct classes.
      *
      * @param logits [n, k] float
-     * @param targets [n] int64, 0 … k−1
+     * @param targets [n] int64, 0 … k−1; or [n, k] float with 1 for each label, if a row can have several
      * @param totals counts of the step; rows are completions or steps
      */
     record ClassInputs(Tensor logits, Tensor targets, LossDivisors totals) implements ScoreInputs {
         public ClassInputs {
-            if (logits.rank() != 2 || targets.rank() != 1 || targets.dtype() != DType.INT64
-                    || targets.count() != logits.size(0)) {
+            boolean marks = targets.dtype().floating() && Arrays.equals(targets.shape(), logits.shape());
+            if (logits.rank() != 2 || !marks
+                    && (targets.rank() != 1 || targets.dtype() != DType.INT64 || targets.count() != logits.size(0))) {
                 throw new IllegalArgumentException("logits " + logits.describe() + " with targets "
                         + targets.describe() + ": expected [n, k] and int64 [n]");
             }
         }
 
-        /** [n] −(1−ε)·log p(target) − ε·mean over classes of log p. */
+        /** [n] −(1−ε)·log p(target) − ε·mean over classes of log p. Several labels each add this loss for yes and no. */
         public Tensor crossEntropy(double epsilon) {
+            if (targets.rank() == 2) {
+                Tensor soft = targets.mul(1 - epsilon).add(epsilon / 2);
+                return logits.neg().logSigmoid().add(logits.mul(soft)).sum(1, false).neg();
+            }
             Tensor logProbs = logits.logSoftmax(1);
             Tensor hard = logProbs.gather(1, targets.unsqueeze(1)).squeeze(1).neg();
             return epsilon == 0 ? hard : hard.mul(1 - epsilon).sub(logProbs.mean(1, false).mul(epsilon));
         }
 
-        /** [n] whether the most probable class is correct */
-        public Tensor hits() { return logits.argmax(1).eq(targets); }
+        /** [n] whether the most probable class is correct, or whether all of several labels are */
+        public Tensor hits() {
+            return targets.rank() == 2
+                    ? logits.gt(0).to(targets.dtype()).sub(targets).abs().sum(1, false).eq(0)
+                    : logits.argmax(1).eq(targets);
+        }
     }
 }

@@ -209,7 +209,10 @@ public final class Evaluation {
                 return List.of();
             }
             List<String> lines = new ArrayList<>(fields().lines());
-            if (error != null) { lines.addFirst("calibration error " + ScoreSummary.number(error)); }
+            for (String name : List.of("answered_accuracy", "answered_share", "micro_f1", "calibration_error")) {
+                Optional.ofNullable(after.get(name))
+                        .ifPresent(value -> lines.addFirst(name.replace('_', ' ') + " " + ScoreSummary.number(value)));
+            }
             return lines;
         }
 

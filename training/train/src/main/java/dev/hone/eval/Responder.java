@@ -19,7 +19,6 @@ import dev.hone.rollout.StoppingCriteria;
 import dev.hone.rollout.chat.ChatProtocol;
 import dev.hone.rollout.chat.TextFormat;
 import dev.hone.rollout.sampling.Sampling;
-import dev.hone.runtime.classify.Calibration;
 import dev.hone.runtime.classify.TextClassifier;
 import dev.hone.text.template.ReplyFormat;
 import dev.hone.text.template.ReplyParts;
@@ -84,23 +83,18 @@ record Responder(ModelSettings model, DataSettings data, ComparisonSettings sett
         }
     }
 
-    /** The answer of a classifier is its most probable class. */
+    /** The answer of a classifier is its most probable class, or its labels. */
     private Answered classified(Path folder, Consumer<String> notes) {
         try (TextClassifier classifier = new TextClassifier(folder, model.computed(), model.place())) {
             Asked asked = asked(ClassQuestions.read(data, classifier, evaluation.groupBy()), notes);
             List<Question> questions = asked.questions();
             notes.accept(Evaluation.name(folder) + " classifies " + questions.size() + " texts");
-            List<double[]> probabilities = classifier.probabilities(questions.stream().map(Question::text).toList());
-            List<String> names = probabilities.stream().map(Calibration::best).map(classifier.classes()::get).toList();
-            int[] known = IntStream.range(0, names.size()).filter(i -> !questions.get(i).expected().isEmpty())
-                    .toArray();
-            double error = Calibration.error(IntStream.of(known).mapToObj(probabilities::get).toList(),
-                    IntStream.of(known).map(i -> classifier.classes().indexOf(questions.get(i).expected().getFirst()))
-                            .toArray());
+            ClassQuestions.Answers answers = ClassQuestions.answer(questions, classifier);
+            List<String> names = answers.texts();
             List<RewardInput> inputs = IntStream.range(0, names.size())
                     .mapToObj(i -> RewardInput.text(questions.get(i).text(), names.get(i), questions.get(i).facts()))
                     .toList();
-            return scored(asked, inputs, known.length == 0 ? Map.of() : Map.of("calibration_error", error), names);
+            return scored(asked, inputs, answers.figures(), names);
         }
     }
 

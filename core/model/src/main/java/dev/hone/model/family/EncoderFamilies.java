@@ -31,7 +31,7 @@ final class EncoderFamilies {
     private static Function<HubConfig, Family> encoder(Function<HubConfig, SpecBuilder> spec, TensorNames names,
             String label, Function<HubConfig, HeadPlan> head) {
         Family family = new Family(config -> spec.apply(config).build(), names, label, head);
-        return config -> family;
+        return config -> MeanLayer.isIn(config) ? MeanLayer.skipped(family, config) : family;
     }
 
     private static HeadPlan head(String dense, Activation activation, boolean dropoutBefore, double dropout,

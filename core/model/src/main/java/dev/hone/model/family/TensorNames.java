@@ -235,7 +235,7 @@ public record TensorNames(StoredNames stored, String words, Optional<String> wor
                 stored.experts()));
     }
 
-    private TensorNames with(StoredNames other) {
+    TensorNames with(StoredNames other) {
         return new TensorNames(other, words, wordsNorm, positions, types, norm, head, layer, inOut, encoder);
     }
 

@@ -1,6 +1,7 @@
 package dev.hone.model.head;
 
 import module java.base;
+import dev.hone.config.Internal;
 import dev.hone.model.HubConfig;
 import dev.hone.model.ModelException;
 import dev.hone.model.TokenBatch;
@@ -23,6 +24,29 @@ public enum Pooling {
     static Pooling usual(HubConfig config) {
         if (!Families.encoders().contains(config.modelType())) { return LAST; }
         return config.text("classifier_pooling").filter("mean"::equals).isPresent() ? MEAN : FIRST;
+    }
+
+    /** Whether the family's model in transformers can be configured for this pooling. */
+    boolean isStandard(HubConfig config) { return this == usual(config) || this != LAST && isConfigurable(config); }
+
+    static boolean isConfigurable(HubConfig config) { return config.modelType().equals("modernbert"); }
+
+    /**
+     * The pooling whose vectors suit a head on the frozen model: that of a saved score head, or that of
+     * sentence-transformers. Other encoders get the mean, because their first token has not learned to sum up a text.
+     */
+    @Internal
+    public static Pooling pretrained(HubConfig config) {
+        if (ScoreConfig.scores(config) || usual(config) == LAST) {
+            return ScoreConfig.pooling(config).orElse(usual(config));
+        }
+        boolean first = config.folder().map(folder -> folder.resolve("1_Pooling/config.json"))
+                .filter(Files::isRegularFile)
+                .map(HubConfig::readFile)
+                .filter(file -> file.flag("pooling_mode_cls_token", false)
+                        || "cls".equals(file.json().path("pooling_mode").asString("")))
+                .isPresent();
+        return first ? FIRST : MEAN;
     }
 
     /**

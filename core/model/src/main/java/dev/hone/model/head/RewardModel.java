@@ -11,6 +11,7 @@ import dev.hone.model.backbone.Encoder;
 import dev.hone.model.backbone.ForwardOptions;
 import dev.hone.model.backbone.Model;
 import dev.hone.model.family.Families;
+import dev.hone.model.family.MeanLayer;
 import dev.hone.model.layer.CheckpointSource;
 import dev.hone.model.layer.Embedding;
 import dev.hone.model.layer.ModuleTree;
@@ -20,6 +21,7 @@ import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
+import dev.hone.tensor.autograd.Ops;
 import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.autograd.Tape;
 import dev.hone.text.encode.Packed;
@@ -48,6 +50,8 @@ public final class RewardModel implements Model {
     private final List<String> fresh;
     private final ModuleTree modules;
     private Optional<ScoreNormaliser> normaliser = Optional.empty();
+    private ClassifierSpec classifier = ClassifierSpec.NONE;
+    private boolean normalisesMean;
 
     /** @param stored whether the model folder has a tensor of this name */
     private RewardModel(Backbone backbone, HeadOptions options, ParameterSource source, Predicate<String> stored) {
@@ -61,6 +65,7 @@ public final class RewardModel implements Model {
                         ParameterSource.Start.constant(0))))
                 : Optional.empty();
         this.pooling = options.pooling().or(() -> ScoreConfig.pooling(config)).orElse(Pooling.usual(config));
+        this.normalisesMean = pooling == Pooling.MEAN && ScoreConfig.normalisesMean(config);
         this.padToken = options.padToken().isPresent() ? options.padToken() : ScoreConfig.padToken(config);
         this.meaning = options.meaning().orElseGet(() -> ScoreConfig.meaning(config));
         this.fresh = added().flatMap(parameter -> parameter.slices().stream()).map(Parameter.Slice::name)
@@ -94,14 +99,15 @@ public final class RewardModel implements Model {
             RewardModel model = new RewardModel(Backbone.make(config, source, dtype, device),
                     HeadOptions.reward(0).withLabels(ScoreConfig.labels(config)), source::make, name -> true);
             source.finish();
-            ScoreConfig.normaliser(config, model.labels()).ifPresent(model::normaliser);
+            model.readSaved(config);
             return model;
         }
     }
 
     /**
      * Opens any model folder for reward training. A causal or base model gets a new head, see {@link #fresh}. A reward
-     * model keeps its head but loses its normaliser, because training changes the scores.
+     * model keeps its head but loses its normaliser, because training changes the scores. For other named classes, the
+     * output layer is new, and takes over the rows of the classes that it shares with the saved one.
      *
      * @throws ModelException if files are missing, if the configuration does not match the tensors, or if the existing
      *     head has a different number of labels
@@ -129,13 +135,20 @@ public final class RewardModel implements Model {
         HubConfig config = HubConfig.read(folder);
         requirePadToken(config, options);
         try (CheckpointSource source = source(folder, config, dtype, device, quantisation)) {
-            source.shape(output(config)).ifPresent(shape -> requireLabels(shape, config, options, folder));
+            List<String> classes = options.meaning().map(ScoreMeaning::classes).orElse(List.of());
+            Optional<long[]> saved = source.shape(output(config));
+            Optional<List<String>> replaced = saved.filter(shape -> !classes.isEmpty() && shape.length == 2)
+                    .map(shape -> ScoreConfig.names(config, (int) shape[0])).filter(names -> !names.equals(classes));
+            if (replaced.isEmpty()) { saved.ifPresent(shape -> requireLabels(shape, config, options, folder)); }
             ParameterSource weights = other
                     .map(shared -> source.sharing(shared.modules().own(), shared.quantised())).orElse(source);
             Backbone backbone = Backbone.make(config, weights, dtype, device);
             other.ifPresent(shared -> ((Decoder) backbone).borrow(shared));
+            ParameterSource random = ParameterSource.random(options.seed(), dtype, device);
+            ParameterSource head = source.orElse(random);
             RewardModel model = new RewardModel(backbone, options,
-                    source.orElse(ParameterSource.random(options.seed(), dtype, device)),
+                    replaced.map(names -> new MatchedOutputs(source, ScoreFormat.head(config).output(), names, classes)
+                            .over(head, random)).orElse(head),
                     name -> source.shape(name).isPresent());
             source.finish();
             return model;
@@ -221,7 +234,7 @@ public final class RewardModel implements Model {
     public List<String> notes() {
         List<String> notes = new ArrayList<>();
         if (pooling == Pooling.LAST) { padNote().ifPresent(notes::add); }
-        if (pooling != Pooling.usual(backbone.config())) {
+        if (!pooling.isStandard(backbone.config()) && !normalisesMean) {
             notes.add("pooling is " + pooling + ": " + family.label() + "ForSequenceClassification of transformers"
                     + " supports only " + Pooling.usual(backbone.config()) + " and will give different scores");
         }
@@ -257,6 +270,28 @@ public final class RewardModel implements Model {
         normaliser = Optional.of(given);
     }
 
+    /** Takes what a saved configuration says beyond the options of the head. */
+    @Internal
+    public void readSaved(HubConfig config) {
+        ScoreConfig.normaliser(config, labels()).ifPresent(this::normaliser);
+        classifier = ClassifierSpec.read(config);
+        normalisesMean = pooling == Pooling.MEAN && ScoreConfig.normalisesMean(config);
+    }
+
+    @Internal
+    public ClassifierSpec classifier() { return classifier; }
+
+    /** Sets how the model reads texts and declines. It is saved with the model. */
+    @Internal
+    public void classifier(ClassifierSpec spec) { classifier = spec; }
+
+    /** Normalises the mean of the tokens from now on, if the model pools it and can be saved with a {@link MeanLayer}. */
+    @Internal
+    public void normaliseMean() { normalisesMean = pooling == Pooling.MEAN && MeanLayer.fits(backbone.config()); }
+
+    @Internal
+    public boolean normalisesMean() { return normalisesMean; }
+
     /** Whether sequences with a shared prefix get the same scores as separate sequences. */
     public boolean sharesPrefixes(boolean dropout) {
         return pooling == Pooling.LAST && backbone.sharesPrefixes(dropout);
@@ -278,6 +313,11 @@ public final class RewardModel implements Model {
      * @return [sequences, labels] float32
      */
     public Tensor scores(Tape tape, TokenBatch rows, ForwardOptions options, int sequences) {
+        return head.scores(tape, pooled(tape, rows, options, sequences));
+    }
+
+    /** [sequences, D] */
+    Tensor pooled(Tape tape, TokenBatch rows, ForwardOptions options, int sequences) {
         if (pooling != Pooling.LAST) {
             rows.requireSeparate("pooling at " + pooling + " needs the hidden states of the whole sequence");
         }
@@ -286,8 +326,13 @@ public final class RewardModel implements Model {
                 .map(n -> pooling == Pooling.LAST ? starts[n + 1] - 1 : starts[n]).toArray();
         // Fewer rows would change the dropout masks of a stored run.
         boolean readsAll = pooling == Pooling.MEAN || tape.drops() && options.dropout();
-        return head.scores(tape,
-                pooling.pool(tape, hidden(tape, rows, readsAll ? options : options.reading(read)), starts));
+        Tensor pooled = pooling.pool(tape, hidden(tape, rows, readsAll ? options : options.reading(read)), starts);
+        return normalisesMean ? Ops.composed(tape, List.of(pooled), inputs -> normalised(inputs.getFirst())) : pooled;
+    }
+
+    private static Tensor normalised(Tensor rows) {
+        Tensor centred = rows.sub(rows.mean(1, true));
+        return centred.mul(centred.square().mean(1, true).add(1e-12).rsqrt());
     }
 
     /** The raw scores at every given token, [T, labels] float32, for values, step rewards and token-level losses. */
@@ -306,7 +351,8 @@ public final class RewardModel implements Model {
     private Tensor hidden(Tape tape, TokenBatch rows, ForwardOptions options) {
         ForwardOptions embedded = roles.map(table -> options.with((on, x, all) -> on.add(x,
                 table.rows(on, TokenBatch.index(roles(all.packed()), backbone.device()))))).orElse(options);
-        return backbone instanceof Encoder encoder && ScoreConfig.readsPairs(backbone.config())
+        return backbone instanceof Encoder encoder
+                && (classifier.readsPairs() || ScoreConfig.readsPairs(backbone.config()))
                 && backbone.spec().embedding().tokenTypes() > 1
                         ? encoder.hidden(tape, rows, embedded, types(rows.packed()))
                         : backbone.hidden(tape, rows, embedded);
@@ -342,6 +388,8 @@ public final class RewardModel implements Model {
     @Override public ObjectNode savedConfig() {
         ObjectNode config = ScoreConfig.saved(backbone.config(), labels(), pooling, padToken, meaning, normaliser,
                 roles.isPresent());
+        if (normalisesMean) { config.put(ScoreConfig.NORMALISED_MEAN, true); }
+        classifier.write(config);
         return backbone.vision().isUsed() ? config.put(SEES, true) : config.without(SEES);
     }
 

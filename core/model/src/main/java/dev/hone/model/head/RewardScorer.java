@@ -1,6 +1,7 @@
 package dev.hone.model.head;
 
 import module java.base;
+import dev.hone.config.Internal;
 import dev.hone.model.ModelException;
 import dev.hone.model.TokenBatch;
 import dev.hone.model.backbone.ForwardOptions;
@@ -37,6 +38,22 @@ public record RewardScorer(RewardModel model, int microbatchTokens) {
         }
         return sharing().read(rows, microbatchTokens,
                 batch -> read(batch, all -> model.scores(Tape.inference(), all, ForwardOptions.PLAIN, all.given())));
+    }
+
+    /** For each row, the input of the head's output layer. */
+    @Internal
+    public List<float[]> features(List<Encoded> rows) {
+        return sharing().read(rows, microbatchTokens, batch -> {
+            try (Scope scope = Scope.open()) {
+                TokenBatch all = sharing().input(Packer.batch(batch), model.backbone());
+                Tape tape = Tape.inference();
+                float[] flat = model.head().features(tape, model.pooled(tape, all, ForwardOptions.PLAIN, all.given()))
+                        .toFloats();
+                int width = flat.length / batch.size();
+                return IntStream.range(0, batch.size())
+                        .mapToObj(row -> Arrays.copyOfRange(flat, row * width, (row + 1) * width)).toList();
+            }
+        });
     }
 
     /**

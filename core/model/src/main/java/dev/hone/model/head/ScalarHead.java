@@ -1,12 +1,16 @@
 package dev.hone.model.head;
 
 import module java.base;
+import dev.hone.config.Internal;
 import dev.hone.model.family.HeadPlan;
+import dev.hone.model.family.MeanLayer;
 import dev.hone.model.layer.Linear;
 import dev.hone.model.layer.NormLayer;
 import dev.hone.model.layer.ParameterSource;
 import dev.hone.tensor.DType;
+import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
+import dev.hone.tensor.autograd.Activation;
 import dev.hone.tensor.autograd.Ops;
 import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.autograd.Tape;
@@ -18,6 +22,9 @@ import dev.hone.tensor.autograd.Tape;
  * @param norm the weight and the bias of the plan's norm, as far as it has them
  */
 public record ScalarHead(HeadPlan plan, Optional<Linear> dense, Linear output, List<Parameter> norm) {
+    /** Scales inputs of size 1 into the range in which an activation is almost linear. */
+    private static final double PASSED = 0.25;
+
     public ScalarHead(HeadPlan plan, Optional<Linear> dense, Linear output) { this(plan, dense, output, List.of()); }
 
     static ScalarHead make(HeadPlan plan, long width, int labels, ParameterSource source, double deviation) {
@@ -42,6 +49,11 @@ public record ScalarHead(HeadPlan plan, Optional<Linear> dense, Linear output, L
      * @return [R, labels] float32 (float64 for float64 rows)
      */
     public Tensor scores(Tape tape, Tensor rows) {
+        return shared(tape, output.widened(tape, Ops.dropout(tape, features(tape, rows), plan.dropout())));
+    }
+
+    /** The input of the output layer. */
+    Tensor features(Tape tape, Tensor rows) {
         Tensor x = widened(tape, rows);
         if (dense.isPresent()) {
             HeadPlan.Dense before = plan.dense().orElseThrow();
@@ -52,7 +64,26 @@ public record ScalarHead(HeadPlan plan, Optional<Linear> dense, Linear output, L
                         before.norm().get().form().epsilon());
             }
         }
-        return shared(tape, output.widened(tape, Ops.dropout(tape, x, plan.dropout())));
+        return x;
+    }
+
+    /**
+     * Makes the layers before the output pass their input on almost linearly, as far as they train. Their weights are
+     * random or come from another task, so they would only lose what the encoder knows.
+     */
+    @Internal
+    public void passThrough() {
+        if (dense.isEmpty() || !dense.get().weight().trainable() || dense.get().inputs() != dense.get().outputs()) {
+            return;
+        }
+        try (Scope scope = Scope.open()) {
+            dense.get().weight().value().copyFrom(MeanLayer.identity(dense.get().inputs()).mul(PASSED));
+        }
+        boolean clips = plan.dense().orElseThrow().activation() == Activation.RELU;
+        dense.get().bias().filter(Parameter::trainable).ifPresent(bias -> bias.value().fill(clips ? 1 : 0));
+        for (int i = 0; i < norm.size(); i++) {
+            if (norm.get(i).trainable()) { norm.get(i).value().fill(i == 0 ? 1 : 0); }
+        }
     }
 
     /**

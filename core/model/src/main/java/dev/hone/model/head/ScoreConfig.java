@@ -6,6 +6,7 @@ import dev.hone.model.AdapterFolder;
 import dev.hone.model.HubConfig;
 import dev.hone.model.ModelException;
 import dev.hone.model.family.Families;
+import dev.hone.model.family.MeanLayer;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -17,6 +18,8 @@ import tools.jackson.databind.node.ObjectNode;
  *   <li>{@code score_pooling}, if it differs from the family's default
  *   <li>{@code score_normaliser}
  *   <li>{@code score_kind}: {@code bins} with {@code score_bins}, or {@code steps} with {@code step_separator}
+ *   <li>{@code score_normalised_mean}, see {@link MeanLayer}
+ *   <li>{@code score_classifier}, see {@link ClassifierSpec}
  *   <li>{@code role_embeddings}
  *   <li>{@code score_bias}, for a head that comes from Safe-RLHF
  * </ul>
@@ -26,6 +29,7 @@ public final class ScoreConfig {
     private static final String LABELS = "id2label";
     private static final String POOLING = "score_pooling";
     private static final String NORMALISER = "score_normaliser";
+    static final String NORMALISED_MEAN = "score_normalised_mean";
     private static final String KIND = "score_kind";
     private static final String BINS = "score_bins";
     private static final String SEPARATOR = "step_separator";
@@ -90,6 +94,9 @@ public final class ScoreConfig {
     }
 
     public static Optional<Pooling> pooling(HubConfig config) {
+        if (!config.has(POOLING) && Pooling.isConfigurable(config) && scores(config)) {
+            return Optional.of(Pooling.usual(config));
+        }
         return config.text(POOLING).map(name -> Stream.of(Pooling.values()).filter(p -> key(p).equals(name)).findFirst()
                 .orElseThrow(() -> config.wrong(POOLING, name, "last, first or mean")));
     }
@@ -106,6 +113,10 @@ public final class ScoreConfig {
             return names.size() < 2 || names.contains("LABEL_0") ? ScoreMeaning.LABELS : ScoreMeaning.classes(names);
         });
     }
+
+    /** Whether the model normalises the mean of its tokens. */
+    @Internal
+    public static boolean normalisesMean(HubConfig config) { return config.flag(NORMALISED_MEAN, false); }
 
     /** Whether the model has role embeddings for prompt and answer. */
     public static boolean roleEmbeddings(HubConfig config) { return config.json().path(ROLES).asBoolean(false); }
@@ -148,7 +159,7 @@ public final class ScoreConfig {
     /** The configuration to save with the model. */
     static ObjectNode saved(HubConfig config, int labels, Pooling pooling, OptionalInt padToken,
             ScoreMeaning meaning, Optional<ScoreNormaliser> normaliser, boolean roleEmbeddings) {
-        ObjectNode json = config.json();
+        ObjectNode json = MeanLayer.counted(config.json(), false);
         ScoreFormat.convert(config, json);
         String side = config.modelType().endsWith("_text") ? "Text" : ""; // the shorter name is the multimodal class
         json.putArray("architectures").add(Families.of(config).label() + side + SCORES);
@@ -168,9 +179,13 @@ public final class ScoreConfig {
             json.put(PROBLEM, labels == 1 ? "regression" : "single_label_classification");
         }
         padToken.ifPresent(id -> json.put(PAD, id));
-        json.remove(List.of(POOLING, NORMALISER, KIND, BINS, SEPARATOR, ROLES));
+        json.remove(List.of(POOLING, NORMALISED_MEAN, NORMALISER, KIND, BINS, SEPARATOR, ROLES));
         if (roleEmbeddings) { json.put(ROLES, true); }
-        if (pooling != Pooling.usual(config)) { json.put(POOLING, key(pooling)); }
+        if (!pooling.isStandard(config)) {
+            json.put(POOLING, key(pooling));
+        } else if (pooling != Pooling.usual(config)) {
+            json.put("classifier_pooling", pooling == Pooling.MEAN ? "mean" : "cls");
+        }
         if (meaning.kind() != ScoreMeaning.Kind.LABELS) { json.put(KIND, key(meaning.kind())); }
         if (meaning.kind() == ScoreMeaning.Kind.BINS && !meaning.equals(ScoreMeaning.BINS)) {
             json.putObject(BINS).put("lowest", meaning.lowest()).put("width", meaning.width());

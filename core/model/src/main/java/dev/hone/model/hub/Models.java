@@ -185,7 +185,7 @@ public final class Models {
                 Optional.of(ScoreConfig.meaning(scoring)), 0, ScoreConfig.roleEmbeddings(scoring));
         RewardModel model = with(start.apply(head), adapter);
         if (scoring.flag(RewardModel.SEES, false)) { model.backbone().vision().load(); }
-        ScoreConfig.normaliser(scoring, labels).ifPresent(model::normaliser);
+        model.readSaved(scoring);
         return model;
     }
 

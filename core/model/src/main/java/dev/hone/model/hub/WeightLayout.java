@@ -5,6 +5,7 @@ import dev.hone.model.HubConfig;
 import dev.hone.model.HubFolder;
 import dev.hone.model.backbone.Model;
 import dev.hone.model.family.Families;
+import dev.hone.model.family.MeanLayer;
 import dev.hone.model.family.StoredNames;
 import dev.hone.model.family.TensorNames;
 import dev.hone.model.head.RewardModel;
@@ -26,12 +27,16 @@ public final class WeightLayout implements AutoCloseable {
     private final TensorNames names;
     private final boolean scores;
     private final Optional<StoredTensors> origin;
+    /** The model that is saved with a {@link MeanLayer}. */
+    private final Optional<Model> withMean;
 
     /** Opens the layout of a language model or a reward model. */
     public WeightLayout(Model model) {
         this.source = model.backbone().config();
         this.names = Families.of(source).names();
         this.scores = model instanceof RewardModel;
+        this.withMean = Optional.of(model)
+                .filter(each -> each instanceof RewardModel reward && reward.normalisesMean());
         // transformers has no class for scores for most wrappers, so only a reward model that sees stays whole
         boolean textOnly = scores && !model.backbone().vision().isUsed();
         this.origin = source.folder().filter(folder -> !textOnly && hasWeights(folder)).map(StoredTensors::ofModel);
@@ -53,7 +58,9 @@ public final class WeightLayout implements AutoCloseable {
      * @param copied the type of the other parts; empty keeps their stored types
      */
     public List<SafetensorsEntry> arrange(List<SafetensorsEntry> tensors, Optional<DType> copied) {
-        List<SafetensorsEntry> entries = ExpertTensors.stacked(tensors, names.stored().experts());
+        List<SafetensorsEntry> entries = new ArrayList<>(ExpertTensors.stacked(tensors, names.stored().experts()));
+        withMean.ifPresent(model -> entries
+                .addAll(MeanLayer.tensors(model.backbone().spec(), names.layer(), copied.orElse(model.dtype()))));
         if (origin.isEmpty()) { return entries; }
         StoredTensors stored = origin.get();
         String words = words(stored);
@@ -77,6 +84,7 @@ public final class WeightLayout implements AutoCloseable {
     /** Writes the {@code config.json} for dense tensors of this type, and the processor files of a multimodal model. */
     public void writeConfig(Path folder, ObjectNode saved, DType dtype) {
         ObjectNode config = saved.deepCopy().remove(List.of("torch_dtype", QuantisedFormat.KEY));
+        if (withMean.isPresent()) { MeanLayer.counted(config, true); }
         config.put("dtype", dtype.name().toLowerCase(Locale.ROOT));
         boolean whole = source.isWrapped() && origin.filter(this::hasWrapper).isPresent();
         HubFolder.write(folder.resolve("config.json"), whole ? source.wrapped(config) : config);

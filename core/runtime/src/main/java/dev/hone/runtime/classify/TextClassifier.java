@@ -5,30 +5,29 @@ import dev.hone.model.AdapterFolder;
 import dev.hone.model.HubConfig;
 import dev.hone.model.ModelException;
 import dev.hone.model.family.Families;
+import dev.hone.model.head.ClassifierSpec;
 import dev.hone.model.head.RewardModel;
 import dev.hone.model.head.RewardScorer;
 import dev.hone.model.head.ScoreConfig;
 import dev.hone.model.hub.Models;
 import dev.hone.rollout.ModelText;
+import dev.hone.rollout.chat.PromptTooLongException;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
+import dev.hone.text.data.ClassNames;
 import dev.hone.text.data.DataKind;
-import dev.hone.text.data.Label;
-import dev.hone.text.data.Passage;
-import dev.hone.text.data.Sample;
 import dev.hone.text.encode.EncodeOptions;
-import dev.hone.text.encode.Encoded;
 import dev.hone.text.encode.ExampleEncoder;
-import dev.hone.text.tokenizer.Tokenizer;
 
-/** A model that gives the probabilities of named classes for a text. It is not thread-safe. */
+/** A model that scores named classes for a text. It is not thread-safe. */
 public final class TextClassifier implements AutoCloseable {
     private static final int SCORED_TOGETHER = 1024;
-    private static final int SPECIAL_TOKENS = 4;
 
     private final ModelText text;
     private final RewardModel model;
     private final int window;
+    private final ExampleEncoder encoder;
+    private final List<String> classes;
 
     /** @throws ModelException if the model has no named classes */
     public TextClassifier(Path folder, DType dtype, Device device) {
@@ -39,7 +38,9 @@ public final class TextClassifier implements AutoCloseable {
                             + " train it on rows with a text and a label");
         }
         this.model = Models.reward(folder, dtype, device);
-        this.window = Families.window(text.folder(), model.backbone().longest());
+        this.window = Families.window(text.folder(), model.classifier().window(model.backbone().longest()));
+        this.encoder = ExampleEncoder.forScores(text.tokenizer(), text.template(), EncodeOptions.of(window));
+        this.classes = model.labelNames();
     }
 
     /** The classes of a model or an adapter; empty if the folder has no classifier. */
@@ -54,39 +55,51 @@ public final class TextClassifier implements AutoCloseable {
         return ScoreConfig.scores(config) ? ScoreConfig.meaning(config).classes() : List.of();
     }
 
-    /** The index of a class, or -1. If no name is equal, case does not matter. */
+    /** The index of a class, or -1. If no name is equal, case and blanks do not matter. */
     public static int index(List<String> classes, String name) {
-        return classes.contains(name)
-                ? classes.indexOf(name)
-                : IntStream.range(0, classes.size()).filter(k -> classes.get(k).equalsIgnoreCase(name)).findFirst()
-                        .orElse(-1);
+        if (classes.contains(name)) { return classes.indexOf(name); }
+        String key = ClassNames.key(name);
+        return IntStream.range(0, classes.size()).filter(k -> ClassNames.key(classes.get(k)).equals(key)).findFirst()
+                .orElse(-1);
     }
 
-    /** A text with the index of its class. A text that exceeds the window loses its end. */
-    public static Sample sample(String text, int index, Tokenizer tokenizer, int window) {
-        int room = Math.max(1, window - SPECIAL_TOKENS);
-        String kept = text;
-        while (kept.getBytes(StandardCharsets.UTF_8).length > room) {
-            int tokens = tokenizer.encode(kept).length;
-            if (tokens <= room) { break; }
-            long characters = kept.codePointCount(0, kept.length());
-            kept = kept.substring(0, kept.offsetByCodePoints(0, (int) (characters * room / tokens)));
-        }
-        return Sample.labelled(new Passage.Plain(""), new Passage.Plain(kept), Label.SCORE, index);
+    /** How the classifier in a folder reads texts; {@link ClassifierSpec#NONE} for other folders. */
+    public static ClassifierSpec spec(Path folder) {
+        return classes(folder).isEmpty() ? ClassifierSpec.NONE : ClassifierSpec.read(HubConfig.read(folder));
     }
 
     public ModelText text() { return text; }
 
-    public List<String> classes() { return model.labelNames(); }
+    public List<String> classes() { return classes; }
 
-    /** One array [classes] for each text. */
-    public List<double[]> probabilities(List<String> texts) {
-        ExampleEncoder encoder = ExampleEncoder.forScores(text.tokenizer(), text.template(), EncodeOptions.of(window));
-        List<Encoded> rows = texts.stream()
-                .map(each -> encoder.encode(sample(each, 0, text.tokenizer(), window), DataKind.GRADED).sequence(0))
-                .toList();
-        return new RewardScorer(model, SCORED_TOGETHER).score(rows).stream()
-                .map(scores -> Calibration.probabilities(scores, 1)).toList();
+    public ClassifierSpec spec() { return model.classifier(); }
+
+    /** A text, or two of them. @param first empty for a single text */
+    public record Texts(String first, String text) {}
+
+    /** @param cut whether the text has lost its end */
+    public record Scored(double[] scores, boolean cut) {}
+
+    /** Scores texts in batches. */
+    public List<Scored> score(List<Texts> texts) {
+        List<ClassifierSpec.Input> inputs = texts.stream().map(this::input).toList();
+        List<double[]> scores = new RewardScorer(model, SCORED_TOGETHER)
+                .score(inputs.stream().map(input -> encoder.encode(input.sample(), DataKind.GRADED).sequence(0))
+                        .toList());
+        return IntStream.range(0, inputs.size()).mapToObj(i -> new Scored(scores.get(i), inputs.get(i).cut())).toList();
+    }
+
+    private ClassifierSpec.Input input(Texts texts) {
+        // A decoder cannot score a row without tokens.
+        String read = texts.text().isBlank() && spec().isKnown() ? "." : texts.text();
+        return spec().input(texts.first(), read, text.tokenizer(), window);
+    }
+
+    /** @throws PromptTooLongException if the model would not read the whole text */
+    public void requireFits(Texts texts) {
+        if (!input(texts).cut()) { return; }
+        int tokens = text.tokenizer().encode(texts.first() + texts.text()).length;
+        throw new PromptTooLongException(tokens + ClassifierSpec.SPECIAL_TOKENS, window);
     }
 
     @Override public void close() { model.close(); }

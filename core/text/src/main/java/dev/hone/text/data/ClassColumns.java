@@ -4,100 +4,278 @@ import module java.base;
 import dev.hone.config.io.RowList;
 import dev.hone.text.DataException;
 import dev.hone.text.data.file.BadRowException;
+import dev.hone.text.data.file.DataFiles;
+import dev.hone.text.data.file.JsonText;
 import dev.hone.text.data.file.Row;
+import dev.hone.text.data.file.RowReader;
 import tools.jackson.databind.JsonNode;
 
-/** The columns of rows that have a text and the name of its class. */
-public record ClassColumns(String text, String label) {
+/**
+ * The columns of rows for a classifier. A name can join several columns with {@code +}.
+ *
+ * @param first the first text of a pair; empty if a row has one text
+ * @param label the class, the labels or the answer; empty if the rows have only texts
+ * @param several whether the role {@code labels} has named the column, so that a row can have any number of labels
+ */
+public record ClassColumns(String first, String text, String label, boolean several) {
     private static final List<String> TEXTS = List.of("text", "sentence", "content", "utterance", "review", "message",
-            "comment", "ticket", "body", "description");
+            "comment", "comment_text", "ticket", "body", "description");
     private static final List<String> LABELS = List.of("label_text", "label_name", "label", "class", "category",
-            "intent",
-            "sentiment", "emotion");
+            "intent", "sentiment", "emotion", "labels", "classes", "categories", "intents", "emotions", "tags");
+    /** The usual names of the two texts of a pair. */
+    private static final List<List<String>> PAIRS = Stream.of("premise hypothesis", "sentence1 sentence2",
+            "sentence_1 sentence_2", "sentence_a sentence_b", "question1 question2", "text1 text2", "text_1 text_2",
+            "text_a text_b", "text text_pair", "claim evidence").map(pair -> List.of(pair.split(" "))).toList();
     private static final int LONGEST_NAME = 100;
 
+    public ClassColumns(String text, String label) { this("", text, label, false); }
+
     /**
-     * Finds the columns in the first rows of some files. The roles {@code completion} and {@code label} name them.
+     * Finds the columns in the first rows of some files. The roles {@code prompt}, {@code completion} and {@code label}
+     * or {@code labels} name them.
      *
-     * @param certain whether the model can only classify. Numbers are then names too, and two columns can have any names.
+     * @param certain whether the model can only classify. Two columns can then have any names, and questions with answers
+     *     are a FAQ.
      */
     public static Optional<ClassColumns> find(List<String> inputs, ReadOptions options, boolean certain) {
         Map<String, String> named = options.columns().parts();
-        if (!Set.of("prompt", "completion", "label").containsAll(named.keySet())) { return Optional.empty(); }
+        if (!Set.of("prompt", "completion", "label", "labels").containsAll(named.keySet())) { return Optional.empty(); }
         List<Row> rows = SchemaDetector.firstRows(inputs, options);
-        if (rows.isEmpty()) { return Optional.empty(); }
-        SampledColumns columns = new SampledColumns(rows);
-        if (named.containsKey("prompt") && named.containsKey("completion")) {
-            return certain && named.getOrDefault("label", named.get("completion")).equals(named.get("completion"))
-                    ? Optional.of(new ClassColumns(named.get("prompt"), named.get("completion")))
-                    : Optional.empty();
-        }
-        Optional<String> label = Optional.ofNullable(named.get("label")).or(() -> LABELS.stream()
-                .flatMap(name -> columns.named(name).stream()).filter(column -> hasNames(columns, column, certain))
-                .findFirst());
-        Optional<String> text = Optional.ofNullable(named.getOrDefault("completion", named.get("prompt")))
-                .or(() -> TEXTS.stream().flatMap(name -> columns.named(name).stream()).findFirst());
-        List<String> rest = new ArrayList<>(columns.all());
-        Stream.concat(label.stream(), text.stream()).forEach(rest::remove);
-        rest.removeIf(column -> Part.english(column).matches("|(.*_)?(id|idx|index)"));
-        if (certain && label.isEmpty() && rest.size() == (text.isPresent() ? 1 : 2)) {
-            label = rest.stream().filter(column -> hasNames(columns, column, true)).min(Comparator.comparingInt(
-                    column -> columns.values(column).distinct().mapToInt(value -> value.toString().length()).sum()));
-            label.ifPresent(rest::remove);
-        }
-        if (text.isEmpty() && rest.size() == 1) { text = Optional.of(rest.removeFirst()); }
-        if (text.isEmpty() || label.isEmpty() || !columns.fits(text.get(), JsonNode::isValueNode)) {
-            return Optional.empty();
-        }
-        boolean dialogue = rest.stream().anyMatch(column -> Stream
-                .of(Part.TASK, Part.QUESTION, Part.COMPLETION, Part.CHOSEN, Part.MESSAGES)
-                .anyMatch(part -> part.isNamed(column)));
-        return dialogue && !certain ? Optional.empty() : Optional.of(new ClassColumns(text.get(), label.get()));
-    }
-
-    private static boolean hasNames(SampledColumns columns, String column, boolean numbers) {
-        List<JsonNode> values = columns.values(column).toList();
-        List<JsonNode> numeric = values.stream().filter(SampledColumns::isNumber).toList();
-        return !values.isEmpty()
-                && values.stream().allMatch(value -> value.isValueNode() && value.asString().length() <= LONGEST_NAME)
-                && (2 * numeric.size() < values.size()
-                        || numbers && numeric.stream().allMatch(value -> value.asDouble(0.5) % 1 == 0));
+        return rows.isEmpty() ? Optional.empty() : new Search(new SampledColumns(rows), named, certain).find();
     }
 
     /**
-     * Reads the texts. {@link #name} gives their classes.
+     * Finds the texts for a trained classifier. The rows need no labels.
      *
-     * @throws DataException for a row without a class, unless the options skip bad rows
+     * @param trained the columns of its training. They count if the rows have them, and if no role names others.
      */
-    public Dataset read(List<String> inputs, ReadOptions options) {
-        Columns columns = new Columns(Map.of("text", text), Map.of("label", label), "");
-        Dataset all = Dataset.read(inputs, options.withKind(DataKind.DEMONSTRATIONS).withColumns(columns)
-                .withDialogueFormat(DialogueFormat.NONE)
-                .withFields(Stream.concat(Stream.of(label), options.fields().stream()).distinct().toList()));
-        List<String> problems = new ArrayList<>(all.skipped().examples());
-        IntStream.Builder usable = IntStream.builder();
-        for (int i = 0; i < all.size(); i++) {
-            Sample sample = all.samples().get(i);
-            if (!name(sample).isEmpty()) {
-                usable.add(i);
-            } else if (problems.size() < Dataset.Skipped.EXAMPLES) {
-                BadRowException bad = new BadRowException(sample.origin(),
-                        "found no " + label + ", expected the name of a class");
-                if (!options.skipBadRows()) { throw bad; }
-                problems.add(bad.problem());
-            }
+    public static Optional<ClassColumns> texts(List<String> inputs, ReadOptions options, ClassColumns trained) {
+        Map<String, String> named = options.columns().parts();
+        SampledColumns columns = new SampledColumns(SchemaDetector.firstRows(inputs, options));
+        Optional<ClassColumns> found = find(inputs, options, true);
+        if (named.containsKey("prompt") && named.containsKey("completion") && trained.isPair()) {
+            return Optional.of(new ClassColumns(named.get("prompt"), named.get("completion"),
+                    named.getOrDefault("label", named.getOrDefault("labels", "")), false));
         }
-        List<Sample> samples = RowList.part(all.samples(), usable.build().toArray());
-        if (samples.isEmpty()) {
-            throw new DataException("no row of " + inputs + " has a class in the column " + label);
+        if (!named.containsKey("prompt") && !named.containsKey("completion") && !trained.text.isEmpty()
+                && columns.all().containsAll(trained.textColumns())) {
+            String label = found.map(ClassColumns::label).filter(name -> !trained.textColumns().contains(name))
+                    .orElse("");
+            return Optional.of(new ClassColumns(trained.first, trained.text, label, false));
         }
-        return new Dataset(samples, all.schema(),
-                new Dataset.Skipped(all.skipped().rows() + all.size() - samples.size(), problems));
+        return found.or(() -> new Search(columns, named, true).withLabel(""));
     }
 
-    /** The class of a sample. */
-    public String name(Sample sample) { return Columns.text(sample.fields(), label).orElse("").strip(); }
+    /** The search in the first rows. */
+    private record Search(SampledColumns columns, Map<String, String> named, boolean certain) {
+        Optional<ClassColumns> find() {
+            Optional<String> given = Optional.ofNullable(named.getOrDefault("labels", named.get("label")));
+            if (named.containsKey("prompt") && named.containsKey("completion")) {
+                String answer = named.get("completion");
+                if (given.orElse(answer).equals(answer)) {
+                    return Optional.of(columnsOf("", named.get("prompt"), answer)).filter(_ -> certain);
+                }
+                return Optional.of(columnsOf(named.get("prompt"), answer, given.orElseThrow()))
+                        .filter(pair -> certain || !isVerdict(pair.label));
+            }
+            Optional<String> label = given.or(() -> known(LABELS).filter(this::hasNames).findFirst());
+            if (!certain || given.isPresent()) { return label.flatMap(this::withLabel); }
+            // The category of a FAQ's entry is no judgement of its question and answer.
+            boolean judges = label.filter(name -> Part.english(name).startsWith("label")).isPresent();
+            return faq().filter(_ -> !judges).or(() -> label.flatMap(this::withLabel)).or(this::flags)
+                    .or(this::anyTwo);
+        }
 
-    /** The text of a sample. */
+        private ClassColumns columnsOf(String first, String text, String label) {
+            return new ClassColumns(first, text, label, named.containsKey("labels") || parts(label).size() > 1);
+        }
+
+        private Stream<String> known(List<String> names) {
+            return names.stream().flatMap(name -> columns.named(name).stream());
+        }
+
+        private Optional<String> namedText() {
+            return Optional.ofNullable(named.getOrDefault("completion", named.get("prompt")));
+        }
+
+        /** The columns that are neither these nor ids. */
+        private List<String> others(String... taken) {
+            List<String> rest = new ArrayList<>(columns.all());
+            Stream.of(taken).map(ClassColumns::parts).forEach(rest::removeAll);
+            rest.removeIf(column -> Part.english(column).matches("|(.*_)?(id|idx|index)"));
+            return rest;
+        }
+
+        Optional<ClassColumns> withLabel(String label) {
+            List<String> rest = others(label);
+            if (namedText().isEmpty()) {
+                for (List<String> names : PAIRS) {
+                    List<String> pair = known(names).toList();
+                    if (pair.size() == 2) { return Optional.of(columnsOf(pair.getFirst(), pair.getLast(), label)); }
+                }
+            }
+            Optional<String> text = namedText().or(() -> known(TEXTS).filter(rest::contains).findFirst())
+                    .or(() -> rest.size() == 1 ? Optional.of(rest.getFirst()) : Optional.empty());
+            List<String> texts = rest.stream().filter(column -> columns.fits(column, SampledColumns::isText)).toList();
+            boolean asked = texts.stream()
+                    .anyMatch(column -> Part.QUESTION.isNamed(column) || Part.TASK.isNamed(column));
+            if (certain && namedText().isEmpty() && texts.size() == 2 && (text.isEmpty() || asked)) {
+                return Optional.of(columnsOf(texts.getFirst(), texts.getLast(), label));
+            }
+            if (text.isEmpty() || !columns.fits(text.get(), JsonNode::isValueNode)) { return Optional.empty(); }
+            boolean dialogue = others(label, text.get()).stream().anyMatch(Search::isOfDialogue)
+                    || isVerdict(label) && isOfDialogue(text.get()) && !TEXTS.contains(Part.english(text.get()));
+            return Optional.of(columnsOf("", text.get(), label)).filter(_ -> certain || !dialogue);
+        }
+
+        private static boolean isOfDialogue(String column) {
+            return Stream.of(Part.TASK, Part.QUESTION, Part.COMPLETION, Part.CHOSEN, Part.MESSAGES)
+                    .anyMatch(part -> part.isNamed(column));
+        }
+
+        private Optional<ClassColumns> faq() {
+            Optional<String> question = namedText()
+                    .or(() -> Stream.concat(known(Part.QUESTION.names()), known(Part.TASK.names())).findFirst());
+            return known(Part.COMPLETION.names()).filter(column -> columns.fits(column, JsonNode::isValueNode))
+                    .findFirst().flatMap(answer -> question.filter(text -> !text.equals(answer))
+                            .filter(text -> columns.fits(text, JsonNode::isValueNode))
+                            .map(text -> columnsOf("", text, answer)));
+        }
+
+        /** A text, and a column of 0 and 1 for each label. */
+        private Optional<ClassColumns> flags() {
+            List<String> flags = others().stream().filter(column -> columns.values(column).findAny().isPresent()
+                    && columns.fits(column,
+                            value -> value.isValueNode() && value.asString().matches("(?i)[01](\\.0)?|true|false")))
+                    .toList();
+            return flags.size() < 2 ? Optional.empty() : withLabel(String.join("+", flags));
+        }
+
+        /** Of two columns, the one with fewer different values has the classes. Answers follow their questions. */
+        private Optional<ClassColumns> anyTwo() {
+            Optional<String> text = namedText().or(() -> known(TEXTS).findFirst());
+            List<String> rest = others(text.orElse(""));
+            if (rest.size() != (text.isPresent() ? 1 : 2)) { return Optional.empty(); }
+            return rest.reversed().stream()
+                    .filter(column -> hasNames(column)
+                            || columns.fits(column, value -> value.isString() && !SampledColumns.isNumber(value)))
+                    .min(Comparator.comparingLong(column -> columns.values(column).distinct().count()))
+                    .flatMap(this::withLabel);
+        }
+
+        /** Whether a column has numbers or truth values, which can also judge an answer. */
+        private boolean isVerdict(String column) {
+            return columns.fits(column, value -> SampledColumns.isNumber(value) || BinaryLabel.of(value).isPresent());
+        }
+
+        private boolean hasNames(String column) {
+            List<JsonNode> values = columns.values(column).map(JsonText::unpacked)
+                    .flatMap(value -> value.isArray() ? value.valueStream() : Stream.of(value)).toList();
+            List<JsonNode> numeric = values.stream().filter(SampledColumns::isNumber).toList();
+            boolean tokens = columns.named("input_ids").isPresent();
+            return !values.isEmpty() && !tokens
+                    && values.stream()
+                            .allMatch(value -> value.isValueNode() && value.asString().length() <= LONGEST_NAME)
+                    && (2 * numeric.size() < values.size()
+                            || numeric.stream().allMatch(value -> value.isBoolean() || value.asDouble(0.5) % 1 == 0));
+        }
+    }
+
+    private static List<String> parts(String name) {
+        return Stream.of(name.split("\\+")).map(String::strip).filter(part -> !part.isEmpty()).toList();
+    }
+
+    private List<String> textColumns() { return parts(first + "+" + text); }
+
+    public boolean isPair() { return !first.isEmpty(); }
+
+    /** Whether the column of the classes has a usual name for one, so that it holds no answers. */
+    boolean namesClasses() { return several || LABELS.contains(Part.english(label)); }
+
+    /** The value of the setting {@code columns} that names these columns. */
+    public Map<String, String> roles() {
+        Map<String, String> roles = new LinkedHashMap<>();
+        if (isPair()) { roles.put("prompt", first); }
+        roles.put("completion", text);
+        roles.put(several ? "labels" : "label", label);
+        return roles;
+    }
+
+    /** Reads the texts. The first text of a pair is the sample's prompt. {@link ClassNames} gives the classes. */
+    public Dataset read(List<String> inputs, ReadOptions options) {
+        List<String> kept = Stream.of(List.of(label), parts(label), options.fields()).flatMap(List::stream)
+                .filter(name -> !name.isEmpty()).distinct().toList();
+        Map<String, String> names = new LinkedHashMap<>();
+        if (isPair()) { names.put("first text", first); }
+        names.put("text", text);
+
+        ReadOptions reading = options.withKind(DataKind.DEMONSTRATIONS).withDialogueFormat(DialogueFormat.NONE)
+                .withColumns(new Columns(Map.of(), new ClassColumns(first, text, label, false).roles(), ""))
+                .withFields(kept);
+        List<Row> rows = SchemaDetector.firstRows(inputs, reading);
+        List<String> present = new SampledColumns(rows).all();
+        if (!isPair() && (parts(text).size() == 1 || present.contains(text))) {
+            return Dataset.read(inputs, reading.withColumns(new Columns(Map.of("text", text),
+                    label.isEmpty() ? Map.of() : Map.of("label", label), "")));
+        }
+        for (String column : textColumns()) {
+            if (!present.contains(column)) {
+                throw new DataException(inputs + " has no column " + column + ", expected one of "
+                        + String.join(", ", present) + ": correct the setting columns");
+            }
+        }
+        List<String> unused = present.stream().filter(name -> !kept.contains(name) && !textColumns().contains(name))
+                .toList();
+        return joined(inputs, reading, new Schema(Shape.TEXT, names, unused));
+    }
+
+    /** Reads rows whose texts come from several columns. */
+    private Dataset joined(List<String> inputs, ReadOptions options, Schema schema) {
+        Set<String> names = options.columns().names();
+        List<Sample> samples = new RowList<>();
+        List<String> problems = new ArrayList<>();
+        long skipped = 0;
+        for (Path file : DataFiles.find(inputs)) {
+            try (RowReader reader = DataFiles.open(file, false)) {
+                for (boolean more = true; more;) {
+                    try {
+                        Optional<Row> row = reader.next().map(read -> Columns.resolved(read, names));
+                        more = row.isPresent();
+                        row.map(each -> sample(each, options.fields())).ifPresent(samples::add);
+                    } catch (BadRowException bad) {
+                        if (!options.skipBadRows()) { throw bad; }
+                        if (skipped++ < Dataset.Skipped.EXAMPLES) { problems.add(bad.problem()); }
+                    }
+                }
+            }
+        }
+        if (samples.isEmpty()) { throw new DataException("no row of " + inputs + " has a text in " + textColumns()); }
+        return new Dataset(samples, schema, new Dataset.Skipped(skipped, problems));
+    }
+
+    private Sample sample(Row row, List<String> fields) {
+        return new Sample(new Passage.Plain(isPair() ? text(row, first) : ""),
+                List.of(new Passage.Plain(text(row, text))),
+                Map.of(), row.typedTexts(fields), row.origin());
+    }
+
+    private static String text(Row row, String name) {
+        String joined = parts(name).stream().map(row::optionalText).filter(part -> !part.isBlank())
+                .collect(Collectors.joining("\n\n"));
+        if (joined.isEmpty()) { throw row.bad(name, "found no text, expected some"); }
+        return joined;
+    }
+
+    /** The cell with the class of a sample, as it is written. The labels of several columns become a JSON list. */
+    public String cell(Sample sample) {
+        Optional<String> cell = Columns.text(sample.fields(), label);
+        if (cell.isPresent() || parts(label).size() < 2) { return cell.orElse("").strip(); }
+        return JsonText.MAPPER.writeValueAsString(parts(label).stream()
+                .filter(flag -> Columns.text(sample.fields(), flag).orElse("").strip()
+                        .matches("(?i)1(\\.0)?|true|yes|x"))
+                .toList());
+    }
+
+    /** The text of a sample, or the second one of a pair. */
     public static String text(Sample sample) { return sample.answers().getFirst().text(); }
 }

@@ -23,7 +23,9 @@ public enum Label {
     /** Odds that the prompt belongs to the desirable answers: p/(1 − p). */
     DENSITY_RATIO,
     /** Whether each answer comes from the opponent of the policy. */
-    RIVAL;
+    RIVAL,
+    /** The indices of all labels of a text that can have any number of them. */
+    CLASSES;
 
     public String text() { return name().toLowerCase(Locale.ROOT); }
 }

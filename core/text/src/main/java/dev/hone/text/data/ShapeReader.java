@@ -86,8 +86,14 @@ final class ShapeReader {
         List<String> unused = new ArrayList<>(columns.all());
         unused.removeAll(prompt);
         unused.remove(TemplateVariables.NAME); // every row can have it, see SampleReader
-        fields.values().forEach(column -> unused
-                .remove(columns.all().contains(column) ? column : column.substring(0, column.lastIndexOf('.'))));
+        for (String column : fields.values()) {
+            if (!columns.all().contains(column) && !column.contains(".")) {
+                throw new DataException(where + ": found no column " + column + ", expected one of "
+                        + String.join(", ", columns.all())
+                        + ". Only a prompt, or the text of a classifier, can join columns with +");
+            }
+            unused.remove(columns.all().contains(column) ? column : column.substring(0, column.lastIndexOf('.')));
+        }
         unused.removeIf(column -> named.values().stream().anyMatch(name -> name.startsWith(column + ".")));
         return Optional.of(new Schema(shape, fields, unused, DialogueFormat.NONE, List.of(), prompt, notes, List.of()));
     }

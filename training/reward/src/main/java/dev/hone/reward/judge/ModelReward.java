@@ -3,6 +3,7 @@ package dev.hone.reward.judge;
 import module java.base;
 import dev.hone.config.Checks;
 import dev.hone.config.ConfigException;
+import dev.hone.config.Internal;
 import dev.hone.config.Nearest;
 import dev.hone.config.Problem;
 import dev.hone.config.Setting;
@@ -11,6 +12,7 @@ import dev.hone.model.AdapterFolder;
 import dev.hone.model.HubConfig;
 import dev.hone.model.ModelException;
 import dev.hone.model.backbone.Decoder;
+import dev.hone.model.head.ClassifierSpec;
 import dev.hone.model.head.RewardModel;
 import dev.hone.model.head.RewardScorer;
 import dev.hone.model.head.ScoreConfig;
@@ -52,14 +54,23 @@ public final class ModelReward implements BatchReward, AutoCloseable {
     private final ExampleEncoder encoder;
     /** Only a chat template can describe tools. */
     private final boolean hasTemplate;
+    /** Cuts and joins texts as the training of a classifier did. */
+    private final UnaryOperator<Sample> asTrained;
     private final Settings settings;
     private final Settings.Output output;
     private final int label;
     /** Whether a text can have several labels at once, so that their probabilities do not add up to 1. */
     private final boolean independent;
 
-    private ModelReward(RewardModel model, ExampleEncoder encoder, boolean hasTemplate, Settings settings) {
-        this.hasTemplate = hasTemplate;
+    private ModelReward(RewardModel model, ExampleEncoder encoder, ModelText text, int window, Settings settings) {
+        this.hasTemplate = text.template().isPresent();
+        ClassifierSpec spec = model.classifier();
+        new Checks().require(settings.withPrompt() || !spec.readsPairs(), "with_prompt", false,
+                "true for " + settings.path(),
+                "This classifier reads pairs of texts.").done();
+        this.asTrained = sample -> spec.isKnown()
+                ? spec.input(sample.prompt(), sample.answers().getFirst(), text.tokenizer(), window).sample()
+                : sample;
         this.model = model;
         this.scorer = new RewardScorer(model, settings.microbatchTokens());
         this.encoder = encoder;
@@ -68,7 +79,8 @@ public final class ModelReward implements BatchReward, AutoCloseable {
         this.label = output.ofLabel ? label(model, settings) : 0;
         this.independent = HubConfig.read(settings.path()).text("problem_type")
                 .filter("multi_label_classification"::equals).isPresent();
-        if (!settings.normalise() || output != Settings.Output.SCORE) {
+        // The normaliser of a classifier is its temperature.
+        if (!settings.normalise() || output != Settings.Output.SCORE && !spec.isKnown()) {
             model.normaliser(ScoreNormaliser.empty(model.labels()));
         }
     }
@@ -79,10 +91,12 @@ public final class ModelReward implements BatchReward, AutoCloseable {
         Decoder.requireFits(text.tokenizer().vocabulary(), config);
         RewardModel model = weights.get();
         try {
-            int window = settings.maxLength() > 0 ? settings.maxLength() : Math.max(2, model.backbone().longest());
+            int window = settings.maxLength() > 0
+                    ? settings.maxLength()
+                    : Math.max(2, model.classifier().window(model.backbone().longest()));
             EncodeOptions options = EncodeOptions.of(window).withStepSeparator(model.meaning().stepSeparator());
             ExampleEncoder encoder = ExampleEncoder.forScores(text.tokenizer(), text.template(), options);
-            return new ModelReward(model, encoder, text.template().isPresent(), settings);
+            return new ModelReward(model, encoder, text, window, settings);
         } catch (RuntimeException e) {
             model.close();
             throw e;
@@ -108,6 +122,14 @@ public final class ModelReward implements BatchReward, AutoCloseable {
             return List.of();
         }
         return ScoreConfig.names(config, ScoreConfig.labels(config));
+    }
+
+    /** Whether a folder has a classifier that Hone has trained on single texts. */
+    @Internal
+    public static boolean readsSingleTexts(Path folder) {
+        if (!Files.isRegularFile(folder.resolve("config.json"))) { return false; }
+        ClassifierSpec spec = ClassifierSpec.read(HubConfig.read(folder));
+        return spec.isKnown() && !spec.readsPairs();
     }
 
     /** The reward model, for inspection. */
@@ -146,7 +168,7 @@ public final class ModelReward implements BatchReward, AutoCloseable {
                 if (input.isPresent()) {
                     rows.add(output == Settings.Output.STEPS
                             ? encoder.encode(steps(input.get()), DataKind.STEPS)
-                            : encoder.encode(sample(input.get()), DataKind.GRADED));
+                            : encoder.encode(asTrained.apply(sample(input.get())), DataKind.GRADED));
                     places.add(scores.size() - 1);
                 }
             } catch (DataException | ModelException e) {
@@ -344,7 +366,8 @@ public final class ModelReward implements BatchReward, AutoCloseable {
                 case STEPS -> Output.STEPS;
                 case LABELS -> Output.SCORE;
             };
-            Output chosen = labelFact.isEmpty() ? output.orElse(label.isEmpty() ? usual : Output.SCORE) : Output.MATCH;
+            Output ofLabel = model.classifier().isKnown() ? Output.LOG_ODDS : Output.SCORE;
+            Output chosen = labelFact.isEmpty() ? output.orElse(label.isEmpty() ? usual : ofLabel) : Output.MATCH;
             new Checks().require(chosen != Output.STEPS || usual == Output.STEPS, "output", "steps",
                     "another for " + path, "Only hone prm trains models that judge steps.")
                     .require(chosen != Output.EXPECTED || model.labels() > 1, "output", "expected",

@@ -86,6 +86,15 @@ public final class PromptGroups {
         return unseen;
     }
 
+    /** The first sample with each {@link #key}, unless one of the used samples has that key. */
+    public static int[] independent(List<Sample> samples, List<Sample> used) {
+        List<UUID> keys = samples.stream().map(sample -> digest(key(sample).orElse(sample.prompt()))).toList();
+        Set<UUID> open = unseen(keys, used);
+        IntStream.Builder first = IntStream.builder();
+        for (int i = 0; i < keys.size(); i++) { if (open.remove(keys.get(i))) { first.add(i); } }
+        return first.build().toArray();
+    }
+
     /** Equal for prompts that differ only in letter case, blanks, the form of characters or a final mark. */
     public static UUID digest(Passage prompt) {
         List<Message> turns = prompt.messages().isEmpty()

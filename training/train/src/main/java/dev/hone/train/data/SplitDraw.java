@@ -8,7 +8,7 @@ import dev.hone.text.data.Sample;
  * Orders groups of rows so that each beginning of the order is a fair sample: it has about the same share of every
  * file and of every label. The order depends on the texts, and not on their places in a file or on the run's seed.
  */
-final class SplitDraw {
+public final class SplitDraw {
     private SplitDraw() {}
 
     /** Groups with the same file and label. */
@@ -27,9 +27,7 @@ final class SplitDraw {
         boolean classes = true;
         for (int i = 0; i < firsts.length; i++) {
             Sample sample = samples.get(firsts[i]);
-            String text = PromptGroups.key(sample).or(() -> sample.answers().stream().findFirst())
-                    .map(PromptGroups::normalised).orElse("");
-            draws[i] = new SplittableRandom(text.hashCode()).nextLong();
+            draws[i] = draw(sample);
             labels[i] = label(sample).hashCode();
             files[i] = sample.origin().file();
             classes &= sample.numbers(Label.SCORE).size() == 1 && sample.numbers(Label.SCORE).getFirst() % 1 == 0;
@@ -53,6 +51,24 @@ final class SplitDraw {
         order.forEach(i -> lastOfLabel.put(labels[i], i));
         Set<Integer> kept = Set.copyOf(lastOfLabel.values());
         return order.stream().filter(i -> !kept.contains(i)).mapToInt(i -> firsts[i]).toArray();
+    }
+
+    /** Deals the rows of each label to the folds of a cross-validation in turn. A group stays in one fold. */
+    public static int[] folds(List<Sample> samples, int count) {
+        int[] groups = PromptGroups.of(samples);
+        record Drawn(int row, String label, long draw) {}
+        List<Drawn> order = IntStream.range(0, groups.length).filter(row -> groups[row] == row)
+                .mapToObj(row -> new Drawn(row, label(samples.get(row)), draw(samples.get(row))))
+                .sorted(Comparator.comparing(Drawn::label).thenComparingLong(Drawn::draw)).toList();
+        int[] folds = new int[groups.length];
+        for (int i = 0; i < order.size(); i++) { folds[order.get(i).row] = i % count; }
+        return IntStream.of(groups).map(first -> folds[first]).toArray();
+    }
+
+    private static long draw(Sample sample) {
+        String text = PromptGroups.key(sample).or(() -> sample.answers().stream().findFirst())
+                .map(PromptGroups::normalised).orElse("");
+        return new SplittableRandom(text.hashCode()).nextLong();
     }
 
     /** The class, the score or the answer of a row. It counts as a label only if many rows share theirs. */

@@ -170,6 +170,7 @@ public record TrainingData(DataKind kind, ModelText modelText, EncodedDataset tr
         }
         DataWarnings.beyondPositions(model, encoded.rows()).ifPresent(warnings::add);
         warnings.addAll(spoiled.warnings());
+        classes.ifPresent(named -> warnings.addAll(named.warnings(tokenizer, window)));
         for (String warning : warnings) { report = report.warning(warning); }
         Optional<Dataset> held = split.evaluation()
                 .map(samples -> held(() -> CallArguments

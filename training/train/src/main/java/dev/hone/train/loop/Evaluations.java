@@ -37,6 +37,8 @@ public record Evaluations(Optional<ModelEvaluation> heldOut, List<ModelEvaluatio
 
     @Override public String data() { return heldOut.map(ModelEvaluation::data).orElse(""); }
 
+    @Override public boolean countsStart() { return heldOut.filter(ModelEvaluation::countsStart).isPresent(); }
+
     private double named(String name, Map<String, Double> metrics) {
         Optional<Double> value = Stream.of(name, "eval_" + name).filter(metrics::containsKey).map(metrics::get)
                 .findFirst();

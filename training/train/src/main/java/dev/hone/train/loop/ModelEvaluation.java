@@ -15,4 +15,7 @@ public interface ModelEvaluation {
 
     /** Identifies the data, because results on other data cannot be compared; empty if it is unknown. */
     default String data() { return ""; }
+
+    /** Whether the weights before the first step can be the best ones, because they already do the task. */
+    default boolean countsStart() { return false; }
 }

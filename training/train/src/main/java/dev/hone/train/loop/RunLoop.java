@@ -138,6 +138,7 @@ public final class RunLoop {
      * @throws NoUpdateException if the run is complete, but no step has changed a weight
      */
     public End run(long total) {
+        if (total == 0) { return End.FINISHED; }
         End end;
         try {
             end = steps(total);
@@ -159,7 +160,9 @@ public final class RunLoop {
         if (trainer.canRollBack() && trainer.stepsDone() == 0) { save(0, OptionalDouble.empty(), false); }
         // Evaluating first also reports an unknown metric early.
         boolean evaluatesFirst = settings.evalOnStart() || settings.metricForBestModel().isPresent();
-        if (trainer.stepsDone() == 0 && evaluatesFirst && evaluates()) { measure(0); }
+        if (trainer.stepsDone() == 0 && evaluates() && watch.evaluation().orElseThrow().countsStart()) {
+            if (savedAt < 0) { save(0, evaluate(0), false); }
+        } else if (trainer.stepsDone() == 0 && evaluatesFirst && evaluates()) { measure(0); }
         logsEvery = settings.logsEvery(total, source.stepsPerEpoch());
         if (trainer.stepsDone() < total && trainer.endsRun()) { return End.EARLY_STOPPED; } // as before it was resumed
         while (trainer.stepsDone() < settings.stopsAt(total)) {

@@ -1,8 +1,11 @@
 package dev.hone.train.loop;
 
+import module java.base;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.head.RewardModel;
 import dev.hone.rollout.sampling.LogitsProcessor;
+import dev.hone.text.data.Sample;
+import dev.hone.train.classes.ClassResults;
 import dev.hone.train.data.TrainingData;
 
 /** The trained model with its rows. The verdict measures it before and after the training. */
@@ -14,6 +17,20 @@ public interface Subject {
      */
     record Policy(Decoder policy, LogitsProcessor sampling, TrainingData data) implements Subject {}
 
-    /** A reward model or a classifier. */
-    record Scorer(RewardModel model, TrainingData data) implements Subject {}
+    /**
+     * A reward model or a classifier.
+     *
+     * @param facts whether it can know only the trained rows, as in a FAQ
+     */
+    record Scorer(RewardModel model, TrainingData data, boolean facts) implements Subject {
+        public Scorer(RewardModel model, TrainingData data) { this(model, data, false); }
+    }
+
+    /**
+     * The head of a frozen classifier, which is cross-validated on its training rows.
+     *
+     * @param folds of each row
+     * @param results of the current head. Once it is fitted, each row has the scores of the head without its fold.
+     */
+    record Validated(List<Sample> rows, int[] folds, Supplier<ClassResults> results) implements Subject {}
 }

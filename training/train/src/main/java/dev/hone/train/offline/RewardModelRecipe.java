@@ -3,9 +3,12 @@ package dev.hone.train.offline;
 import module java.base;
 import dev.hone.config.Checks;
 import dev.hone.config.io.RowList;
+import dev.hone.model.HubConfig;
 import dev.hone.model.TokenBatch;
 import dev.hone.model.backbone.ForwardOptions;
+import dev.hone.model.family.Families;
 import dev.hone.model.head.HeadOptions;
+import dev.hone.model.head.Pooling;
 import dev.hone.model.head.PrefixSharing;
 import dev.hone.model.head.RewardModel;
 import dev.hone.model.head.RewardScorer;
@@ -15,8 +18,6 @@ import dev.hone.objective.ClassObjective;
 import dev.hone.objective.LossDivisors;
 import dev.hone.objective.LossInputs;
 import dev.hone.objective.Objective;
-import dev.hone.reward.answer.FieldAccuracy;
-import dev.hone.runtime.classify.Calibration;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.RunningMeanStd;
@@ -46,32 +47,34 @@ import dev.hone.train.loop.Subject;
 import dev.hone.train.loop.TrainStep;
 import dev.hone.train.loop.Training;
 import dev.hone.train.loop.TrainingRows;
+import dev.hone.train.settings.ForecastSettings;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.LabelledSettings;
 import dev.hone.train.settings.ScoreSettings;
+import dev.hone.train.task.TaskReader;
 
 /** Trains a model that scores completions. */
 public final class RewardModelRecipe<S extends LossInputs> extends OfflineRecipe<RewardModel> {
     private static final int SCORED_TOGETHER = 2048;
     private static final int MOST_SCORED = 2000;
-    private static final int LEAST_CALIBRATED = 20;
 
     private final Objective<S> objective;
     private final ScoreKind<S> kind;
     /** Empty unless the model is a classifier. */
-    private final List<String> classNames;
+    private final Optional<NamedClasses> classes;
 
     public RewardModelRecipe(JobSettings settings, Objective<S> given) {
-        Optional<NamedClasses> classes = given instanceof ClassObjective counted && !counted.ofSteps()
+        Optional<NamedClasses> named = given instanceof ClassObjective counted && !counted.ofSteps()
                 ? NamedClasses.of(settings)
                 : Optional.empty();
-        Objective<S> objective = classes.isEmpty() ? given : withClasses(given, classes.get().names().size(), settings);
+        Objective<S> objective = named.isEmpty() ? given : withClasses(given, named.get().names().size(), settings);
         ScoreKind<S> scores = ScoreKind.of(objective);
         new Checks().require(!(objective instanceof ClassObjective)
                 || !settings.own(ScoreSettings.class).normaliseScores(), "normalise_scores", true, "false, for classes",
                 "Normalising each class separately would change the class probabilities.").done();
-        super(settings, classes.isPresent()
-                ? TrainingData.classes(classes.get(), settings.text(), settings.data(),
+        requireClassSettings(settings, named.isPresent());
+        super(settings, named.isPresent()
+                ? TrainingData.classes(named.get(), settings.text(), settings.data(),
                         settings.own(LabelledSettings.class))
                 : TrainingData.forScores(scores.data(), settings.text(), settings.data(),
                         settings.own(LabelledSettings.class),
@@ -80,11 +83,26 @@ public final class RewardModelRecipe<S extends LossInputs> extends OfflineRecipe
                                 : SampleOrder.Reads.ALL));
         this.objective = objective;
         this.kind = scores;
-        this.classNames = classes.map(NamedClasses::names).orElse(List.of());
+        this.classes = named;
         if (objective instanceof ClassObjective && scores.data() == DataKind.GRADED) {
             requireClasses(data.training());
             data.evaluation().ifPresent(this::requireClasses);
         }
+    }
+
+    private static void requireClassSettings(JobSettings settings, boolean classifier) {
+        ScoreSettings head = settings.own(ScoreSettings.class);
+        boolean fits = head.headFit() != ScoreSettings.HeadFit.NONE;
+        new Checks().require(classifier || !head.needsClasses(),
+                fits ? "head_fit" : head.targetAccuracy().isPresent() ? "target_accuracy" : "decline_below", "a value",
+                "none, except for a classifier", "hone train and hone reward-bins train one from texts with classes.")
+                .require(!fits || TaskReader.isEncoder(settings.model().model()), "head_fit", head.headFit(),
+                        "none, for a language model",
+                        "Remove the setting, or use an encoder such as sentence-transformers/all-MiniLM-L6-v2.")
+                .require(!fits || settings.training().sharding() != ForecastSettings.Sharding.ZERO3, "sharding",
+                        "zero3",
+                        "another value with head_fit", "Every rank fits the whole head.")
+                .done();
     }
 
     @SuppressWarnings("unchecked") // both objectives have the inputs of classes
@@ -110,7 +128,7 @@ public final class RewardModelRecipe<S extends LossInputs> extends OfflineRecipe
     }
 
     @Override public String title() {
-        return classNames.isEmpty() ? "A model that scores answers" : "A model that classifies texts";
+        return classes.isEmpty() ? "A model that scores answers" : "A model that classifies texts";
     }
 
     /** Only pairs and rankings show which answers are good. */
@@ -121,18 +139,33 @@ public final class RewardModelRecipe<S extends LossInputs> extends OfflineRecipe
         return Map.of(AnswerRange.KEY, AnswerRange.of(preferred).toMap());
     }
 
-    @Override public RewardModel open(DType dtype, Device device) {
-        return ModelOpening.of(settings).scorer(options(), dtype, device);
+    @Override public Reading reading() {
+        Reading usual = super.reading();
+        return new Reading(usual.tokenizer(), usual.template(),
+                usual.schema() + classes.map(named -> "; classes in " + named.columns().label()).orElse(""),
+                usual.warnings(), usual.wholeTexts());
     }
 
+    @Override public RewardModel open(DType dtype, Device device) {
+        RewardModel model = ModelOpening.of(settings).scorer(options(), dtype, device);
+        classes.ifPresent(named -> model.classifier(
+                named.spec(data.tokenizer(), Families.window(settings.text(), settings.data().maxLength()))));
+        if (fitsHead()) { model.normaliseMean(); }
+        return model;
+    }
+
+    private boolean fitsHead() { return settings.headFit() != ScoreSettings.HeadFit.NONE; }
+
     private HeadOptions options() {
-        return new HeadOptions(kind.labels(), settings.own(ScoreSettings.class).pooling(),
+        return new HeadOptions(kind.labels(), settings.own(ScoreSettings.class).pooling()
+                .or(() -> Optional.of(settings.model().model()).filter(_ -> fitsHead()).map(HubConfig::read)
+                        .map(Pooling::pretrained)),
                 data.tokenizer().vocabulary().pad(), Optional.of(meaning()), settings.training().seed(),
                 settings.own(ScoreSettings.class).roleEmbeddings());
     }
 
     private ScoreMeaning meaning() {
-        if (!classNames.isEmpty()) { return ScoreMeaning.classes(classNames); }
+        if (classes.isPresent()) { return ScoreMeaning.classes(classes.get().names()); }
         if (kind.data() == DataKind.STEPS) {
             return ScoreMeaning.steps(settings.own(LabelledSettings.class).separator());
         }
@@ -141,35 +174,21 @@ public final class RewardModelRecipe<S extends LossInputs> extends OfflineRecipe
 
     @Override public Training prepare(Run run, RewardModel model) {
         boolean shared = sharesPrompt(model.sharesPrefixes(run.dropout()));
-        TrainingRows rows = rows(examples -> RowList.map(examples, row -> kind.row(row, shared)));
+        Optional<ClassTraining> classifier = classes
+                .map(named -> new ClassTraining(settings, named.classes(), data, model));
+        UnaryOperator<List<Example>> scored = examples -> RowList.map(examples, row -> kind.row(row, shared));
+        TrainingRows all = rows(scored);
+        TrainingRows rows = classifier.map(
+                each -> new TrainingRows(settings, all.training(), all.order(), scored.apply(each.evaluationRows())))
+                .orElse(all);
         StepPlan plan = run.plan(rows.size(digestsSeparate(model.backbone())));
         PrefixSharing sharing = model.sharesAcrossRows(run.dropout())
                 ? sharing(plan, model.backbone())
                 : PrefixSharing.NONE;
         TrainStep step = new SequenceStep<>(new ScoreInputBuilder<>(model, plan.options(), kind, sharing), objective);
-        return rows.with(sharing).trainedBy(step, plan, RowColumns.NONE, new Subject.Scorer(model, data))
-                .endingWith(() -> classNames.isEmpty() ? quality(model) : calibrate(model));
-    }
-
-    /** Fits a classifier's temperature to the held-out rows, stores it as the normaliser, and lists the confusions. */
-    private Training.FinalMetrics calibrate(RewardModel model) {
-        List<Example> held = data.evaluation().map(EncodedDataset::examples).orElse(List.of());
-        List<String> warnings = new ArrayList<>(model.notes());
-        if (held.size() < LEAST_CALIBRATED) {
-            warnings.add("the probabilities are not calibrated: hold out at least " + LEAST_CALIBRATED
-                    + " rows with eval_split");
-        }
-        if (held.isEmpty()) { return new Training.FinalMetrics(Map.of(), List.of(), warnings); }
-        List<double[]> scores = new RewardScorer(model, SCORED_TOGETHER)
-                .score(held.stream().map(row -> row.sequence(0)).toList());
-        int[] classes = held.stream().mapToInt(row -> row.numbers(Label.SCORE).getFirst().intValue()).toArray();
-        double temperature = held.size() < LEAST_CALIBRATED ? 1 : Calibration.temperature(scores, classes);
-        model.normaliser(new ScoreNormaliser(held.size(), Collections.nCopies(kind.labels(), 0.0),
-                Collections.nCopies(kind.labels(), temperature)));
-        FieldAccuracy accuracy = FieldAccuracy.of(IntStream.of(classes).mapToObj(classNames::get).toList(),
-                scores.stream().map(row -> classNames.get(Calibration.best(row))).toList());
-        return new Training.FinalMetrics(Map.of("class_temperature", temperature),
-                List.of("held-out " + String.join("\n", accuracy.lines())), warnings);
+        Training steps = rows.with(sharing).trainedBy(step, plan, RowColumns.NONE, new Subject.Scorer(model, data));
+        return classifier.map(each -> each.complete(steps, run, plan.to()))
+                .orElseGet(() -> steps.endingWith(() -> quality(model)));
     }
 
     /**

@@ -53,9 +53,7 @@ public record ScoreKind<S extends LossInputs>(DataKind data, int labels, boolean
         } else if (objective instanceof ClassObjective classes && classes.ofSteps()) {
             kind = new ScoreKind<>(DataKind.STEPS, 2, true, ScoreKind::steps);
         } else if (objective instanceof ClassObjective classes) {
-            kind = new ScoreKind<>(DataKind.GRADED, classes.classes(), false, (scores, rows, totals) -> new ClassInputs(
-                    scores, indices(scores, numbers(rows, Label.SCORE).stream().map(Double::intValue).toList()),
-                    totals));
+            kind = new ScoreKind<>(DataKind.GRADED, classes.classes(), false, ScoreKind::classes);
         } else {
             throw new IllegalArgumentException("no recipe gives " + inputs.getSimpleName());
         }
@@ -85,6 +83,20 @@ public record ScoreKind<S extends LossInputs>(DataKind data, int labels, boolean
 
     private static Tensor indices(Tensor like, List<Integer> values) {
         return Tensors.indices(values.stream().mapToInt(Integer::intValue).toArray()).to(like.device());
+    }
+
+    private static ClassInputs classes(Tensor scores, List<Example> rows, LossDivisors totals) {
+        if (!rows.getFirst().numbers().containsKey(Label.CLASSES)) {
+            return new ClassInputs(scores,
+                    indices(scores, numbers(rows, Label.SCORE).stream().map(Double::intValue).toList()), totals);
+        }
+        int width = (int) scores.size(1);
+        float[] marks = new float[rows.size() * width];
+        for (int row = 0; row < rows.size(); row++) {
+            for (double label : rows.get(row).numbers(Label.CLASSES)) { marks[row * width + (int) label] = 1; }
+        }
+        return new ClassInputs(scores, Tensors.of(marks, rows.size(), width).to(scores.dtype()).to(scores.device()),
+                totals);
     }
 
     private static ScorePairInputs pairs(Tensor scores, List<Example> rows, LossDivisors totals) {

@@ -3,6 +3,7 @@ package dev.hone.train.report;
 import static dev.hone.train.report.ReportPage.escape;
 
 import module java.base;
+import dev.hone.config.Internal;
 import dev.hone.hub.Hub;
 import dev.hone.tensor.Machine;
 import dev.hone.train.checkpoint.CheckpointJson;
@@ -24,14 +25,27 @@ public record RunReport(RunHistory history, RunManifest manifest, List<String> w
      * @param subtitle model and data
      */
     public ReportPage page(String title, String headline, String subtitle) {
-        return page(title, subtitle, new RunVerdict(RunVerdict.Outcome.UNCHECKED, headline, List.of(), List.of(),
+        return page(title, subtitle, unchecked(headline));
+    }
+
+    /** Stands for the verdict of a run without a check. */
+    @Internal
+    public RunVerdict unchecked(String headline) {
+        return new RunVerdict(RunVerdict.Outcome.UNCHECKED, headline, List.of(), List.of(),
                 samples.stream().map(each -> new RunVerdict.Answer(each.prompt(), "", each.before(), each.after()))
                         .toList(),
-                "", Optional.empty()));
+                "", Optional.empty());
     }
 
     /** A page with a verdict as its headline, and with the answers of the verdict. */
     public ReportPage page(String title, String subtitle, RunVerdict verdict) {
+        return page(title, subtitle, verdict, Map.of());
+    }
+
+    /** @param tables of the method, by heading */
+    @Internal
+    public ReportPage page(String title, String subtitle, RunVerdict verdict,
+            Map<String, List<Map<String, String>>> tables) {
         List<String> allWarnings = new ArrayList<>(warnings.stream().map(Hub::withNames).toList());
         if (history.unreadableLines() > 0) {
             allWarnings.add(
@@ -42,10 +56,11 @@ public record RunReport(RunHistory history, RunManifest manifest, List<String> w
         Map<String, String> settings = new LinkedHashMap<>();
         flatten("", CheckpointJson.MAPPER.valueToTree(manifest.configuration()), settings);
         settings.replaceAll((key, value) -> Hub.withNames(value));
-        return verdict
+        ReportPage page = verdict
                 .addTo(new ReportPage(title, verdict.headline()).subtitle(Hub.withNames(subtitle) + size())
-                        .warnings(allWarnings))
-                .charts("Training curves", MetricChart.key(history))
+                        .warnings(allWarnings));
+        tables.forEach(page::table);
+        return page.charts("Training curves", MetricChart.key(history))
                 .folded()
                 .section("Completions and their rewards",
                         RolloutPicks.read(rollouts).map(RunReport::answers).orElse(""))

@@ -90,7 +90,7 @@ final class JobRun implements Run, AutoCloseable {
         MemoryPlan memory = memory(size);
         FolderDigests weights = new FolderDigests();
         RunIdentity runIdentity = RunIdentity.of(settings, RunIdentity.content(settings, size.content(), weights),
-                settings.training().totalSteps(size.stepsPerEpoch()), memory.microbatchTokens());
+                settings.totalSteps(size.stepsPerEpoch()), memory.microbatchTokens());
         runIdentity = resumption.continued(runIdentity, size, listener.notices());
         settings.learning().requireAveraging(runIdentity.totalSteps());
         resumption.requireSame(runIdentity, settings.learning()::schedule, listener.notices());

@@ -69,6 +69,17 @@ enum RuleNumber {
     MOST_ENCODER_EPOCHS(20, Source.JUDGEMENT),
     DECODER_CLASSES_EPOCHS(2, Source.JUDGEMENT),
     MOST_DECODER_CLASSES_EPOCHS(6, Source.JUDGEMENT),
+    /** With fewer rows in all or for each class, an encoder stays frozen. */
+    LEAST_TUNED_ROWS(500, Source.JUDGEMENT),
+    LEAST_TUNED_CLASS_ROWS(15, Source.JUDGEMENT),
+    /** Cross-validation gives a promise all rows, while steps leave it only a part of the held-out ones. */
+    LEAST_TUNED_ROWS_FOR_PROMISE(3000, Source.JUDGEMENT),
+    MOST_HELD_OUT_FOR_PROMISE(1500, Source.JUDGEMENT),
+    /** The rows that an encoder sees after its head is fitted: at least, and for each class. */
+    LEAST_TUNED_SEEN(2000, Source.JUDGEMENT),
+    TUNED_CLASS_SEEN(250, Source.JUDGEMENT),
+    TUNED_LAYERS(6, Source.JUDGEMENT),
+    TUNED_FACTOR(0.6, Source.JUDGEMENT),
 
     // Rows per step. The batch doubles at each of the numbers of rows that follow it.
     BATCH(4, Source.MEASURED),

@@ -1,5 +1,6 @@
 package dev.hone.train.run;
 
+import dev.hone.train.settings.ScoreSettings;
 import module java.base;
 import dev.hone.config.io.Notice;
 import dev.hone.model.hub.ParameterCount;
@@ -81,7 +82,7 @@ public final class RunEstimate {
                 * rollouts().map(RolloutSettings::steps).orElse(1L);
     }
 
-    public long steps() { return job.training().totalSteps(stepsPerEpoch()); }
+    public long steps() { return job.totalSteps(stepsPerEpoch()); }
 
     /** The seconds of a run by part. */
     public record Time(double training, double evaluations, double verdict, double files) {
@@ -101,7 +102,8 @@ public final class RunEstimate {
         double row = (plan.online().isPresent() ? generating : usual.forwardSeconds()) / forecastRows();
         double seen = Math.min(lengths.rows(), (double) steps * job.training().rowsPerStep());
         boolean cached = plan.models().stream().anyMatch(model -> model.updates() == PlannedModel.Updates.CACHED);
-        double training = steps * step + (cached ? row * (seen + lengths.heldOut()) : 0);
+        double training = steps * step + (cached ? row * (seen + lengths.heldOut()) : 0)
+                + (job.headFit() == ScoreSettings.HeadFit.NONE ? 0 : row * lengths.rows());
         double evaluations = evaluations(steps) * row * lengths.heldOut();
         RunSettings run = job.run();
         double planned = Math.max(run.verdictTime(), VERDICT_SHARE * (training + evaluations));
@@ -112,7 +114,7 @@ public final class RunEstimate {
 
     private long evaluations(long steps) {
         RunSettings run = job.run();
-        if (!run.evaluates()) { return 0; }
+        if (!run.evaluates() || steps == 0) { return 0; }
         return Math.ceilDiv(steps, run.evaluatesEvery(steps, stepsPerEpoch())) + (run.evalOnStart() ? 1 : 0);
     }
 
@@ -139,10 +141,13 @@ public final class RunEstimate {
         notices.add(line("%,d %s to train and %,d held out; %,.0f tokens on average, the longest sequence has %,d",
                 lengths.rows(), plan.online().isPresent() ? "prompts" : "rows", lengths.heldOut(), lengths.tokens(),
                 lengths.longest()));
-        notices.add(line("%,d %s of %,d %s, %.1f epochs", steps(), steps() == 1 ? "step" : "steps",
-                job.training().rowsPerStep(),
-                rollouts().map(each -> "completions of up to " + each.maxCompletionLength() + " tokens").orElse("rows"),
-                steps() / (double) stepsPerEpoch()));
+        notices.add(steps() == 0
+                ? line("no steps: only the head is fitted, on the frozen encoder")
+                : line("%,d %s of %,d %s, %.1f epochs", steps(), steps() == 1 ? "step" : "steps",
+                        job.training().rowsPerStep(),
+                        rollouts().map(each -> "completions of up to " + each.maxCompletionLength() + " tokens")
+                                .orElse("rows"),
+                        steps() / (double) stepsPerEpoch()));
         notices.add(line("about %.1f GB of memory%s; %s has %.1f GB", memory().total() / 1e9,
                 hardware.devices() > 1 ? " on each of " + hardware.devices() + " devices" : "", hardware.name(),
                 hardware.memory() / 1e9));

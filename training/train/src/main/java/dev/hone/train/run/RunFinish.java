@@ -81,7 +81,7 @@ record RunFinish(PreparedRun run, TrainedRun trained, RunHost host) {
         warnings.addAll(trained.warnings());
         warnings.addAll(measured.warnings());
         String changed = verdict.headline();
-        if (verdict.verdict() == RunVerdict.Outcome.UNCHECKED) { // the curves still show whether the model has learned
+        if (verdict.verdict() == RunVerdict.Outcome.UNCHECKED && run.total() > 0) { // the curves still show whether the model has learned
             changed = KeyMetrics.sentence(history, host.noise(), trained.kept(), trained.time());
             host.listener().message(changed);
             Optional<String> stagnation = KeyMetrics
@@ -99,7 +99,7 @@ record RunFinish(PreparedRun run, TrainedRun trained, RunHost host) {
         boolean checked = trained.saves() && settings.run().hasVerdict();
         if (trained.saves()) { verdict.write(folder.root()); }
         if (checked) { verdict.lines().forEach(host.notices()); }
-        (checked ? report.page(recipe.title(), subtitle, verdict) : report.page(recipe.title(), changed, subtitle))
+        report.page(recipe.title(), subtitle, checked ? verdict : report.unchecked(changed), measured.tables())
                 .write(folder.report());
         host.listener().ended(results);
         return new RunSummary(trained.end(), trained.done(), changed, model(), folder.report(), results, samples,

@@ -95,6 +95,7 @@ final class RunPreparation<M extends Model> {
             check.begin(prepared.subject(), task, recipe.reading(), total);
         }
         Training training = prepared.with(watchCollapse(check, total, SavedModel.of(settings, files, optimizer)));
+        training.start().ifPresent(Runnable::run);
         UpdateShare share = resources.add(new UpdateShare(settings, policy, optimizer, check, host.notices()));
 
         CheckpointLayout layout = resources.add(new CheckpointLayout(policy));
@@ -103,6 +104,7 @@ final class RunPreparation<M extends Model> {
                 companions(layout, files, run, date), Map.of("pass", training, "source", training.batches()),
                 done -> draws.ifPresent(each -> each.after(done, optimizer))));
         Optional<CheckpointState> resumed = restore(checkpointing, optimizer);
+        if (resumed.isEmpty()) { training.start().ifPresent(start -> startHeads(start, optimizer)); }
         double bytes = shards.split() ? host.ranks().sum(checkpointing.bytes())[0] : checkpointing.bytes();
         if (host.isFirst()) { openFiles(resumed, (long) bytes + layout.bytes(), total - opened.resumption().step()); }
 
@@ -173,6 +175,12 @@ final class RunPreparation<M extends Model> {
         host.listener().message(resumed.map(state -> "resuming after step " + state.step()).orElse(
                 settings.run().resume() ? "no checkpoint in " + host.folder().root() + ": starting anew" : "starting"));
         return resumed;
+    }
+
+    /** Sets the heads again, because the master weights come from the files. */
+    private void startHeads(Runnable start, Optimizer optimizer) {
+        start.run();
+        policy.heads().stream().filter(Parameter::trainable).forEach(head -> optimizer.assign(head, head.value()));
     }
 
     /** Checks that the disk has room for the run, and opens its files of metrics and completions. */

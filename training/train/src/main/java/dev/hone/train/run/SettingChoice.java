@@ -10,6 +10,7 @@ import dev.hone.model.hub.GpuWeights;
 import dev.hone.model.hub.ParameterCount;
 import dev.hone.model.layer.Quantisation;
 import dev.hone.objective.registry.Objectives;
+import dev.hone.runtime.classify.TextClassifier;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.Machine;
 import dev.hone.text.DataException;
@@ -74,7 +75,7 @@ final class SettingChoice {
             ofData.putAll(lengths.settings());
             return new RunEstimate(plan.with(lengths.settings()), hardware, lengths.lengths());
         });
-        if (run.timeBudget().isEmpty() || estimate.isEmpty()) {
+        if (run.timeBudget().isEmpty() || estimate.isEmpty() || estimate.get().steps() == 0) {
             notices.addAll(rules.notices());
             return new TrainingChoice(entry, task, joined(rules.settings(), ofData), false, notices, estimate);
         }
@@ -91,9 +92,8 @@ final class SettingChoice {
     private Map<String, Object> columns() {
         Map<String, Object> chosen = new LinkedHashMap<>();
         task.columns().filter(_ -> !given.containsKey("columns")).ifPresent(columns -> {
-            Map<String, String> roles = new LinkedHashMap<>();
-            if (!given.containsKey("prompt_field")) { roles.put("completion", columns.text()); }
-            roles.put("label", columns.label());
+            Map<String, String> roles = columns.roles();
+            if (given.containsKey("prompt_field")) { roles.keySet().removeAll(List.of("prompt", "completion")); }
             chosen.put("columns", roles);
         });
         return chosen;
@@ -155,7 +155,8 @@ final class SettingChoice {
         return new ModelProfile(count.parameters(), count.load().hidden(), TaskReader.isEncoder(model.model()), frozen,
                 hardware.memory() - others, hardware.onHost() ? 0 : hardware.devices(), hardware.devices(),
                 adapter.former(model).isPresent(),
-                merging <= RuleNumber.MERGE_MEMORY_SHARE.value() * Machine.memory(Device.CPU));
+                merging <= RuleNumber.MERGE_MEMORY_SHARE.value() * Machine.memory(Device.CPU), count.load().layers(),
+                TextClassifier.classes(model.model()));
     }
 
     private static double weightBytes(ParameterCount count, double each) {

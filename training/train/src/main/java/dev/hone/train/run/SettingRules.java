@@ -19,6 +19,10 @@ import static dev.hone.train.run.RuleNumber.FULL_WIDTH_EXPONENT;
 import static dev.hone.train.run.RuleNumber.LEARNED_REWARD_BETA;
 import static dev.hone.train.run.RuleNumber.LEAST_ENCODER_RATE;
 import static dev.hone.train.run.RuleNumber.LEAST_REWARD_STEPS;
+import static dev.hone.train.run.RuleNumber.LEAST_TUNED_CLASS_ROWS;
+import static dev.hone.train.run.RuleNumber.LEAST_TUNED_ROWS;
+import static dev.hone.train.run.RuleNumber.LEAST_TUNED_ROWS_FOR_PROMISE;
+import static dev.hone.train.run.RuleNumber.LEAST_TUNED_SEEN;
 import static dev.hone.train.run.RuleNumber.LEAST_WARMUP_STEPS;
 import static dev.hone.train.run.RuleNumber.LONG_EPOCHS;
 import static dev.hone.train.run.RuleNumber.LONG_FACTOR;
@@ -37,6 +41,7 @@ import static dev.hone.train.run.RuleNumber.MOST_DECODER_CLASSES_EPOCHS;
 import static dev.hone.train.run.RuleNumber.MOST_ENCODER_EPOCHS;
 import static dev.hone.train.run.RuleNumber.MOST_ENCODER_RATE;
 import static dev.hone.train.run.RuleNumber.MOST_EVALUATED_EPOCHS;
+import static dev.hone.train.run.RuleNumber.MOST_HELD_OUT_FOR_PROMISE;
 import static dev.hone.train.run.RuleNumber.MOST_NARROWNESS;
 import static dev.hone.train.run.RuleNumber.MOST_REWARD_STEPS;
 import static dev.hone.train.run.RuleNumber.OUTLIER_PENALTY;
@@ -74,6 +79,9 @@ import static dev.hone.train.run.RuleNumber.TEACHER_EPOCHS;
 import static dev.hone.train.run.RuleNumber.TEACHER_FACTOR;
 import static dev.hone.train.run.RuleNumber.TEACHER_SEEN;
 import static dev.hone.train.run.RuleNumber.TINY_PARAMETERS;
+import static dev.hone.train.run.RuleNumber.TUNED_CLASS_SEEN;
+import static dev.hone.train.run.RuleNumber.TUNED_FACTOR;
+import static dev.hone.train.run.RuleNumber.TUNED_LAYERS;
 import static dev.hone.train.run.RuleNumber.VERY_MANY_ROWS;
 import static dev.hone.train.run.RuleNumber.WARMUP_RATIO;
 import static dev.hone.train.run.RuleNumber.WIDER_BATCH;
@@ -85,6 +93,9 @@ import dev.hone.objective.advantage.Advantage.Gae;
 import dev.hone.objective.registry.MethodKind;
 import dev.hone.objective.registry.Objectives;
 import dev.hone.objective.registry.Supervision;
+import dev.hone.runtime.classify.TextClassifier;
+import dev.hone.text.data.ClassColumns;
+import dev.hone.text.data.ClassNames;
 import dev.hone.train.settings.ShareLimit;
 import dev.hone.train.task.AnswerForm;
 import dev.hone.train.task.Task;
@@ -96,6 +107,9 @@ final class SettingRules {
     static final String EPOCHS = "num_train_epochs";
     static final String STEPS = "max_steps";
     private static final String MODE = "train_mode";
+    private static final String HEAD = "head_fit";
+    private static final String LAYERS = "num_layers_unfrozen";
+    private static final String PROMISE = "target_accuracy";
     private static final String MERGE = "merge_adapter";
     private static final String SHARDING = "sharding";
     private static final String HYBRID = "uld_use_hybrid_loss";
@@ -107,7 +121,8 @@ final class SettingRules {
     private static final String IMITATION = "imitation_share";
     private static final String SPOILED = "spoiled_pairs";
     /** All keys that {@code hone train} can choose. */
-    private static final List<String> KEYS = List.of(MODE, MERGE, SHARDING, "lora_r", "lora_dropout", RATE, BATCH,
+    private static final List<String> KEYS = List.of(HEAD, LAYERS, MODE, MERGE, SHARDING, "lora_r", "lora_dropout",
+            RATE, BATCH,
             EPOCHS, STEPS, "warmup_ratio", GROUP, "num_iterations", "temperature", "critic", "critic_learning_rate",
             "lam", "beta", OUTLIERS, STOP, IMITATION, SPOILED, HYBRID, SPLIT, "eval_steps", BEST, "update_share",
             LengthRules.ROW,
@@ -136,9 +151,17 @@ final class SettingRules {
      * @param ranks that share a step
      * @param adapted whether the run continues a saved adapter
      * @param mergeable whether the host has the memory to merge an adapter into dense float32 weights
+     * @param classes empty unless the model is a classifier
      */
     record ModelProfile(long parameters, int width, boolean encoder, double frozenBytes, double memory, int gpus,
-            int ranks, boolean adapted, boolean mergeable) {}
+            int ranks, boolean adapted, boolean mergeable, int layers, List<String> classes) {
+        /** A model of one layer that is no classifier. */
+        ModelProfile(long parameters, int width, boolean encoder, double frozenBytes, double memory, int gpus,
+                int ranks,
+                boolean adapted, boolean mergeable) {
+            this(parameters, width, encoder, frozenBytes, memory, gpus, ranks, adapted, mergeable, 1, List.of());
+        }
+    }
 
     /** Typed values by key, with notices for the user. */
     record Chosen(Map<String, Object> settings, List<Notice> notices) {}
@@ -191,7 +214,7 @@ final class SettingRules {
     }
 
     private void weights() {
-        if (given.containsKey(MODE)) { return; }
+        if (given.containsKey(MODE) || headFit().equals("only")) { return; }
         double room = MEMORY_SHARE.value() * model.memory();
         boolean quantises = gives("quantisation|double_quant|quant_block_size");
         boolean adapts = model.adapted() || quantises || gives(".*lora.*|use_dora");
@@ -284,8 +307,44 @@ final class SettingRules {
         rate(PAIRS_FACTOR.value(), lora.filter(_ -> !isFull()), epochs(batch, toSee(PAIRS_SEEN.value(), PAIRS_EPOCHS)));
     }
 
+    /** An encoder gets a fitted head, unless it knows the classes. Few rows cannot spare any to show that steps help. */
+    private String headFit() {
+        if (given.containsKey(HEAD)) { return String.valueOf(given.get(HEAD)).toLowerCase(Locale.ROOT); }
+        List<String> names = task.classes().map(ClassNames::names).orElse(List.of());
+        if (!model.encoder() || model.adapted() || "zero3".equals(given.get(SHARDING))
+                || names.stream().allMatch(name -> TextClassifier.index(model.classes(), name) >= 0)) {
+            return "none";
+        }
+        RuleNumber least = given.containsKey(PROMISE) ? LEAST_TUNED_ROWS_FOR_PROMISE : LEAST_TUNED_ROWS;
+        boolean few = task.facts()
+                || task.rows() < Math.max(least.value(), LEAST_TUNED_CLASS_ROWS.value() * names.size());
+        boolean wantsSteps = gives(
+                String.join("|", RATE, EPOCHS, STEPS, BATCH, MODE, LAYERS, "optim|lisa_.*|.*lora.*|label_smoothing"));
+        return few && !wantsSteps && !readsPairs() ? "only" : "first";
+    }
+
+    /** A frozen encoder has not learned to compare two texts. */
+    private boolean readsPairs() { return task.columns().filter(ClassColumns::isPair).isPresent(); }
+
+    /** The steps after a fitted head only refine the upper layers, so they are few. */
+    private void afterHead(int batch) {
+        if (isFull() && !gives("lisa_.*")) { chosen.put(LAYERS, Math.min(model.layers(), TUNED_LAYERS.count())); }
+        double seen = Math.max(LEAST_TUNED_SEEN.value(),
+                TUNED_CLASS_SEEN.value() * task.classes().map(names -> names.names().size()).orElse(0));
+        rate(TUNED_FACTOR.value(), Optional.empty(), epochs(batch, toSee(seen, ENCODER_EPOCHS)));
+    }
+
     private void classes() {
         int batch = doubled(WIDER_BATCH, SOME_TEXTS, MANY_TEXTS);
+        if (!headFit().equals("none")) { chosen.put(HEAD, headFit()); }
+        if (headFit().equals("only")) {
+            if (isFull()) { chosen.put(LAYERS, 0); }
+            return;
+        }
+        if (headFit().equals("first") && !readsPairs()) {
+            afterHead(batch);
+            return;
+        }
         RuleNumber least = !model.encoder()
                 ? DECODER_CLASSES_EPOCHS
                 : rows < MANY_ROWS.value() ? ENCODER_EPOCHS : ENCODER_EPOCHS_ON_MANY_ROWS;
@@ -293,7 +352,7 @@ final class SettingRules {
                 model.encoder() ? MOST_ENCODER_EPOCHS : MOST_DECODER_CLASSES_EPOCHS);
         rate(model.encoder() ? 1 : DECODER_CLASSES_FACTOR.value(), Optional.empty(),
                 epochs(batch, Math.max(least.count(), epochs)));
-        chosen.put(BEST, false);
+        if (headFit().equals("none")) { chosen.put(BEST, false); }
     }
 
     private void rewards(Objectives.Entry method) {
@@ -409,6 +468,10 @@ final class SettingRules {
 
     /** Without a verdict, held-out rows only draw the curves, for which fewer suffice. */
     private int chosenSplit() {
+        if (headFit().equals("only")) { return 0; }
+        if (given.containsKey(PROMISE) && task.heldOutRows() > 0) {
+            return Math.min(task.rows() / 5, MOST_HELD_OUT_FOR_PROMISE.count());
+        }
         return checked ? task.heldOutRows() : Math.min(task.heldOutRows(), task.rows() / ROWS_PER_HELD_OUT.count());
     }
 

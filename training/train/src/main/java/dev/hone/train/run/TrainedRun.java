@@ -37,6 +37,10 @@ record TrainedRun(RunLoop.End end, long done, long kept, Duration time, List<Str
         boolean best = host.isFirst() && end.isComplete() && settings.loadBestModelAtEnd() && loop.keepsBest();
         if (run.settings().training().sharding() != Sharding.NONE) { best = host.ranks().sum(best ? 1 : 0)[0] > 0; }
         long kept = best ? run.checkpointing().best().map(CheckpointState::step).orElse(done) : done;
+        if (kept == 0 && done > 0) {
+            host.listener().message(
+                    "the steps did not lower the held-out loss, so the model keeps its weights from before them");
+        }
         run.optimizer().finished(true);
         OptionalLong healthy = end.isComplete() ? restoreHealthy(run) : OptionalLong.empty();
         resources.add(run.shards()::meet); // the first rank reads the parts of the other ranks until it has finished

@@ -2,6 +2,7 @@ package dev.hone.train.run;
 
 import static dev.hone.objective.registry.SettingCondition.of;
 
+import dev.hone.train.settings.ScoreSettings;
 import module java.base;
 import dev.hone.config.ConfigException;
 import dev.hone.config.ConfigReader;
@@ -179,6 +180,11 @@ final class UnusedSettings {
                         "a run without an environment", "outlier_penalty"));
             case CostSettings costs -> List.of(of(costs.bounded(), "a run without cost_penalty", "lambda_init",
                     "lambda_max", "lambda_lr", "lambda_update_delay_steps"));
+            case ScoreSettings head ->
+                List.of(of(head.targetAccuracy().isPresent(), "target_accuracy", "target_confidence"),
+                        of(head.headFit() != ScoreSettings.HeadFit.ONLY, "steps: set head_fit first", "learning_rate",
+                                "num_train_epochs",
+                                "max_steps", "per_device_train_batch_size", "label_smoothing", "weight_decay"));
             case PtxSettings ptx -> List.of(of(!ptx.ptxData().isEmpty(), "ptx_data", "ptx_coef", "ptx_batch_size"));
             case TeacherSettings teacher -> List.of(
                     of(teacher.writes(), "generated completions: set lmbda above 0 or seq_kd true", "temperature",

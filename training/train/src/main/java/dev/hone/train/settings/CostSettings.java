@@ -22,11 +22,23 @@ public record CostSettings(
         Optional<Path> costValueModel,
         @Setting(value = "false", doc = "Measure costs in standard deviations, so that the limit works in any unit."
                 + " false = the formulas of Safe-RLHF. New runs default to true.")
-        boolean standardiseCosts) {
+        boolean standardiseCosts,
+        @Setting(doc = "Label whose score is the cost, if cost_model is a classifier, such as toxic.")
+        Optional<String> costLabel) {
     public CostSettings {
         cost = List.copyOf(cost);
         new Checks().require(costPenalty.isEmpty() || costValueModel.isEmpty(), "cost_value_model", costValueModel,
-                "no value with cost_penalty", "A fixed penalty needs no cost critic.").done();
+                "no value with cost_penalty", "A fixed penalty needs no cost critic.")
+                .require(costLabel.isEmpty() || costModel.isPresent(), "cost_label", costLabel,
+                        "no value without cost_model",
+                        "cost_label selects a label of a classifier.")
+                .done();
+    }
+
+    /** Without a label. */
+    public CostSettings(List<String> cost, Optional<Path> costModel, Optional<Double> costPenalty,
+            Optional<Path> costValueModel, boolean standardiseCosts) {
+        this(cost, costModel, costPenalty, costValueModel, standardiseCosts, Optional.empty());
     }
 
     /** With the formulas of Safe-RLHF. */
@@ -39,11 +51,12 @@ public record CostSettings(
     public boolean bounded() { return costPenalty.isEmpty(); }
 
     /** Parses the cost functions without opening them. */
-    public List<RewardRules.Chosen> chosen() { return RewardSettings.chosen(costModel, cost); }
+    public List<RewardRules.Chosen> chosen() { return RewardSettings.chosen(costModel, costLabel, cost); }
 
     /** @param given costs that the calling program provides */
     public void require(List<NamedReward> given) {
         new Checks().require(!given.isEmpty() || costModel.isPresent() || !cost.isEmpty(), "cost", "nothing",
                 "a cost, such as length(target=50), or cost_model", "The method needs a cost to limit.").done();
+        costModel.ifPresent(folder -> RewardSettings.requireLabel(folder, costLabel, "cost"));
     }
 }

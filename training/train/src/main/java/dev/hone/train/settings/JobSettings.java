@@ -130,4 +130,15 @@ public record JobSettings(ModelSettings model, DataSettings data, TrainingSettin
         all.add(run);
         return ConfigWriter.toMap(all.toArray(Record[]::new));
     }
+
+    @Internal
+    public ScoreSettings.HeadFit headFit() {
+        return find(ScoreSettings.class).map(ScoreSettings::headFit).orElse(ScoreSettings.HeadFit.NONE);
+    }
+
+    /** Optimizer steps of the whole run; 0 if it only fits a head. */
+    @Internal
+    public long totalSteps(long stepsPerEpoch) {
+        return headFit() == ScoreSettings.HeadFit.ONLY ? 0 : training.totalSteps(stepsPerEpoch);
+    }
 }

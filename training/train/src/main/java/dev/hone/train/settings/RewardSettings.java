@@ -22,7 +22,7 @@ public record RewardSettings(
                 "reward_model_path",
                 "reward_model_name_or_path"}, doc = "Reward model, used in addition to reward.")
         Optional<Path> rewardModel,
-        @Setting(doc = "Label whose logit is the reward, if reward_model is a classifier, such as POSITIVE.")
+        @Setting(doc = "Label whose score is the reward, if reward_model is a classifier, such as POSITIVE.")
         Optional<String> rewardLabel,
         @Setting(doc = "Weights of the reward model and the reward functions, in this order; they multiply the"
                 + " weights in reward. Empty = 1 each.")
@@ -65,9 +65,10 @@ public record RewardSettings(
         return chosen(model, Optional.empty(), rules);
     }
 
-    private static List<RewardRules.Chosen> chosen(Optional<Path> model, Optional<String> label, List<String> rules) {
+    static List<RewardRules.Chosen> chosen(Optional<Path> model, Optional<String> label, List<String> rules) {
         List<RewardRules.Chosen> all = new ArrayList<>();
-        String options = label.map(name -> ", label=\"" + name + "\"").orElse("");
+        String options = label.map(name -> ", label=\"" + name + "\"").orElse("")
+                + (model.filter(ModelReward::readsSingleTexts).isPresent() ? ", with_prompt=false" : "");
         model.ifPresent(folder -> all.addAll(
                 RewardRules.parse(List.of("model(path=\"" + folder + "\"" + options + ")"))));
         if (!rules.isEmpty()) { all.addAll(RewardRules.parse(rules)); }
@@ -79,17 +80,23 @@ public record RewardSettings(
         new Checks().require(!given.isEmpty() || rewardModel.isPresent() || !reward.isEmpty(), "reward", "nothing",
                 "a reward, such as numeric_match, or reward_model", "The method needs a reward to learn from.")
                 .done();
-        rewardModel.filter(folder -> Files.isRegularFile(folder.resolve("config.json"))).ifPresent(this::requireLabel);
+        rewardModel.ifPresent(folder -> requireLabel(folder, rewardLabel, "reward"));
     }
 
-    /** Checks the label of a classifier before any weights are read. */
-    private void requireLabel(Path folder) {
+    /**
+     * Checks the label of a classifier before any weights are read.
+     *
+     * @param use reward or cost
+     */
+    static void requireLabel(Path folder, Optional<String> label, String use) {
+        if (!Files.isRegularFile(folder.resolve("config.json"))) { return; }
         List<String> labels = ModelReward.labels(folder);
-        new Checks().require(labels.size() < 2 || rewardLabel.filter(labels::contains).isPresent(), "reward_label",
-                rewardLabel.orElse("nothing"),
+        new Checks().require(labels.size() < 2 || label.filter(labels::contains).isPresent(), use + "_label",
+                label.orElse("nothing"),
                 "a label of the classifier " + Hub.withNames(folder.toString()) + ": " + String.join(", ", labels),
-                "Give the label to reward, as in --reward_label " + (labels.isEmpty() ? "NAME" : labels.getLast())
-                        + ". --reward 'model(path=…, label=…, output=probability)' has more options.")
+                "Give the label " + (use.equals("cost") ? "to avoid" : "to reward") + ", as in --" + use + "_label "
+                        + (labels.isEmpty() ? "NAME" : labels.getLast())
+                        + ". --" + use + " 'model(path=…, label=…, output=probability)' has more options.")
                 .done();
     }
 

@@ -1,6 +1,8 @@
 package dev.hone.train.settings;
 
 import module java.base;
+import dev.hone.config.Checks;
+import dev.hone.config.Internal;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
 import dev.hone.model.head.Pooling;
@@ -16,4 +18,38 @@ public record ScoreSettings(
         boolean normaliseScores,
         @Setting(value = "false", doc = "Learn one embedding that is added to prompt tokens and one for"
                 + " completion tokens. Other programs ignore these embeddings.")
-        boolean roleEmbeddings) {}
+        boolean roleEmbeddings,
+        @Setting(value = "none", doc = "Classifiers on an encoder: first = fit the head on the frozen encoder, then tune"
+                + " both; only = take no steps, and cross-validate the head.")
+        HeadFit headFit,
+        @Setting(above = 0, below = 1, doc = "Classifiers: decline unsure texts, so that the others have this accuracy,"
+                + " such as 0.95.")
+        Optional<Double> targetAccuracy,
+        @Setting(value = "0.95", min = 0.5, below = 1, doc = "Probability with which target_accuracy holds on new texts.")
+        double targetConfidence,
+        @Setting(min = 0, max = 1, doc = "Classifiers: decline texts below this confidence, without a promise. 0 = a FAQ"
+                + " declines no text.")
+        Optional<Double> declineBelow) {
+    /** Whether the head of a classifier is fitted on the frozen model. */
+    public enum HeadFit {
+        NONE, FIRST, ONLY
+    }
+
+    public ScoreSettings {
+        new Checks()
+                .require(targetAccuracy.isEmpty() || declineBelow.isEmpty(), "decline_below", declineBelow.orElse(0.0),
+                        "no value with target_accuracy", "target_accuracy finds the threshold.")
+                .done();
+    }
+
+    /** With a random head, and without a threshold. */
+    public ScoreSettings(Optional<Pooling> pooling, boolean normaliseScores, boolean roleEmbeddings) {
+        this(pooling, normaliseScores, roleEmbeddings, HeadFit.NONE, Optional.empty(), 0.95, Optional.empty());
+    }
+
+    /** Whether a setting applies only to a classifier. */
+    @Internal
+    public boolean needsClasses() {
+        return headFit != HeadFit.NONE || targetAccuracy.isPresent() || declineBelow.isPresent();
+    }
+}

@@ -78,7 +78,7 @@ public final class DataCheck {
         ModelSettings model = find(records, ModelSettings.class).orElseThrow();
         if (Files.isDirectory(model.model())) { return TaskReader.isEncoder(model.model()); }
         List<Sample> rows = possible.get().read(inputs, options).samples();
-        return rows.stream().map(row -> possible.get().name(row)).distinct().count() * 2 <= rows.size(); // classes repeat
+        return rows.stream().map(row -> possible.get().cell(row)).distinct().count() * 2 <= rows.size(); // classes repeat
     }
 
     /** The kinds of data that the command may accept. If none fits, the message is about the first. */

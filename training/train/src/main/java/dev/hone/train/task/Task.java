@@ -3,6 +3,7 @@ package dev.hone.train.task;
 import module java.base;
 import dev.hone.objective.registry.Supervision;
 import dev.hone.text.data.ClassColumns;
+import dev.hone.text.data.ClassNames;
 import dev.hone.text.data.Sample;
 import dev.hone.train.settings.DataPart;
 import dev.hone.train.settings.DataSettings;
@@ -21,7 +22,8 @@ import tools.jackson.databind.JsonNode;
  * @param sample up to {@value #SAMPLE} rows from all parts of the data
  */
 public record Task(Supervision supervision, Optional<ClassColumns> columns, AnswerForm answers,
-        Optional<JsonNode> schema, boolean facts, int rows, int prompts, List<Sample> sample) {
+        Optional<JsonNode> schema, boolean facts, int rows, int prompts, List<Sample> sample,
+        Optional<ClassNames> classes) {
     static final int SAMPLE = 1000;
     /** With fewer prompts, the held-out rows could not show even a large gain. */
     private static final int LEAST_PROMPTS = 50;
@@ -30,6 +32,12 @@ public record Task(Supervision supervision, Optional<ClassColumns> columns, Answ
     private static final int MOST_HELD_OUT = 400;
 
     public Task { sample = List.copyOf(sample); }
+
+    /** A task without classes. */
+    public Task(Supervision supervision, Optional<ClassColumns> columns, AnswerForm answers, Optional<JsonNode> schema,
+            boolean facts, int rows, int prompts, List<Sample> sample) {
+        this(supervision, columns, answers, schema, facts, rows, prompts, sample, Optional.empty());
+    }
 
     /**
      * Describes rows that have been read.
@@ -44,8 +52,10 @@ public record Task(Supervision supervision, Optional<ClassColumns> columns, Answ
 
         AnswerForm form = supervision == Supervision.CLASSES ? AnswerForm.LABELS : AnswerForm.of(sample);
         AnswerForm answers = schema.isPresent() && !form.isSpecialist() ? AnswerForm.STRUCTURED : form;
-        boolean facts = supervision == Supervision.DEMONSTRATIONS && switch (kind) {
-            case AUTO -> Facts.areLikely(sample, answers, epoch.length);
+        Optional<ClassNames> classes = columns.map(each -> new ClassNames(each, samples));
+        boolean faq = classes.filter(ClassNames::areAnswers).isPresent();
+        boolean facts = (faq || supervision == Supervision.DEMONSTRATIONS) && switch (kind) {
+            case AUTO -> faq || Facts.areLikely(sample, answers, epoch.length);
             case FACTS -> true;
             case EXAMPLES -> false;
         };
@@ -54,7 +64,7 @@ public record Task(Supervision supervision, Optional<ClassColumns> columns, Answ
         boolean splittable = count > 0 && epoch.length == samples.size()
                 && data.parts().stream().allMatch(DataPart::isWhole);
         return new Task(supervision, columns, answers, schema, facts, Math.max(1, epoch.length),
-                splittable ? (int) (different * epoch.length / count) : 0, sample);
+                splittable ? (int) (different * epoch.length / count) : 0, sample, classes);
     }
 
     /** Describes the rows that a method has read for its training. */
@@ -74,7 +84,8 @@ public record Task(Supervision supervision, Optional<ClassColumns> columns, Answ
         String what = supervision != Supervision.DEMONSTRATIONS
                 ? supervision.title()
                 : (facts ? "facts with " : "examples with ") + answers.title();
-        return what + "; hone train holds out " + (heldOutRows() == 0 ? "no" : heldOutRows()) + " rows";
+        return what + "; hone train holds out " + (heldOutRows() == 0 ? "no" : heldOutRows()) + " rows"
+                + (classes.isPresent() && !facts ? ", unless it cross-validates the head of an encoder" : "");
     }
 
     /** A message that names the kind of the rows and its setting. Empty if the rows can only be examples. */

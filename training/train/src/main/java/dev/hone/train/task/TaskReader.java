@@ -40,15 +40,20 @@ public final class TaskReader {
     }
 
     /** For a trained classifier. The settings for prompts and completions name its texts and their classes. */
-    public static TaskReader ofClassifier(DataSettings data) {
+    public static TaskReader ofClassifier(DataSettings data, ClassColumns trained) {
         Map<String, Object> values = new HashMap<>(ConfigWriter.toMap(data));
         values.keySet().removeAll(List.of("prompt_field", "completion_field", "dataset_text_field"));
         Map<String, String> columns = new HashMap<>(Map.of("completion",
                 data.promptField().isEmpty() ? data.datasetTextField() : data.promptField(), "label",
                 data.completionField()));
         columns.values().removeIf(String::isEmpty);
-        return new TaskReader(ConfigReader.record(DataSettings.class, values),
+        TaskReader reader = new TaskReader(ConfigReader.record(DataSettings.class, values),
                 ConfigReader.record(LabelledSettings.class, Map.of("columns", columns)), true);
+        reader.searched = true;
+        reader.classes = ClassColumns
+                .texts(DataFolder.forTraining(data.inputs()), reader.options(Supervision.CLASSES), trained)
+                .filter(found -> !found.label().isEmpty() || found.text().equals(trained.text()));
+        return reader;
     }
 
     /** Whether a model folder holds an encoder, or an adapter for one. */

@@ -14,6 +14,7 @@ import dev.hone.text.encode.Encoded;
 import dev.hone.text.encode.Example;
 import dev.hone.text.encode.ExampleEncoder;
 import dev.hone.text.tokenizer.Tokenizer;
+import dev.hone.train.classes.ClassResults;
 import dev.hone.train.loop.Subject;
 import dev.hone.train.offline.SpoiledWins;
 import dev.hone.train.settings.JobSettings;
@@ -21,7 +22,6 @@ import dev.hone.train.task.Task;
 import dev.hone.train.verdict.Measurement.Metric;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -45,6 +45,7 @@ final class ScorerProbe implements TaskProbe {
     private final ExampleEncoder encoder;
     /** The number of rows whose scores the report shows. */
     private final int shown;
+    private final boolean facts;
     private final Runnable guard;
     private List<Example> read = List.of();
 
@@ -55,12 +56,14 @@ final class ScorerProbe implements TaskProbe {
         this.encoder = ExampleEncoder.forScores(tokenizer, subject.data().template(),
                 EncodeOptions.of(Families.window(settings.text(), settings.data().maxLength())));
         this.shown = settings.run().samples();
+        this.facts = subject.facts();
         this.guard = guard;
     }
 
     @Override public Optional<Task> task() { return Optional.empty(); }
 
-    @Override public RowKind rows() { return rows.source(); }
+    @Override
+    public RowKind rows() { return facts && rows.source() == RowKind.TRAINED ? RowKind.FACTS : rows.source(); }
 
     @Override public double trainedTokens() { return rows.trained(); }
 
@@ -124,16 +127,22 @@ final class ScorerProbe implements TaskProbe {
     }
 
     private Map<Alternative, Measurement> classifiers() {
-        int[] labels = rows.training().stream().mapToInt(row -> row.numbers(Label.SCORE).getFirst().intValue())
-                .toArray();
-        int commonest = CheckRows.commonest(IntStream.of(labels).boxed()).orElseThrow();
-        int[] counted = new WordCounts(RowList.map(rows.training(), ScorerProbe::text), guard)
-                .classify(labels, rows.samples().stream().limit(read.size()).map(ScorerProbe::text).toList());
-        return Map.of(Alternative.COMMONEST_CLASS, alternative(i -> target(i) == commonest ? 1 : 0),
-                Alternative.WORD_COUNTS, alternative(i -> target(i) == counted[i] ? 1 : 0));
+        List<List<Integer>> labels = rows.training().stream().map(row -> ClassResults.targets(row.numbers())).toList();
+        List<Integer> commonest = CheckRows.commonest(labels.stream()).orElseThrow();
+        List<List<Integer>> counted = new WordCounts(RowList.map(rows.training(), ScorerProbe::text), guard).classify(
+                labels,
+                model.classifier().multiLabel(),
+                rows.samples().stream().limit(read.size()).map(ScorerProbe::text).toList());
+        List<List<Integer>> targets = read.stream().map(row -> ClassResults.targets(row.numbers())).toList();
+        return Map.of(Alternative.COMMONEST_CLASS, alternative(i -> targets.get(i).equals(commonest) ? 1 : 0),
+                Alternative.WORD_COUNTS, alternative(i -> targets.get(i).equals(counted.get(i)) ? 1 : 0));
     }
 
-    private static String text(Sample row) { return row.prompt().text() + "\n" + row.answers().getFirst().text(); }
+    static String names(List<String> classes, List<Integer> labels) {
+        return labels.stream().map(classes::get).collect(Collectors.joining(", "));
+    }
+
+    static String text(Sample row) { return row.prompt().text() + "\n" + row.answers().getFirst().text(); }
 
     private Measurement commonestStep() {
         double commonest = CheckRows
@@ -161,7 +170,9 @@ final class ScorerProbe implements TaskProbe {
 
     private double value(Example row, double[] scores) {
         return switch (rows.kind()) {
-            case GRADED -> graded(row.numbers(Label.SCORE).getFirst(), scores);
+            case GRADED -> model.classifier().multiLabel()
+                    ? model.classifier().labels(scores).equals(ClassResults.targets(row.numbers())) ? 1 : 0
+                    : graded(row.numbers(Label.SCORE).getFirst(), scores);
             case STEPS -> IntStream.range(0, scores.length)
                     .mapToDouble(i -> (scores[i] > 0.5) == row.is(Label.CORRECT, i) ? 1 : 0).average()
                     .orElse(Double.NaN);
@@ -205,20 +216,19 @@ final class ScorerProbe implements TaskProbe {
                 String score = describe(scorer.score(List.of(answer.getValue())).getFirst());
                 examples.add(classes.isEmpty()
                         ? new Measurement.Scored(answer.getKey() + ": " + text, "", score)
-                        : new Measurement.Scored(text, classes.get(row.numbers(Label.SCORE).getFirst().intValue()),
+                        : new Measurement.Scored(text, names(classes, ClassResults.targets(row.numbers())),
                                 score));
             }
         }
         return examples;
     }
 
-    /** The name of the most probable class, or else all scores. */
+    /** The names of the labels, or else all scores. */
     private String describe(double[] scores) {
         List<String> classes = model.meaning().classes();
         return classes.isEmpty()
                 ? Arrays.stream(scores).mapToObj(score -> String.format(Locale.ROOT, "%.3f", score))
                         .collect(Collectors.joining(", "))
-                : classes.get(IntStream.range(0, scores.length).boxed().max(Comparator.comparingDouble(i -> scores[i]))
-                        .orElseThrow());
+                : names(classes, model.classifier().labels(scores));
     }
 }

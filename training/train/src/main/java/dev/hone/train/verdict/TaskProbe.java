@@ -21,6 +21,7 @@ interface TaskProbe {
             case Subject.Policy policy -> new PolicyProbe(policy, settings, task.orElseGet(() -> Task.of(
                     supervision(settings), policy.data().trainingSamples(), settings)), guard);
             case Subject.Scorer scorer -> new ScorerProbe(scorer, settings, guard);
+            case Subject.Validated validated -> new FoldProbe(validated, settings.run().samples(), guard);
             case RewardedPolicy rewarded -> new RewardProbe(rewarded, task.orElseGet(() -> Task.of(
                     Supervision.REWARD, RowList.map(rewarded.text().training(), PromptRow::prompt), settings)), guard);
             default -> throw new NoVerdictException("the method has no check");

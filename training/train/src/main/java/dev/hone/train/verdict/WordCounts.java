@@ -1,8 +1,8 @@
 package dev.hone.train.verdict;
 
 import module java.base;
+import dev.hone.model.head.ClassifierSpec;
 import dev.hone.reward.metric.Scripts;
-import dev.hone.runtime.classify.Calibration;
 
 /** Answers and classifies texts by TF-IDF of their words and character groups, in time linear in the training rows. */
 final class WordCounts {
@@ -12,6 +12,10 @@ final class WordCounts {
     /** The end of a long text, which has its question. */
     private static final int CHARACTERS = 2000;
     private static final int PASSES = 4;
+    /** The features of this many rows are computed only once. */
+    private static final int KEPT_ROWS = 2000;
+    /** The logit of one of several labels for a text without known words. */
+    private static final double RARE_LABEL = -2;
     private static final Pattern WORD = Pattern.compile("[\\p{L}\\p{M}\\p{N}]+");
 
     private final List<String> training;
@@ -91,33 +95,36 @@ final class WordCounts {
     }
 
     /**
-     * Fits a logistic regression by stochastic gradient descent, and gives the class of each text.
+     * Fits a logistic regression by stochastic gradient descent, and gives the labels of each text.
      *
-     * @param labels the class of each training text, from 0
+     * @param labels those of each training text, from 0
+     * @param multiLabel whether a text can have any number of labels
      */
-    int[] classify(int[] labels, List<String> texts) {
-        int classes = Arrays.stream(labels).max().orElse(0) + 1;
+    List<List<Integer>> classify(List<List<Integer>> labels, boolean multiLabel, List<String> texts) {
+        int classes = Math.max(1, labels.stream().flatMap(List::stream).mapToInt(label -> label).max().orElse(0)) + 1;
+        ClassifierSpec spec = ClassifierSpec.NONE.withSeveralLabels(multiLabel);
         float[][] weights = new float[Math.min(BUCKETS, WEIGHTS / classes)][classes];
-        List<Integer> order = new ArrayList<>(IntStream.range(0, labels.length).boxed().toList());
+        List<Integer> order = new ArrayList<>(IntStream.range(0, labels.size()).boxed().toList());
         Random random = new Random(0);
-        int passes = Math.clamp(10_000 / labels.length, PASSES, 5 * PASSES);
+        int passes = Math.clamp(10_000 / labels.size(), PASSES, 5 * PASSES);
+        Map<Integer, Features> kept = new HashMap<>();
         for (int pass = 0; pass < passes; pass++) {
             Collections.shuffle(order, random);
             double rate = 4.0 * (passes - pass) / passes;
             for (int row : order) {
                 guard.run();
-                update(weights, features(training.get(row)), labels[row], rate);
+                Features features = row < KEPT_ROWS
+                        ? kept.computeIfAbsent(row, _ -> features(training.get(row)))
+                        : features(training.get(row));
+                double[] gradient = spec.probabilities(logits(weights, features, multiLabel));
+                labels.get(row).forEach(label -> gradient[label]--);
+                update(weights, features, gradient, rate);
             }
         }
-        return texts.stream().mapToInt(text -> Calibration.best(logits(weights, features(text)))).toArray();
+        return texts.stream().map(text -> spec.labels(logits(weights, features(text), multiLabel))).toList();
     }
 
-    private static void update(float[][] weights, Features features, int label, double rate) {
-        double[] logits = logits(weights, features);
-        double most = Arrays.stream(logits).max().orElse(0);
-        double[] gradient = Arrays.stream(logits).map(logit -> Math.exp(logit - most)).toArray();
-        double sum = Arrays.stream(gradient).sum();
-        Arrays.setAll(gradient, c -> gradient[c] / sum - (c == label ? 1 : 0));
+    private static void update(float[][] weights, Features features, double[] gradient, double rate) {
         for (int k = 0; k < features.buckets().length; k++) {
             float[] row = weights[features.buckets()[k] % weights.length];
             double step = rate * features.values()[k];
@@ -125,8 +132,9 @@ final class WordCounts {
         }
     }
 
-    private static double[] logits(float[][] weights, Features features) {
+    private static double[] logits(float[][] weights, Features features, boolean multiLabel) {
         double[] logits = new double[weights[0].length];
+        if (multiLabel) { Arrays.fill(logits, RARE_LABEL); }
         for (int k = 0; k < features.buckets().length; k++) {
             float[] row = weights[features.buckets()[k] % weights.length];
             for (int c = 0; c < row.length; c++) { logits[c] += row[c] * features.values()[k]; }

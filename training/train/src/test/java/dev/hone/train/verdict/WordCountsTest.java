@@ -18,9 +18,9 @@ class WordCountsTest {
 
     @Test
     void theClassifierLearnsWhichWordsMatter() {
-        assertThat(new WordCounts(ROWS, () -> {}).classify(new int[]{0, 1, 2, 1, 0, 2},
+        assertThat(new WordCounts(ROWS, () -> {}).classify(Stream.of(0, 1, 2, 1, 0, 2).map(List::of).toList(), false,
                 List.of("parcel late", "忘记密码", "an invoice")))
-                .containsExactly(1, 0, 2);
+                .containsExactly(List.of(1), List.of(0), List.of(2));
     }
 
     @Test
@@ -31,7 +31,8 @@ class WordCountsTest {
             List<String> rows = IntStream.range(0, 2500 << size).mapToObj(i -> "row " + i).toList();
             WordCounts counts = new WordCounts(rows, () -> reads[at]++);
             counts.nearest(List.of("row 7"));
-            counts.classify(IntStream.range(0, rows.size()).map(i -> i % 3).toArray(), List.of("row 7"));
+            counts.classify(IntStream.range(0, rows.size()).mapToObj(i -> List.of(i % 3)).toList(), false,
+                    List.of("row 7"));
         }
         assertThat(reads[1]).isEqualTo(2 * reads[0]);
     }

@@ -1,0 +1,198 @@
+package dev.hone.text.data;
+
+import module java.base;
+import dev.hone.config.io.RowList;
+import dev.hone.text.DataException;
+import dev.hone.text.data.file.BadRowException;
+import dev.hone.text.data.file.JsonText;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * The classes of some rows. Spellings that differ only in case, blanks or the form of characters are one class. A row
+ * can have several labels, as a list or with separators in one cell.
+ */
+public final class ClassNames {
+    /** What spreadsheets and data frames write for a missing value. */
+    private static final Set<String> MISSING = Set.of("nan", "n/a", "#n/a", "<na>", "null");
+    private static final Pattern SEPARATOR = Pattern.compile("[,;|，；、]");
+    private static final Pattern BLANKS = Pattern.compile("(?U)\\s+");
+    private static final Pattern INVISIBLE = Pattern.compile("[\\u00ad\\u200b\\u200e\\u200f\\u2060\\ufeff]");
+    private static final Pattern WHOLE = Pattern.compile("(-?\\d{1,18})(?:\\.0+)?");
+    /** Longer names are sentences. */
+    private static final int NAME_BYTES = 48;
+    private static final int SHOWN_CHARACTERS = 60;
+
+    private final ClassColumns columns;
+    private final boolean multiLabel;
+    private final boolean answers;
+    /** Whether a cell is one name, even if it has separators. */
+    private final boolean whole;
+    private final List<String> names = new ArrayList<>();
+    /** By name, and by {@link #key}. */
+    private final Map<String, Integer> indices = new HashMap<>();
+    private final int[] counts;
+
+    /**
+     * @param known the classes of a trained model. If it has all classes of the rows, they keep their order.
+     * @param knownMultiLabel whether that model gives several labels
+     */
+    public ClassNames(ClassColumns columns, List<Sample> rows, List<String> known, boolean knownMultiLabel) {
+        this.columns = columns;
+        Map<String, Integer> cells = new LinkedHashMap<>();
+        rows.forEach(row -> cells.merge(columns.cell(row), 1, Integer::sum));
+        known.forEach(this::add);
+        List<String> given = cells.keySet().stream().filter(cell -> !isMissing(cell)).toList();
+        boolean kept = !knownMultiLabel && !given.isEmpty() && given.stream().allMatch(cell -> index(cell) >= 0);
+        boolean lists = !kept && given.stream().anyMatch(cell -> list(cell).isPresent());
+        boolean sentences = !columns.namesClasses() && !lists
+                && given.stream().mapToInt(cell -> cell.getBytes(StandardCharsets.UTF_8).length).average()
+                        .orElse(0) > NAME_BYTES;
+        this.whole = kept || sentences || !columns.several() && !knownMultiLabel && !partsRecur(given);
+        this.multiLabel = !kept && (columns.several() || knownMultiLabel && !sentences
+                || given.stream().anyMatch(cell -> names(cell).size() != 1));
+        this.answers = sentences || !multiLabel && !columns.namesClasses()
+                && 2 * cells.values().stream().filter(count -> count == 1).count() > cells.size();
+        List<String> found = given.stream().flatMap(cell -> names(cell).stream()).toList();
+        if (!found.stream().allMatch(name -> index(name) >= 0)) { replaceNames(found); }
+        this.counts = new int[names.size()];
+        cells.forEach((cell, count) -> indices(cell).forEach(index -> counts[index] += count));
+    }
+
+    /** The classes of rows for a new model. */
+    public ClassNames(ClassColumns columns, List<Sample> rows) { this(columns, rows, List.of(), false); }
+
+    private void add(String name) {
+        indices.put(name, names.size());
+        indices.putIfAbsent(key(name), names.size());
+        names.add(name);
+    }
+
+    /** A class has its first spelling. Numbers are sorted by value. */
+    private void replaceNames(List<String> found) {
+        Map<String, String> spellings = new TreeMap<>(Comparator
+                .<String>comparingLong(key -> WHOLE.matcher(key).matches() ? Long.parseLong(key) : Long.MAX_VALUE)
+                .thenComparing(Comparator.naturalOrder()));
+        found.forEach(name -> spellings.putIfAbsent(key(name), answers ? name : tidy(name)));
+        names.clear();
+        indices.clear();
+        spellings.values().forEach(this::add);
+    }
+
+    private static String tidy(String name) {
+        String visible = INVISIBLE.matcher(Normalizer.normalize(name, Normalizer.Form.NFC)).replaceAll("");
+        String tidy = BLANKS.matcher(visible).replaceAll(" ").strip();
+        Matcher number = WHOLE.matcher(tidy);
+        return number.matches() ? number.group(1) : tidy;
+    }
+
+    /** Equal for the spellings of one class. */
+    public static String key(String name) {
+        return tidy(Normalizer.normalize(name, Normalizer.Form.NFKC)).toLowerCase(Locale.ROOT);
+    }
+
+    private boolean isMissing(String cell) {
+        return !names.contains(cell) && (key(cell).isEmpty() || MISSING.contains(key(cell)));
+    }
+
+    private static Optional<List<String>> list(String cell) {
+        if (!cell.startsWith("[")) { return Optional.empty(); }
+        return JsonText.container(cell)
+                .filter(value -> value.isArray() && value.valueStream().allMatch(JsonNode::isValueNode))
+                .map(value -> value.valueStream().filter(name -> !name.isNull()).map(JsonNode::asString).toList())
+                .map(ClassNames::positions);
+    }
+
+    /** A list of 0 and 1 with a repeated value marks the labels by their positions. */
+    private static List<String> positions(List<String> values) {
+        boolean marks = values.size() > 2 && values.stream().allMatch(value -> tidy(value).matches("[01]"));
+        return marks
+                ? IntStream.range(0, values.size()).filter(i -> tidy(values.get(i)).equals("1"))
+                        .mapToObj(Integer::toString).toList()
+                : values;
+    }
+
+    /**
+     * Whether separators join labels. Then the parts are no more than their combinations, or a part also stands alone. A
+     * class such as "Cards, lost or stolen" has parts that occur nowhere else.
+     */
+    private static boolean partsRecur(List<String> cells) {
+        Set<String> keys = cells.stream().map(ClassNames::key).collect(Collectors.toSet());
+        List<String> joined = keys.stream().filter(key -> SEPARATOR.matcher(key).find()).toList();
+        Set<String> parts = joined.stream().flatMap(SEPARATOR::splitAsStream).map(String::strip)
+                .collect(Collectors.toSet());
+        long alone = parts.stream().filter(keys::contains).count();
+        return !joined.isEmpty() && (parts.size() <= joined.size() || 2 * alone >= parts.size());
+    }
+
+    private List<String> names(String cell) {
+        if (isMissing(cell)) { return List.of(); }
+        if (whole && index(cell) >= 0) { return List.of(cell); }
+        return list(cell).orElseGet(() -> whole ? List.of(cell) : List.of(SEPARATOR.split(cell))).stream()
+                .map(String::strip).filter(name -> !isMissing(name)).toList();
+    }
+
+    private IntStream indices(String cell) {
+        return names(cell).stream().mapToInt(this::index).filter(index -> index >= 0).distinct().sorted();
+    }
+
+    /** In the order of a model's outputs. */
+    public List<String> names() { return Collections.unmodifiableList(names); }
+
+    /** The number of rows that have a class. */
+    public int count(int index) { return counts[index]; }
+
+    /** Whether a row can have any number of labels. */
+    public boolean isMultiLabel() { return multiLabel; }
+
+    /** Whether the classes are the answers of a FAQ. They keep their exact text. */
+    public boolean areAnswers() { return answers; }
+
+    /** The index of a class, or -1. */
+    public int index(String name) {
+        Integer exact = indices.get(name);
+        return exact != null ? exact : indices.getOrDefault(key(name), -1);
+    }
+
+    /** The names in a row, as it writes them. */
+    public List<String> written(Sample row) { return names(columns.cell(row)); }
+
+    /**
+     * Leaves out the rows without a class. A placeholder such as {@code nan} gives a warning. With several labels, such a
+     * row has none of them, and stays.
+     *
+     * @throws DataException for an empty cell, unless bad rows are skipped
+     */
+    public Dataset labelled(Dataset all, boolean skipBadRows) {
+        if (multiLabel) { return all; }
+        List<String> problems = new ArrayList<>(all.skipped().examples());
+        IntStream.Builder usable = IntStream.builder();
+        for (int i = 0; i < all.size(); i++) {
+            Sample row = all.samples().get(i);
+            String cell = columns.cell(row);
+            if (!names(cell).isEmpty()) {
+                usable.add(i);
+                continue;
+            }
+            BadRowException bad = new BadRowException(row.origin(), "found "
+                    + (cell.isEmpty() ? "no " + columns.label() : "the " + columns.label() + " " + cell)
+                    + ", expected the name of a class");
+            if (cell.isEmpty() && !skipBadRows) { throw bad; }
+            if (problems.size() < Dataset.Skipped.EXAMPLES) { problems.add(bad.problem()); }
+        }
+        List<Sample> samples = RowList.part(all.samples(), usable.build().toArray());
+        if (samples.isEmpty()) {
+            throw new DataException(
+                    "no row has a class in the column " + columns.label() + "; the first: " + problems.getFirst());
+        }
+        return new Dataset(samples, all.schema(),
+                new Dataset.Skipped(all.skipped().rows() + all.size() - samples.size(), problems));
+    }
+
+    /** The beginning of a text, in one line. */
+    public static String excerpt(String text) {
+        String line = text.replaceAll("[\\s\\p{Cc}]+", " ").strip();
+        return line.codePointCount(0, line.length()) <= SHOWN_CHARACTERS
+                ? line
+                : line.substring(0, line.offsetByCodePoints(0, SHOWN_CHARACTERS)) + "…";
+    }
+}

@@ -1,0 +1,165 @@
+package dev.hone.train.classes;
+
+import module java.base;
+import dev.hone.text.data.ClassColumns;
+import dev.hone.text.data.ClassNames;
+import dev.hone.text.data.Sample;
+
+/** Collects the lines and the tables that a run reports about its classifier. */
+public final class ClassReport {
+    private static final int LINE = 110;
+    private static final int LISTED_CLASSES = 200;
+    private static final int LISTED_ANSWERS = 10;
+    private static final int TABLE_ROWS = 30;
+    private static final int PRINTED_ROWS = 5;
+    private static final double[] SHARES = {1, 0.9, 0.8, 0.7, 0.5, 0.25};
+    /** A label is suspect if it has at most this probability. */
+    private static final double IMPROBABLE = 0.1;
+    private static final double CONFIDENT = 0.8;
+    private static final double IMPROBABLE_OF_SEVERAL = 0.02;
+
+    private final ClassNames classes;
+    private final List<String> lines = new ArrayList<>();
+    private final Map<String, List<Map<String, String>>> tables = new LinkedHashMap<>();
+
+    public ClassReport(ClassNames classes) { this.classes = classes; }
+
+    /** The classes with their numbers of rows, in lines for a terminal. */
+    public static List<String> counts(ClassNames classes) {
+        int all = classes.names().size();
+        int listed = Math.min(all, classes.areAnswers() ? LISTED_ANSWERS : LISTED_CLASSES);
+        List<String> lines = new ArrayList<>(List.of(all + (classes.isMultiLabel()
+                ? " labels, of which a text can have several"
+                : classes.areAnswers() ? " answers of a FAQ" : " classes") + ", with their rows:"));
+        for (int k = 0; k < listed; k++) {
+            String entry = " " + ClassNames.excerpt(classes.names().get(k)) + " " + classes.count(k)
+                    + (k + 1 < all ? "," : "");
+            if (lines.getLast().length() + entry.length() > LINE) { lines.add(" "); }
+            lines.add(lines.removeLast() + entry);
+        }
+        if (listed < all) { lines.add("  and " + (all - listed) + " more, which the report lists"); }
+        return lines;
+    }
+
+    public List<String> lines() { return List.copyOf(lines); }
+
+    /** By heading. The last table has the classes. */
+    public Map<String, List<Map<String, String>>> tables() {
+        Map<String, List<Map<String, String>>> all = new LinkedHashMap<>(tables);
+        all.put("Classes", IntStream.range(0, classes.names().size())
+                .mapToObj(k -> row("class", names(List.of(k)), "rows", Integer.toString(classes.count(k)))).toList());
+        return all;
+    }
+
+    private static Map<String, String> row(String... namesAndValues) {
+        Map<String, String> row = new LinkedHashMap<>();
+        for (int i = 0; i < namesAndValues.length; i += 2) { row.put(namesAndValues[i], namesAndValues[i + 1]); }
+        return row;
+    }
+
+    private String names(List<Integer> labels) {
+        return labels.isEmpty()
+                ? "no label"
+                : labels.stream().map(classes.names()::get).map(ClassNames::excerpt).collect(Collectors.joining(", "));
+    }
+
+    public static String percent(double share) { return String.format(Locale.ROOT, "%.1f %%", 100 * share); }
+
+    public static String number(double value) { return String.format(Locale.ROOT, "%.3f", value); }
+
+    /**
+     * Adds the accuracy, its relation to the share of answered texts, and the confusions.
+     *
+     * @param source such as "held-out"
+     */
+    public void accuracy(ClassResults results, String source) {
+        lines.add(source + " accuracy: " + percent(results.accuracy()) + " of " + results.size() + " rows"
+                + (results.spec().multiLabel()
+                        ? " have exactly their labels; micro F1 " + number(results.microF1())
+                        : ""));
+        double[] confidences = IntStream.range(0, results.size()).mapToDouble(results::confidence).sorted().toArray();
+        List<Map<String, String>> rows = new ArrayList<>();
+        for (double threshold : DoubleStream.of(SHARES)
+                .map(share -> confidences[(int) ((1 - share) * confidences.length)]).distinct().toArray()) {
+            ClassResults answered = results.answered(threshold);
+            rows.add(row("answered", percent(answered.size() / (double) results.size()), "accuracy",
+                    percent(answered.accuracy()),
+                    "decline_below", number(Math.floor(1000 * threshold) / 1000)));
+        }
+        tables.put("Accuracy against the share of answered texts, on " + results.size() + " " + source + " rows", rows);
+        lines.add("accuracy by the share of answered texts: " + rows.stream()
+                .map(row -> row.get("accuracy") + " for " + row.get("answered")).collect(Collectors.joining(", ")));
+        confusions(results);
+    }
+
+    private void confusions(ClassResults results) {
+        Map<List<List<Integer>>, Integer> counts = new LinkedHashMap<>();
+        for (int row = 0; row < results.size(); row++) {
+            if (results.isRight(row)) { continue; }
+            List<Integer> missed = new ArrayList<>(results.targets().get(row));
+            List<Integer> added = new ArrayList<>(results.labels(row));
+            added.removeAll(missed);
+            missed.removeAll(results.labels(row));
+            counts.merge(List.of(missed, added), 1, Integer::sum);
+        }
+        List<Map<String, String>> rows = counts.entrySet().stream()
+                .sorted(Comparator.comparingInt(each -> -each.getValue()))
+                .limit(TABLE_ROWS)
+                .map(each -> row("rows", each.getValue().toString(), "expected", names(each.getKey().getFirst()),
+                        "found", names(each.getKey().getLast())))
+                .toList();
+        tables.put("Commonest confusions", rows);
+        if (!rows.isEmpty()) { lines.add("most frequent confusions:"); }
+        rows.stream().limit(PRINTED_ROWS)
+                .forEach(row -> lines
+                        .add("  " + row.get("rows") + " × " + row.get("found") + " instead of " + row.get("expected")));
+    }
+
+    /** Adds the training rows whose labels are probably wrong, the least probable first. */
+    public void wrongLabels(ClassResults results, List<Sample> samples) {
+        int[] suspects = suspects(results);
+        List<Map<String, String>> rows = IntStream.of(suspects).limit(TABLE_ROWS).mapToObj(i -> {
+            Sample sample = samples.get(i);
+            return row("row", sample.origin().toString(), "text",
+                    ClassNames.excerpt(sample.prompt().text() + " " + ClassColumns.text(sample)),
+                    "label", names(results.targets().get(i)), "probably", names(results.labels(i)), "confidence",
+                    number(results.confidence(i)));
+        }).toList();
+        tables.put("Training rows whose labels are probably wrong", rows);
+        if (!rows.isEmpty()) { lines.add("training rows whose labels are probably wrong: " + suspects.length); }
+        rows.stream().limit(PRINTED_ROWS)
+                .forEach(row -> lines.add("  " + row.get("row") + ": " + row.get("probably") + " instead of "
+                        + row.get("label") + ": " + row.get("text")));
+    }
+
+    /**
+     * A row is suspect if its label is improbable, and another class is at least as probable as it is on average for its
+     * own rows (Northcutt et al., arXiv 1911.00068).
+     */
+    static int[] suspects(ClassResults results) {
+        List<double[]> shares = results.scores().stream().map(results.spec()::probabilities).toList();
+        Map<Integer, DoubleSummaryStatistics> usual = new HashMap<>();
+        for (int row = 0; row < results.size(); row++) {
+            for (int label : results.targets().get(row)) {
+                usual.computeIfAbsent(label, _ -> new DoubleSummaryStatistics()).accept(shares.get(row)[label]);
+            }
+        }
+        double[] losses = IntStream.range(0, results.size()).mapToDouble(results::loss).toArray();
+        IntPredicate suspect = row -> {
+            double[] own = shares.get(row);
+            List<Integer> given = results.targets().get(row);
+            if (results.spec().multiLabel()) {
+                return IntStream.range(0, own.length)
+                        .anyMatch(k -> usual.containsKey(k) && usual.get(k).getAverage() > 0.5
+                                && (given.contains(k) ? own[k] : 1 - own[k]) <= IMPROBABLE_OF_SEVERAL);
+            }
+            int found = results.labels(row).getFirst();
+            return own[given.getFirst()] <= IMPROBABLE
+                    && own[found] >= Math.max(CONFIDENT,
+                            usual.getOrDefault(found, new DoubleSummaryStatistics()).getAverage());
+        };
+        return IntStream.range(0, results.size()).filter(suspect).boxed()
+                .sorted(Comparator.comparingDouble(row -> -losses[row]))
+                .mapToInt(row -> row).toArray();
+    }
+}

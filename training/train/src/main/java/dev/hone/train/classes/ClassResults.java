@@ -1,0 +1,118 @@
+package dev.hone.train.classes;
+
+import module java.base;
+import dev.hone.config.io.RowList;
+import dev.hone.model.head.ClassifierSpec;
+import dev.hone.model.head.RewardScorer;
+import dev.hone.runtime.classify.Calibration;
+import dev.hone.text.data.Label;
+import dev.hone.text.encode.Example;
+
+/**
+ * The scores of a classifier for some rows, with their right labels.
+ *
+ * @param scores [rows][classes]
+ * @param targets the ascending indices of each row's labels; -1 for a label that the model lacks
+ */
+public record ClassResults(ClassifierSpec spec, List<double[]> scores, List<List<Integer>> targets) {
+    /** The labels of an encoded row. */
+    public static List<Integer> targets(Map<Label, List<Double>> numbers) {
+        return numbers.getOrDefault(Label.CLASSES, numbers.getOrDefault(Label.SCORE, List.of())).stream()
+                .map(Double::intValue).toList();
+    }
+
+    /** Scores encoded rows. */
+    public static ClassResults of(RewardScorer scorer, List<Example> rows) {
+        return new ClassResults(scorer.model().classifier(),
+                scorer.score(rows.stream().map(row -> row.sequence(0)).toList()),
+                rows.stream().map(row -> targets(row.numbers())).toList());
+    }
+
+    public int size() { return scores.size(); }
+
+    public List<Integer> labels(int row) { return spec.labels(scores.get(row)); }
+
+    /** Whether a row gets exactly its labels. */
+    public boolean isRight(int row) { return labels(row).equals(targets.get(row)); }
+
+    public double confidence(int row) { return spec.confidence(scores.get(row)); }
+
+    public double accuracy() { return IntStream.range(0, size()).filter(this::isRight).count() / (double) size(); }
+
+    public ClassResults part(int[] rows) {
+        return new ClassResults(spec, IntStream.of(rows).mapToObj(scores::get).toList(),
+                IntStream.of(rows).mapToObj(targets::get).toList());
+    }
+
+    public ClassResults with(ClassifierSpec other) { return new ClassResults(other, scores, targets); }
+
+    /** Divides the scores by a temperature. */
+    public ClassResults scaled(double temperature) {
+        return new ClassResults(spec,
+                scores.stream().map(row -> Arrays.stream(row).map(score -> score / temperature).toArray()).toList(),
+                targets);
+    }
+
+    /** The temperature with the lowest loss. Each of several labels counts as a choice between two classes. */
+    public double temperature() {
+        if (!spec.multiLabel()) {
+            return Calibration.temperature(scores, targets.stream().mapToInt(List::getFirst).toArray());
+        }
+        int width = scores.getFirst().length;
+        return Calibration.temperature(
+                RowList.derived(size() * width, i -> new double[]{0, scores.get(i / width)[i % width]}),
+                IntStream.range(0, size() * width).map(i -> targets.get(i / width).contains(i % width) ? 1 : 0)
+                        .toArray());
+    }
+
+    /** The mean cross-entropy at the best temperature. Scores that are only larger do not lower it. */
+    public double calibratedLoss() {
+        ClassResults calibrated = scaled(temperature());
+        return IntStream.range(0, size()).mapToDouble(calibrated::loss).average().orElseThrow();
+    }
+
+    /** The negative logarithm of the probability of a row's labels. */
+    double loss(int row) {
+        double[] shares = spec.probabilities(scores.get(row));
+        double loss = 0;
+        for (int k = 0; k < shares.length; k++) {
+            boolean given = targets.get(row).contains(k);
+            if (given || spec.multiLabel()) { loss -= Math.log(Math.max(1e-12, given ? shares[k] : 1 - shares[k])); }
+        }
+        return loss;
+    }
+
+    public double calibrationError() {
+        return Calibration.error(IntStream.range(0, size()).mapToObj(row -> new double[]{confidence(row)}).toList(),
+                IntStream.range(0, size()).map(row -> isRight(row) ? 0 : -1).toArray());
+    }
+
+    /** The F1 over all pairs of a row and a label. */
+    double microF1() {
+        long both = 0;
+        long either = 0;
+        for (int row = 0; row < size(); row++) {
+            List<Integer> found = labels(row);
+            both += found.stream().filter(targets.get(row)::contains).count();
+            either += found.size() + targets.get(row).size();
+        }
+        return either == 0 ? 1 : 2.0 * both / either;
+    }
+
+    /** The rows whose confidence reaches a threshold. */
+    ClassResults answered(double threshold) {
+        return part(IntStream.range(0, size()).filter(row -> confidence(row) >= threshold).toArray());
+    }
+
+    /** The F1 of several labels, and the effect of a threshold, as far as the classifier has them. */
+    public Map<String, Double> figures() {
+        Map<String, Double> figures = new LinkedHashMap<>();
+        if (spec.multiLabel()) { figures.put("micro_f1", microF1()); }
+        if (spec.threshold() > 0) {
+            ClassResults answered = answered(spec.threshold());
+            figures.put("answered_share", answered.size() / (double) size());
+            if (answered.size() > 0) { figures.put("answered_accuracy", answered.accuracy()); }
+        }
+        return figures;
+    }
+}

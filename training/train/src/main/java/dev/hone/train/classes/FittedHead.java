@@ -1,0 +1,116 @@
+package dev.hone.train.classes;
+
+import module java.base;
+import dev.hone.model.head.ClassifierSpec;
+import dev.hone.tensor.Scope;
+import dev.hone.tensor.Tensor;
+import dev.hone.tensor.Tensors;
+import dev.hone.text.encode.Example;
+
+/**
+ * The output layer of a classifier, fitted on the features of a frozen model. Steps that start from it keep what the
+ * model knows, while those from a random head distort it (Kumar et al., arXiv 2202.10054).
+ *
+ * @param weight [classes × D]
+ * @param validated the calibrated scores of each row, from a head that was fitted without its fold; empty without folds
+ * @param fitted the scores of the rows from this layer
+ */
+public record FittedHead(float[] weight, float[] bias, Optional<ClassResults> validated, ClassResults fitted) {
+    public static final int FOLDS = 5;
+    /** The values of C that the cross-validation tries, as long as the loss falls. */
+    private static final double[] FREEDOMS = {1, 4, 16, 64, 256};
+    private static final double USUAL_FREEDOM = 30;
+    /** Each of several labels is rare, so its weights need more room. */
+    private static final double MULTI_LABEL_FREEDOM = 100;
+    /** With more rows, one fold suffices to choose C. */
+    private static final int MANY_ROWS = 3000;
+
+    /**
+     * The data of a fit.
+     *
+     * @param features of the rows, and then of further texts that every fit gets, such as the names of the classes
+     * @param targets the labels of all these
+     * @param folds of each row; -1 for all if the rows allow no cross-validation
+     * @param whitens see {@link LinearHead}
+     */
+    public record Rows(List<float[]> features, List<List<Integer>> targets, int[] folds, int classes,
+            ClassifierSpec spec,
+            boolean whitens) {
+        private int[] where(IntPredicate fold) {
+            return IntStream.range(0, folds.length).filter(row -> fold.test(folds[row])).toArray();
+        }
+
+        private Tensor tensor(int[] rows) {
+            return Tensors.of(Example.concat(IntStream.of(rows).mapToObj(features::get).toList()), rows.length,
+                    features.getFirst().length);
+        }
+
+        private LinearHead without(int fold) {
+            int[] rows = IntStream
+                    .concat(IntStream.of(where(each -> each != fold)), IntStream.range(folds.length, features.size()))
+                    .toArray();
+            return new LinearHead(tensor(rows), IntStream.of(rows).mapToObj(targets::get).toList(), classes,
+                    spec.multiLabel(), whitens);
+        }
+
+        /** The scores that a layer [classes × D] gives the rows. */
+        public ClassResults scores(float[] weight, float[] bias) {
+            try (Scope scope = Scope.open()) {
+                LinearHead.Layer layer = new LinearHead.Layer(Tensors.of(weight, classes, weight.length / classes),
+                        Tensors.of(bias, classes));
+                return new ClassResults(spec, layer.scores(tensor(where(_ -> true))), targets.subList(0, folds.length));
+            }
+        }
+
+        /** Fits the heads of the first folds, and scores the rows of these folds in the order of all rows. */
+        private ClassResults validate(List<LinearHead> heads, double freedom) {
+            SortedMap<Integer, double[]> scores = new TreeMap<>();
+            for (int fold = 0; fold < heads.size(); fold++) {
+                int held = fold;
+                int[] rows = where(each -> each == held);
+                try (Scope scope = Scope.open()) {
+                    List<double[]> found = heads.get(fold).fit(freedom).scores(tensor(rows));
+                    for (int i = 0; i < rows.length; i++) { scores.put(rows[i], found.get(i)); }
+                }
+            }
+            return new ClassResults(spec, List.copyOf(scores.values()),
+                    scores.keySet().stream().map(targets::get).toList());
+        }
+    }
+
+    /**
+     * @param last whether no steps follow. Cross-validation then chooses the penalty and calibrates the layer. Otherwise
+     *     the layer stays cautious, so that the steps can still learn from all rows.
+     */
+    public static FittedHead of(Rows rows, boolean last) {
+        double freedom = rows.spec.multiLabel() ? MULTI_LABEL_FREEDOM : USUAL_FREEDOM;
+        Optional<ClassResults> validated = Optional.empty();
+        if (rows.folds[0] >= 0) {
+            try (Scope scope = Scope.open()) {
+                List<LinearHead> heads = IntStream.range(0, FOLDS).mapToObj(rows::without).toList();
+                if (last) { freedom = bestFreedom(rows, rows.folds.length > MANY_ROWS ? heads.subList(0, 1) : heads); }
+                validated = Optional.of(rows.validate(heads, freedom));
+            }
+        }
+        double temperature = validated.map(ClassResults::temperature).orElse(1.0);
+        try (Scope scope = Scope.open()) {
+            LinearHead.Layer layer = rows.without(FOLDS).fit(freedom);
+            float[] weight = layer.weight().div(last ? temperature : 1).toFloats();
+            float[] bias = layer.bias().div(last ? temperature : 1).toFloats();
+            return new FittedHead(weight, bias, validated.map(results -> results.scaled(temperature)),
+                    rows.scores(weight, bias));
+        }
+    }
+
+    private static double bestFreedom(Rows rows, List<LinearHead> heads) {
+        double best = FREEDOMS[0];
+        double least = Double.POSITIVE_INFINITY;
+        for (double freedom : FREEDOMS) {
+            double loss = rows.validate(heads, freedom).calibratedLoss();
+            if (!(loss < least)) { break; }
+            best = freedom;
+            least = loss;
+        }
+        return best;
+    }
+}

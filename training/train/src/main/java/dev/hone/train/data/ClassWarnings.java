@@ -1,0 +1,56 @@
+package dev.hone.train.data;
+
+import module java.base;
+import dev.hone.text.data.ClassNames;
+import dev.hone.text.data.Sample;
+
+/** Warnings about the rows of a classifier. Each names the first rows that it is about. */
+public final class ClassWarnings {
+    private static final int NAMED_ROWS = 3;
+
+    private ClassWarnings() {}
+
+    public static List<String> of(ClassNames classes, List<Sample> rows) {
+        return Stream.concat(singleRows(classes, rows).stream(), conflicts(classes, rows).stream()).toList();
+    }
+
+    /** The places of the first rows, each with its class. */
+    static String first(Stream<Sample> rows, ClassNames classes) {
+        return rows.limit(NAMED_ROWS)
+                .map(row -> row.origin() + " (" + ClassNames.excerpt(String.join(", ", classes.written(row))) + ")")
+                .collect(Collectors.joining(", "));
+    }
+
+    private static Optional<String> singleRows(ClassNames classes, List<Sample> rows) {
+        long single = IntStream.range(0, classes.names().size()).filter(k -> classes.count(k) == 1).count();
+        if (single == 0 || classes.areAnswers()) { return Optional.empty(); }
+        Stream<Sample> alone = rows.stream()
+                .filter(row -> classes.written(row).stream().anyMatch(name -> classes.count(classes.index(name)) == 1));
+        return Optional.of((single == 1 ? "1 class has" : single + " classes have")
+                + " only one row, which is too few to test a class: "
+                + first(alone, classes) + ". Add rows, or correct a misspelled name");
+    }
+
+    private static Optional<String> conflicts(ClassNames classes, List<Sample> rows) {
+        record Seen(int row, Set<Integer> labels) {}
+        Map<List<UUID>, Seen> seen = new HashMap<>();
+        List<String> examples = new ArrayList<>();
+        int conflicts = 0;
+        for (int i = 0; i < rows.size(); i++) {
+            Sample row = rows.get(i);
+            Seen own = new Seen(i,
+                    classes.written(row).stream().map(classes::index).collect(Collectors.toUnmodifiableSet()));
+            Seen earlier = seen.putIfAbsent(
+                    List.of(PromptGroups.digest(row.prompt()), PromptGroups.digest(row.answers().getFirst())), own);
+            if (earlier != null && !earlier.labels.equals(own.labels) && conflicts++ < NAMED_ROWS) {
+                examples.add(first(Stream.of(rows.get(earlier.row), row), classes));
+            }
+        }
+        return conflicts == 0
+                ? Optional.empty()
+                : Optional.of(
+                        (conflicts == 1 ? "1 row repeats" : conflicts + " rows repeat") + " a text with another label: "
+                                + String.join("; ", examples)
+                                + ". Keep one label, or give all labels of a text in one row, as a list");
+    }
+}
