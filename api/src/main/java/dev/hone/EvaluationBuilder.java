@@ -11,6 +11,7 @@ import dev.hone.text.Message;
 import dev.hone.text.Role;
 import dev.hone.train.settings.ComparisonSettings;
 import dev.hone.train.settings.Methods;
+import dev.hone.train.settings.ModelSettings;
 
 /**
  * Lets a model answer questions and scores the answers, as {@code hone evaluate} does. Without a check, a reward, a
@@ -68,12 +69,12 @@ public final class EvaluationBuilder<T> implements EvaluationOptions.All<Evaluat
     }
 
     /**
-    * Asks for a record or an enum constant for each object, with decoding constrained to its type. The score
-    * {@code accuracy} is the share of answers whose fields are all right.
+    * Asks for a value for each object, with decoding constrained to its type. The functions are those of {@link
+    * TaskBuilder#examples}. The score {@code accuracy} is the share of answers whose fields are all right.
     */
-    public <U> EvaluationBuilder<U> examples(Collection<? extends U> rows, Function<? super U, String> question,
+    public <U> EvaluationBuilder<U> examples(Collection<? extends U> rows, Function<? super U, ?> question,
             Function<? super U, ?> answer) {
-        EvaluationBuilder<U> asked = questions(rows, question);
+        EvaluationBuilder<U> asked = questions(rows, Values.<U>prompts(question));
         inputs.<U>expected(answer);
         return asked;
     }
@@ -133,6 +134,7 @@ public final class EvaluationBuilder<T> implements EvaluationOptions.All<Evaluat
 
     private Evaluation.Result evaluate() {
         Config config = Methods.reader(Evaluate.SETTINGS).bind(inputs.settings(), "Java program");
+        inputs.followModel(config.get(ModelSettings.class).model());
         Inputs.Files files = inputs.write(config.get(ComparisonSettings.class).out());
         Map<String, Object> settings = inputs.settings(files);
         List<NamedReward> all = new ArrayList<>(checks.stream().map(check -> check.to(files)).toList());

@@ -50,7 +50,12 @@ public final class Hone {
     }
 
     /** Opens a model with named classes, from a folder or the hub. */
-    public static Classifier classifier(String model) { return classifier(model, defaults -> {}); }
+    public static Classifier classifier(String model) {
+        return classifier(model, defaults -> {});
+    }
+
+    /** Opens the classifier in a folder. */
+    public static Classifier classifier(Path model) { return classifier(model.toString()); }
 
     /** Opens the classifier of a run. */
     public static Classifier classifier(Trained run) { return classifier(run.model().toString()); }
@@ -58,6 +63,11 @@ public final class Hone {
     /** Opens a classifier with a device or a number of threads. */
     public static Classifier classifier(String model, Consumer<OpenBuilder> settings) {
         return new OpenBuilder(model, settings).classifier();
+    }
+
+    /** Opens the classifier in a folder; see {@link #classifier(String, Consumer)}. */
+    public static Classifier classifier(Path model, Consumer<OpenBuilder> settings) {
+        return classifier(model.toString(), settings);
     }
 
     /** Evaluates a model in a folder or on the hub. */
@@ -220,18 +230,30 @@ public final class Hone {
     public static Builders.Reward reward(Trained model) { return new Builders.Reward().model(model); }
 
     /** Reward model from preference pairs, with a score at every token. The model is a folder or a name on the hub. */
-    public static Builders.RewardTokens rewardTokens(String model) { return new Builders.RewardTokens().model(model); }
+    public static Builders.RewardTokens rewardTokens(String model) {
+        return new Builders.RewardTokens().model(model);
+    }
     /** Like {@link #rewardTokens(String)}, with the model in a folder. */
-    public static Builders.RewardTokens rewardTokens(Path model) { return new Builders.RewardTokens().model(model); }
+    public static Builders.RewardTokens rewardTokens(Path model) {
+        return new Builders.RewardTokens().model(model);
+    }
     /** Like {@link #rewardTokens(String)}, with the model of a run. An adapter is trained further. */
-    public static Builders.RewardTokens rewardTokens(Trained model) { return new Builders.RewardTokens().model(model); }
+    public static Builders.RewardTokens rewardTokens(Trained model) {
+        return new Builders.RewardTokens().model(model);
+    }
 
     /** Reward model from ranked lists of completions. The model is a folder or a name on the hub. */
-    public static Builders.RewardRanked rewardRanked(String model) { return new Builders.RewardRanked().model(model); }
+    public static Builders.RewardRanked rewardRanked(String model) {
+        return new Builders.RewardRanked().model(model);
+    }
     /** Like {@link #rewardRanked(String)}, with the model in a folder. */
-    public static Builders.RewardRanked rewardRanked(Path model) { return new Builders.RewardRanked().model(model); }
+    public static Builders.RewardRanked rewardRanked(Path model) {
+        return new Builders.RewardRanked().model(model);
+    }
     /** Like {@link #rewardRanked(String)}, with the model of a run. An adapter is trained further. */
-    public static Builders.RewardRanked rewardRanked(Trained model) { return new Builders.RewardRanked().model(model); }
+    public static Builders.RewardRanked rewardRanked(Trained model) {
+        return new Builders.RewardRanked().model(model);
+    }
 
     /** Reward model that predicts given scores. The model is a folder or a name on the hub. */
     public static Builders.RewardRegression rewardRegression(String model) {

@@ -102,6 +102,11 @@ final class Inputs {
         typed = answers;
     }
 
+    /** Writes typed answers as the model in a folder has learned them. */
+    void followModel(Path model) {
+        if (typed != null && java.nio.file.Files.isDirectory(model)) { typed.follow(model); }
+    }
+
     /** Whether the rows have answers that a function of the program gives. */
     boolean isTyped() { return typed != null; }
 

@@ -18,6 +18,11 @@ public final class OpenBuilder implements CommonOptions.Model<OpenBuilder> {
             @Setting(value = "auto", doc = "Format of the layers' weights.")
             WeightFormat quantisation) {}
 
+    @SettingGroup("Queue")
+    record Waiting(
+            @Setting(min = 1, doc = "Number of requests that may wait for a language model. Default: no limit.")
+            Optional<Integer> maxWaiting) {}
+
     OpenBuilder(String model, Consumer<OpenBuilder> settings) {
         values.put("model", model);
         settings.accept(this);
@@ -34,16 +39,24 @@ public final class OpenBuilder implements CommonOptions.Model<OpenBuilder> {
     /** The format of the weights by its name: auto, none, nf4, int8 or stored. */
     public OpenBuilder quantisation(String format) { return with("quantisation", format); }
 
+    /**
+     * The number of requests that may wait for a language model. Further ones get a
+     * {@link dev.hone.rollout.QueueFullException}. Default: no limit.
+     */
+    public OpenBuilder maxWaiting(int requests) { return with("max_waiting", requests); }
+
     LanguageModel languageModel() { return open(loader -> new LanguageModel(loader.languageModel())); }
 
     Classifier classifier() { return open(loader -> new Classifier(loader.textClassifier())); }
 
     private <M> M open(Function<ModelLoader, M> opener) {
         return BuilderNames.in(getClass(), () -> {
-            Config config = ConfigReader.of(List.of(ModelSettings.class, Weights.class)).bind(values, "Java program");
+            Config config = ConfigReader.of(List.of(ModelSettings.class, Weights.class, Waiting.class)).bind(values,
+                    "Java program");
             ModelSettings files = config.get(ModelSettings.class);
             return opener.apply(ModelLoader.of(files.model()).dtype(files.dtype()).device(files.device())
-                    .threads(files.threads()).quantisation(config.get(Weights.class).quantisation()));
+                    .threads(files.threads()).quantisation(config.get(Weights.class).quantisation())
+                    .maxWaiting(config.get(Waiting.class).maxWaiting().orElse(Integer.MAX_VALUE)));
         });
     }
 }

@@ -50,27 +50,29 @@ public final class TaskBuilder extends OfflineBuilder<TaskBuilder, Record> {
     /**
      * Teaches the model to answer a text with a value. The run refuses a type that cannot be described.
      *
-     * @param answer returns a record, an enum constant, a record of a sealed interface, or a string
+     * @param text returns a string, or a record or another value, which the model gets as JSON
+     * @param answer returns a record, a bean, a Kotlin data class, an enum constant, a string, or a list of these. Its
+     *         properties can be null.
      */
-    public <T> TaskBuilder examples(Collection<? extends T> rows, Function<? super T, String> text,
+    public <T> TaskBuilder examples(Collection<? extends T> rows, Function<? super T, ?> text,
             Function<? super T, ?> answer) {
         hasExamples = true;
-        inputs.examples(Inputs.DATA, RowSource.<T>of(rows), text, answer);
+        inputs.examples(Inputs.DATA, RowSource.<T>of(rows), Values.<T>prompts(text), answer);
         return this;
     }
 
     /** Like {@link #examples(Collection, Function, Function)}. The stream is read once, when the run starts. */
-    public <T> TaskBuilder examples(Stream<? extends T> rows, Function<? super T, String> text,
+    public <T> TaskBuilder examples(Stream<? extends T> rows, Function<? super T, ?> text,
             Function<? super T, ?> answer) {
         hasExamples = true;
-        inputs.examples(Inputs.DATA, RowSource.<T>of(rows), text, answer);
+        inputs.examples(Inputs.DATA, RowSource.<T>of(rows), Values.<T>prompts(text), answer);
         return this;
     }
 
     /** Evaluates on these examples during training. */
-    public <T> TaskBuilder evalExamples(Collection<? extends T> rows, Function<? super T, String> text,
+    public <T> TaskBuilder evalExamples(Collection<? extends T> rows, Function<? super T, ?> text,
             Function<? super T, ?> answer) {
-        inputs.examples(Inputs.EVAL_DATA, RowSource.<T>of(rows), text, answer);
+        inputs.examples(Inputs.EVAL_DATA, RowSource.<T>of(rows), Values.<T>prompts(text), answer);
         return this;
     }
 }

@@ -1,6 +1,8 @@
 package dev.hone;
 
 import module java.base;
+import dev.hone.rollout.constraint.AnswerType;
+import dev.hone.rollout.constraint.JsonMappers;
 import dev.hone.text.Message;
 import org.jspecify.annotations.Nullable;
 
@@ -10,7 +12,7 @@ final class Values {
     private static final ClassValue<Map<String, Method>> COLUMNS = new ClassValue<>() {
         @Override protected Map<String, Method> computeValue(Class<?> type) {
             Map<String, Method> accessors = new LinkedHashMap<>();
-            for (RecordComponent component : type.getRecordComponents()) {
+            for (RecordComponent component : JsonMappers.writtenComponents(type)) {
                 Method accessor = component.getAccessor();
                 accessor.setAccessible(true);
                 accessors.put(component.getName().replaceAll("([a-z0-9])([A-Z])", "$1_$2").toLowerCase(Locale.ROOT),
@@ -34,9 +36,14 @@ final class Values {
         return List.copyOf(values);
     }
 
+    /** The text of a row's input, which is a string or a value that becomes JSON. */
+    static <T> Function<T, String> prompts(Function<? super T, ?> input) {
+        return row -> AnswerType.promptOf(present("the prompt", input.apply(row)));
+    }
+
     static List<Message> question(String prompt) { return List.of(Message.user(present("prompt", prompt))); }
 
-    /** The components of a record, by their names in snake_case. */
+    /** The components of a record, by their names in snake_case, without those that Jackson ignores. */
     static Map<String, @Nullable Object> columns(Record row) { return columns(row, 0); }
 
     /** A value of a column, as a JSON value. An empty Optional becomes null. */

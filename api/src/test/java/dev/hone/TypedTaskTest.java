@@ -77,7 +77,7 @@ class TypedTaskTest {
         Evaluated result = Hone.evaluate(run).questions(table).results();
         assertThat(result.fields()).containsExactly(Map.entry("answer", 1.0));
         assertThat(result.details().after().get("calibration_error")).isBetween(0.001, 0.1);
-        try (Classifier classifier = Hone.classifier(run)) {
+        try (Classifier classifier = Hone.classifier(run.model())) {
             assertThat(classifier.classes()).containsExactly("billing", "ship");
             assertThat(classifier.answer("7 paid", Team.class)).isEqualTo(Team.BILLING);
             assertThat(classifier.probabilities("long ".repeat(5000), Team.class)).containsEntry(Team.BILL, 0.0);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import module java.base;
 import dev.hone.config.ConfigException;
+import dev.hone.runtime.Recorder;
 import dev.hone.serve.Json;
 import dev.hone.testkit.Golden;
 import dev.hone.text.Message;
@@ -51,6 +52,34 @@ class AnnotationTest {
 
     private Dataset rows(String file, DataKind kind) {
         return Dataset.read(List.of(out().resolve(file).toString()), ReadOptions.defaults().withKind(kind));
+    }
+
+    @Test
+    void repliesOfARecorderAreRatedAsDataOrInItsFolder() throws IOException {
+        Path feedback = folder.resolve("feedback");
+        try (Recorder recorder = Recorder.open(feedback)) {
+            recorder.correct(recorder.record("m", "first", "wrong"), "right");
+            recorder.record("m", "second", "unrated");
+            try (AnnotationServer server = AnnotationServer.start(feedback, out(), 0, Map.of(), Optional.empty())) {
+                assertThat(server.annotation().task()).isEqualTo(Task.YES_NO);
+                assertThat(server.annotation().left()).isEqualTo(2);
+                assertThat(server.post("/annotate/next", Map.of("annotator", "Ada")).path("answers"))
+                        .hasToString("[\"wrong\"]");
+            }
+        }
+        assertThatThrownBy(
+                () -> AnnotationServer.start(feedback, feedback, 0, Map.of("data", List.of(), "task", "rank"),
+                        Optional.empty()))
+                .hasMessageContaining("yes_no");
+        try (AnnotationServer server = AnnotationServer.start(feedback, feedback, 0, Map.of("data", List.of()),
+                Optional.empty())) {
+            JsonNode open = server.post("/annotate/next", Map.of("annotator", "Ada"));
+            assertThat(
+                    server.post("/annotate/judge", judgement(open, "Ada", "scores", List.of(1))).path("item").isNull())
+                    .isTrue();
+        }
+        assertThat(Dataset.read(List.of(feedback.toString()), ReadOptions.defaults()).samples())
+                .map(sample -> sample.answers().getFirst().text()).containsExactly("right", "unrated");
     }
 
     @Test

@@ -21,7 +21,7 @@ import dev.hone.rollout.Rollout;
 import dev.hone.rollout.RolloutEngine;
 import dev.hone.rollout.TokenListener;
 import dev.hone.rollout.constraint.AnswerType;
-import dev.hone.rollout.constraint.Grammar;
+import dev.hone.rollout.constraint.TrainedAnswers;
 import dev.hone.tensor.HelperThreads;
 import dev.hone.text.DataException;
 import dev.hone.text.Message;
@@ -36,13 +36,18 @@ import dev.hone.text.tokenizer.Tokenizer;
  *     System.out.println(model.answer("What is the capital of France?"));
  * }
  * }</pre>
+ *
+ * <p>All methods that answer can throw these exceptions. Their messages do not contain the prompt.
+ *
+ * <ul>
+ * <li>{@link PromptTooLongException}: the prompt leaves no room for a reply in the {@linkplain #positions context}.
+ * <li>{@link dev.hone.rollout.QueueFullException}: as many requests wait as {@code maxWaiting} allows. Try again later.
+ * <li>{@link CancellationException}: the model is closed, or the calling thread was interrupted.
+ * </ul>
  */
 public class LocalModel implements AutoCloseable {
     /** Maximum length of a reply if neither the request nor the model sets one. */
     public static final int MOST_TOKENS = 2048;
-
-    /** Limits for the strings of a typed answer. The next one applies if the answer does not end. */
-    private static final List<Integer> STRING_LIMITS = List.of(Grammar.ANY, 256, 16, 0);
 
     private final Path folder;
     private final GenerationDefaults defaults;
@@ -52,9 +57,10 @@ public class LocalModel implements AutoCloseable {
     /** The label of the weights from each version on. */
     private final NavigableMap<Integer, String> labels;
     private final EngineThread engine;
+    private final AtomicReference<TrainedAnswers> trained;
 
     /** An adapter with the chat template, end tokens and defaults of its training. */
-    private record Added(Adapter weights, ChatProtocol protocol) {}
+    private record Added(Adapter weights, ChatProtocol protocol, TrainedAnswers trained) {}
 
     private LocalModel(Path folder, ModelText text, Function<Path, ModelText> texts, EngineThread engine) {
         this.texts = texts;
@@ -62,6 +68,7 @@ public class LocalModel implements AutoCloseable {
         this.defaults = text.defaults();
         this.protocol = new ChatProtocol(text.tokenizer(), text.template(), defaults, engine.engine().positions());
         this.engine = engine;
+        this.trained = new AtomicReference<>(TrainedAnswers.of(folder));
         this.adapters = new ConcurrentHashMap<>();
         this.labels = new ConcurrentSkipListMap<>(Map.of(0, "default"));
     }
@@ -74,6 +81,7 @@ public class LocalModel implements AutoCloseable {
         this.defaults = model.defaults;
         this.protocol = model.protocol;
         this.engine = model.engine;
+        this.trained = model.trained;
         this.adapters = model.adapters;
         this.labels = model.labels;
     }
@@ -158,13 +166,14 @@ public class LocalModel implements AutoCloseable {
     }
 
     private void addAdapter(String name, Path adapter, ChatProtocol adapterProtocol) {
+        TrainedAnswers learned = TrainedAnswers.of(adapter);
         adapters.put(name, engine.call(model -> {
             Optional<Adapter> before = Adapter.of(model);
             Adapter opened = Adapter.load(model, adapter);
             engine.own(opened);
             opened.off();
             before.ifPresent(Adapter::on);
-            return new Added(opened, adapterProtocol);
+            return new Added(opened, adapterProtocol, learned);
         }));
     }
 
@@ -186,8 +195,10 @@ public class LocalModel implements AutoCloseable {
      *         then unchanged.
      */
     public void reloadWeights(Path other) {
+        TrainedAnswers learned = TrainedAnswers.of(other);
         engine.call(model -> {
             ReloadedWeights.copy(other, model);
+            trained.set(learned);
             engine.engine().weightsChanged();
             return true;
         });
@@ -218,32 +229,72 @@ public class LocalModel implements AutoCloseable {
         return ask(request).await(event -> {}).getFirst();
     }
 
+    /**
+     * Answers many inputs together, which is faster than one call for each. The call waits for room in the queue that its
+     * own requests take. If one input fails, the others are cancelled.
+     *
+     * @param inputs as for {@link #answer(Object, Class)}
+     * @return the answers in the order of the inputs
+     * @throws PromptTooLongException with the index of the input, before any answer is computed
+     * @throws dev.hone.rollout.QueueFullException if the requests of other callers fill the queue
+     * @throws CancellationException if the model is closed, or if this thread is interrupted
+     */
+    public List<String> answers(List<?> inputs) { return many(inputs).texts(); }
+
+    /** Like {@link #answers(List)}, with values of a type as for {@link #answer(ChatRequest, Class)}. */
+    public <T> List<T> answers(List<?> inputs, Class<T> type) {
+        return many(inputs).values(learned -> AnswerType.of(type, learned));
+    }
+
     /** Answers a question with a record, an enum constant or another value; see {@link #answer(ChatRequest, Class)}. */
     public <T> T answer(String question, Class<T> type) { return answer(ChatRequest.of(question), type); }
+
+    /**
+     * Answers any input with a value of a type; see {@link #answer(ChatRequest, Class)}.
+     *
+     * @param input a question, a {@link ChatRequest}, a list of messages, or a record or another value, which the model
+     *         gets {@linkplain AnswerType#promptOf as JSON}
+     */
+    public <T> T answer(Object input, Class<T> type) { return answers(List.of(input), type).getFirst(); }
 
     /**
      * Answers with a value of a type. Decoding is constrained to the type, and greedy unless the request has a
      * temperature. If the answer does not end, the model answers again with shorter strings and lists.
      *
      * @throws dev.hone.config.ConfigException if the type {@linkplain AnswerType cannot be described}
-     * @throws DataException if a record's constructor refuses the values, or if no answer fits the length limit
+     * @throws DataException if a constructor refuses the values, or if no answer fits the length limit
      */
-    public <T> T answer(ChatRequest request, Class<T> type) {
-        AnswerType<T> answer = AnswerType.of(type);
-        ReplyOptions options = request.options().greedyByDefault();
-        if (type == String.class) { return answer.parse(answer(request.with(options)).text()); }
-        for (int limit : STRING_LIMITS) {
-            Reply reply = answer(request.with(options.withFormat(TextFormat.ofAnswer(answer.schema(limit)))));
-            if (reply.end() == Reply.End.LENGTH) { continue; }
-            if (limit != Grammar.ANY) {
-                Log.notice(Notice.warning("truncated",
-                        "the answer did not end, so the strings of this " + type.getSimpleName()
-                                + " were limited to " + limit + " characters, and its lists were shortened"));
-            }
-            return answer.parse(reply.text());
-        }
-        throw new DataException("no " + type.getSimpleName() + " fits the length limit of the reply: raise it with"
-                + " withMaxTokens, or send a shorter prompt");
+    public <T> T answer(ChatRequest request, Class<T> type) { return answers(List.of(request), type).getFirst(); }
+
+    /** Like {@link #answer(Object, Class)}, with a list of values as the answer. */
+    public <E> List<E> answerList(Object input, Class<E> element) {
+        return answerLists(List.of(input), element).getFirst();
+    }
+
+    /** Like {@link #answers(List, Class)}, with a list of values for each input. */
+    public <E> List<List<E>> answerLists(List<?> inputs, Class<E> element) {
+        return many(inputs).values(learned -> AnswerType.listOf(element, learned));
+    }
+
+    private ManyReplies many(List<?> inputs) {
+        engine.requireOpen();
+        return new ManyReplies(this, inputs);
+    }
+
+    TrainedAnswers trainedAnswers(Optional<String> adapter) {
+        return adapter.map(name -> added(name).trained).orElseGet(trained::get);
+    }
+
+    /**
+     * Encodes and checks a request, and returns the function that starts it.
+     *
+     * @param place begins the message about a prompt that is too long
+     */
+    Supplier<Replies> prepare(ChatRequest request, String place) {
+        ChatProtocol.Prompt prompt = protocol(request.options().adapter()).prompt(request);
+        int tokens = prompt.ids().length;
+        if (tokens >= positions()) { throw new PromptTooLongException(tokens, positions()); }
+        return () -> ask(prompt, request.options());
     }
 
     /** The probability of each constant as the answer, the most probable one first. They add up to 1. */
@@ -255,8 +306,12 @@ public class LocalModel implements AutoCloseable {
     public <E extends Enum<E>> SequencedMap<E, Double> probabilities(ChatRequest request, Class<E> type) {
         List<E> constants = new ArrayList<>(EnumSet.allOf(type));
         Optional<String> adapter = request.options().adapter();
-        double[] found = protocol(adapter).probabilities(request, constants.stream().map(Enum::name).toList(),
+        SequencedMap<String, E> texts = AnswerType.of(type, trainedAnswers(adapter)).constants();
+        double[] byText = protocol(adapter).probabilities(request, List.copyOf(texts.keySet()),
                 (each, listener) -> submit(each, adapter, listener));
+        double[] found = new double[constants.size()];
+        int text = 0;
+        for (E constant : texts.values()) { found[constant.ordinal()] += byText[text++]; }
         constants.sort(Comparator.comparingDouble(constant -> -found[constant.ordinal()]));
         SequencedMap<E, Double> sorted = new LinkedHashMap<>();
         constants.forEach(constant -> sorted.put(constant, found[constant.ordinal()]));

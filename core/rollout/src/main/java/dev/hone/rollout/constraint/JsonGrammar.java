@@ -16,14 +16,16 @@ import static dev.hone.rollout.constraint.Grammar.text;
  */
 final class JsonGrammar {
     private static final int INDENT = 32;
-    private static final int DIGITS = 18;
+    /** A double has up to 17 digits, after up to two zeros. */
+    private static final int DECIMALS = 19;
 
     static final Grammar SPACE = choice(EMPTY, text(" "),
             sequence(text("\n"), repeat(choice(text(" "), text("\t")), 0, INDENT)));
     private static final Grammar DIGIT = new Grammar.Bytes('0', '9');
-    static final Grammar INTEGER = sequence(optional(text("-")),
-            choice(text("0"), sequence(new Grammar.Bytes('1', '9'), repeat(DIGIT, 0, DIGITS - 1))));
-    static final Grammar NUMBER = sequence(INTEGER, optional(sequence(text("."), repeat(DIGIT, 1, DIGITS))),
+    /** The range of {@code long}. */
+    static final Grammar INTEGER = choice(upTo("" + Long.MAX_VALUE),
+            sequence(text("-"), upTo(Long.toUnsignedString(Long.MIN_VALUE))));
+    static final Grammar NUMBER = sequence(INTEGER, optional(sequence(text("."), repeat(DIGIT, 1, DECIMALS))),
             optional(sequence(choice(text("e"), text("E")), optional(choice(text("+"), text("-"))),
                     repeat(DIGIT, 1, 2))));
     static final Grammar BOOLEAN = choice(text("true"), text("false"));
@@ -37,6 +39,23 @@ final class JsonGrammar {
             .to(choice(OBJECT, list(VALUE, 0, ANY), STRING, NUMBER, BOOLEAN, NULL));
 
     private JsonGrammar() {}
+
+    /** The whole numbers from 0 to a limit with several digits. */
+    private static Grammar upTo(String limit) {
+        Grammar rest = EMPTY; // the digits that can follow a beginning of the limit
+        for (int i = limit.length() - 1; i >= 0; i--) {
+            char least = i == 0 ? '1' : '0';
+            char digit = limit.charAt(i);
+            int left = limit.length() - i - 1;
+            List<Grammar> ways = new ArrayList<>(List.of(i == 0 ? text("0") : EMPTY, sequence(text("" + digit), rest)));
+            if (digit > least) { ways.add(sequence(new Grammar.Bytes(least, digit - 1), repeat(DIGIT, 0, left))); }
+            if (digit < '9' && left > 0) {
+                ways.add(sequence(new Grammar.Bytes(digit + 1, '9'), repeat(DIGIT, 0, left - 1)));
+            }
+            rest = choice(ways);
+        }
+        return rest;
+    }
 
     static Grammar string(Grammar characters) { return sequence(text("\""), characters, text("\"")); }
 

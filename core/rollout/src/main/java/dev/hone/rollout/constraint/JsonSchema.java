@@ -328,7 +328,8 @@ public final class JsonSchema {
         if (!value.isNumber() || Math.abs(value.doubleValue()) > 1e300) {
             throw refused(path + "/" + keyword, "is " + value + ", expected a number");
         }
-        return Optional.of(value.decimalValue()).filter(number -> number.abs().compareTo(new BigDecimal("1e18")) < 0);
+        return Optional.of(value.decimalValue())
+                .filter(number -> number.abs().compareTo(BigDecimal.valueOf(Long.MAX_VALUE)) < 0);
     }
 
     private static Grammar string(ObjectNode schema, String path) {

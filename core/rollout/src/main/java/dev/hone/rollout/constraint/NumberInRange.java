@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * more digits can lead into the range.
  */
 final class NumberInRange extends Grammar.Terminal {
-    private static final int WHOLE_DIGITS = 18;
+    private static final int WHOLE_DIGITS = 19;
     static final int DECIMALS = 12;
     private static final Pattern INTEGER = Pattern.compile("-?(0|[1-9]\\d*)?");
     private static final Pattern DECIMAL = Pattern.compile("-?(0|[1-9]\\d*)\\.\\d*");
@@ -40,18 +40,19 @@ final class NumberInRange extends Grammar.Terminal {
     static Grammar of(boolean integer, Optional<BigDecimal> least, boolean above, Optional<BigDecimal> most,
             boolean below, Optional<BigDecimal> factor) {
         BigDecimal steps = BigDecimal.TEN.pow(integer ? 0 : DECIMALS);
-        BigInteger end = BigInteger.TEN.pow(WHOLE_DIGITS).multiply(steps.toBigInteger()).subtract(BigInteger.ONE);
+        BigInteger begin = BigInteger.valueOf(Long.MIN_VALUE).multiply(steps.toBigInteger());
+        BigInteger end = BigInteger.valueOf(Long.MAX_VALUE).multiply(steps.toBigInteger());
         BigInteger from = least.map(number -> {
             BigDecimal scaled = number.multiply(steps);
             BigInteger up = scaled.setScale(0, RoundingMode.CEILING).toBigInteger();
             return above && new BigDecimal(up).compareTo(scaled) == 0 ? up.add(BigInteger.ONE) : up;
-        }).orElse(end.negate());
+        }).orElse(begin);
         BigInteger to = most.map(number -> {
             BigDecimal scaled = number.multiply(steps);
             BigInteger down = scaled.setScale(0, RoundingMode.FLOOR).toBigInteger();
             return below && new BigDecimal(down).compareTo(scaled) == 0 ? down.subtract(BigInteger.ONE) : down;
         }).orElse(end);
-        NumberInRange number = new NumberInRange("", integer, from.max(end.negate()), to.min(end),
+        NumberInRange number = new NumberInRange("", integer, from.max(begin), to.min(end),
                 factor.map(each -> smallestWholeMultiple(each.multiply(steps))).orElse(BigInteger.ONE));
         return number.leads("") ? number : choice();
     }

@@ -59,7 +59,7 @@ class AnswerTypeTest {
 
     @Test
     void namesEveryComponentThatCannotBeDescribed() {
-        record Bad<T>(Object any, T generic, List<?> open, Map<Integer, String> keys, Runnable task, int[] array) {}
+        record Bad<T>(Object any, T generic, List<?> open, Map<Integer, String> keys, Runnable task, Object[] array) {}
         record Chain(Optional<Chain> next) {}
         assertThatThrownBy(() -> AnswerType.of(Bad.class)).isInstanceOf(ConfigException.class)
                 .hasMessageContainingAll("Bad.any", "Bad.generic", "Bad.open", "Bad.keys", "Bad.task", "Bad.array");

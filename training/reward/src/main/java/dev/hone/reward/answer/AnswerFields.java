@@ -19,8 +19,9 @@ public final class AnswerFields {
     /** The values by their paths, such as {@code address.city}. A list is one value, and null is no value. */
     public static Map<String, String> of(String answer) {
         String text = answer.strip();
-        if (!text.startsWith("{")) { return Map.of(WHOLE, text); }
+        if (!text.startsWith("{") && !text.startsWith("[")) { return Map.of(WHOLE, text); }
         try {
+            if (text.startsWith("[")) { return Map.of(WHOLE, canonical(JSON.readTree(text))); }
             Map<String, String> fields = new LinkedHashMap<>();
             add(JSON.readTree(text), "", fields);
             return fields;

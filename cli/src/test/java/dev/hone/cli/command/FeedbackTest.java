@@ -1,0 +1,70 @@
+package dev.hone.cli.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import module java.base;
+import dev.hone.cli.main.Cli;
+import dev.hone.runtime.LocalClassifier;
+import dev.hone.runtime.ModelLoader;
+import dev.hone.runtime.Recorder;
+import dev.hone.text.data.DataKind;
+import dev.hone.text.data.Dataset;
+import dev.hone.text.data.ReadOptions;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The training commands read the folder of a recorder that is still open. */
+@Tag("slow")
+class FeedbackTest {
+    @TempDir
+    Path folder;
+
+    private Cli train(String command, String out, Object... data) {
+        List<String> words = new ArrayList<>(List.of("--out", folder.resolve(out).toString(), "--max_steps", "1",
+                "--samples", "0", "--verdict", "false", "--data"));
+        Stream.of(data).map(String::valueOf).forEach(words::add);
+        return Cli.model(command, words.toArray(String[]::new));
+    }
+
+    @Test
+    void eachMethodGetsItsKindOfRows() {
+        Path feedback = folder.resolve("feedback");
+        try (Recorder recorder = Recorder.open(feedback)) {
+            List<String> ids = IntStream.range(0, 6).mapToObj(i -> recorder.record("m", "Question " + i, "Reply " + i))
+                    .toList();
+            assertThat(train("train", "early", feedback).refusal()).contains("Collect more feedback");
+            recorder.rate(ids.get(0), true);
+            recorder.rate(ids.get(1), false);
+            recorder.correct(ids.get(2), "Right 2");
+            recorder.correct(ids.get(3), "Right 3");
+            for (String command : List.of("train", "dpo", "kto")) {
+                Cli run = train(command, command, feedback);
+                assertThat(run.code()).as(run.err()).isZero();
+            }
+            assertThat(folder.resolve("train/manifest.json")).content().contains("\"sft\"");
+            assertThat(Stream.of(DataKind.DEMONSTRATIONS, DataKind.PREFERENCES, DataKind.JUDGED).map(
+                    kind -> Dataset.read(List.of(feedback.toString()), ReadOptions.defaults().withKind(kind)).size()))
+                    .containsExactly(3, 2, 6);
+        }
+    }
+
+    @Test
+    void aClassifierLearnsATableAndItsCorrections() throws IOException {
+        Path table = Files.writeString(folder.resolve("tickets.csv"), "text,label\n" + IntStream.range(0, 12)
+                .mapToObj(i -> i + (i % 2 == 0 ? " paid,billing" : " lost,shipping"))
+                .collect(Collectors.joining("\n")));
+        try (Recorder recorder = Recorder.open(folder.resolve("feedback"))) {
+            for (int i = 0; i < 6; i++) {
+                recorder.correct(recorder.recordClass("router", "broken " + i, "billing"), "returns");
+            }
+            recorder.recordClass("router", "unrated", "other");
+            recorder.rate(recorder.record("chat", "Hi", "Hello"), true);
+            Cli run = train("train", "run", table, folder.resolve("feedback#classes"));
+            assertThat(run.code()).as(run.err()).isZero();
+        }
+        try (LocalClassifier classifier = ModelLoader.of(folder.resolve("run/model")).classifier()) {
+            assertThat(classifier.classes()).containsExactlyInAnyOrder("billing", "shipping", "returns");
+        }
+    }
+}

@@ -1,0 +1,56 @@
+package dev.hone.rollout.constraint;
+
+import module java.base;
+
+import dev.hone.model.GgufFolder;
+import dev.hone.model.TrainingRecord;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * What the files of a model say about the typed answers that it has learned.
+ *
+ * @param schema the schema of its training, if its folder has one
+ * @param mayHaveJavaNames whether Hone may have trained it without Jackson's annotations and without storing the schema
+ */
+public record TrainedAnswers(Optional<JsonNode> schema, boolean mayHaveJavaNames) {
+    /** For a model that Hone has not trained. */
+    public static final TrainedAnswers NONE = new TrainedAnswers(Optional.empty(), false);
+
+    /** @param folder of a model or an adapter */
+    public static TrainedAnswers of(Path folder) {
+        TrainingRecord record = TrainingRecord.read(folder);
+        JsonNode settings = record.settings().json();
+        Optional<JsonNode> schema = Optional.of(settings.path("answer_schema")).filter(JsonNode::isObject);
+        return new TrainedAnswers(schema, schema.isEmpty()
+                && (TrainingRecord.isIn(folder) || !settings.isEmpty() || GgufFolder.weights(folder).isPresent()));
+    }
+
+    /** The names of the properties that the schema allows to be null. */
+    Set<String> nulls() {
+        Set<String> names = new TreeSet<>();
+        schema.stream().flatMap(TrainedAnswers::nodes)
+                .forEach(node -> node.path("properties").forEachEntry((name, value) -> {
+                    if (value.path("anyOf").valueStream()
+                            .anyMatch(JsonType.ofKind("null")::equals)) { names.add(name); }
+                }));
+        return names;
+    }
+
+    /** The number of names and values that only the stored schema or only another one has. */
+    long distance(JsonNode other) {
+        Set<String> stored = schema.map(TrainedAnswers::words).orElse(Set.of());
+        Set<String> given = words(other);
+        return stored.size() + given.size() - 2 * given.stream().filter(stored::contains).count();
+    }
+
+    private static Set<String> words(JsonNode schema) {
+        return nodes(schema).flatMap(node -> node.isString()
+                ? Stream.of(node.asString())
+                : node.path("properties").propertyNames().stream()).filter(word -> !word.equals("null"))
+                .collect(Collectors.toSet());
+    }
+
+    private static Stream<JsonNode> nodes(JsonNode node) {
+        return Stream.concat(Stream.of(node), node.valueStream().flatMap(TrainedAnswers::nodes));
+    }
+}
