@@ -69,14 +69,26 @@ public final class EvaluationBuilder<T> implements EvaluationOptions.All<Evaluat
     }
 
     /**
-    * Asks for a value for each object, with decoding constrained to its type. The functions are those of {@link
-    * TaskBuilder#examples}. The score {@code accuracy} is the share of answers whose fields are all right.
-    */
-    public <U> EvaluationBuilder<U> examples(Collection<? extends U> rows, Function<? super U, ?> question,
+     * Asks for a typed answer for each object, with decoding constrained to its type. The score {@code accuracy} is the
+     * share of answers whose fields are all right.
+     */
+    public <U> EvaluationBuilder<U> examples(Collection<? extends U> rows, Function<? super U, String> question,
             Function<? super U, ?> answer) {
-        EvaluationBuilder<U> asked = questions(rows, Values.<U>prompts(question));
+        EvaluationBuilder<U> asked = questions(rows, question);
         inputs.<U>expected(answer);
         return asked;
+    }
+
+    /** Like {@link #examples(Collection, Function, Function)}, with a record or another value as the input. */
+    public <U> EvaluationBuilder<U> structuredExamples(Collection<? extends U> rows, Function<? super U, ?> input,
+            Function<? super U, ?> answer) {
+        return examples(rows, Values.<U>prompts(input), answer);
+    }
+
+    /** Calls {@link #structuredExamples}. Java selects this method if the input is a method reference that returns no string. */
+    public <U> EvaluationBuilder<U> examples(Iterable<? extends U> rows, Function<? super U, ?> input,
+            Function<? super U, ?> answer) {
+        return structuredExamples(Values.<U>collection(rows), input, answer);
     }
 
     @SuppressWarnings("unchecked") // T is erased, and checks that were added before keep their kind of row

@@ -50,29 +50,55 @@ public final class TaskBuilder extends OfflineBuilder<TaskBuilder, Record> {
     /**
      * Teaches the model to answer a text with a value. The run refuses a type that cannot be described.
      *
-     * @param text returns a string, or a record or another value, which the model gets as JSON
      * @param answer returns a record, a bean, a Kotlin data class, an enum constant, a string, or a list of these. Its
      *         properties can be null.
      */
-    public <T> TaskBuilder examples(Collection<? extends T> rows, Function<? super T, ?> text,
+    public <T> TaskBuilder examples(Collection<? extends T> rows, Function<? super T, String> text,
             Function<? super T, ?> answer) {
         hasExamples = true;
-        inputs.examples(Inputs.DATA, RowSource.<T>of(rows), Values.<T>prompts(text), answer);
+        inputs.examples(Inputs.DATA, RowSource.<T>of(rows), text, answer);
         return this;
     }
 
     /** Like {@link #examples(Collection, Function, Function)}. The stream is read once, when the run starts. */
-    public <T> TaskBuilder examples(Stream<? extends T> rows, Function<? super T, ?> text,
+    public <T> TaskBuilder examples(Stream<? extends T> rows, Function<? super T, String> text,
             Function<? super T, ?> answer) {
         hasExamples = true;
-        inputs.examples(Inputs.DATA, RowSource.<T>of(rows), Values.<T>prompts(text), answer);
+        inputs.examples(Inputs.DATA, RowSource.<T>of(rows), text, answer);
         return this;
     }
 
-    /** Evaluates on these examples during training. */
-    public <T> TaskBuilder evalExamples(Collection<? extends T> rows, Function<? super T, ?> text,
+    /**
+     * Like {@link #examples(Collection, Function, Function)}, with a record or another value as the input. The model gets
+     * it as JSON.
+     */
+    public <T> TaskBuilder structuredExamples(Collection<? extends T> rows, Function<? super T, ?> input,
             Function<? super T, ?> answer) {
-        inputs.examples(Inputs.EVAL_DATA, RowSource.<T>of(rows), Values.<T>prompts(text), answer);
+        return examples(rows, Values.<T>prompts(input), answer);
+    }
+
+    /** Like {@link #structuredExamples(Collection, Function, Function)}. The stream is read once, when the run starts. */
+    public <T> TaskBuilder structuredExamples(Stream<? extends T> rows, Function<? super T, ?> input,
+            Function<? super T, ?> answer) {
+        return examples(rows, Values.<T>prompts(input), answer);
+    }
+
+    /** Calls {@code structuredExamples}. Java selects this method if the input is a method reference that returns no string. */
+    public <T> TaskBuilder examples(Iterable<? extends T> rows, Function<? super T, ?> input,
+            Function<? super T, ?> answer) {
+        return structuredExamples(Values.<T>collection(rows), input, answer);
+    }
+
+    /** Like {@link #evalExamples}, with a record or another value as the input. */
+    public <T> TaskBuilder structuredEvalExamples(Collection<? extends T> rows, Function<? super T, ?> input,
+            Function<? super T, ?> answer) {
+        return evalExamples(rows, Values.<T>prompts(input), answer);
+    }
+
+    /** Evaluates on these examples during training. */
+    public <T> TaskBuilder evalExamples(Collection<? extends T> rows, Function<? super T, String> text,
+            Function<? super T, ?> answer) {
+        inputs.examples(Inputs.EVAL_DATA, RowSource.<T>of(rows), text, answer);
         return this;
     }
 }

@@ -41,6 +41,12 @@ final class Values {
         return row -> AnswerType.promptOf(present("the prompt", input.apply(row)));
     }
 
+    static <T> Collection<? extends T> collection(Iterable<? extends T> rows) {
+        return rows instanceof Collection<? extends T> all
+                ? all
+                : StreamSupport.stream(rows.spliterator(), false).toList();
+    }
+
     static List<Message> question(String prompt) { return List.of(Message.user(present("prompt", prompt))); }
 
     /** The components of a record, by their names in snake_case, without those that Jackson ignores. */

@@ -39,14 +39,15 @@ class ProgramTypesTest {
     @BeforeAll
     static void train() {
         tuned = Tiny.steps(150, Hone.train(Tiny.MODEL), folder.resolve("run")).examples(ROWS, Row::mail, Row::items)
+                .structuredEvalExamples(ROWS, row -> row.mail(), Row::items)
                 .run();
     }
 
     @Test
     void answersWhatItHasLearned() throws IOException {
         try (Stream<Path> rows = Files.list(folder.resolve("run/rows"))) {
-            assertThat(rows.toList()).singleElement()
-                    .satisfies(file -> assertThat(file).content().doesNotContain("secret"));
+            assertThat(rows.toList()).hasSize(2)
+                    .allSatisfy(file -> assertThat(file).content().doesNotContain("secret"));
         }
         assertThat(Hone.evaluate(tuned).examples(ROWS, Row::mail, Row::items).results().score("accuracy")).isEqualTo(1);
         try (LanguageModel model = LanguageModel.open(tuned)) {
@@ -64,7 +65,8 @@ class ProgramTypesTest {
         try (LanguageModel model = LanguageModel.open(tuned)) {
             assertThat(model.answerList(ROWS.get(1).mail(), Renamed.class)).containsExactly(new Renamed("A7"));
         }
-        assertThat(Hone.evaluate(tuned).examples(ROWS.subList(1, 2), Row::mail, _ -> List.of(new Renamed("A7")))
+        assertThat(Hone.evaluate(tuned)
+                .structuredExamples(ROWS.subList(1, 2), row -> row.mail(), _ -> List.of(new Renamed("A7")))
                 .out(folder.resolve("renamed")).results().score("accuracy")).isEqualTo(1);
         Path withoutSchema = Files.createDirectory(folder.resolve("without-schema"));
         try (Stream<Path> files = Files.list(tuned.model())) {

@@ -123,7 +123,8 @@ class TypedTaskTest {
     void refusesATypeBeforeItOpensTheModel() {
         record Node(Object value, List<Node> children) {}
         assertThatThrownBy(
-                Hone.train("nowhere").examples(TICKETS, Ticket::text, _ -> new Node(1, List.of())).out(folder)::run)
+                Hone.train("nowhere").examples(TICKETS, ticket -> ticket.text(), _ -> new Node(1, List.of()))
+                        .out(folder)::run)
                 .isInstanceOf(ConfigException.class).hasMessageContainingAll("Node.value", "Node.children");
     }
 }

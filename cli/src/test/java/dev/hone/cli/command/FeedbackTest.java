@@ -3,6 +3,7 @@ package dev.hone.cli.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.hone.cli.main.Cli;
 import dev.hone.runtime.LocalClassifier;
 import dev.hone.runtime.ModelLoader;
@@ -19,6 +20,11 @@ import org.junit.jupiter.api.io.TempDir;
 class FeedbackTest {
     @TempDir
     Path folder;
+
+    enum Team {
+        BILLING, SHIPPING, @JsonProperty("returns")
+        SEND_BACK
+    }
 
     private Cli train(String command, String out, Object... data) {
         List<String> words = new ArrayList<>(List.of("--out", folder.resolve(out).toString(), "--max_steps", "1",
@@ -56,7 +62,7 @@ class FeedbackTest {
                 .collect(Collectors.joining("\n")));
         try (Recorder recorder = Recorder.open(folder.resolve("feedback"))) {
             for (int i = 0; i < 6; i++) {
-                recorder.correct(recorder.recordClass("router", "broken " + i, "billing"), "returns");
+                recorder.correct(recorder.recordClass("router", "broken " + i, "billing"), Team.SEND_BACK);
             }
             recorder.recordClass("router", "unrated", "other");
             recorder.rate(recorder.record("chat", "Hi", "Hello"), true);
@@ -65,6 +71,8 @@ class FeedbackTest {
         }
         try (LocalClassifier classifier = ModelLoader.of(folder.resolve("run/model")).classifier()) {
             assertThat(classifier.classes()).containsExactlyInAnyOrder("billing", "shipping", "returns");
+            assertThat(classifier.probabilities("broken", Team.class).get(Team.SEND_BACK))
+                    .isEqualTo(classifier.probabilities("broken").get("returns"));
         }
     }
 }

@@ -6,6 +6,8 @@ import dev.hone.model.ModelException;
 import dev.hone.model.head.ClassifierSpec;
 import dev.hone.rollout.RequestEvents;
 import dev.hone.rollout.chat.PromptTooLongException;
+import dev.hone.rollout.constraint.AnswerType;
+import dev.hone.rollout.constraint.TrainedAnswers;
 import dev.hone.runtime.classify.TextClassifier;
 import dev.hone.tensor.HelperThreads;
 
@@ -17,6 +19,13 @@ import dev.hone.tensor.HelperThreads;
  * take a text throw an {@link IllegalStateException}.
  */
 public class LocalClassifier implements AutoCloseable {
+    /** The constants of an enum by Jackson's names and by Java's. */
+    private static final ClassValue<SequencedMap<String, ?>> CONSTANTS = new ClassValue<>() {
+        @Override protected SequencedMap<String, ?> computeValue(Class<?> type) {
+            return AnswerType.of(type, new TrainedAnswers(Optional.empty(), true)).constants();
+        }
+    };
+
     /** Other threads get their turn after this many texts. */
     private static final int BATCH = 256;
 
@@ -108,14 +117,17 @@ public class LocalClassifier implements AutoCloseable {
     }
 
     private static <E extends Enum<E>> E constant(String name, Class<E> type) {
-        List<E> constants = List.of(type.getEnumConstants());
-        int index = TextClassifier.index(constants.stream().map(Enum::name).toList(),
-                name.replaceAll("(?U)\\W+", " ").strip().replace(' ', '_'));
+        SequencedMap<String, ?> constants = CONSTANTS.get(type);
+        List<String> names = List.copyOf(constants.keySet());
+        int index = TextClassifier.index(names, name);
+        if (index < 0) {
+            index = TextClassifier.index(names, name.replaceAll("(?U)\\W+", " ").strip().replace(' ', '_'));
+        }
         if (index < 0) {
             throw new ModelException(
                     type.getSimpleName() + " has no constant for the model's class " + name + ": add one");
         }
-        return constants.get(index);
+        return type.cast(Objects.requireNonNull(constants.get(names.get(index))));
     }
 
     /** @throws IllegalArgumentException if the classifier reads pairs */

@@ -293,7 +293,7 @@ public class LocalModel implements AutoCloseable {
     Supplier<Replies> prepare(ChatRequest request, String place) {
         ChatProtocol.Prompt prompt = protocol(request.options().adapter()).prompt(request);
         int tokens = prompt.ids().length;
-        if (tokens >= positions()) { throw new PromptTooLongException(tokens, positions()); }
+        if (tokens >= positions()) { throw new PromptTooLongException(place, tokens, positions()); }
         return () -> ask(prompt, request.options());
     }
 

@@ -238,7 +238,12 @@ public final class AnswerType<T> {
         }
         Form form = forms.getFirst();
         try {
-            JsonNode written = form.json.write(form.mapper.writerFor(generic).valueToTree(value), prompt, mayBeNull);
+            // In a list that has no declared type, Jackson would omit the tags of the entries.
+            JsonNode json = value instanceof Collection<?> entries
+                    ? JsonType.NODES.arrayNode()
+                            .addAll(entries.stream().<JsonNode>map(form.mapper::valueToTree).toList())
+                    : form.mapper.valueToTree(value);
+            JsonNode written = form.json.write(json, prompt, mayBeNull);
             return isPlain(form) ? written.asString() : written.toString();
         } catch (JacksonException refused) {
             throw new DataException("the answer cannot be written as " + this + ": " + refused.getOriginalMessage(),

@@ -18,6 +18,7 @@ import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.ValueSerializer;
 import tools.jackson.databind.cfg.DateTimeFeature;
 import tools.jackson.databind.cfg.EnumFeature;
+import tools.jackson.databind.introspect.BeanPropertyDefinition;
 import tools.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.module.SimpleModule;
@@ -51,7 +52,12 @@ public final class JsonMappers {
         module.addAbstractTypeMapping(Set.class, LinkedHashSet.class).setSerializerModifier(new RecordComponents())
                 .addSerializer(Year.class, ToStringSerializer.instance)
                 .addSerializer(Month.class, ToStringSerializer.instance)
-                .addDeserializer(Month.class, new ValueDeserializer<Month>() {
+                .addSerializer(byte[].class, new ValueSerializer<byte[]>() { // otherwise a tree has them as an object
+                    @Override
+                    public void serialize(byte[] bytes, JsonGenerator json, SerializationContext context) {
+                        json.writeString(Base64.getEncoder().encodeToString(bytes));
+                    }
+                }).addDeserializer(Month.class, new ValueDeserializer<Month>() {
                     @Override
                     public Month deserialize(JsonParser parser, DeserializationContext context) {
                         return Month.valueOf(parser.getString());
@@ -74,9 +80,16 @@ public final class JsonMappers {
 
     /** The components of a record without those that Jackson does not write, such as those with {@code @JsonIgnore}. */
     public static List<RecordComponent> writtenComponents(Class<?> record) {
-        ValueSerializer<?> serializer = ANNOTATED._serializationContext().findValueSerializer(record);
+        SerializationContext context = ANNOTATED._serializationContext();
+        ValueSerializer<?> serializer = context.findValueSerializer(record);
         Set<String> written = new HashSet<>();
         serializer.properties().forEachRemaining(property -> written.add(property.getMember().getName()));
+        for (BeanPropertyDefinition property : context.introspectBeanDescription(ANNOTATED.constructType(record))
+                .findProperties()) { // Jackson prefers getName() to name()
+            if (property.hasGetter() && written.contains(property.getGetter().getName())) {
+                written.add(property.getInternalName());
+            }
+        }
         return Stream.of(record.getRecordComponents()).filter(component -> !(serializer instanceof BeanSerializerBase)
                 || written.contains(component.getName())).toList();
     }

@@ -73,7 +73,7 @@ sealed interface JsonType {
 
         private boolean isOfKind(JsonNode json) {
             return switch (kind()) {
-                case "string" -> json.isString() || json.isBinary();
+                case "string" -> json.isString();
                 case "boolean" -> json.isBoolean();
                 case "integer" -> json.isIntegralNumber();
                 default -> json.isNumber();

@@ -47,7 +47,7 @@ final class JsonTypes {
     private int parts;
 
     /**
-     * What the annotations of a property say about its value, or about the entries of its value.
+     * The annotations of a property that apply to its value, or to the entries of its value.
      *
      * @param ignored names of properties of this value
      */

@@ -7,7 +7,7 @@ import dev.hone.model.TrainingRecord;
 import tools.jackson.databind.JsonNode;
 
 /**
- * What the files of a model say about the typed answers that it has learned.
+ * The form of the typed answers that a model has learned, as its files record it.
  *
  * @param schema the schema of its training, if its folder has one
  * @param mayHaveJavaNames whether Hone may have trained it without Jackson's annotations and without storing the schema

@@ -19,7 +19,7 @@ import tools.jackson.databind.jsontype.NamedType;
 import tools.jackson.databind.ser.std.ToStringSerializer;
 
 /**
- * Tells Jackson what its own annotations do not: the tags of sealed types, the properties of Kotlin's data classes, and
+ * Adds to Jackson's view of a type: the tags of sealed types, the properties of Kotlin's data classes, and
  * the annotations of Jackson 2 that Jackson 3 has in another package.
  */
 final class TypeConventions extends NopAnnotationIntrospector {

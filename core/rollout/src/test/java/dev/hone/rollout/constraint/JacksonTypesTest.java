@@ -75,6 +75,11 @@ class JacksonTypesTest {
         assertThat(AnswerType.of(Team.class).parse(" billing-team")).isEqualTo(Team.BILLING);
         assertThat(JsonMappers.writtenComponents(Triage.class)).extracting(RecordComponent::getName)
                 .containsExactly("orderId", "team");
+        record WithGetter(String name) {
+            public String getName() { return name; }
+        }
+        assertThat(JsonMappers.writtenComponents(WithGetter.class)).hasSize(1);
+        assertText(new WithGetter("a"), "{'name':'a'}");
     }
 
     enum Level {
