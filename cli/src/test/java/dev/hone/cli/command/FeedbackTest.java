@@ -8,6 +8,7 @@ import dev.hone.cli.main.Cli;
 import dev.hone.runtime.LocalClassifier;
 import dev.hone.runtime.ModelLoader;
 import dev.hone.runtime.Recorder;
+import dev.hone.text.Message;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Dataset;
 import dev.hone.text.data.ReadOptions;
@@ -28,7 +29,7 @@ class FeedbackTest {
 
     private Cli train(String command, String out, Object... data) {
         List<String> words = new ArrayList<>(List.of("--out", folder.resolve(out).toString(), "--max_steps", "1",
-                "--samples", "0", "--verdict", "false", "--data"));
+                "--samples", "0", "--verdict", "false", "--chat_template", "chatml", "--data"));
         Stream.of(data).map(String::valueOf).forEach(words::add);
         return Cli.model(command, words.toArray(String[]::new));
     }
@@ -43,7 +44,12 @@ class FeedbackTest {
             recorder.rate(ids.get(0), true);
             recorder.rate(ids.get(1), false);
             recorder.correct(ids.get(2), "Right 2");
-            recorder.correct(ids.get(3), "Right 3");
+            recorder.correct(
+                    recorder.record("m",
+                            List.of(Message.user("Hi"), Message.assistant("Unrated"), Message.user("And?")), "No"),
+                    "Yes");
+            assertThat(Dataset.read(List.of(feedback.toString()), ReadOptions.defaults()).samples().getLast().prompt()
+                    .messages().get(1).isTrained()).isFalse();
             for (String command : List.of("train", "dpo", "kto")) {
                 Cli run = train(command, command, feedback);
                 assertThat(run.code()).as(run.err()).isZero();

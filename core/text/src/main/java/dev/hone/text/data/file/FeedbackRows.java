@@ -10,6 +10,7 @@ import dev.hone.text.annotation.Judgement;
 import dev.hone.text.annotation.Judgements;
 import dev.hone.text.annotation.LogReader;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
@@ -145,10 +146,14 @@ final class FeedbackRows extends RowReader {
         }
     }
 
-    /** Adds a row with a prompt and a reply. Earlier replies are in the prompt, because nobody has rated them. */
+    /** Adds a row with a prompt and a reply. Earlier replies get the weight 0, because nobody has rated them. */
     private ObjectNode row(Item item, String column, String answer) {
         ObjectNode row = JsonText.MAPPER.createObjectNode();
-        row.set("prompt", JsonText.MAPPER.valueToTree(Item.turns(item.prompt())));
+        ArrayNode prompt = row.putArray("prompt");
+        for (Message message : item.prompt()) {
+            ObjectNode turn = JsonText.MAPPER.valueToTree(message.toMap());
+            prompt.add(message.role() == Role.ASSISTANT ? turn.put("weight", 0) : turn);
+        }
         row.set(column, reply(answer));
         pending.add(row);
         return row;
