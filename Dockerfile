@@ -15,7 +15,7 @@ RUN apt-get update \
 COPY . /hone
 WORKDIR /hone
 # hadolint ignore=SC2086
-RUN ./mvnw -B -ntp -Pdist -Dhone.start -DskipTests -pl :hone-dist -am ${OPTIONS} package \
+RUN ./mvnw -B -ntp -Pdist -Dquickly -pl :hone-dist -am ${OPTIONS} package \
     && mkdir /archive \
     && tar -xzf packaging/dist/target/hone-*.tar.gz -C /archive --strip-components=1
 

@@ -41,6 +41,7 @@
     <module>cli</module>
     <module>integrations/maven-plugin</module>
     <module>integrations/langchain4j</module>
+    <module>integrations/spring-boot</module>
     <module>packaging/compat</module>
     <module>api</module>
     <module>integrations/spark</module>
@@ -63,6 +64,8 @@
     <!-- Where a platform has jars of its own; the others get those with the natives of all (empty classifiers). -->
     <natives.duckdb/>
     <natives.zstd/>
+    <!-- Only Linux uses MKL. The empty classifier of the others selects a small jar without natives. -->
+    <natives.mkl>linux-x86_64-redist</natives.mkl>
     <archive.format>tar.gz</archive.format>
     <!-- libraries -->
     <djl.version>0.38.0</djl.version>
@@ -83,6 +86,7 @@
     <markdown-it.version>14.1.0</markdown-it.version>
     <uplot.version>1.6.30</uplot.version>
     <spark.version>4.2.0</spark.version>
+    <spring-ai.version>2.1.1</spring-ai.version>
     <jspecify.version>1.0.1</jspecify.version>
     <hipparchus.version>4.1</hipparchus.version>
     <schema-validator.version>3.0.8</schema-validator.version>
@@ -120,6 +124,8 @@
     <hone.module>dev.hone.${project.file.parentFile.name}</hone.module>
     <!-- When the jars with sources and Javadoc are made. They are slow, so package and verify leave them out. -->
     <hone.attach>install</hone.attach>
+    <!-- When the class path for ./hone is written. -->
+    <hone.classPath>process-test-classes</hone.classPath>
     <hone.heap>2g</hone.heap>
     <!-- Each test process computes on one thread, so two of them use a small machine fully. -->
     <hone.forks>2</hone.forks>
@@ -376,9 +382,9 @@
       </build>
     </profile>
     <profile>
-      <!-- Every build but that of ./hone, whose user wants to start: it compiles twice as fast without, and fetches less. -->
+      <!-- The build of ./hone and -Dquickly leave these out: they compile twice as fast without, and fetch less. -->
       <id>checks</id>
-      <activation><property><name>!hone.start</name></property></activation>
+      <activation><property><name>!quickly</name></property></activation>
       <build>
         <plugins>
           <plugin>
@@ -419,6 +425,41 @@
                 </configuration>
               </execution>
             </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- ./mvnw install -Dquickly: all artifacts without checks, tests and Javadoc. The steps for tests have no phase,
+           because Maven would fetch their libraries even for a skipped step. -->
+      <id>quickly</id>
+      <activation><property><name>quickly</name></property></activation>
+      <properties>
+        <hone.classPath>none</hone.classPath>
+        <maven.javadoc.skip>true</maven.javadoc.skip>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-resources-plugin</artifactId>
+            <executions><execution><id>default-testResources</id><phase>none</phase></execution></executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <executions><execution><id>default-testCompile</id><phase>none</phase></execution></executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions><execution><id>default-test</id><phase>none</phase></execution></executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-jar-plugin</artifactId>
+            <executions><execution><id>tests</id><phase>none</phase></execution></executions>
+          </plugin>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <executions><execution><phase>none</phase></execution></executions>
           </plugin>
         </plugins>
       </build>
@@ -474,7 +515,7 @@
       </build>
     </profile>
     <profile>
-      <!-- ./mvnw -Pdist -DskipTests -pl :hone-dist -am package: the command with its own Java runtime, in packaging/dist/target. -->
+      <!-- ./mvnw -Pdist -Dquickly -pl :hone-dist -am package: the command with its own Java runtime, in packaging/dist/target. -->
       <id>dist</id>
       <modules><module>packaging/dist</module></modules>
     </profile>
@@ -558,12 +599,12 @@
     <profile>
       <id>macosx-arm64</id>
       <activation><os><family>mac</family><arch>aarch64</arch></os></activation>
-      <properties><natives.platform>macosx-arm64</natives.platform></properties>
+      <properties><natives.platform>macosx-arm64</natives.platform><natives.mkl/></properties>
     </profile>
     <profile>
       <id>windows-x86_64</id>
       <activation><os><family>windows</family><arch>amd64</arch></os></activation>
-      <properties><natives.platform>windows-x86_64</natives.platform><archive.format>zip</archive.format></properties>
+      <properties><natives.platform>windows-x86_64</natives.platform><natives.mkl/><archive.format>zip</archive.format></properties>
     </profile>
     <profile>
       <!-- ./mvnw -Pcuda …: the GPU natives and the CUDA libraries in addition (several GB). A release needs -Prelease,cuda. -->

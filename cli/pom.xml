@@ -34,7 +34,7 @@
         <executions>
           <execution>
             <id>class-path</id>
-            <phase>process-test-classes</phase>
+            <phase>${hone.classPath}</phase>
             <goals><goal>build-classpath</goal></goals>
             <configuration>
               <includeScope>runtime</includeScope>

@@ -28,7 +28,7 @@
       <plugin>
         <!-- The tests of the commands use TestBrowser. -->
         <artifactId>maven-jar-plugin</artifactId>
-        <executions><execution><goals><goal>test-jar</goal></goals></execution></executions>
+        <executions><execution><id>tests</id><goals><goal>test-jar</goal></goals></execution></executions>
       </plugin>
     </plugins>
   </build>

@@ -81,7 +81,7 @@ jobs:
           distribution: temurin
           java-version: 25
           cache: maven
-      - run: ./mvnw -B -ntp -Pdist -DskipTests -pl :hone-dist -am package
+      - run: ./mvnw -B -ntp -Pdist -Dquickly -pl :hone-dist -am package
         shell: bash
       - name: Attach the archive to the release
         shell: bash

@@ -19,12 +19,13 @@
     <dependency>
       <groupId>dev.hone</groupId>
       <artifactId>hone-rollout</artifactId>
-      <!-- The readers of data files. hone-train names them again. -->
+      <!-- The readers of data files, and the 160 MB of MKL. hone-train names them again. -->
       <exclusions>
         <exclusion><groupId>org.duckdb</groupId><artifactId>duckdb_jdbc</artifactId></exclusion>
         <exclusion><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId></exclusion>
         <exclusion><groupId>org.dhatim</groupId><artifactId>fastexcel-reader</artifactId></exclusion>
         <exclusion><groupId>com.ibm.icu</groupId><artifactId>icu4j</artifactId></exclusion>
+        <exclusion><groupId>org.bytedeco</groupId><artifactId>mkl</artifactId></exclusion>
       </exclusions>
     </dependency>
     <dependency><groupId>dev.hone</groupId><artifactId>hone-testkit</artifactId><scope>test</scope></dependency>

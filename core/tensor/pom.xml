@@ -38,7 +38,7 @@
       </plugin>
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
-        <executions><execution><goals><goal>test-jar</goal></goals></execution></executions>
+        <executions><execution><id>tests</id><goals><goal>test-jar</goal></goals></execution></executions>
       </plugin>
     </plugins>
   </build>

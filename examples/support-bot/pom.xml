@@ -14,7 +14,7 @@
   </properties>
 
   <dependencies>
-    <dependency><groupId>dev.hone</groupId><artifactId>hone</artifactId><version>${hone.version}</version></dependency>
+    <dependency><groupId>dev.hone</groupId><artifactId>hone-runtime</artifactId><version>${hone.version}</version></dependency>
     <dependency><groupId>dev.hone</groupId><artifactId>hone-junit</artifactId><version>${hone.version}</version><scope>test</scope></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><version>6.1.3</version><scope>test</scope></dependency>
   </dependencies>

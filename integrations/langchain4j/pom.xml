@@ -15,11 +15,10 @@
 
   <properties>
     <langchain4j.version>1.24.0</langchain4j.version>
-    <spring-ai.version>2.1.1</spring-ai.version>
   </properties>
 
   <dependencies>
-    <dependency><groupId>dev.hone</groupId><artifactId>hone-train</artifactId></dependency>
+    <dependency><groupId>dev.hone</groupId><artifactId>hone-runtime</artifactId></dependency>
     <dependency><groupId>dev.langchain4j</groupId><artifactId>langchain4j-core</artifactId><version>${langchain4j.version}</version></dependency>
     <!-- Clients that must work with hone serve. -->
     <dependency><groupId>dev.hone</groupId><artifactId>hone-serve</artifactId><scope>test</scope></dependency>

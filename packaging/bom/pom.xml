@@ -35,6 +35,7 @@
       <dependency><groupId>dev.hone</groupId><artifactId>hone-tracker</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.hone</groupId><artifactId>hone-serve</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.hone</groupId><artifactId>hone-langchain4j</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.hone</groupId><artifactId>hone-spring-boot-starter</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.hone</groupId><artifactId>hone-cli</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.hone</groupId><artifactId>hone-compat</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.hone</groupId><artifactId>hone-spark</artifactId><version>${project.version}</version></dependency>

@@ -37,9 +37,9 @@
 
   <profiles>
     <profile>
-      <!-- As in the parent: a build that only wants to start Hone needs neither the check nor the integrations. -->
+      <!-- As in the parent: a quick build needs neither the check nor the integrations. -->
       <id>checks</id>
-      <activation><property><name>!hone.start</name></property></activation>
+      <activation><property><name>!quickly</name></property></activation>
       <!-- They are built first, because japicmp reads their jars. -->
       <dependencies>
         <dependency>
@@ -52,6 +52,10 @@
         </dependency>
         <dependency>
           <groupId>dev.hone</groupId><artifactId>hone-langchain4j</artifactId><version>${project.version}</version><scope>test</scope>
+          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        </dependency>
+        <dependency>
+          <groupId>dev.hone</groupId><artifactId>hone-spring-boot-starter</artifactId><version>${project.version}</version><scope>test</scope>
           <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
         </dependency>
         <dependency>
@@ -92,6 +96,7 @@
                 <configurationFile><path>${project.basedir}/../../serve/target/hone-serve-${project.version}.jar</path></configurationFile>
                 <configurationFile><path>${project.basedir}/../../integrations/junit/target/hone-junit-${project.version}.jar</path></configurationFile>
                 <configurationFile><path>${project.basedir}/../../integrations/langchain4j/target/hone-langchain4j-${project.version}.jar</path></configurationFile>
+                <configurationFile><path>${project.basedir}/../../integrations/spring-boot/target/hone-spring-boot-starter-${project.version}.jar</path></configurationFile>
                 <configurationFile><path>${project.basedir}/../../integrations/spark/target/hone-spark-${project.version}.jar</path></configurationFile>
                 <configurationFile><path>${project.basedir}/../../cli/target/hone-cli-${project.version}.jar</path></configurationFile>
                 <configurationFile><path>${project.basedir}/../../api/target/hone-${project.version}.jar</path></configurationFile>

@@ -12,7 +12,7 @@
   <artifactId>hone-dist</artifactId>
   <packaging>pom</packaging>
   <name>hone-dist</name>
-  <description>The command with its own Java runtime, as an archive: ./mvnw -Pdist -DskipTests -pl :hone-dist -am package</description>
+  <description>The command with its own Java runtime, as an archive: ./mvnw -Pdist -Dquickly -pl :hone-dist -am package</description>
 
   <properties>
     <maven.install.skip>true</maven.install.skip>

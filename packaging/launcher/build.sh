@@ -166,7 +166,7 @@ report_downloads() {
 
 run_maven() {
     # shellcheck disable=SC2086
-    (cd "$ROOT" && JAVA_HOME=$JDK "$MAVEN" -B -T1 -Dmaven.test.skip=true -Dhone.start -Daether.connector.connectTimeout=20000 \
+    (cd "$ROOT" && JAVA_HOME=$JDK "$MAVEN" -B -T1 -Dmaven.test.skip=true -P-checks -Daether.connector.connectTimeout=20000 \
         -Daether.connector.requestTimeout=60000 ${in_clone:+"-Dmaven.repo.local=$REPOSITORY"} ${PROFILE:+"-P$PROFILE"} $BUILD_OPTS -pl cli -am process-test-classes 2>&1) | tee "$LOG" |
         sed -n 's/^\[INFO\] Building \(hone-[a-z]*\) .*\(\[[0-9/]*\]\)$/hone: building \1 \2/p' >&2
     [ -s "$CLASSPATH_FILE" ]

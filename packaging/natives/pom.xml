@@ -19,7 +19,6 @@
     <natives.linux>linux-x86_64</natives.linux>
     <natives.macos>macosx-arm64</natives.macos>
     <natives.windows>windows-x86_64</natives.windows>
-    <natives.mkl>linux-x86_64-redist</natives.mkl>
   </properties>
 
   <dependencies>
@@ -83,12 +82,12 @@
     <profile>
       <id>natives-macos</id>
       <activation><os><family>mac</family></os></activation>
-      <properties><natives.linux/><natives.windows/><natives.mkl/></properties>
+      <properties><natives.linux/><natives.windows/></properties>
     </profile>
     <profile>
       <id>natives-windows</id>
       <activation><os><family>windows</family></os></activation>
-      <properties><natives.linux/><natives.macos/><natives.mkl/></properties>
+      <properties><natives.linux/><natives.macos/></properties>
     </profile>
   </profiles>
 </project>

@@ -20,12 +20,15 @@
     <dependency><groupId>dev.hone</groupId><artifactId>hone-environment</artifactId></dependency>
     <dependency><groupId>dev.hone</groupId><artifactId>hone-reward</artifactId></dependency>
     <dependency><groupId>dev.hone</groupId><artifactId>hone-runtime</artifactId></dependency>
-    <!-- The readers of data files. A program may get hone-text through hone-runtime, which excludes them. -->
+    <!-- MKL and the readers of data files. A program may get the modules below through hone-runtime, which excludes them. -->
+    <dependency><groupId>org.bytedeco</groupId><artifactId>mkl</artifactId><version>${mkl.version}</version><classifier>${natives.mkl}</classifier><scope>runtime</scope></dependency>
     <dependency><groupId>org.duckdb</groupId><artifactId>duckdb_jdbc</artifactId><classifier>${natives.duckdb}</classifier></dependency>
     <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><classifier>${natives.zstd}</classifier></dependency>
     <dependency><groupId>org.dhatim</groupId><artifactId>fastexcel-reader</artifactId></dependency>
     <dependency><groupId>com.ibm.icu</groupId><artifactId>icu4j</artifactId></dependency>
     <dependency><groupId>tools.jackson.dataformat</groupId><artifactId>jackson-dataformat-yaml</artifactId></dependency>
+    <!-- Otherwise the dependency above selects it, and Jackson 3.0 has one that is too old for hone-config. -->
+    <dependency><groupId>org.snakeyaml</groupId><artifactId>snakeyaml-engine</artifactId></dependency>
     <dependency><groupId>com.cybozu.labs</groupId><artifactId>langdetect</artifactId></dependency>
     <dependency><groupId>org.hipparchus</groupId><artifactId>hipparchus-core</artifactId></dependency>
     <!-- Draws the curves of report.html; ReportPage names the version too. -->

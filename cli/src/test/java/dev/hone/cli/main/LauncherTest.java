@@ -269,7 +269,7 @@ class LauncherTest {
         assertThat(again.err()).contains("building again", "hone: building hone-text [3/9]");
         assertThat(again.out()).contains("<version>").doesNotContain("INFO");
         assertThat(Files.readString(root.resolve("mvn.txt"))).contains(
-                "-Dmaven.test.skip=true -Dhone.start ", " -pl cli -am process-test-classes",
+                "-Dmaven.test.skip=true -P-checks ", " -pl cli -am process-test-classes",
                 "with " + temporary.resolve("good"));
         source("core/config");
         environment.put("HONE_BUILD_OPTS", "-Pcuda -Dx=y");

@@ -39,24 +39,33 @@ public final class JarModels {
     private static Path folder(URL index) {
         try {
             if (index.getProtocol().equals("file")) { return Path.of(index.toURI()).resolveSibling(""); }
-            Path folder = Files.createTempDirectory("hone-model-");
-            Runtime.getRuntime().addShutdownHook(new Thread(() -> delete(folder)));
             String base = index.toString().substring(0, index.toString().length() - INDEX.length());
+            Map<String, URL> files = new LinkedHashMap<>();
             try (InputStream names = index.openStream()) {
                 for (String file : new String(names.readAllBytes(), StandardCharsets.UTF_8).lines().toList()) {
-                    Path target = folder.resolve(file).normalize();
-                    if (!target.startsWith(folder)) { throw new IOException("a file outside of the model: " + file); }
-                    Files.createDirectories(target.resolveSibling(""));
-                    try (InputStream content = URI.create(base + file).toURL().openStream()) {
-                        Files.copy(content, target);
-                    }
+                    files.put(file, URI.create(base + file).toURL());
                 }
             }
-            return folder;
+            return unpack(files);
         } catch (IOException | URISyntaxException failure) {
             throw new IllegalStateException("the model " + index + " cannot be unpacked: " + failure.getMessage(),
                     failure);
         }
+    }
+
+    /** Copies resources into a temporary folder. The keys are their paths in this folder. */
+    public static Path unpack(Map<String, URL> files) throws IOException {
+        Path folder = Files.createTempDirectory("hone-model-");
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> delete(folder)));
+        for (Map.Entry<String, URL> file : files.entrySet()) {
+            Path target = folder.resolve(file.getKey()).normalize();
+            if (!target.startsWith(folder)) { throw new IOException("a file outside of the model: " + file.getKey()); }
+            Files.createDirectories(target.resolveSibling(""));
+            try (InputStream content = file.getValue().openStream()) {
+                Files.copy(content, target);
+            }
+        }
+        return folder;
     }
 
     private static void delete(Path folder) {

@@ -92,7 +92,8 @@ public final class ModelLoader {
         Path model = prepare();
         if (!TextClassifier.classes(model).isEmpty()) {
             throw new ModelException("the model in " + model
-                    + " scores texts, expected one that writes text: open it with Hone.classifier");
+                    + " scores texts, expected one that writes text: open it with Hone.classifier, with"
+                    + " ModelLoader.classifier, or in Spring Boot below hone.classifiers");
         }
         Device place = Device.here(device);
         return LocalModel.open(model, () -> Models.decoder(model, dtype.on(place), place, quantisation), "",

@@ -3,6 +3,7 @@ package dev.hone.tensor;
 import module java.base;
 import org.bytedeco.javacpp.ClassProperties;
 import org.bytedeco.javacpp.Loader;
+import org.bytedeco.openblas.global.openblas;
 import org.bytedeco.pytorch.global.torch;
 
 /**
@@ -95,6 +96,7 @@ public final class Engine {
         CLibrary.setDefault("GOMP_SPINCOUNT", "20000");
         // MKL uses Intel's OpenMP in addition to libtorch's. By default its threads spin for 0.2 s after each product.
         CLibrary.setDefault("KMP_BLOCKTIME", "0");
+        CLibrary.setDefault("OPENBLAS_THREAD_TIMEOUT", "16"); // its threads spin for 2^16 cycles instead of 2^28
         if (!BUILD.gpu() && Gpu.shipped()) { System.setProperty("org.bytedeco.javacpp.platform.extension", ""); }
         directSearch();
         try {
@@ -106,7 +108,7 @@ public final class Engine {
                     + System.mapLibraryName("jnitorch")) != null;
             return Optional.of(EngineException.of(failure, shipped, cache, cache.toFile().getUsableSpace()));
         }
-        torch.set_num_threads(usable(Math.max(1, Integer.getInteger("hone.threads", Machine.cores()))));
+        setThreads(usable(Math.max(1, Integer.getInteger("hone.threads", Machine.cores()))));
         torch.globalContext().setAllowBF16ReductionCuBLAS(false); // else partial sums of bf16 products are bf16
         torch.globalContext().setSDPUseCuDNN(false); // it plans again for each shape
         return Optional.empty();
@@ -165,7 +167,13 @@ public final class Engine {
     public static void threads(int count) {
         start();
         if (count < 1) { throw new IllegalArgumentException("threads " + count + ": expected at least 1"); }
-        torch.set_num_threads(usable(count));
+        setThreads(usable(count));
+    }
+
+    /** OpenBLAS, which hone-runtime uses on Linux, has its own threads. */
+    private static void setThreads(int count) {
+        torch.set_num_threads(count);
+        if (Loader.getPlatform().startsWith("linux") && !mklShipped()) { openblas.blas_set_num_threads(count); }
     }
 
     /** Versions and libraries, for {@code hone doctor} and the run manifest. */

@@ -93,7 +93,7 @@ final class Conversion {
         return Map.of("type", "function", "function", function);
     }
 
-    private static Message message(ChatMessage message) {
+    static Message message(ChatMessage message) {
         return switch (message) {
             case SystemMessage system -> Message.system(system.text());
             case UserMessage user -> Message.user(text(user.contents()));

@@ -1,5 +1,9 @@
 package dev.hone.installed;
 
+import static dev.hone.installed.Projects.command;
+import static dev.hone.installed.Projects.copy;
+import static dev.hone.installed.Projects.delete;
+import static dev.hone.installed.Projects.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -47,7 +51,7 @@ class InstalledTest {
         Files.createDirectories(FOLDER);
         run(FOLDER, List.of("git", "clone", "--quiet", ROOT.toUri().toString(), CLONE.toString()));
         assertThat(run(CLONE, List.of("./hone", "version"))).contains(commit.substring(0, 7));
-        run(CLONE, command(MAVEN, "-Pdist", "-Dhone.start", "-DskipTests", "-Dspotless.check.skip=true", "install"));
+        run(CLONE, command(MAVEN, "-Pdist", "-Dquickly", "-Dmaven.javadoc.skip=false", "install"));
         Files.writeString(marker, commit);
     }
 
@@ -203,43 +207,5 @@ class InstalledTest {
     private void assertTrained(String output) {
         assertThat(output).contains("steps 2", "Hone from " + REPOSITORY);
         assertThat(project.resolve("run/model/model.safetensors")).isNotEmptyFile();
-    }
-
-    private static List<String> command(List<String> program, String... arguments) {
-        return Stream.concat(program.stream(), Stream.of(arguments)).toList();
-    }
-
-    /** The output of a command, which must succeed. */
-    private static String run(Path folder, List<String> command) throws Exception {
-        return run(folder, 0, command);
-    }
-
-    private static String run(Path folder, int status, List<String> command) throws Exception {
-        ProcessBuilder builder = new ProcessBuilder(command).directory(folder.toFile()).redirectErrorStream(true);
-        builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
-        builder.environment().put("JBANG_DIR", FOLDER.resolve("jbang").toString());
-        Process process = builder.start();
-        process.getOutputStream().close();
-        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor()).as("%s in %s:%n%s", String.join(" ", command), folder, output)
-                .isEqualTo(status);
-        return output.strip();
-    }
-
-    private static void copy(Path from, Path to) throws IOException {
-        try (Stream<Path> files = Files.walk(from)) {
-            for (Path file : files.filter(Files::isRegularFile).toList()) {
-                Path target = to.resolve(from.relativize(file).toString());
-                Files.createDirectories(target.getParent());
-                Files.copy(file, target);
-            }
-        }
-    }
-
-    private static void delete(Path folder) throws IOException {
-        if (!Files.exists(folder)) { return; }
-        try (Stream<Path> files = Files.walk(folder)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) { Files.delete(file); }
-        }
     }
 }

@@ -4,6 +4,7 @@ import module java.base;
 import com.networknt.schema.OutputFormat;
 import com.networknt.schema.Schema;
 import dev.hone.config.ConfigException;
+import dev.hone.config.HoneException;
 import dev.hone.config.Problem;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
@@ -54,6 +55,10 @@ public record JsonRule(
         } catch (IOException | JacksonException e) {
             throw new ConfigException(new Problem("schema", file.toString(), "a readable file with a JSON schema", "",
                     String.valueOf(e.getMessage())));
+        } catch (LinkageError other) { // Spring AI 1.1 brings version 2
+            throw new HoneException("the class path has an older com.networknt:json-schema-validator, expected 3.0 or"
+                    + " newer for a reward with a schema: train with the hone command, or set this version in your build",
+                    other);
         }
     }
 }

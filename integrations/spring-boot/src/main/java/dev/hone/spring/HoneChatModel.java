@@ -1,0 +1,136 @@
+package dev.hone.spring;
+
+import module java.base;
+import dev.hone.rollout.chat.LocalModel;
+import dev.hone.rollout.chat.Replies;
+import dev.hone.rollout.chat.Reply;
+import dev.hone.rollout.chat.ReplyOptions;
+import org.jspecify.annotations.Nullable;
+import org.springframework.ai.chat.metadata.ChatResponseMetadata;
+import org.springframework.ai.chat.metadata.DefaultUsage;
+import org.springframework.ai.chat.model.ChatModel;
+import org.springframework.ai.chat.model.ChatResponse;
+import org.springframework.ai.chat.prompt.ChatOptions;
+import org.springframework.ai.chat.prompt.Prompt;
+import org.springframework.ai.model.tool.ToolCallingChatOptions;
+import org.springframework.ai.model.tool.ToolCallingManager;
+import org.springframework.ai.model.tool.ToolExecutionResult;
+import org.springframework.ai.tool.definition.ToolDefinition;
+import reactor.core.Disposable;
+import reactor.core.Disposables;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.FluxSink;
+
+/**
+ * Spring AI's chat model for a model in this process. It streams, calls tools, and constrains its replies to the
+ * schema of a structured output. It works with Spring AI 1.1 and 2.
+ */
+public final class HoneChatModel implements ChatModel {
+    private final LocalModel model;
+    private final String name;
+    private final ReplyOptions defaults;
+    private final ToolCallingManager tools;
+
+    /** @param model remains open; the caller closes it */
+    public HoneChatModel(LocalModel model) {
+        this(model, "hone", ReplyOptions.DEFAULT, ToolCallingManager.builder().build());
+    }
+
+    /**
+     * @param name of the model in the metadata of responses
+     * @param defaults apply if a prompt does not set them
+     */
+    public HoneChatModel(LocalModel model, String name, ReplyOptions defaults, ToolCallingManager tools) {
+        this.model = model;
+        this.name = name;
+        this.defaults = defaults;
+        this.tools = tools;
+    }
+
+    @Override
+    public ChatOptions getOptions() { return SpringAi1.isPresent() ? SpringAi1.options() : SchemaOptions.empty(); }
+
+    /** The name of {@link #getOptions} in Spring AI 1.1. */
+    @Override
+    @SuppressWarnings({"deprecation", "removal"})
+    public ChatOptions getDefaultOptions() { return getOptions(); }
+
+    /**
+     * Waits for the reply. Interrupting the thread cancels the request.
+     *
+     * @throws dev.hone.rollout.chat.PromptTooLongException if the conversation exceeds the context length
+     * @throws dev.hone.rollout.QueueFullException if too many requests wait
+     * @throws CancellationException if the model is closed, or the thread is interrupted
+     */
+    @Override public ChatResponse call(Prompt prompt) { return respond(prompt, null, Disposables.swap()); }
+
+    /**
+     * Emits the reply in parts, on a virtual thread. The last part has the finish reason and the usage. Cancelling the
+     * subscription cancels the request. The errors are those of {@link #call(Prompt)}.
+     */
+    @Override public Flux<ChatResponse> stream(Prompt prompt) {
+        return Flux.create(sink -> {
+            Disposable.Swap request = Disposables.swap();
+            sink.onDispose(request);
+            Thread.ofVirtual().name("hone-chat").start(() -> {
+                try {
+                    sink.next(respond(prompt, sink, request)).complete();
+                } catch (RuntimeException | Error failure) {
+                    if (!sink.isCancelled()) { sink.error(failure); }
+                }
+            });
+        });
+    }
+
+    /** @param parts gets all but the last part of a streamed reply */
+    private ChatResponse respond(Prompt first, @Nullable FluxSink<ChatResponse> parts, Disposable.Swap request) {
+        ChatOptions options = Objects.requireNonNullElseGet(first.getOptions(), this::getOptions);
+        List<ToolDefinition> offered = options instanceof ToolCallingChatOptions calling
+                ? tools.resolveToolDefinitions(calling)
+                : List.of();
+        ReplyOptions settings = Conversion.options(options, defaults, model.adapters());
+        String id = UUID.randomUUID().toString();
+        int promptTokens = 0;
+        int replyTokens = 0;
+        Prompt prompt = first;
+        while (true) {
+            Replies replies = model.ask(Conversion.request(prompt, options, offered, settings));
+            request.update(replies::close);
+            Replies.Finished end = await(replies, parts, metadata(id).build());
+            Reply reply = end.reply();
+            promptTokens += replies.promptTokens();
+            replyTokens += reply.rollout().completionIds().length;
+            ChatResponseMetadata metadata = metadata(id).usage(new DefaultUsage(promptTokens, replyTokens)).build();
+            ChatResponse whole = new ChatResponse(List.of(Conversion.end(reply, reply.text(), reply.reasoning())),
+                    metadata);
+            if (!whole.hasToolCalls() || !SpringAi1.runsTools(options)) {
+                return parts == null
+                        ? whole
+                        : new ChatResponse(List.of(Conversion.end(reply, end.text(), end.reasoning())), metadata);
+            }
+            ToolExecutionResult result = tools.executeToolCalls(prompt, whole);
+            if (result.returnDirect()) {
+                return new ChatResponse(ToolExecutionResult.buildGenerations(result), metadata);
+            }
+            prompt = new Prompt(result.conversationHistory(), options);
+        }
+    }
+
+    private ChatResponseMetadata.Builder metadata(String id) {
+        return ChatResponseMetadata.builder().id(id).model(name);
+    }
+
+    private static Replies.Finished await(Replies replies, @Nullable FluxSink<ChatResponse> parts,
+            ChatResponseMetadata metadata) {
+        List<Replies.Finished> ends = new ArrayList<>();
+        replies.await(event -> {
+            if (event instanceof Replies.Finished end) {
+                ends.add(end);
+            } else if (parts != null && event instanceof Replies.Written part
+                    && !(part.text().isEmpty() && part.reasoning().isEmpty())) {
+                parts.next(new ChatResponse(List.of(Conversion.part(part.text(), part.reasoning())), metadata));
+            }
+        });
+        return ends.getFirst();
+    }
+}

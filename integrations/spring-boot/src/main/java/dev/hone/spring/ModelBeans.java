@@ -1,0 +1,94 @@
+package dev.hone.spring;
+
+import module java.base;
+import dev.hone.config.HoneException;
+import dev.hone.rollout.chat.LocalModel;
+import dev.hone.rollout.chat.ReplyOptions;
+import dev.hone.runtime.LocalClassifier;
+import dev.hone.runtime.Recorder;
+import org.springframework.ai.chat.model.ChatModel;
+import org.springframework.ai.model.tool.ToolCallingManager;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.annotation.Qualifier;
+import org.springframework.beans.factory.support.AutowireCandidateQualifier;
+import org.springframework.beans.factory.support.BeanDefinitionRegistry;
+import org.springframework.beans.factory.support.RootBeanDefinition;
+import org.springframework.context.annotation.ImportBeanDefinitionRegistrar;
+import org.springframework.core.env.Environment;
+import org.springframework.core.type.AnnotationMetadata;
+import org.springframework.util.ClassUtils;
+
+/** Declares the beans of each model in the properties. The model's name is their qualifier. */
+final class ModelBeans implements ImportBeanDefinitionRegistrar {
+    private final Environment environment;
+    private final BeanFactory beans;
+    private final ClassLoader classes;
+
+    ModelBeans(Environment environment, BeanFactory beans, ClassLoader classes) {
+        this.classes = classes;
+        this.environment = environment;
+        this.beans = beans;
+    }
+
+    @Override public void registerBeanDefinitions(AnnotationMetadata source, BeanDefinitionRegistry registry) {
+        HoneProperties properties = HoneProperties.of(environment);
+        for (String name : properties.classifiers().keySet()) {
+            registry.registerBeanDefinition(name + "Classifier",
+                    bean(name, LocalClassifier.class, () -> Objects.requireNonNull(open().classifiers().get(name))));
+        }
+        properties.models().forEach((name, model) -> {
+            Supplier<LocalModel> opened = () -> Objects.requireNonNull(open().models().get(name));
+            registry.registerBeanDefinition(name + "LocalModel", bean(name, LocalModel.class, opened));
+            if (model.chatModel() && isPresent("org.springframework.ai.chat.model.ChatModel")) {
+                if (!isPresent("org.springframework.ai.model.tool.StructuredOutputChatOptions")) {
+                    throw new HoneException("this version of Spring AI has no options for structured output, expected"
+                            + " 1.1.2 or newer: update spring-ai-bom, or set hone.models." + name
+                            + ".chat-model=false");
+                }
+                registry.registerBeanDefinition(name + "ChatModel", ChatBeans.of(name, model, opened, beans));
+            }
+        });
+    }
+
+    private OpenModels open() { return beans.getBean(OpenModels.class); }
+
+    private boolean isPresent(String type) { return ClassUtils.isPresent(type, classes); }
+
+    private static <T> RootBeanDefinition bean(String name, Class<T> type, Supplier<T> instance) {
+        RootBeanDefinition bean = new RootBeanDefinition(type, instance);
+        bean.addQualifier(new AutowireCandidateQualifier(Qualifier.class, name));
+        bean.setDependsOn(HoneAutoConfiguration.MODELS);
+        return bean;
+    }
+
+    /** Loaded only if the application has Spring AI. */
+    private static final class ChatBeans {
+        static RootBeanDefinition of(String name, HoneProperties.Model properties, Supplier<LocalModel> model,
+                BeanFactory beans) {
+            return bean(name, ChatModel.class, () -> {
+                ChatModel chat = new HoneChatModel(model.get(), name, defaults("hone.models." + name, properties),
+                        beans.getBeanProvider(ToolCallingManager.class)
+                                .getIfUnique(() -> ToolCallingManager.builder().build()));
+                Recorder recorder = beans.getBeanProvider(Recorder.class).getIfUnique();
+                return recorder == null ? chat : new RecordingChatModel(chat, recorder);
+            });
+        }
+
+        private static ReplyOptions defaults(String prefix, HoneProperties.Model properties) {
+            ReplyOptions options = ReplyOptions.DEFAULT;
+            if (properties.maxTokens() != null) {
+                options = options.withMaxTokens(atLeast(1, prefix + ".max-tokens", properties.maxTokens()));
+            }
+            return properties.temperature() == null
+                    ? options
+                    : options.withTemperature(atLeast(0, prefix + ".temperature", properties.temperature()));
+        }
+
+        private static <N extends Number> N atLeast(int least, String property, N number) {
+            return HoneProperties.use(property, number, value -> {
+                if (Double.isFinite(value.doubleValue()) && value.doubleValue() >= least) { return value; }
+                throw new IllegalArgumentException("expected a number of at least " + least);
+            });
+        }
+    }
+}

@@ -1,0 +1,199 @@
+package dev.hone.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import module java.base;
+import dev.hone.rollout.chat.LocalModel;
+import dev.hone.runtime.LocalClassifier;
+import dev.hone.runtime.Recorder;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.ai.chat.model.ChatModel;
+import org.springframework.ai.chat.prompt.Prompt;
+import org.springframework.beans.factory.annotation.Qualifier;
+import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.FilteredClassLoader;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.ApplicationContext;
+import org.springframework.util.ReflectionUtils;
+
+@Tag("slow")
+class HoneAutoConfigurationTest {
+    private static final ApplicationContextRunner EMPTY = new ApplicationContextRunner()
+            .withConfiguration(AutoConfigurations.of(HoneAutoConfiguration.class));
+
+    @TempDir
+    private static Path folder;
+    private static ApplicationContextRunner both;
+
+    @BeforeAll
+    static void models() throws IOException {
+        both = EMPTY.withPropertyValues("hone.models.chat.location=" + TinyModels.language(folder.resolve("chat")),
+                "hone.models.chat.max-tokens=4", "hone.models.chat.temperature=0",
+                "hone.classifiers.router.location=" + TinyModels.classifier(folder.resolve("router")));
+        Path weights = TinyModels.language(folder.resolve("damaged")).resolve("model.safetensors");
+        Files.write(weights, Arrays.copyOf(Files.readAllBytes(weights), 50_000));
+        Files.writeString(TinyModels.classifier(folder.resolve("broken")).resolve("config.json"), "{");
+    }
+
+    @Test
+    void withoutPropertiesNothingOpens() {
+        EMPTY.run(context -> assertThat(context).hasNotFailed().doesNotHaveBean(LocalModel.class)
+                .doesNotHaveBean(ChatModel.class).doesNotHaveBean(Recorder.class));
+    }
+
+    @Test
+    void beansAnswerAndCloseAtShutdown() {
+        both.run(context -> {
+            LocalModel model = context.getBean(LocalModel.class);
+            LocalClassifier router = context.getBean(LocalClassifier.class);
+            assertThat(router.answer("a cat")).isIn("c0", "c1", "c2");
+            assertThat(context.getBean(ChatModel.class).call(new Prompt("Hi")).getMetadata().getUsage()
+                    .getCompletionTokens()).isEqualTo(4);
+            context.close();
+            assertThatThrownBy(() -> model.answer("Hi")).isInstanceOf(CancellationException.class);
+            assertThatThrownBy(() -> router.answer("Hi")).isInstanceOf(IllegalStateException.class);
+        });
+    }
+
+    record User(@Qualifier("second") LocalModel model, ChatModel chat) {}
+
+    @Test
+    void theNameSelectsAmongSeveralModels() {
+        both.withPropertyValues("hone.models.second.location=" + folder.resolve("chat"),
+                "hone.models.second.chat-model=false").withBean(User.class).run(context -> {
+                    assertThat(context.getBean(User.class).model()).isSameAs(context.getBean("secondLocalModel"));
+                    assertThat(context.getBean(User.class).chat()).isSameAs(context.getBean("chatChatModel"));
+                });
+    }
+
+    @Test
+    void springAiMetersAndHealthAreOptional() {
+        both.withClassLoader(new FilteredClassLoader("org.springframework.ai", "io.micrometer",
+                "org.springframework.boot.health", "org.springframework.boot.actuate"))
+                .run(context -> assertThat(context).hasSingleBean(LocalModel.class).doesNotHaveBean("chatChatModel")
+                        .doesNotHaveBean("honeMeters").doesNotHaveBean("honeHealthIndicator"));
+    }
+
+    @Test
+    void anOlderSpringAiIsNamed() {
+        both.withClassLoader(new FilteredClassLoader("org.springframework.ai.model.tool.StructuredOutput"))
+                .run(context -> assertThat(context).getFailure().hasMessageContaining("expected 1.1.2 or newer"));
+    }
+
+    @Test
+    void aModelOpensFromAJar() throws IOException {
+        Path jar = folder.resolve("my models.jar");
+        try (JarOutputStream out = new JarOutputStream(Files.newOutputStream(jar));
+                Stream<Path> files = Files.list(folder.resolve("router"))) {
+            out.putNextEntry(new JarEntry("models/"));
+            out.putNextEntry(new JarEntry("models/router/"));
+            StringJoiner index = new StringJoiner("\n");
+            for (Path file : files.toList()) {
+                index.add(file.getFileName().toString());
+                for (String place : List.of("models/router/", "META-INF/hone/built/")) {
+                    out.putNextEntry(new JarEntry(place + file.getFileName()));
+                    Files.copy(file, out);
+                }
+            }
+            out.putNextEntry(new JarEntry("META-INF/hone/built/files.txt"));
+            out.write(index.toString().getBytes(StandardCharsets.UTF_8));
+        }
+        try (URLClassLoader loader = new URLClassLoader(new URL[]{jar.toUri().toURL()}, getClass().getClassLoader())) {
+            both.withClassLoader(loader)
+                    .withPropertyValues("hone.classifiers.copied.location=classpath:/models/router/",
+                            "hone.classifiers.built.location=classpath:built")
+                    .run(context -> assertThat(context.getBeansOfType(LocalClassifier.class).values().stream()
+                            .map(each -> each.probabilities("a cat")).toList()).hasSize(3).containsOnly(
+                                    context.getBean("routerClassifier", LocalClassifier.class).probabilities("a cat")));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            hone.models.chat.location        | FOLDER/missing          | missing
+            hone.models.chat.location        | FOLDER/damaged          | model.safetensors
+            hone.models.chat.location        | FOLDER/router           | hone.classifiers
+            hone.models.chat.location        | classpath:nothing       | src/main/resources/nothing
+            hone.models.chat.location        | ''                      | expected a folder
+            hone.classifiers.router.location | FOLDER/broken           | config.json
+            hone.classifiers.router.location | FOLDER/chat             | no named classes
+            hone.models.chat.device          | tpu                     | cuda
+            hone.models.chat.max-waiting     | 0                       | at least 1
+            hone.models.chat.max-tokens      | 0                       | at least 1
+            hone.models.chat.temperature     | -1                      | at least 0
+            hone.models.chat.dtype           | fp8                     | fp8
+            hone.models.chat.path            | FOLDER/chat             | unbound
+            hone.recorder.folder             | FOLDER/chat/config.json | config.json
+            """)
+    void aMistakeStopsTheStartWithTheNameOfItsProperty(String property, String value, String reason) {
+        both.withPropertyValues(property + "=" + value.replace("FOLDER", folder.toString())).run(context -> {
+            assertThat(context).hasFailed();
+            assertThat(Stream.iterate(context.getStartupFailure(), Objects::nonNull, Throwable::getCause)
+                    .map(Throwable::getMessage).collect(Collectors.joining("\n"))).contains(property, reason);
+        });
+    }
+
+    @Test
+    void aLazyApplicationStopsToo() {
+        EMPTY.withPropertyValues("hone.models.chat.location=" + folder.resolve("damaged"))
+                .withInitializer(context -> context
+                        .addBeanFactoryPostProcessor(new LazyInitializationBeanFactoryPostProcessor()))
+                .run(context -> assertThat(context).getFailure().hasMessageContaining("hone.models.chat.location"));
+    }
+
+    @Test
+    void healthIsDownIfAModelIsClosed() {
+        both.run(context -> {
+            assertThat(health(context)).startsWith("UP").contains("models.chat", "classifiers.router");
+            context.getBean(LocalClassifier.class).close();
+            assertThat(health(context)).startsWith("DOWN");
+        });
+    }
+
+    /** The indicator's interface depends on the version of Boot. */
+    private static String health(ApplicationContext context) {
+        Object indicator = context.getBean("honeHealthIndicator");
+        return ReflectionUtils
+                .invokeMethod(ReflectionUtils.findMethod(indicator.getClass().getInterfaces()[0], "health"),
+                        indicator)
+                .toString();
+    }
+
+    @Test
+    void metersCountRequestsWithoutTheirTexts() {
+        both.run(context -> {
+            MeterRegistry meters = new SimpleMeterRegistry();
+            context.getBean(MeterBinder.class).bindTo(meters);
+            context.getBean(ChatModel.class).call("secret");
+            List.of("secret", "secret").forEach(context.getBean(LocalClassifier.class)::answer);
+            await().until(() -> meters.get("hone.tokens").tags("part", "reply").counter().count() == 4);
+            assertThat(meters.get("hone.requests").tags("model", "chat", "outcome", "answered").timer().count())
+                    .isOne();
+            assertThat(meters.get("hone.requests").tags("model", "router", "outcome", "answered").timer().count())
+                    .isEqualTo(2);
+            assertThat(meters.get("hone.requests.waiting").gauge().value()).isZero();
+            assertThat(meters.getMeters()).noneMatch(meter -> meter.getId().toString().contains("secret"));
+        });
+    }
+
+    @Test
+    void theRecorderGetsRedactedTexts(@TempDir Path feedback) {
+        both.withPropertyValues("hone.recorder.folder=" + feedback)
+                .withBean(Redactor.class, () -> text -> text.replace("Kim", "[name]")).run(context -> {
+                    String id = context.getBean(ChatModel.class).call(new Prompt("I am Kim")).getMetadata().getId();
+                    assertThat(context.getBean(Recorder.class).rate(id, true)).isTrue();
+                });
+        assertThat(feedback.resolve("records.jsonl")).content().contains("I am [name]").doesNotContain("Kim");
+    }
+}
