@@ -1,0 +1,5 @@
+package tickets;
+
+public enum Team {
+    BILLING, SHIPPING, ACCOUNT
+}
