@@ -23,6 +23,7 @@ nav:
       - Install: install.md
       - Java: java.md
       - Teach facts or a format: guide-facts.md
+      - Classify texts: classifiers.md
       - Learn from preferences: guide-preferences.md
       - Learn from a reward: guide-rewards.md
       - Ship the result: guide-shipping.md

@@ -72,7 +72,7 @@ class DocCommandsTest {
     private static final Pattern FILE = Pattern.compile("[\\w./-]*(/[\\w./-]*|\\.(jsonl|yaml|json|csv|gz|java))");
 
     /** Names on the hub, which is one of this test's own, and what the pages call a reader's. */
-    private static final Pattern NAME = Pattern.compile("(HuggingFaceTB|your-name|org)/[^/]*");
+    private static final Pattern NAME = Pattern.compile("(HuggingFaceTB|sentence-transformers|your-name|org)/[^/]*");
 
     @TempDir
     Path folder;
@@ -91,6 +91,11 @@ class DocCommandsTest {
                 .getBytes(StandardCharsets.UTF_8)); // descriptions of tools are long
         model.put("chat_template.jinja", ChatTemplate.named("chatml").source().getBytes(StandardCharsets.UTF_8));
         hub.put("models/HuggingFaceTB/SmolLM2-135M-Instruct", HubServer.Access.ALL, model);
+        Map<String, byte[]> encoder = new HashMap<>();
+        try (Stream<Path> files = Files.list(TinyEncoder.write(folder.resolve("encoder")))) {
+            for (Path file : files.toList()) { encoder.put(file.getFileName().toString(), Files.readAllBytes(file)); }
+        }
+        hub.put("models/sentence-transformers/all-MiniLM-L6-v2", HubServer.Access.ALL, encoder);
         hub.put("datasets/openai/gsm8k", HubServer.Access.ALL, Map.of("main/train.jsonl",
                 "{\"question\": \"1 + 1?\", \"answer\": \"2\"}\n".repeat(60).getBytes(StandardCharsets.UTF_8)));
         Map.of("HF_HUB_OFFLINE", "0", "HF_ENDPOINT", hub.address().toString(), "HF_HOME",
@@ -297,6 +302,9 @@ class DocCommandsTest {
             Files.write(folder.resolve(name), Stream.concat(Stream.of("Question,Answer"),
                     IntStream.range(0, 20).mapToObj(i -> "Say %d of %s.,It is %d.".formatted(i, name, i))).toList());
         }
+        Files.write(folder.resolve("tickets.csv"), Stream.concat(Stream.of("text,label"),
+                IntStream.range(0, 20).mapToObj(i -> "Ticket %d,%s".formatted(i, i % 2 == 0 ? "billing" : "shipping")))
+                .toList());
         rows("tasks.jsonl", i -> "\"prompt\": \"Say %d: \", \"wanted\": %d, \"tests\": \"\"".formatted(i, i));
         rows("rewarded.jsonl",
                 i -> "\"prompt\": \"Say %d: \", \"completion\": \"It is %d.\", \"reward\": %d".formatted(i, i, i % 3));

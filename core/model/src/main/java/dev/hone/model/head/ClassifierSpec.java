@@ -18,19 +18,22 @@ import dev.hone.text.tokenizer.Tokenizer;
  * @param maxLength tokens of a row in the training; 0 if the folder does not say
  * @param threshold a text with a lower confidence is declined
  * @param promise the accuracy of the other texts
+ * @param slope turns the {@link #lead} into the log-odds of a right answer; 0 if the softmax gives the confidence
  */
 public record ClassifierSpec(boolean multiLabel, ClassColumns columns, String separator, int maxLength,
         double threshold,
-        Optional<Promise> promise) {
+        Optional<Promise> promise, double slope) {
     /** For a model with one label for each text, or without classes. */
     public static final ClassifierSpec NONE = new ClassifierSpec(false, new ClassColumns("", ""), "", 0, 0,
-            Optional.empty());
+            Optional.empty(), 0);
     /** A threshold that no confidence reaches. */
     public static final double DECLINES_ALL = 2;
 
     /** The room of a row that is left for its begin and end. */
     public static final int SPECIAL_TOKENS = 4;
 
+    /** The temperature at which the {@link #lead} is measured. */
+    private static final double FLATNESS = 4;
     static final String KEY = "score_classifier";
     private static final String PROBLEM = "problem_type";
     private static final String MULTI_LABEL = "multi_label_classification";
@@ -43,7 +46,8 @@ public record ClassifierSpec(boolean multiLabel, ClassColumns columns, String se
         return new ClassifierSpec(config.text(PROBLEM).filter(MULTI_LABEL::equals).isPresent(),
                 new ClassColumns(own.text("first_column").orElse(""), own.text("text_column").orElse(""), "", false),
                 own.text("separator").orElse(""), own.wholeNumber("max_length", 0), own.number("threshold", 0),
-                own.optionalNumber("accuracy").map(accuracy -> new Promise(accuracy, own.number("confidence", 0))));
+                own.optionalNumber("accuracy").map(accuracy -> new Promise(accuracy, own.number("confidence", 0))),
+                own.number("slope", 0));
     }
 
     void write(ObjectNode config) {
@@ -52,6 +56,7 @@ public record ClassifierSpec(boolean multiLabel, ClassColumns columns, String se
         if (!isKnown()) { return; }
         ObjectNode own = config.putObject(KEY).put("max_length", maxLength).put("text_column", columns.text());
         if (readsPairs()) { own.put("first_column", columns.first()).put("separator", separator); }
+        if (slope > 0) { own.put("slope", slope); }
         if (threshold > 0) { own.put("threshold", threshold); }
         promise.ifPresent(given -> own.put("accuracy", given.accuracy()).put("confidence", given.confidence()));
     }
@@ -64,7 +69,7 @@ public record ClassifierSpec(boolean multiLabel, ClassColumns columns, String se
         String end = last == bare[bare.length - 1] ? "\n\n" : tokenizer.decode(new int[]{last});
         String separator = end.equals("</s>") ? end + end : end;
         return new ClassifierSpec(multiLabel, columns, columns.isPair() ? separator : "", maxLength, 0,
-                Optional.empty());
+                Optional.empty(), 0);
     }
 
     /** Whether the folder says how the classifier was trained. */
@@ -73,11 +78,15 @@ public record ClassifierSpec(boolean multiLabel, ClassColumns columns, String se
     public boolean readsPairs() { return columns.isPair(); }
 
     public ClassifierSpec withSeveralLabels(boolean several) {
-        return new ClassifierSpec(several, columns, separator, maxLength, threshold, promise);
+        return new ClassifierSpec(several, columns, separator, maxLength, threshold, promise, slope);
+    }
+
+    public ClassifierSpec withSlope(double fitted) {
+        return new ClassifierSpec(multiLabel, columns, separator, maxLength, threshold, promise, fitted);
     }
 
     public ClassifierSpec withThreshold(double least, Optional<Promise> promised) {
-        return new ClassifierSpec(multiLabel, columns, separator, maxLength, least, promised);
+        return new ClassifierSpec(multiLabel, columns, separator, maxLength, least, promised, slope);
     }
 
     /** The length of the training, or else the given one. */
@@ -123,18 +132,51 @@ public record ClassifierSpec(boolean multiLabel, ClassColumns columns, String se
         return kept;
     }
 
-    /** The softmax of the scores. A single score and independent labels get their sigmoid. */
+    /**
+     * The softmax of the scores. A single score and independent labels get their sigmoid. With a slope, each text has the
+     * temperature at which its best class gets the {@link #confidence}.
+     */
     public double[] probabilities(double[] scores) {
-        double[] shares = new double[scores.length];
-        if (multiLabel || scores.length == 1) {
-            Arrays.setAll(shares, k -> 1 / (1 + Math.exp(-scores[k])));
-            return shares;
+        if (multiLabel || scores.length == 1) { return Arrays.stream(scores).map(ClassifierSpec::sigmoid).toArray(); }
+        if (slope == 0) { return softmax(scores, 1); }
+        double wanted = slope * lead(scores);
+        double low = 1e-3;
+        double high = 1e3;
+        while (high / low > 1 + 1e-9) {
+            double middle = Math.sqrt(low * high);
+            if (lead(scores, middle) > wanted) {
+                low = middle;
+            } else {
+                high = middle;
+            }
         }
+        return softmax(scores, high);
+    }
+
+    private static double sigmoid(double score) { return 1 / (1 + Math.exp(-score)); }
+
+    private static double[] softmax(double[] scores, double temperature) {
         double most = Arrays.stream(scores).max().orElseThrow();
-        Arrays.setAll(shares, k -> Math.exp(scores[k] - most));
+        double[] shares = new double[scores.length];
+        Arrays.setAll(shares, k -> Math.exp((scores[k] - most) / temperature));
         double sum = Arrays.stream(shares).sum();
         Arrays.setAll(shares, k -> shares[k] / sum);
         return shares;
+    }
+
+    /**
+     * The log-odds of the best class in a flat softmax, minus those of a guess. A sharp softmax compares only the best few
+     * classes, and is often sure of a foreign text. A flat one also notices that no class scores far above the rest.
+     */
+    public static double lead(double[] scores) { return lead(scores, FLATNESS); }
+
+    private static double lead(double[] scores, double temperature) {
+        int best = NONE.labels(scores).getFirst();
+        double others = 0;
+        for (int k = 0; k < scores.length; k++) {
+            others += k == best ? 0 : Math.exp((scores[k] - scores[best]) / temperature);
+        }
+        return -Math.log(others / (scores.length - 1));
     }
 
     /** The class with the highest score, or all labels with a probability above a half, in the order of the outputs. */
@@ -147,6 +189,7 @@ public record ClassifierSpec(boolean multiLabel, ClassColumns columns, String se
 
     /** The probability that the {@link #labels} are exactly right. */
     public double confidence(double[] scores) {
+        if (slope > 0) { return sigmoid(slope * lead(scores) - Math.log(scores.length - 1)); }
         DoubleStream shares = Arrays.stream(probabilities(scores));
         return multiLabel
                 ? shares.map(share -> Math.max(share, 1 - share)).reduce(1, (a, b) -> a * b)

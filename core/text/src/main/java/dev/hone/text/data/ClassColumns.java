@@ -81,7 +81,8 @@ public record ClassColumns(String first, String text, String label, boolean seve
             Optional<String> label = given.or(() -> known(LABELS).filter(this::hasNames).findFirst());
             if (!certain || given.isPresent()) { return label.flatMap(this::withLabel); }
             // The category of a FAQ's entry is no judgement of its question and answer.
-            boolean judges = label.filter(name -> Part.english(name).startsWith("label")).isPresent();
+            boolean judges = label.filter(name -> Part.english(name).matches("label.*|class")).isPresent()
+                    || known(Part.SCORE.names()).anyMatch(column -> columns.fits(column, SampledColumns::isNumber));
             return faq().filter(_ -> !judges).or(() -> label.flatMap(this::withLabel)).or(this::flags)
                     .or(this::anyTwo);
         }

@@ -44,10 +44,11 @@ public final class ClassNames {
         List<String> given = cells.keySet().stream().filter(cell -> !isMissing(cell)).toList();
         boolean kept = !knownMultiLabel && !given.isEmpty() && given.stream().allMatch(cell -> index(cell) >= 0);
         boolean lists = !kept && given.stream().anyMatch(cell -> list(cell).isPresent());
-        boolean sentences = !columns.namesClasses() && !lists
+        boolean joined = partsRecur(given, columns.namesClasses());
+        boolean sentences = !columns.namesClasses() && !lists && !joined
                 && given.stream().mapToInt(cell -> cell.getBytes(StandardCharsets.UTF_8).length).average()
                         .orElse(0) > NAME_BYTES;
-        this.whole = kept || sentences || !columns.several() && !knownMultiLabel && !partsRecur(given);
+        this.whole = kept || sentences || !columns.several() && !knownMultiLabel && !joined;
         this.multiLabel = !kept && (columns.several() || knownMultiLabel && !sentences
                 || given.stream().anyMatch(cell -> names(cell).size() != 1));
         this.answers = sentences || !multiLabel && !columns.namesClasses()
@@ -114,14 +115,16 @@ public final class ClassNames {
     /**
      * Whether separators join labels. Then the parts are no more than their combinations, or a part also stands alone. A
      * class such as "Cards, lost or stolen" has parts that occur nowhere else.
+     *
+     * @param ofClasses false if the cells may be answers, such as "Yes" and "Yes, on Mondays"
      */
-    private static boolean partsRecur(List<String> cells) {
+    private static boolean partsRecur(List<String> cells, boolean ofClasses) {
         Set<String> keys = cells.stream().map(ClassNames::key).collect(Collectors.toSet());
         List<String> joined = keys.stream().filter(key -> SEPARATOR.matcher(key).find()).toList();
         Set<String> parts = joined.stream().flatMap(SEPARATOR::splitAsStream).map(String::strip)
                 .collect(Collectors.toSet());
         long alone = parts.stream().filter(keys::contains).count();
-        return !joined.isEmpty() && (parts.size() <= joined.size() || 2 * alone >= parts.size());
+        return !joined.isEmpty() && (parts.size() <= joined.size() || ofClasses && 2 * alone >= parts.size());
     }
 
     private List<String> names(String cell) {

@@ -231,6 +231,13 @@ public final class ModelReward implements BatchReward, AutoCloseable {
     }
 
     private double logOdds(double[] scores) {
+        return rawLogOdds(model.classifier().slope() > 0
+                ? Arrays.stream(model.classifier().probabilities(scores))
+                        .map(share -> Math.log(Math.max(share, Double.MIN_NORMAL))).toArray()
+                : scores);
+    }
+
+    private double rawLogOdds(double[] scores) {
         double most = Double.NEGATIVE_INFINITY;
         for (int j = 0; j < scores.length; j++) { most = j == label ? most : Math.max(most, scores[j]); }
         double sum = 0;

@@ -133,8 +133,8 @@ public final class ClassReport {
     }
 
     /**
-     * A row is suspect if its label is improbable, and another class is at least as probable as it is on average for its
-     * own rows (Northcutt et al., arXiv 1911.00068).
+     * A row is suspect if its label is improbable and another class is probable. Of several labels, only those count that
+     * the model usually finds, as in confident learning (Northcutt et al., arXiv 1911.00068).
      */
     static int[] suspects(ClassResults results) {
         List<double[]> shares = results.scores().stream().map(results.spec()::probabilities).toList();
@@ -150,13 +150,12 @@ public final class ClassReport {
             List<Integer> given = results.targets().get(row);
             if (results.spec().multiLabel()) {
                 return IntStream.range(0, own.length)
-                        .anyMatch(k -> usual.containsKey(k) && usual.get(k).getAverage() > 0.5
+                        .anyMatch(k -> usual.containsKey(k)
+                                && usual.get(k).getAverage() > (given.contains(k) ? 1 - IMPROBABLE : 0.5)
                                 && (given.contains(k) ? own[k] : 1 - own[k]) <= IMPROBABLE_OF_SEVERAL);
             }
             int found = results.labels(row).getFirst();
-            return own[given.getFirst()] <= IMPROBABLE
-                    && own[found] >= Math.max(CONFIDENT,
-                            usual.getOrDefault(found, new DoubleSummaryStatistics()).getAverage());
+            return own[given.getFirst()] <= IMPROBABLE && own[found] >= CONFIDENT;
         };
         return IntStream.range(0, results.size()).filter(suspect).boxed()
                 .sorted(Comparator.comparingDouble(row -> -losses[row]))

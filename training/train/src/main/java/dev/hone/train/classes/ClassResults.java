@@ -65,6 +65,26 @@ public record ClassResults(ClassifierSpec spec, List<double[]> scores, List<List
                         .toArray());
     }
 
+    /** The slope of the {@link ClassifierSpec} whose confidences fit these rows best. Its targets are smoothed as Platt's. */
+    public double slope() {
+        double[] leads = scores.stream().mapToDouble(ClassifierSpec::lead).toArray();
+        double[] rights = IntStream.range(0, size())
+                .mapToDouble(row -> (isRight(row) ? size() + 1.0 : 1.0) / (size() + 2)).toArray();
+        double low = 0.1;
+        double high = 100;
+        while (high / low > 1.0001) { // the loss is convex
+            double middle = Math.sqrt(low * high);
+            ClassResults tried = with(spec.withSlope(middle));
+            if (IntStream.range(0, size()).mapToDouble(row -> (tried.confidence(row) - rights[row]) * leads[row])
+                    .sum() > 0) {
+                high = middle;
+            } else {
+                low = middle;
+            }
+        }
+        return low;
+    }
+
     /** The mean cross-entropy at the best temperature. Scores that are only larger do not lower it. */
     public double calibratedLoss() {
         ClassResults calibrated = scaled(temperature());

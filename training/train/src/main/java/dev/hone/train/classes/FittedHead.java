@@ -19,6 +19,8 @@ public record FittedHead(float[] weight, float[] bias, Optional<ClassResults> va
     public static final int FOLDS = 5;
     /** The values of C that the cross-validation tries, as long as the loss falls. */
     private static final double[] FREEDOMS = {1, 4, 16, 64, 256};
+    /** Smaller weights tell foreign texts better, so a larger C must lower the loss by this share. */
+    private static final double LEAST_GAIN = 0.03;
     private static final double USUAL_FREEDOM = 30;
     /** Each of several labels is rare, so its weights need more room. */
     private static final double MULTI_LABEL_FREEDOM = 100;
@@ -107,7 +109,7 @@ public record FittedHead(float[] weight, float[] bias, Optional<ClassResults> va
         double least = Double.POSITIVE_INFINITY;
         for (double freedom : FREEDOMS) {
             double loss = rows.validate(heads, freedom).calibratedLoss();
-            if (!(loss < least)) { break; }
+            if (!(loss < (1 - LEAST_GAIN) * least)) { break; }
             best = freedom;
             least = loss;
         }

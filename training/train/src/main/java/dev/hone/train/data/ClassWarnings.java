@@ -1,6 +1,7 @@
 package dev.hone.train.data;
 
 import module java.base;
+import dev.hone.text.data.ClassColumns;
 import dev.hone.text.data.ClassNames;
 import dev.hone.text.data.Sample;
 
@@ -11,7 +12,18 @@ public final class ClassWarnings {
     private ClassWarnings() {}
 
     public static List<String> of(ClassNames classes, List<Sample> rows) {
-        return Stream.concat(singleRows(classes, rows).stream(), conflicts(classes, rows).stream()).toList();
+        return Stream.of(emptyTexts(classes, rows), singleRows(classes, rows), conflicts(classes, rows))
+                .flatMap(Optional::stream).toList();
+    }
+
+    private static Optional<String> emptyTexts(ClassNames classes, List<Sample> rows) {
+        Predicate<Sample> isEmpty = row -> ClassColumns.text(row).isBlank();
+        long empty = rows.stream().filter(isEmpty).count();
+        return empty == 0
+                ? Optional.empty()
+                : Optional.of((empty == 1 ? "1 row has" : empty + " rows have") + " an empty text: "
+                        + first(rows.stream().filter(isEmpty), classes)
+                        + ". Remove such rows, because they teach nothing");
     }
 
     /** The places of the first rows, each with its class. */

@@ -198,6 +198,12 @@ public record ModelOpening(ModelSettings model, AdapterSettings adapter, long se
 
     /** Opens a model that scores completions. */
     public RewardModel scorer(HeadOptions options, DType dtype, Device device) {
+        former().filter(folder -> !AdapterFolder.scores(folder)).ifPresent(folder -> {
+            throw new ModelException(folder
+                    + " is the adapter of a language model and has no score head: expected a complete"
+                    + " model, or the adapter of a reward model. Merge it first, and give the result as the model: hone merge --model "
+                    + folder + " --out DIR");
+        });
         return scorer(weights(), former(), options, dtype, device);
     }
 

@@ -188,9 +188,13 @@ final class ClassTraining {
                     + LEAST_CALIBRATED * (promise().isEmpty() ? 1 : ROWS_PER_EVALUATED) + " rows with eval_split");
         }
         if (!heldOut.isEmpty()) { numbers.put("class_temperature", temperature); }
+        if (fit.isPresent() && !classes.isMultiLabel()) {
+            validated.or(() -> Optional.of(raw.scaled(temperature).part(evaluated())).filter(_ -> calibrates))
+                    .ifPresent(rows -> model.classifier(model.classifier().withSlope(rows.slope())));
+        }
         ClassResults held = raw.scaled(temperature);
         List<String> lines = new ArrayList<>();
-        decline(unfitted(held, validated), temperature, lines, warnings);
+        decline(unfitted(held, validated).with(model.classifier()), temperature, lines, warnings);
         if (model.classifier().threshold() > 0) { numbers.put("decline_threshold", model.classifier().threshold()); }
 
         ClassReport report = new ClassReport(classes);
@@ -229,7 +233,7 @@ final class ClassTraining {
         ClassifierSpec spec = model.classifier();
         Optional<Double> unpromised = options.declineBelow()
                 .or(() -> fit.filter(_ -> classes.areAnswers() && isFrozen())
-                        .map(head -> DeclineRule.forUnknownQuestions(head.fitted().scaled(temperature))));
+                        .map(head -> DeclineRule.forUnknownQuestions(head.fitted().scaled(temperature).with(spec))));
         if (promise().isEmpty() || rows.size() == 0 && unpromised.isPresent()) {
             unpromised.filter(threshold -> threshold > 0).ifPresent(threshold -> {
                 model.classifier(spec.withThreshold(threshold, Optional.empty()));

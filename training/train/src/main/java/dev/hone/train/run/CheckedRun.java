@@ -28,7 +28,7 @@ record CheckedRun<M extends Model>(RunPlan plan, ModelPlacement placement, Recip
         settings.run().answerSchema().ifPresent(AnswerSchema::read);
         RunStart.requireWeights(settings);
         RunStart.requireTogether(plan, host.ranks());
-        if (host.isFirst()) { RunStart.requireFree(settings.run(), host.folder()); }
+        if (host.isFirst()) { RunStart.requireFree(settings, host.folder()); }
         ModelPlacement placement = ModelPlacement.of(settings.training().placed(), host.ranks(),
                 settings.model().place());
         GpuFit.require(plan, host.ranks());

@@ -31,6 +31,7 @@ public final class MainSettings {
 
     /** @param ranks number of devices that share a step */
     List<String> lines(Optional<LossMode> learned, int ranks) {
+        if (settings.totalSteps(1) == 0) { return List.of(); } // these settings are about steps
         Map<String, Object> values = new LinkedHashMap<>();
         settings.own().forEach(record -> values.putAll(ConfigWriter.toMap(record)));
         Map<String, String> chosen = new LinkedHashMap<>();

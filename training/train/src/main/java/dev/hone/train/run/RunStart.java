@@ -2,6 +2,7 @@ package dev.hone.train.run;
 
 import module java.base;
 import dev.hone.config.Checks;
+import dev.hone.model.StoredManifest;
 import dev.hone.model.adapter.Adapter;
 import dev.hone.model.backbone.Backbone;
 import dev.hone.model.backbone.Decoder;
@@ -44,10 +45,14 @@ final class RunStart {
     }
 
     /** Rejects a folder with another run, unless the user resumes or overwrites it. */
-    static void requireFree(RunSettings settings, RunFolder folder) {
+    static void requireFree(JobSettings job, RunFolder folder) {
+        RunSettings settings = job.run();
         folder.requireOwn();
         List<Long> steps = new CheckpointFolder(folder.root(), warning -> {}).steps();
-        boolean free = steps.isEmpty() ? folder.finished().isEmpty() : settings.resume();
+        // A run without steps has no checkpoint. To resume it, its head is fitted again.
+        boolean refits = settings.resume() && job.totalSteps(1) == 0
+                && StoredManifest.read(folder.root()).text("head_fit").equals("only");
+        boolean free = steps.isEmpty() ? folder.finished().isEmpty() || refits : settings.resume();
         if (!free && !settings.overwrite()) {
             throw CheckpointException.of(
                     steps.isEmpty() ? "a model without checkpoints" : "checkpoints up to step " + steps.getFirst(),

@@ -4,6 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
 import dev.hone.objective.registry.Supervision;
+import dev.hone.text.data.ClassColumns;
+import dev.hone.text.data.ClassNames;
+import dev.hone.text.data.Passage;
+import dev.hone.text.data.Sample;
+import dev.hone.text.data.file.Origin;
 import dev.hone.train.run.SettingRules.ModelProfile;
 import dev.hone.train.task.AnswerForm;
 import dev.hone.train.task.Task;
@@ -125,5 +130,25 @@ class SettingRulesTest {
         assertThat(choose(three, 200, AnswerForm.LONG, Map.of())).containsEntry("train_mode", "lora")
                 .containsEntry("sharding", "zero3").containsEntry("per_device_train_batch_size", 9)
                 .doesNotContainKey("update_share");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"385, 77, '', only", "1500, 150, '', only", "1540, 77, '', first", "1540, 77, target_accuracy, only",
+            "385, 77, max_steps, first"})
+    void anEncoderStaysFrozenOnFewRows(int rows, int classes, String given, String headFit) {
+        ClassColumns columns = new ClassColumns("text", "label");
+        List<Sample> samples = IntStream.range(0, rows)
+                .mapToObj(row -> new Sample(new Passage.Plain(""), List.of(new Passage.Plain("t" + row)), Map.of(),
+                        Map.of("label", "c" + row % classes), Origin.NOWHERE))
+                .toList();
+        Task task = new Task(Supervision.CLASSES, Optional.of(columns), AnswerForm.LABELS, Optional.empty(), false,
+                rows, rows, List.of(),
+                Optional.of(new ClassNames(columns, samples)));
+        Map<String, Object> chosen = SettingRules
+                .choose(task, new ModelProfile((long) 22e6, 384, true, 9e7, 8e9, 0, 1, false, true),
+                        given.isEmpty() ? Map.of() : Map.of(given, 1), true)
+                .settings();
+        assertThat(chosen).containsEntry("head_fit", headFit);
+        assertThat(chosen.containsKey("eval_split")).isEqualTo(headFit.equals("first"));
     }
 }

@@ -1,0 +1,233 @@
+package dev.hone.cli.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.within;
+
+import module java.base;
+import dev.hone.cli.main.Cli;
+import dev.hone.cli.main.TinyEncoder;
+import dev.hone.cli.page.RunningCommand;
+import dev.hone.reward.NamedReward;
+import dev.hone.reward.RewardInput;
+import dev.hone.reward.judge.ModelReward;
+import dev.hone.rollout.chat.PromptTooLongException;
+import dev.hone.runtime.LocalClassifier;
+import dev.hone.runtime.ModelLoader;
+import dev.hone.serve.Json;
+import dev.hone.serve.RawClient;
+import dev.hone.tensor.ComputeDType;
+import dev.hone.train.settings.CostSettings;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+
+/** Classifiers on a tiny encoder, from {@code hone train} to the commands and programs that use them. */
+@Tag("slow")
+class ClassifierCommandsTest {
+    private static final List<String> WORDS = List.of("the the the", "1 2 3 4 5", "! ? ! ? !");
+    private static final List<String> CLASSES = List.of("x", "y", "z");
+
+    @TempDir
+    private Path folder;
+
+    private String at(String name) { return folder.resolve(name).toString(); }
+
+    private String encoder() {
+        Path model = folder.resolve("encoder");
+        if (!Files.exists(model)) { TinyEncoder.write(model); }
+        return model.toString();
+    }
+
+    private static String text(int row) {
+        return WORDS.get(row % 3) + " " + (char) ('a' + row % 26) + " " + (char) ('a' + row / 26);
+    }
+
+    private String table(String header, int rows, IntFunction<String> row) throws IOException {
+        return Files.writeString(folder.resolve("rows.csv"), IntStream.range(0, rows).mapToObj(row)
+                .collect(Collectors.joining("\n", header + "\n", "\n"))).toString();
+    }
+
+    private String classes(int rows) throws IOException {
+        return table("text,label", rows, row -> text(row) + "," + CLASSES.get(row % 3));
+    }
+
+    private Cli attempt(String data, String... more) {
+        return Cli.run(Stream
+                .concat(Stream.of("train", "--model", encoder(), "--data", data, "--out", at("run"), "--dtype", "fp32"),
+                        Stream.of(more))
+                .toArray(String[]::new));
+    }
+
+    private String train(String data, String... more) {
+        Cli run = attempt(data, more);
+        assertThat(run.code()).as(run.err()).isZero();
+        return run.err();
+    }
+
+    private List<JsonNode> score(String data) {
+        Cli scored = Cli.run("score", "--reward", at("run/model"), "--data", data, "--dtype", "fp32");
+        assertThat(scored.code()).as(scored.err()).isZero();
+        return scored.out().lines().map(Json.MAPPER::readTree).toList();
+    }
+
+    private String evaluate(String data) {
+        Cli evaluated = Cli.run("evaluate", "--model", at("run/model"), "--data", data, "--out", at("evaluation"));
+        assertThat(evaluated.code()).as(evaluated.err()).isZero();
+        return evaluated.out() + evaluated.err();
+    }
+
+    private JsonNode classify(Map<String, Object> body) throws IOException {
+        try (RunningCommand server = RunningCommand.start("serve", "--model", at("run/model"), "--dtype", "fp32",
+                "--port", "0")) {
+            return Json.MAPPER.readTree(new RawClient(URI.create(server.address()))
+                    .send("POST", "/classify", Json.text(body), "Content-Type: application/json").body()).path("data");
+        }
+    }
+
+    private LocalClassifier open() { return ModelLoader.of(at("run/model")).dtype(ComputeDType.FP32).classifier(); }
+
+    @Test
+    void fewRowsAreCrossValidatedAndKeepAPromiseEverywhere() throws IOException {
+        String data = table("text,label", 90, row -> text(row) + "," + CLASSES.get(row == 4 ? 0 : row % 3));
+        assertThat(train(data, "--target_accuracy", "0.8")).contains("--head_fit only", "x 31, y 29, z 30",
+                "verdict: better", "on 90 held-out rows",
+                "it promises 80.0 % accuracy", "line 6: y instead of x");
+        assertThat(folder.resolve("run/report.html")).content().contains("share of answered texts",
+                "Commonest confusions", "probably wrong");
+        assertThat(score(data).getFirst().path("declined").isBoolean()).isTrue();
+        assertThat(evaluate(data)).contains("answered share");
+        assertThat(classify(Map.of("input", List.of(" "))).at("/0/declined").asBoolean()).isTrue();
+
+        LocalClassifier classifier = open();
+        try (classifier) {
+            List<String> texts = IntStream.range(0, 300).mapToObj(ClassifierCommandsTest::text).toList();
+            assertThat(classifier.answers(texts)).hasSize(300).startsWith("x", "y", "z")
+                    .endsWith(classifier.answer(texts.getLast()));
+            assertThat(classifier.confidentAnswers(texts)).contains(Optional.of("x"));
+            assertThat(classifier.confidentAnswer("")).isEmpty();
+            assertThat(classifier.predict("a ".repeat(500)).truncated()).isTrue();
+            assertThatThrownBy(() -> classifier.requireFits("a ".repeat(500)))
+                    .isInstanceOf(PromptTooLongException.class);
+        }
+        assertThatThrownBy(() -> classifier.answer("a")).isInstanceOf(IllegalStateException.class);
+        assertThat(train(data, "--target_accuracy", "0.8", "--resume", "true")).contains("verdict: better");
+    }
+
+    @Test
+    void aClassifierIsARewardAndACost() throws IOException {
+        String data = classes(30);
+        train(data, "--decline_below", "0.5");
+        double probability = score(data).getFirst().path("probability").asDouble();
+        Optional<Path> model = Optional.of(folder.resolve("run/model"));
+        List<AutoCloseable> opened = new ArrayList<>();
+        NamedReward cost = new CostSettings(List.of(), model, Optional.empty(), Optional.empty(), false,
+                Optional.of("x")).chosen().getFirst()
+                .open(opened, Optional.empty());
+        try (ModelReward reward = (ModelReward) cost.function()) {
+            assertThat(reward.scoreAll(List.of(RewardInput.text("any prompt", text(0), Map.of()))).getFirst().total())
+                    .isCloseTo(Math.log(probability / (1 - probability)), within(0.1));
+        }
+        Cli run = Cli.model("ppo-lag", "--data", table("prompt", 8, row -> "Say " + row), "--out", at("policy"),
+                "--reward_model", at("run/model"),
+                "--reward_label", "y", "--cost_model", at("run/model"), "--cost_label", "x", "--max_steps", "1",
+                "--max_completion_length", "4",
+                "--verdict", "false");
+        assertThat(run.code()).as(run.err()).isZero();
+    }
+
+    @Test
+    void tooFewRowsForAPromiseAreNamed() throws IOException {
+        assertThat(train(classes(30), "--target_accuracy", "0.95")).contains("too few rows to promise", "found 30",
+                "at least 59");
+        assertThat(score(at("rows.csv"))).allMatch(row -> row.path("declined").asBoolean());
+    }
+
+    @Test
+    void stepsThatDoNotHelpLeaveTheFittedHead() throws IOException {
+        String data = classes(90);
+        assertThat(train(data, "--learning_rate", "1", "--max_steps", "3", "--max_length", "10")).contains(
+                "--head_fit first",
+                "keeps its weights from before them", "texts are cut to 10 tokens");
+        List<JsonNode> scored = score(data);
+        assertThat(IntStream.range(0, 90)
+                .filter(row -> scored.get(row).path("label").asString().equals(CLASSES.get(row % 3))).count())
+                .isGreaterThan(85);
+    }
+
+    @Test
+    void aStoppedRunResumesToTheSameModel() throws IOException {
+        String data = classes(90);
+        train(data, "--max_steps", "4", "--load_best_model_at_end", "false");
+        List<JsonNode> whole = score(data);
+        assertThat(attempt(data, "--max_steps", "4", "--load_best_model_at_end", "false", "--overwrite", "true",
+                "--stop_at", "2").code()).isZero();
+        train(data, "--max_steps", "4", "--load_best_model_at_end", "false", "--resume", "true");
+        assertThat(score(data)).isEqualTo(whole);
+    }
+
+    @Test
+    void trainsSeveralLabelsAlsoWithAnAdapter() throws IOException {
+        String data = table("text,labels", 60, row -> text(row) + "," + List.of("x", "x|y", "").get(row % 3));
+        assertThat(train(data, "--train_mode", "lora", "--lora_r", "2", "--max_steps", "2"))
+                .contains("can have several", "micro F1");
+        assertThat(score(data).subList(0, 3)).map(row -> row.path("labels").toString()).containsExactly("[\"x\"]",
+                "[\"x\",\"y\"]", "[]");
+        assertThat(evaluate(data)).contains("micro f1");
+    }
+
+    @Test
+    void readsPairsAlikeEverywhere() throws IOException {
+        String data = table("premise,hypothesis,label", 30,
+                row -> text(row / 3 * 3) + "," + text(row) + "," + CLASSES.get(row % 3));
+        train(data, "--max_steps", "2");
+        JsonNode scored = score(data).get(1);
+        assertThat(scored.path("label").asString()).isEqualTo("y");
+        assertThat(evaluate(data)).contains("calibration error");
+        double served = classify(Map.of("input", text(0), "text_pair", text(1))).at("/0/probs/1").asDouble();
+        assertThat(served).isCloseTo(scored.path("probability").asDouble(), within(1e-4));
+        try (LocalClassifier classifier = open()) {
+            assertThat(classifier.predict(text(0), text(1)).confidence()).isCloseTo(served, within(1e-4));
+            assertThatThrownBy(() -> classifier.answer("a")).hasMessageContaining("reads pairs");
+        }
+    }
+
+    @Test
+    void aFaqReturnsItsOwnAnswersAndPromisesNothing() throws IOException {
+        String data = table("question,answer", 3, row -> text(row) + ",\"Yes,  " + WORDS.get(row) + ".\"");
+        assertThat(train(data)).contains("3 answers of a FAQ", "verdict: unchecked", "it promises no accuracy")
+                .doesNotContain("eval_split");
+        try (LocalClassifier faq = open()) {
+            assertThat(faq.confidentAnswer(text(1))).contains("Yes,  " + WORDS.get(1) + ".");
+        }
+    }
+
+    @Test
+    void badRowsAreNamed() throws IOException {
+        List<String> odd = List.of(text(0) + ",y", "a,alone", "b,nan", ",x");
+        assertThat(train(
+                table("text,label", 16, row -> row < 12 ? text(row) + "," + CLASSES.get(row % 3) : odd.get(row - 12))))
+                .contains("repeats a text with another label", "line 14 (y)", "only one row", "line 15 (alone)",
+                        "line 16", "an empty text", "line 17 (x)");
+        Map<String, IntFunction<String>> refused = Map.of("is 1, expected 2", row -> text(row % 90) + ",x",
+                "is 2000, expected 2",
+                row -> text(row % 90) + ",c" + row);
+        for (Map.Entry<String, IntFunction<String>> each : refused.entrySet()) {
+            Cli run = attempt(table("text,label", 2000, each.getValue()), "--overwrite", "true");
+            assertThat(run.code()).as(run.err()).isEqualTo(2);
+            assertThat(run.err()).contains(each.getKey(), "rows.csv, line 2");
+        }
+    }
+
+    @Test
+    void aRewardModelNeedsTheAdapterOfALanguageModelMerged() throws IOException {
+        assertThat(Cli.model("sft", "--data", table("text", 4, ClassifierCommandsTest::text), "--out", at("sft"),
+                "--train_mode", "lora",
+                "--max_steps", "1", "--verdict", "false").code()).isZero();
+        Cli run = Cli.run("reward-bins", "--model", at("sft/model"), "--data", classes(6), "--out", at("run"),
+                "--train_mode", "lora");
+        assertThat(run.code()).isEqualTo(2);
+        assertThat(run.err()).contains("hone merge");
+    }
+}
