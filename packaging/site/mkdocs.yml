@@ -22,6 +22,7 @@ nav:
   - Start:
       - Install: install.md
       - Java: java.md
+      - Spring Boot: spring.md
       - Teach facts or a format: guide-facts.md
       - Classify texts: classifiers.md
       - Learn from preferences: guide-preferences.md
