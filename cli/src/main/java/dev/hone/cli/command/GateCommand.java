@@ -34,6 +34,8 @@ public final class GateCommand extends StageCommand {
             @Setting(value = "false", doc = "Fail if one kind of spoiled answers beats the chosen answers in"
                     + " significantly more than half of the comparisons. Otherwise this is a warning.")
             boolean failIfExploitable,
+            @Setting(value = "false", doc = "Fail unless it orders more pairs correctly than the rule that the longer answer is better.")
+            boolean failIfLengthSuffices,
             @Setting(doc = "Folder for gate.json and scores.jsonl. Default: no files are written.")
             Optional<Path> out,
             @Setting(files = true, doc = "Chat template: a built-in name, a .jinja file, or none for plain"
@@ -62,6 +64,9 @@ public final class GateCommand extends StageCommand {
         numbers.putAll(tested.spoiled().numbers());
         gate.out().ifPresent(out -> Results.replace(out.resolve("gate.json"), numbers));
         tested.quality().requireAccuracy(gate.gateAccuracy(), gate.rewardModel(), "gate_accuracy");
+        if (gate.failIfLengthSuffices()) {
+            tested.quality().requireLead(gate.rewardModel(), "fail_if_length_suffices");
+        }
         if (gate.failIfExploitable()) { tested.spoiled().requireRobust(gate.rewardModel(), "fail_if_exploitable"); }
         tested.spoiled().warning("the reward model").ifPresent(warning -> warning.sendTo(context.out()::println));
         context.out().println(String.format(Locale.ROOT, "passed: the required accuracy is %.1f %%",

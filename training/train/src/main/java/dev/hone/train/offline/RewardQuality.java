@@ -1,6 +1,7 @@
 package dev.hone.train.offline;
 
 import module java.base;
+import dev.hone.config.Internal;
 import dev.hone.model.ModelException;
 import dev.hone.model.head.RewardScorer;
 import dev.hone.text.encode.Example;
@@ -184,6 +185,23 @@ public record RewardQuality(int pairs, double accuracy, Interval interval, doubl
                     + " of " + pairs + " pairs, expected at least " + percent(least) + " (" + setting
                     + "): a policy would learn its mistakes. Train it longer or on more data, or set " + setting
                     + " lower to use it anyway");
+        }
+    }
+
+    /**
+     * Requires a higher accuracy than that of choosing the longer completion.
+     *
+     * @param setting name of the setting that enables this check
+     * @throws ModelException if the accuracy is not higher
+     */
+    @Internal
+    public void requireLead(Path model, String setting) {
+        if (accuracy <= longerWins) {
+            throw new ModelException("the reward model in " + model + " chooses the better answer in " + share()
+                    + " of "
+                    + pairs + " pairs, expected more than the " + percent(longerWins) + " of always choosing the longer"
+                    + " answer: a policy would learn to write more. Add pairs whose answers are equally long, or set "
+                    + setting + " false to use it anyway");
         }
     }
 
