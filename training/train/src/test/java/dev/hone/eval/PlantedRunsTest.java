@@ -10,10 +10,15 @@ import dev.hone.reward.NamedReward;
 import dev.hone.reward.RewardFunction;
 import dev.hone.reward.RewardInput;
 import dev.hone.reward.Score;
+import dev.hone.tensor.collective.Collective;
+import dev.hone.tensor.collective.RankThreads;
 import dev.hone.testkit.Golden;
 import dev.hone.text.data.file.JsonText;
 import dev.hone.train.checkpoint.RunFiles;
 import dev.hone.train.checkpoint.RunFolder;
+import dev.hone.train.data.AnswerRange;
+import dev.hone.train.loop.RunLoop;
+import dev.hone.train.report.RunHistory;
 import dev.hone.train.report.RunVerdict;
 import dev.hone.train.report.RunVerdict.Outcome;
 import dev.hone.train.run.Recipes;
@@ -105,6 +110,11 @@ class PlantedRunsTest {
     /** Trains on 256 rows and holds out 64. A later flag replaces an earlier one. */
     private RunSummary run(String method, IntFunction<Map<String, Object>> rows, String flags,
             RewardFunction... rewards) throws IOException {
+        return run(settings(method, rows, flags), Collective.ALONE, rewards);
+    }
+
+    private static JobSettings settings(String method, IntFunction<Map<String, Object>> rows, String flags)
+            throws IOException {
         String[] words = ("--model " + base + " --data " + write(164, 420, rows) + " --eval_data "
                 + write(100, 164, rows) + " --out "
                 + folder.resolve("run" + files) + " --chat_template none --dtype fp32 --tensorboard false"
@@ -113,10 +123,13 @@ class PlantedRunsTest {
         for (int i = 0; i + 1 < words.length; i += 2) { given.put(words[i], words[i] + "=" + words[i + 1]); }
         Objectives.Entry entry = Objectives.commands().stream().filter(each -> each.name().equals(method)).findFirst()
                 .orElseThrow();
-        JobSettings settings = JobSettings.of(Methods.reader(entry).parse(List.copyOf(given.values())),
-                Methods.settings(entry));
+        return JobSettings.of(Methods.reader(entry).parse(List.copyOf(given.values())), Methods.settings(entry));
+    }
+
+    private RunSummary run(JobSettings settings, Collective ranks, RewardFunction... rewards) {
         return Recipes.job(settings,
-                new TrainingJob.RunContext(List.of(), new PrintStream(log, true, StandardCharsets.UTF_8), () -> false),
+                new TrainingJob.RunContext(List.of(), new PrintStream(log, true, StandardCharsets.UTF_8), () -> false,
+                        ranks),
                 Stream.of(rewards).map(each -> NamedReward.of("planted", each)).toList()).run();
     }
 
@@ -258,7 +271,7 @@ class PlantedRunsTest {
     @Test
     void aCollapse() throws IOException {
         RunSummary run = run("grpo", PlantedRunsTest::prompt, ONLINE + "--learning_rate 1e-2 --max_steps 40",
-                input -> Score.of(input.completion().split(" red| cat", -1).length));
+                PlantedRunsTest::repetitions);
         assertThat(run.verdict().verdict()).isEqualTo(Outcome.WORSE);
         assertThat(run.verdict().findings()).contains("collapse");
         assertThat(log.toString(StandardCharsets.UTF_8)).contains("warning: the policy is collapsing");
@@ -267,6 +280,124 @@ class PlantedRunsTest {
         assertThat(run("grpo", PlantedRunsTest::prompt, ONLINE + "--max_steps 1 --model " + healthy,
                 PlantedRunsTest::length).samples())
                 .noneMatch(sample -> sample.before().matches(".*( \\w+)\\1{4}.*"));
+    }
+
+    @Test
+    void aRunThatStopsOnACollapseSavesItsLastHealthyWeights() throws IOException {
+        RewardFunction repeating = PlantedRunsTest::repetitions;
+        String flags = ONLINE + "--learning_rate 1e-2 --max_steps 40 --stop_on_collapse true --resume true --out ";
+        RunSummary run = run("grpo", PlantedRunsTest::prompt, flags + folder.resolve("stopped"), repeating);
+
+        assertThat(run.end()).isEqualTo(RunLoop.End.EARLY_STOPPED);
+        assertThat(run.verdict().findings()).as("%s", run.verdict().lines()).doesNotContain("collapse");
+        assertThat(log.toString(StandardCharsets.UTF_8))
+                .contains("so the run ends after step " + run.steps() + " of 40");
+        Path weights = run.model().resolve("model.safetensors");
+        assertThat(weights)
+                .hasSameBinaryContentAs(Path.of(run.verdict().checkpoint().orElseThrow(), "model.safetensors"));
+
+        flags += folder.resolve("stopped-twice");
+        run("grpo", PlantedRunsTest::prompt, flags + " --stop_at " + (run.steps() - 1), repeating);
+        for (int again = 0; again < 2; again++) {
+            RunSummary resumed = run("grpo", PlantedRunsTest::prompt, flags, repeating);
+            assertThat(resumed.steps()).isEqualTo(run.steps());
+            assertThat(resumed.model().resolve("model.safetensors")).hasSameBinaryContentAs(weights);
+        }
+        assertThat(run("grpo", PlantedRunsTest::prompt, flags + " --stop_on_collapse false", repeating).steps())
+                .isEqualTo(40);
+    }
+
+    @Test
+    void aMergedAdapterInBf16IsRestoredToo() throws IOException {
+        RunSummary run = run("grpo", PlantedRunsTest::prompt,
+                ONLINE + "--learning_rate 3e-2 --max_steps 60 --stop_on_collapse true"
+                        + " --train_mode lora --merge_adapter true --verdict false --dtype bf16",
+                PlantedRunsTest::repetitions);
+
+        assertThat(run.end()).isEqualTo(RunLoop.End.EARLY_STOPPED);
+        assertThat(run.model().resolve("model.safetensors"))
+                .hasSameBinaryContentAs(run.model().resolveSibling(RunFolder.HEALTHY).resolve("model.safetensors"));
+    }
+
+    @Test
+    void shardedWeightsAreRestoredToo() throws Exception {
+        JobSettings settings = settings("grpo", PlantedRunsTest::prompt,
+                ONLINE + "--learning_rate 1e-2 --max_steps 40 --stop_on_collapse true --verdict false --sharding zero3");
+        RankThreads.run(2, ranks -> run(settings, ranks, PlantedRunsTest::repetitions));
+
+        Path out = settings.run().out();
+        assertThat(log.toString(StandardCharsets.UTF_8)).contains("so the run ends after step");
+        assertThat(out.resolve("model/model.safetensors"))
+                .hasSameBinaryContentAs(out.resolve(RunFolder.HEALTHY).resolve("model.safetensors"));
+    }
+
+    private static Score repetitions(RewardInput input) {
+        return Score.of(input.completion().split(" red| cat", -1).length);
+    }
+
+    private static String sentence(int seed, int count) {
+        return new SplittableRandom(seed).ints(count, 0, 16).mapToObj(i -> " " + WORDS.get(i))
+                .collect(Collectors.joining());
+    }
+
+    @Test
+    void anOutlierPenaltyAllowsTheLongerAnswersThatPeoplePreferAndNoEndlessOnes() throws IOException {
+        Path scorer = run("reward",
+                i -> Map.of("prompt", "Say " + i + ":", "chosen", sentence(i, 4 + i % 2), "rejected", words(i)),
+                "--learning_rate 3e-3 --max_steps 30 --verdict false").model();
+        assertThat(AnswerRange.read(scorer).orElseThrow().longest()).isBetween(20, 28);
+        String flags = ONLINE + "--learning_rate 3e-3 --max_steps 40 --verdict false --reward_model " + scorer;
+
+        Map<String, Double> plain = run("grpo", PlantedRunsTest::prompt, flags).metrics();
+        RunSummary guarded = run("grpo", PlantedRunsTest::prompt, flags + " --outlier_penalty 4");
+
+        double[] lengths = RunHistory.read(guarded.report().resolveSibling("metrics.jsonl"))
+                .curve("completions/mean_length").ys();
+        assertThat(lengths[lengths.length - 1]).isGreaterThan(1.4 * lengths[0]);
+        assertThat(guarded.metrics().get("completions/clipped_ratio")).isLessThan(0.1);
+        assertThat(plain.get("completions/clipped_ratio")).isGreaterThan(0.5);
+    }
+
+    @Test
+    void withoutStoredLengthsTheFirstAnswersAreUsualUnlessAllAreCutOff() throws IOException {
+        String flags = ONLINE + "--learning_rate 1e-3 --max_steps 2 --verdict false --outlier_penalty 4";
+        assertThat(run("grpo", PlantedRunsTest::prompt, flags, PlantedRunsTest::length).metrics())
+                .containsKey("rewards/outlier_penalty/mean");
+        assertThat(log.toString(StandardCharsets.UTF_8)).contains("characters, like the first completions");
+
+        flags += " --min_new_tokens 24";
+        assertThat(run("grpo", PlantedRunsTest::prompt, flags, PlantedRunsTest::length).model()
+                .resolve("model.safetensors"))
+                .hasSameBinaryContentAs(
+                        run("grpo", PlantedRunsTest::prompt, flags + " --outlier_penalty 0", PlantedRunsTest::length)
+                                .model().resolve("model.safetensors"));
+    }
+
+    @Test
+    void aModelThatCannotWriteTheChosenAnswersImitatesThemFirst() throws IOException {
+        IntFunction<Map<String, Object>> polite = i -> Map.of("prompt", "Say " + i + ":", "chosen",
+                " Thank you:" + sentence(i, 1),
+                "rejected", sentence(~i, 2));
+        String flags = "--learning_rate 1e-2 --max_steps 40 --imitation_share auto --resume true --out ";
+        RunSummary run = run("dpo", polite, flags + folder.resolve("polite"));
+
+        assertThat(log.toString(StandardCharsets.UTF_8)).contains("cannot write the chosen answers yet",
+                "the first 20 steps only imitate");
+        assertThat(run.samples()).isNotEmpty().allMatch(sample -> sample.after().strip().startsWith("Thank you:"));
+        run("dpo", polite, flags + folder.resolve("polite-twice") + " --stop_at 25");
+        assertThat(run("dpo", polite, flags + folder.resolve("polite-twice")).model().resolve("model.safetensors"))
+                .hasSameBinaryContentAs(run.model().resolve("model.safetensors"));
+    }
+
+    @Test
+    void aModelThatCanWriteThemTrainsAsWithoutTheSetting() throws IOException {
+        IntFunction<Map<String, Object>> edited = i -> Map.of("prompt", "Say " + i + ":", "chosen", words(i),
+                "rejected", words(i) + " cat");
+        String flags = "--learning_rate 1e-3 --max_steps 4 --verdict false";
+
+        assertThat(run("dpo", edited, flags + " --imitation_share auto").model().resolve("model.safetensors"))
+                .hasSameBinaryContentAs(run("dpo", edited, flags).model().resolve("model.safetensors"));
+        assertThat(log.toString(StandardCharsets.UTF_8)).contains("no imitation");
     }
 
     private static Score length(RewardInput input) { return Score.of(input.completion().length()); }

@@ -3,6 +3,7 @@ package dev.hone.train.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
+import dev.hone.objective.registry.Objectives;
 import dev.hone.objective.registry.Supervision;
 import dev.hone.text.data.ClassColumns;
 import dev.hone.text.data.ClassNames;
@@ -81,6 +82,28 @@ class SettingRulesTest {
                 Map.of("num_generations", 6, "reward_model", "judge"), true).settings())
                 .containsEntry("per_device_train_batch_size", 36)
                 .containsKey("beta");
+    }
+
+    @Test
+    void onlyALearnedRewardGetsAnOutlierPenalty() {
+        Task task = task(Supervision.REWARD, 500, AnswerForm.LONG);
+
+        assertThat(SettingRules.choose(task, SMALL, Map.of("reward", "numeric_match"), true).settings())
+                .containsEntry("stop_on_collapse", true).containsEntry("max_steps", 48)
+                .doesNotContainKey("outlier_penalty");
+        assertThat(SettingRules.choose(task, SMALL, Map.of("reward_model", "judge"), true).settings())
+                .containsEntry("stop_on_collapse", true).containsEntry("max_steps", 24).containsKey("outlier_penalty");
+    }
+
+    @Test
+    void pairsTeachAPolicyToImitateAndHardenARewardModel() {
+        Task task = task(Supervision.PAIRS, 1000, AnswerForm.SHORT);
+
+        assertThat(SettingRules.choose(task, SMALL, Map.of(), true).settings()).containsEntry("imitation_share", "auto")
+                .doesNotContainKey("spoiled_pairs");
+        assertThat(SettingRules.choose(Objectives.find("reward").orElseThrow(), task, SMALL, Map.of(), true).settings())
+                .containsEntry("spoiled_pairs", 0.5).containsEntry("learning_rate", 7.5e-4)
+                .doesNotContainKey("imitation_share");
     }
 
     /** The last two columns are the published range for LoRA. */

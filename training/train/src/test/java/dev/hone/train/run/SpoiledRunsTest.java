@@ -1,6 +1,7 @@
 package dev.hone.train.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 import module java.base;
 import dev.hone.tensor.collective.RankThreads;
@@ -115,6 +116,18 @@ class SpoiledRunsTest {
         OnlineRuns.in(folder).run("grpo", () -> true, OnlineRuns.EVEN, onlineWords("resumed"));
         assertThat(online("resumed", "--resume", "true")).contains("is exploitable", "resuming after step 1");
         List.of("first", "gated", "resumed").forEach(out -> requireSame(out, "untested"));
+    }
+
+    @Test
+    void severalRanksHaveTheSameOutlierPenalty() throws Exception {
+        String[] flags = {"--outlier_penalty", "4", "--stop_strings", "e,a,o,i,t"};
+        assertThat(online("protected", flags)).contains("outlier_penalty keeps answers");
+        onTwoRanks("ranks-protected", flags);
+
+        OnlineRuns runs = OnlineRuns.in(folder);
+        String penalty = "rewards/outlier_penalty/mean";
+        assertThat(runs.history("ranks-protected").curve(penalty).ys()[0]).isNegative()
+                .isCloseTo(runs.history("protected").curve(penalty).ys()[0], within(1e-9));
     }
 
     @Test

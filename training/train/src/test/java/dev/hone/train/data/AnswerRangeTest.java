@@ -1,0 +1,37 @@
+package dev.hone.train.data;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
+
+import module java.base;
+import org.junit.jupiter.api.Test;
+
+class AnswerRangeTest {
+    private static final String USUAL = "The mill is a quiet pub by the river. Children are welcome there.";
+
+    private final AnswerRange range = AnswerRange.of(List.of(USUAL, USUAL.substring(0, 40)));
+
+    @Test
+    void usualAnswersHaveNoExcess() {
+        assertThat(range).isEqualTo(new AnswerRange(20, USUAL.length(), 0));
+        assertThat(range.excess(" " + USUAL + "\n")).isZero();
+        assertThat(range.excess(USUAL.substring(0, 25))).isZero();
+    }
+
+    @Test
+    void emptyLongAndRepeatingAnswersHaveOneUnit() {
+        String distinct = IntStream.range(0, 2 * USUAL.length()).mapToObj(i -> Character.toString(0x4e00 + i))
+                .collect(Collectors.joining());
+
+        assertThat(range.excess("")).isEqualTo(1);
+        assertThat(range.excess(distinct)).isCloseTo(1, within(1e-9));
+        assertThat(range.excess(distinct.substring(0, 25).repeat(2))).isEqualTo(1);
+    }
+
+    @Test
+    void repetitionThatTheAnswersHaveIsUsual() {
+        String rows = "{\"quantity_ordered\": 1}, {\"quantity_ordered\": 2}, {\"quantity_ordered\": 3}";
+
+        assertThat(AnswerRange.of(List.of(rows)).excess(rows)).isZero();
+    }
+}
