@@ -118,17 +118,27 @@ public final class AnswerRules {
      */
     @SettingGroup("regex")
     public record RegexMatch(
-            @Setting(required = true, doc = "Java regular expression; . also matches line breaks.")
+            @Setting(doc = "Java regular expression; . also matches line breaks.")
             String pattern,
             @Setting(value = "false", doc = "Match the whole answer instead of a part.")
             boolean whole,
             @Setting(value = "false", doc = "Ignore upper and lower case.")
-            boolean ignoreCase) implements RewardFunction {
+            boolean ignoreCase,
+            @Setting(doc = "Column with a regular expression for each row, instead of pattern.")
+            String fact) implements RewardFunction {
         private static final Pattern OTHER_PARTS = Pattern.compile("(?i)think\\\\?[>\\]]|tool_call|function=");
 
         public RegexMatch {
             String wrong = mistake(pattern);
-            new Checks().require(wrong.isEmpty(), "pattern", pattern, "a regular expression", wrong).done();
+            new Checks().require(wrong.isEmpty(), "pattern", pattern, "a regular expression", wrong)
+                    .require(pattern.isEmpty() != fact.isEmpty(), "pattern", pattern.isEmpty() ? "nothing" : pattern,
+                            "either a regular expression or a column in fact")
+                    .done();
+        }
+
+        /** With one expression for all rows. */
+        public RegexMatch(String pattern, boolean whole, boolean ignoreCase) {
+            this(pattern, whole, ignoreCase, "");
         }
 
         private static String mistake(String pattern) {
@@ -141,9 +151,15 @@ public final class AnswerRules {
         }
 
         @Override public Score score(RewardInput input) {
+            if (fact.isEmpty()) { return score(input, pattern); }
+            return References.text(input, fact).map(text -> score(input, text))
+                    .orElseGet(() -> References.missing(fact));
+        }
+
+        private Score score(RewardInput input, String wanted) {
             int flags = Pattern.DOTALL | (ignoreCase ? Pattern.CASE_INSENSITIVE | Pattern.UNICODE_CASE : 0);
-            Pattern expression = Pattern.compile(pattern, flags);
-            boolean all = OTHER_PARTS.matcher(pattern).find();
+            Pattern expression = Pattern.compile(wanted, flags);
+            boolean all = OTHER_PARTS.matcher(wanted).find();
             if (!all && input.parts().isMalformed()) { return Score.of(0); }
             Stream<String> texts = all
                     ? Stream.of(input.completion(), input.reply())
