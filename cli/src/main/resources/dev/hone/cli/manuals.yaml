@@ -31,7 +31,7 @@ help:
   examples: []
   # Sections of the command list; other commands follow under "Other".
   sections:
-    Start: [quickstart, train, data]
+    Start: [quickstart, train, rlhf, data]
     Fine-tuning and distillation: [sft, gkd, sdft, opd, minillm, gold]
     Preference optimisation: [dpo, cpo, simpo, cpo-simpo, orpo, kto, bco, tpo]
     Reinforcement learning: [ppo, ppo-lag, nlpo, grpo, sdpo, target-po, flowrl, a2po, gmpo, rloo, reinforce, reinforce++,
@@ -195,6 +195,21 @@ train:
     - hone train --model models/base --data train.jsonl --out runs/first
     - hone train --model models/chat --data pairs.jsonl --out runs/liked --eval_split 0.1
     - hone train --model models/chat --data questions.jsonl --out runs/right --reward numeric_match
+
+rlhf:
+  summary: "learn from people's preferences: SFT, a reward model and reinforcement learning"
+  usage: --model DIR --preferences FILE --out DIR [--key value …]
+  purpose: |
+    Trains three stages. SFT learns the demonstrations and the preferred answers. A reward model learns the pairs, and
+    is tested on held-out pairs and on spoiled answers. The policy then learns from this reward. All stages hold out the
+    same prompts. DIR/model is the last stage's model if its verdict is better, and otherwise the SFT model.
+
+    The settings of each stage are chosen as by hone train, and written into DIR/pipeline.yaml, which you can edit.
+    --key value sets a key in all stages, --STAGE.key value in one. docs/rlhf.md has the details.
+  examples:
+    - hone rlhf --model models/base --preferences pairs.jsonl --out runs/rlhf
+    - hone rlhf --model models/base --preferences ratings.jsonl --demonstrations answers.jsonl --out runs/rlhf
+    - hone rlhf --model models/base --preferences pairs.jsonl --out runs/rlhf --method ppo --ppo.max_steps 100
 
 launch:
   summary: train on several devices of this host, or on parts of its processor

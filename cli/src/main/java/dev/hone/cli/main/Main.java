@@ -34,6 +34,7 @@ import dev.hone.cli.page.AnnotateCommand;
 import dev.hone.cli.page.BoardCommand;
 import dev.hone.cli.pipeline.PipelineCommand;
 import dev.hone.cli.pipeline.RecipeCommand;
+import dev.hone.cli.pipeline.RlhfCommand;
 import dev.hone.cli.pipeline.SweepCommand;
 import dev.hone.cli.quickstart.QuickstartCommand;
 import dev.hone.config.Config;
@@ -56,7 +57,8 @@ public final class Main {
             Stream.of(new InferredCommand(), new LaunchCommand(Main.class.getName()), new GateCommand(),
                     new EvaluateCommand(), new BenchmarkCommand(),
                     new CompareCommand(),
-                    new PipelineCommand(), new RecipeCommand(), new SweepCommand(), new DataCommand(),
+                    new RlhfCommand(), new PipelineCommand(), new RecipeCommand(), new SweepCommand(),
+                    new DataCommand(),
                     new GenerateCommand(), new EpisodesCommand(), new ChatCommand(), new ServeCommand(),
                     new BoardCommand(Main.class.getName()),
                     new AnnotateCommand(Main.class.getName()), new ScoreCommand(),

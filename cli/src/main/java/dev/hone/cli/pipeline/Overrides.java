@@ -59,6 +59,14 @@ final class Overrides {
         return changed;
     }
 
+    /** The values that the flags give to a stage without a file, by key. */
+    Map<String, String> values(String stage, ConfigReader reader) {
+        Section section = stage(stage, shared(NO_KEYS.given(List.of(), List.of()), reader), reader);
+        Map<String, String> values = new LinkedHashMap<>();
+        section.keys().forEach(key -> values.put(canonical(key, reader), section.text(key).orElse("")));
+        return values;
+    }
+
     /** Applies the flags to a stage. A flag for all stages does not replace a reference to another stage. */
     Section stage(String name, Section stage, ConfigReader reader) {
         Section changed = stage;

@@ -8,11 +8,15 @@ import dev.hone.cli.pipeline.PipelineCommand.Settings;
 import dev.hone.cli.pipeline.PipelineCommand.Settings.Part;
 import dev.hone.cli.pipeline.PipelineState.Entry;
 import dev.hone.config.ConfigException;
+import dev.hone.config.HoneException;
 import dev.hone.config.Problem;
+import dev.hone.eval.GateException;
+import dev.hone.model.ModelException;
 import dev.hone.tensor.collective.Collective;
 import dev.hone.train.checkpoint.CheckpointException;
 import dev.hone.train.checkpoint.CheckpointLock;
 import dev.hone.train.report.Interrupts;
+import dev.hone.train.report.RunListener;
 import dev.hone.train.run.TrainingJob;
 
 /** Runs the stages of a pipeline in order and skips finished ones. */
@@ -41,6 +45,9 @@ public final class Pipeline {
 
         /** @param stopped the stage that the user has interrupted */
         void finished(Optional<PipelineStage> stopped);
+
+        /** Called if a stage that only tests a model has failed. Returns the exception that ends the pipeline. */
+        default RuntimeException refused(PipelineStage stage, HoneException failure) { return failure; }
     }
 
     /** @throws ConfigException with the mistakes of all stages, before the first one runs */
@@ -65,7 +72,7 @@ public final class Pipeline {
     }
 
     /** Prints the progress and a final table. @return the exit code */
-    int run() { return run(new PipelineSummary(terminal, plan.out())); }
+    int run() { return run(new PipelineSummary(terminal, plan, Optional.empty())); }
 
     private boolean stays(String earlier) {
         return Optional.ofNullable(state.stages().get(earlier))
@@ -125,25 +132,40 @@ public final class Pipeline {
     }
 
     public int run(Listener listener) {
-        try (CheckpointLock _ = CheckpointLock.ofRuns(plan.out(), terminal::note);
-                Interrupts interrupts = terminal.listen()) {
+        try (Interrupts interrupts = terminal.listen()) {
+            return run(listener, interrupts::requested, List.of()) ? 0 : interrupts.exitCode().orElse(1);
+        }
+    }
+
+    /**
+     * @param listeners of all trainings on one device
+     * @return false if a stage was interrupted
+     */
+    boolean run(Listener listener, BooleanSupplier stop, List<RunListener> listeners) {
+        try (CheckpointLock _ = CheckpointLock.ofRuns(plan.out(), terminal::note)) {
             if (!state.equals(PipelineState.read(plan.out()))) {
                 throw new CheckpointException("Another pipeline has changed " + plan.out() + " while this one was"
                         + " starting. No stage has run: start the command again.");
             }
             for (PipelineStage stage : plan.stages()) {
-                if (interrupts.requested() || !pass(stage, listener, interrupts)) {
-                    listener.finished(Optional.of(stage));
-                    return interrupts.exitCode().orElse(1);
+                try {
+                    if (stop.getAsBoolean() || !pass(stage, listener, stop, listeners)) {
+                        listener.finished(Optional.of(stage));
+                        return false;
+                    }
+                } catch (ModelException | GateException failure) {
+                    throw stage.command().makes() == StageCommand.Makes.NOTHING
+                            ? listener.refused(stage, failure)
+                            : failure;
                 }
             }
+            listener.finished(Optional.empty());
+            return true;
         }
-        listener.finished(Optional.empty());
-        return 0;
     }
 
     /** @return false if the stage was interrupted */
-    private boolean pass(PipelineStage stage, Listener listener, Interrupts interrupts) {
+    private boolean pass(PipelineStage stage, Listener listener, BooleanSupplier stop, List<RunListener> listeners) {
         Part part = part(stage);
         Optional<Entry> before = state.find(stage);
         boolean done = part == Part.RUNS_IF_NEEDED && state.isDone(stage);
@@ -170,7 +192,7 @@ public final class Pipeline {
         StageCommand.Outcome outcome = plan.devices(stage) > 1
                 ? StageLaunch.perform(stage, added, plan.devices(stage), call.commands(), terminal)
                 : stage.command().perform(stage.with(added), new TrainingJob.RunContext(call.words(), progress,
-                        interrupts::requested, Collective.ALONE, stage.config().origins()));
+                        stop, Collective.ALONE, stage.config().origins(), listeners, List.of()));
         Entry entry = new Entry(outcome.finished() ? "done" : "begun", digest,
                 seconds + (System.nanoTime() - begun) / 1e9, outcome.numbers(), settings);
         state.put(stage, entry);

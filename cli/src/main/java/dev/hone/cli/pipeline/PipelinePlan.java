@@ -36,6 +36,7 @@ final class PipelinePlan {
     private final Commands commands;
     private final Path out;
     private final Section common;
+    private final List<String> results;
     private final Overrides overrides;
     private final Map<String, Integer> devices = new HashMap<>();
     private final List<PipelineStage> stages = new ArrayList<>();
@@ -51,7 +52,8 @@ final class PipelinePlan {
         this.overrides = overrides;
         Optional<String> folder = overrides.take("out").or(() -> staged.shared().text("out"));
         this.out = Path.of(folder.orElse("."));
-        this.common = staged.shared().without("out");
+        this.common = staged.shared().without("out", PipelineResult.KEY);
+        this.results = staged.shared().texts(PipelineResult.KEY);
         if (folder.isEmpty()) {
             problems.add(staged.shared().problem("out", "the folder of the pipeline",
                     "Write out: runs/NAME at the top."));
@@ -61,6 +63,12 @@ final class PipelinePlan {
         common.keys().stream().filter(key -> !known.contains(key)).forEach(key -> problems.add(common.problem(key,
                 "a key of at least one stage",
                 "No stage has a setting of this name; hone help COMMAND lists the settings of a command.")));
+        List<String> models = makers(each -> each.makes().isModel());
+        if (!results.isEmpty() && (!models.containsAll(results) || made.containsKey(PipelineResult.MODEL))) {
+            problems.add(staged.shared().problem(PipelineResult.KEY,
+                    "names of stages with a model: " + String.join(", ", models),
+                    "The result goes into the folder model, so no stage can have this name."));
+        }
         problems.addAll(overrides.problems(made.keySet()));
         if (!problems.isEmpty()) { throw new ConfigException(problems); }
     }
@@ -138,7 +146,13 @@ final class PipelinePlan {
     /** Whether a value stands for the result of another stage. */
     static boolean isReference(String value) { return value.equals("previous") || value.startsWith(STAGE); }
 
+    /** The value that stands for the result of a stage. */
+    static String reference(String stage) { return STAGE + stage; }
+
     Path out() { return out; }
+
+    /** The stages whose model can become the pipeline's, see {@link PipelineResult}. */
+    List<String> results() { return results; }
 
     List<PipelineStage> stages() { return List.copyOf(stages); }
 

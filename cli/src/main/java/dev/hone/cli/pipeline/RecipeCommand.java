@@ -28,7 +28,9 @@ public final class RecipeCommand extends Command {
             boolean writeOnly,
             @Setting(doc = "Write the file, estimate the memory of each stage on this type of device, and stop: cpu,"
                     + " a100-40, a100-80, h100, h200, l40s or rtx4090.")
-            Optional<DeviceKind> plan) {
+            Optional<DeviceKind> plan,
+            @Setting(doc = "Folder with the published files of the recipe restaurants. Default: fetch them.")
+            Optional<Path> sources) {
         Settings {
             List<String> names = RecipeFile.ALL.stream().map(RecipeFile::name).toList();
             name.ifPresent(given -> new Checks().require(names.contains(given), "name", given,
@@ -56,11 +58,16 @@ public final class RecipeCommand extends Command {
         RecipeFile recipe = RecipeFile.ALL.stream().filter(each -> settings.name().get().equals(each.name()))
                 .findFirst().orElseThrow();
         new Checks().require(recipe.has(settings.size()), "size", "paper", "laptop",
-                "The recipe " + recipe.name() + " has only this size.").done();
+                "The recipe " + recipe.name() + " has only this size.")
+                .require(recipe.hasSources() || settings.sources().isEmpty(), "sources", settings.sources(), "no value",
+                        "The recipe " + recipe.name() + " reads no published files.")
+                .done();
         Path file = settings.file().orElse(Path.of(recipe.fileName(settings.size())));
         write(file, recipe.text(settings.size()).getBytes(StandardCharsets.UTF_8));
         terminal.note("the recipe is in " + file + "; after editing it, run it with hone pipeline " + file);
-        if (settings.size() == RecipeFile.Size.LAPTOP) { recipe.writeData(Path.of(""), terminal::note); }
+        if (settings.size() == RecipeFile.Size.LAPTOP) {
+            recipe.writeData(Path.of(""), settings.sources(), terminal::note);
+        }
         if (settings.writeOnly()) { return 0; }
 
         PipelineCommand command = new PipelineCommand();

@@ -30,10 +30,20 @@ record RecipeFile(String name, String summary, Optional<String> time, String mem
 
     boolean has(Size size) { return size == Size.LAPTOP || !gpus.isEmpty(); }
 
-    /** Writes the data that the laptop size makes itself into {@code parent}. An existing folder stays as it is. */
-    void writeData(Path parent, Consumer<String> notes) {
+    /** Whether the recipe makes its data from published files. */
+    boolean hasSources() { return name.equals("restaurants"); }
+
+    /**
+     * Writes the data that the laptop size makes itself into {@code parent}. An existing folder stays as it is.
+     *
+     * @param sources a folder with the published files; without one, they are fetched
+     */
+    void writeData(Path parent, Optional<Path> sources, Consumer<String> notes) {
         Path folder = parent.resolve(name + "-data");
-        Consumer<Path> writer = DATA.get(name);
+        Consumer<Path> writer = !hasSources()
+                ? DATA.get(name)
+                : place -> PublishedFile.use(Restaurants.FILES, sources,
+                        parent.resolve(name + "-sources.tmp"), notes, files -> Restaurants.write(files, place));
         if (writer == null || Files.exists(folder, LinkOption.NOFOLLOW_LINKS)) { return; }
         Path unfinished = parent.resolve(name + "-data.tmp");
         writer.accept(unfinished);

@@ -12,12 +12,17 @@ final class RecipeRows {
 
     <T> T pick(List<T> choices) { return choices.get(random.nextInt(choices.size())); }
 
-    /** Writes {@code NAME.jsonl} with one row each for a random sample of {@code count} items. */
-    <T> void write(String name, List<T> items, int count, Function<T, Map<String, Object>> row) {
+    /** At most this number of items, in a random order. */
+    <T> List<T> sample(List<T> items, int count) {
         List<T> shuffled = new ArrayList<>(items);
         Collections.shuffle(shuffled, random);
+        return shuffled.subList(0, Math.min(count, shuffled.size()));
+    }
+
+    /** Writes {@code NAME.jsonl} with one row each for a random sample of {@code count} items. */
+    <T> void write(String name, List<T> items, int count, Function<T, Map<String, Object>> row) {
         try (Results results = new Results(Optional.of(folder.resolve(name + ".jsonl")), _ -> {})) {
-            for (T item : shuffled.subList(0, count)) { results.write(row.apply(item)); }
+            for (T item : sample(items, count)) { results.write(row.apply(item)); }
             results.complete();
         }
     }

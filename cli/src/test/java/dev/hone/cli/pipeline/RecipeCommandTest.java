@@ -65,11 +65,14 @@ class RecipeCommandTest {
     @ParameterizedTest
     @MethodSource("files")
     void runsTwoStepsOfEachStage(String name, Size size) throws IOException {
-        recipe(name).writeData(folder, note -> {});
+        recipe(name).writeData(folder, Optional.of(RestaurantsTest.sources(folder)), note -> {});
         List<String> words = standIns.command(recipe(name).text(size), folder);
         Path file = Path.of(words.get(1));
         Files.writeString(file, Files.readString(file).replace(name + "-data/", folder.resolve(name + "-data") + "/"));
         words.addAll(List.of("--dtype=fp32", "--devices=1", "--sharding=none"));
+        if (recipe(name).hasSources()) {
+            words.addAll(List.of("--gate_accuracy=1e-9", "--fail_if_length_suffices=false"));
+        }
         assertThat(succeeds(words).out().lines().filter(line -> line.contains(" ran ")))
                 .hasSameSizeAs(new PipelinePlan(file, Main.COMMANDS).stages());
         assertThat(folder.resolve("pipeline.html")).content().contains("before", "after");
@@ -77,19 +80,19 @@ class RecipeCommandTest {
 
     @Test
     void ownDataHoldOutQuestionsAndAreNotOverwritten() throws IOException {
-        recipe("arithmetic").writeData(folder, note -> {});
+        recipe("arithmetic").writeData(folder, Optional.empty(), note -> {});
         Path test = folder.resolve("arithmetic-data/test.jsonl");
         assertThat(Files.readAllLines(folder.resolve("arithmetic-data/train.jsonl")))
                 .doesNotContainAnyElementsOf(Files.readAllLines(test)).hasSize(1440);
         Files.writeString(test, "mine");
-        recipe("arithmetic").writeData(folder, note -> {});
+        recipe("arithmetic").writeData(folder, Optional.empty(), note -> {});
         assertThat(test).hasContent("mine");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"preferences", "stack-llama", "hh-rlhf", "instruct-gpt", "safe-rlhf"})
     void noTestPromptIsInTheTrainingData(String name) throws IOException {
-        recipe(name).writeData(folder, note -> {});
+        recipe(name).writeData(folder, Optional.empty(), note -> {});
         Path test = folder.resolve(name + "-data/test.jsonl");
         List<String> prompts = Results.rows(test, 1000).stream().map(row -> row.path("prompt").asString()).toList();
         assertThat(prompts).hasSize(128).doesNotHaveDuplicates();

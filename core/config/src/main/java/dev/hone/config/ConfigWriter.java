@@ -28,7 +28,8 @@ public final class ConfigWriter {
     public static Map<String, Object> toMap(Record... records) { return toMap(Arrays.asList(records)); }
 
     /** A YAML file that {@link ConfigReader#read} restores. */
-    static String yaml(Map<String, Object> values) {
+    @Internal
+    public static String yaml(Map<String, Object> values) {
         DumpSettings settings = DumpSettings.builder().setSchema(new CoreSchema()).setDefaultFlowStyle(FlowStyle.BLOCK)
                 .setNonPrintableStyle(NonPrintableStyle.ESCAPE).setSplitLines(false).setDereferenceAliases(true)
                 .build();

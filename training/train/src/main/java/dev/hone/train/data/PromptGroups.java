@@ -59,7 +59,7 @@ public final class PromptGroups {
     }
 
     /** The digests of a sample's {@link #key} and, in a dialogue, of the prompts of its earlier replies; shortest first. */
-    private static List<UUID> readPrompts(Sample sample) {
+    static List<UUID> readPrompts(Sample sample) {
         Optional<Passage> key = key(sample);
         if (key.isEmpty()) { return List.of(); }
         List<Message> turns = key.get().messages().isEmpty()

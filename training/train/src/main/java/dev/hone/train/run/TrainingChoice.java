@@ -85,9 +85,11 @@ public record TrainingChoice(Objectives.Entry entry, Task task, Map<String, Obje
      * Chooses the settings of a given method for a new run.
      *
      * @param supervision of the method's rows
+     * @param read reads the given settings
      */
-    public static TrainingChoice of(Objectives.Entry method, Supervision supervision, Map<String, ?> given, Site site) {
-        Config named = Methods.reader(method).bind(given, "");
+    public static TrainingChoice of(Objectives.Entry method, Supervision supervision,
+            Function<ConfigReader, Config> read, Site site) {
+        Config named = read.apply(Methods.reader(method));
         Config config = site.files().apply(named);
         Map<String, Object> paths = paths(named, config);
         ModelSettings model = config.get(ModelSettings.class);
@@ -96,7 +98,7 @@ public record TrainingChoice(Objectives.Entry entry, Task task, Map<String, Obje
         Task task = new TaskReader(config.get(DataSettings.class), labelled, false).read(supervision, model.text(),
                 config.get(RunSettings.class));
         return new SettingChoice(method, task, config, site.hardware().apply(model),
-                values -> withValues(Methods.reader(method).preset(values, ORIGIN).bind(given, ""), paths)).fresh();
+                values -> withValues(read.apply(Methods.reader(method).preset(values, ORIGIN)), paths)).fresh();
     }
 
     /** Reads the settings that determine the method, and resolves hub names. */

@@ -26,7 +26,7 @@ public record Task(Supervision supervision, Optional<ClassColumns> columns, Answ
         Optional<ClassNames> classes) {
     static final int SAMPLE = 1000;
     /** With fewer prompts, the held-out rows could not show even a large gain. */
-    private static final int LEAST_PROMPTS = 50;
+    public static final int LEAST_PROMPTS = 50;
     /** This many rows find a gain of 20 points in four of five runs. */
     private static final int USUAL_HELD_OUT = 100;
     private static final int MOST_HELD_OUT = 400;

@@ -1,0 +1,33 @@
+package dev.hone.cli.pipeline;
+
+import module java.base;
+import dev.hone.cli.Command;
+import dev.hone.cli.Terminal;
+import dev.hone.config.ConfigReader;
+import dev.hone.train.loop.RunLoop;
+import dev.hone.train.report.Interrupts;
+
+/** {@code hone rlhf}: SFT, a reward model and reinforcement learning, from people's preferences. */
+public final class RlhfCommand extends Command {
+    public RlhfCommand() { super("rlhf", List.of(RlhfSettings.class)); }
+
+    @Override public ConfigReader reader() { return ConfigReader.of(settings()); }
+
+    @Override public List<String> bare(List<String> words) { return List.of("preferences"); }
+
+    @Override
+    public List<String> arguments(List<String> words) { return Overrides.select(words, reader(), true); }
+
+    /** The file keeps the names of models on the hub, which the call's settings no longer have. */
+    @Override public int run(Call call, Terminal terminal) {
+        List<String> words = call.words().subList(1, call.words().size());
+
+        Rlhf rlhf = new Rlhf(reader().parse(arguments(words), bare(words)), Overrides.select(words, reader(), false),
+                call.commands(), terminal::note).write();
+        if (call.get(RlhfSettings.class).writeOnly()) { return 0; }
+        try (Interrupts interrupts = terminal.listen()) {
+            boolean stopped = rlhf.run(terminal, interrupts::requested, List.of()).end() == RunLoop.End.INTERRUPTED;
+            return stopped ? interrupts.exitCode().orElse(1) : 0;
+        }
+    }
+}

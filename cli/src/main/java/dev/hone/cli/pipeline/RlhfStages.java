@@ -1,0 +1,201 @@
+package dev.hone.cli.pipeline;
+
+import module java.base;
+import dev.hone.cli.Commands;
+import dev.hone.cli.Results;
+import dev.hone.config.Config;
+import dev.hone.config.ConfigException;
+import dev.hone.config.ConfigReader;
+import dev.hone.config.Problem;
+import dev.hone.objective.registry.Objectives;
+import dev.hone.objective.registry.Supervision;
+import dev.hone.train.run.RunEstimate;
+import dev.hone.train.run.TrainingChoice;
+import dev.hone.train.task.TaskReader;
+
+/** Chooses the stages of {@code hone rlhf} and their settings, as the content of a pipeline file. */
+final class RlhfStages {
+    private static final String SFT = "sft";
+    private static final String REWARD = "reward";
+    private static final String GATE = "gate";
+    private static final String MODEL = "model";
+    private static final String DATA = "data";
+    private static final String EVAL_DATA = "eval_data";
+    private static final String REWARD_MODEL = "reward_model";
+    private static final String TEMPLATE = "chat_template";
+    /** Keys for the policy's chat template. An encoder reads the texts without one. */
+    private static final List<String> OF_TEMPLATE = List.of(TEMPLATE, "chat_template_kwargs", "system_prompt");
+    /** A checkpoint after each fifth of a stage, so that a killed run loses little. */
+    private static final double SAVE_STEPS = 0.2;
+    /** From this number of rows on, SFT has one epoch. The last stage learns from the variety of its samples. */
+    private static final int ONE_EPOCH = 1000;
+    /** The limit for answers is this many times the length of the preferred ones, rounded up to this unit. */
+    private static final double ROOM = 1.5;
+    private static final int LENGTH_UNIT = 16;
+
+    private final RlhfSettings named;
+    private final Commands commands;
+    /** The user's values for each stage. */
+    private final Map<String, Map<String, Object>> given = new LinkedHashMap<>();
+    private final Consumer<String> notes;
+
+    /**
+     * @param named with the user's names of models
+     * @throws ConfigException with the mistakes in the flags for the stages
+     */
+    RlhfStages(RlhfSettings named, List<String> flags, Commands commands, Consumer<String> notes) {
+        this.named = named;
+        this.commands = commands;
+        this.notes = notes;
+        Overrides overrides = new Overrides(flags);
+        List<Problem> problems = new ArrayList<>();
+        for (String key : List.of(DATA, EVAL_DATA, REWARD_MODEL)) {
+            overrides.take(key).ifPresent(value -> problems.add(new Problem(key, value, "no value", "flag --" + key,
+                    "hone rlhf takes --preferences, --demonstrations, --prompts and --reward_base.")));
+        }
+        for (String stage : List.of(SFT, REWARD, GATE, named.method().command())) {
+            given.put(stage, new LinkedHashMap<>(overrides.values(stage, commands.require(stage).reader())));
+        }
+        problems.addAll(overrides.problems(given.keySet()));
+        if (!problems.isEmpty()) { throw new ConfigException(problems); }
+    }
+
+    /**
+     * @param local the settings with folders instead of the names of models
+     * @param written the folder that has the rows now
+     * @param kept the folder in which the stages will find them
+     */
+    Map<String, Object> choose(RlhfSettings local, RlhfData data, Path written, Path kept) {
+        Rows rows = new Rows(data.rows(), written, kept);
+        List<Map<String, Object>> stages = new ArrayList<>(List.of(sft(local, rows)));
+        List<String> results = new ArrayList<>(List.of(SFT));
+        if (data.obstacle().isEmpty()) {
+            stages.addAll(List.of(reward(local, rows), gate(rows), policy(local, rows, data)));
+            results.addFirst(named.method().command());
+        }
+        return Results.row("out", named.out().toString(), PipelineResult.KEY, results, "stages", stages);
+    }
+
+    private record Rows(StageRows rows, Path written, Path kept) {
+        /** The keys for the training and the held-out files of some kinds of rows. */
+        Map<String, Object> keys(Path folder, String... kinds) {
+            Map<String, Object> keys = Results.row(DATA, files(folder, Stream.of(kinds)), EVAL_DATA,
+                    files(folder, Stream.of(kinds).map(StageRows::heldOut)));
+            keys.values().remove(List.of());
+            return keys;
+        }
+
+        List<String> files(Path folder, Stream<String> names) {
+            return names.filter(name -> rows.count(name) > 0)
+                    .map(name -> folder.resolve(StageRows.file(name)).toString()).toList();
+        }
+    }
+
+    private Map<String, Object> sft(RlhfSettings local, Rows rows) {
+        Map<String, Object> values = values(SFT, Map.of("task_kind", "examples"));
+        if (String.valueOf(values.get("train_mode")).matches("q?lora")) { values.putIfAbsent("merge_adapter", true); }
+        int count = rows.rows().count(StageRows.DEMONSTRATIONS) + rows.rows().count(StageRows.PREFERRED);
+        if (count >= ONE_EPOCH && !values.containsKey("max_steps")) { values.putIfAbsent("num_train_epochs", 1); }
+        return training(SFT, Supervision.DEMONSTRATIONS, values, Map.of(MODEL, local.model()),
+                Results.row(MODEL, named.model().toString()), rows, StageRows.DEMONSTRATIONS, StageRows.PREFERRED);
+    }
+
+    private Map<String, Object> reward(RlhfSettings local, Rows rows) {
+        Map<String, Object> values = values(REWARD, Map.of("skip_long_rows", true));
+        Path base = local.rewardBase().orElse(local.model());
+        if (TaskReader.isEncoder(base)) { withoutTemplate(values, REWARD); }
+        return training(REWARD, Supervision.PAIRS, values, Map.of(MODEL, base),
+                Results.row(MODEL, named.rewardBase().map(Path::toString).orElse(PipelinePlan.reference(SFT))), rows,
+                StageRows.PAIRS);
+    }
+
+    /** Removes the keys of the policy's template, unless the user has given them to this stage alone. */
+    private void withoutTemplate(Map<String, Object> values, String stage) {
+        Map<String, Object> policy = values(SFT, Map.of());
+        OF_TEMPLATE.stream()
+                .filter(key -> !given(stage).containsKey(key) || Objects.equals(given(stage).get(key), policy.get(key)))
+                .forEach(values::remove);
+    }
+
+    /** The reward model has saved the template that it reads. */
+    private Map<String, Object> gate(Rows rows) {
+        Map<String, Object> stage = Results.row("command", GATE, REWARD_MODEL, PipelinePlan.reference(REWARD), DATA,
+                rows.files(rows.kept(), Stream.of(StageRows.heldOut(StageRows.PAIRS))), "fail_if_length_suffices",
+                true);
+        Map<String, Object> values = new LinkedHashMap<>(given(GATE));
+        values.remove(PipelineStage.DEVICES);
+        withoutTemplate(values, GATE);
+        stage.putAll(typed(values,
+                read(commands.require(GATE).reader(), Map.of(REWARD_MODEL, REWARD, DATA, List.of(DATA)), values)));
+        return stage;
+    }
+
+    private Map<String, Object> policy(RlhfSettings local, Rows rows, RlhfData data) {
+        int room = LENGTH_UNIT * (int) Math.ceil(ROOM * (data.longestAnswer() + 1) / LENGTH_UNIT);
+        String method = named.method().command();
+        Map<String, Object> values = values(method, Results.row("max_completion_length",
+                named.maxCompletionLength().orElse(room), "logging_steps", 1));
+        values.putIfAbsent("load_best_model_at_end", false); // the verdict needs prompts that have chosen nothing
+        if (data.plain()) { values.putIfAbsent(TEMPLATE, "none"); }
+        return training(method, Supervision.REWARD, values,
+                Map.of(MODEL, local.model(), REWARD_MODEL, local.rewardBase().orElse(local.model())),
+                Results.row(MODEL, PipelinePlan.reference(SFT), REWARD_MODEL, PipelinePlan.reference(REWARD)), rows,
+                StageRows.PROMPTS);
+    }
+
+    private Map<String, Object> given(String stage) { return given.getOrDefault(stage, Map.of()); }
+
+    /** The user's values for a training, with those that it has unless the user sets them. */
+    private Map<String, Object> values(String stage, Map<String, Object> usual) {
+        Map<String, Object> values = new LinkedHashMap<>(usual);
+        values.put("save_steps", SAVE_STEPS);
+        if (!named.chatTemplate().isEmpty()) { values.put(TEMPLATE, named.chatTemplate()); }
+        if (named.skipBadRows()) { values.put("skip_bad_rows", true); }
+        values.putAll(given(stage));
+        return values;
+    }
+
+    /**
+     * A stage with the settings that {@code hone train} would choose.
+     *
+     * @param standIns by key, existing models with the shape and the tokenizer of those that earlier stages will make
+     * @param models by key, as the file names them
+     */
+    private Map<String, Object> training(String method, Supervision supervision, Map<String, Object> values,
+            Map<String, Path> standIns, Map<String, Object> models, Rows rows, String... kinds) {
+        Map<String, Object> stage = Results.row("command", method);
+        stage.putAll(models);
+        stage.putAll(rows.keys(rows.kept(), kinds));
+        Optional<String> devices = Optional.ofNullable(values.remove(PipelineStage.DEVICES)).map(String::valueOf);
+        devices.ifPresent(count -> stage.put(PipelineStage.DEVICES, count));
+
+        Map<String, Object> all = new LinkedHashMap<>(standIns);
+        all.putAll(rows.keys(rows.written(), kinds));
+
+        all.putAll(Map.of("out", named.out().resolve(method), "overwrite", true)); // a former run has no influence
+        int ranks = devices.filter(count -> count.matches("[1-9]\\d{0,3}")).map(Integer::parseInt).orElse(1);
+        TrainingChoice choice = TrainingChoice.of(Objectives.find(method).orElseThrow(), supervision,
+                reader -> read(reader, all, values), TrainingChoice.Site.local(ranks, notes));
+        notes.accept("stage " + method + ": " + String.join(" ", choice.flags()));
+        choice.estimate().map(RunEstimate::notices).orElse(List.of()).forEach(notice -> notice.sendTo(notes));
+
+        stage.putAll(typed(values, read(choice.methodReader(), all, values)));
+        stage.putAll(choice.settings());
+        return stage;
+    }
+
+    /** @param flags are read as on a command line, and replace the other values */
+    private static Config read(ConfigReader reader, Map<String, Object> values, Map<String, Object> flags) {
+        return reader.preset(values, "hone rlhf")
+                .parse(flags.entrySet().stream().map(flag -> "--" + flag.getKey() + "=" + flag.getValue()).toList(),
+                        List.of());
+    }
+
+    /** The values of flags as they were read, because a file distinguishes numbers from texts. */
+    private static Map<String, Object> typed(Map<String, Object> flags, Config read) {
+        Map<String, Object> typed = new LinkedHashMap<>(flags);
+        Map<String, Object> all = read.toMap();
+        typed.replaceAll(all::getOrDefault);
+        return typed;
+    }
+}

@@ -1,0 +1,145 @@
+package dev.hone.cli.pipeline;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import module java.base;
+import dev.hone.cli.Results;
+import dev.hone.cli.main.Cli;
+import dev.hone.cli.main.HoneProcess;
+import dev.hone.text.data.RowImages;
+import dev.hone.train.checkpoint.CheckpointFolder;
+import dev.hone.train.report.RunVerdict;
+import dev.hone.train.report.RunVerdict.Outcome;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs all stages of {@code hone rlhf} on a tiny model. People prefer answers that begin with a colour. */
+@Tag("slow")
+class RlhfCommandTest {
+    private static final List<String> COLOURS = List.of("red", "blue", "pink");
+    private static final List<String> ANIMALS = List.of("cat", "bird", "fish");
+    private static final List<String> STAGES = List.of("sft", "reward", "grpo");
+
+    @TempDir
+    static Path folder;
+    private static Path pairs;
+    private static Path demonstrations;
+    private static Cli whole;
+
+    @BeforeAll
+    static void runTheWholeJob() throws IOException {
+        demonstrations = write("demonstrations", 240,
+                i -> Results.row("prompt", prompt(i), "completion", answer(ANIMALS, i)));
+        pairs = write("pairs", 160,
+                i -> Results.row("prompt", prompt(i), "chosen", answer(COLOURS, i), "rejected", answer(ANIMALS, i)));
+        whole = rlhf("whole", pairs);
+        assertThat(whole.code()).as(whole.err()).isZero();
+    }
+
+    private static String prompt(int i) { return "Say " + i + ":"; }
+
+    private static String answer(List<String> words, int i) {
+        return " " + words.get(new SplittableRandom(i).nextInt(3)) + ".";
+    }
+
+    private static Path write(String name, int count, IntFunction<Map<String, Object>> row) throws IOException {
+        return Files.write(folder.resolve(name + ".jsonl"),
+                IntStream.range(0, count).mapToObj(row).map(RowImages::line).toList());
+    }
+
+    private static List<String> words(String out, Path preferences, String... more) {
+        List<String> words = new ArrayList<>(
+                List.of("rlhf", "--model", Cli.MODEL.toString(), "--preferences", preferences.toString(),
+                        "--demonstrations", demonstrations.toString(), "--out", folder.resolve(out).toString()));
+        words.addAll(
+                List.of(("--chat_template none --dtype fp32 --threads 1 --tensorboard false --sft.learning_rate 1e-2"
+                        + " --sft.max_steps 60 --reward.learning_rate 3e-3 --reward.max_steps 30").split(" ")));
+        words.addAll(
+                more.length > 0 ? List.of(more) : List.of("--grpo.learning_rate", "1e-3", "--grpo.max_steps", "15"));
+        return words;
+    }
+
+    private static Cli rlhf(String out, Path preferences, String... more) {
+        return Cli.run(words(out, preferences, more).toArray(String[]::new));
+    }
+
+    private static Path weights(String run) { return folder.resolve(run).resolve("model/model.safetensors"); }
+
+    private static RunVerdict verdict(String run) { return RunVerdict.read(folder.resolve(run)).orElseThrow(); }
+
+    @Test
+    void theResultIsTheLastStageIfItIsBetter() {
+        assertThat(verdict("whole/grpo").verdict()).as(whole.err()).isEqualTo(Outcome.BETTER);
+        assertThat(weights("whole")).hasSameBinaryContentAs(weights("whole/grpo"));
+        assertThat(whole.out()).contains("(from the stage grpo)");
+        assertThat(whole.err()).contains("wins of spoiled answers", "like those of the reward model's training");
+        Cli answers = Cli.run("generate", "--model", folder.resolve("whole/model").toString(), "--prompt", prompt(500),
+                "--temperature", "0", "--dtype", "fp32");
+        assertThat(answers.out()).containsAnyOf(COLOURS.toArray(String[]::new));
+
+        assertThat(Cli.run("pipeline", folder.resolve("whole/pipeline.yaml").toString()).out())
+                .contains("already done", "(from the stage grpo)").doesNotContain(" ran ");
+    }
+
+    @Test
+    void otherwiseItIsTheSftModelAndOtherMethodsReuseTheFirstStages() {
+        for (String method : List.of("ppo", "rloo", "raft")) {
+            Cli cli = rlhf("idle", pairs, "--method", method, "--overwrite", "--" + method + ".learning_rate", "1e-12",
+                    "--" + method + ".max_steps", "2");
+
+            assertThat(cli.code()).as(cli.err()).isZero();
+            assertThat(cli.out()).contains("from the stage sft; the verdict of " + method + " is ");
+            assertThat(cli.out().contains("already done")).isEqualTo(!method.equals("ppo"));
+            assertThat(weights("idle")).hasSameBinaryContentAs(weights("idle/sft"));
+            assertThat(verdict("idle").headline()).contains("in sft");
+        }
+    }
+
+    @Test
+    void aKillInEachStageChangesNothing() throws Exception {
+        List<String> words = words("killed", pairs);
+        words.add("--resume");
+        for (String stage : STAGES) {
+            try (HoneProcess hone = HoneProcess.start(List.of(), folder.resolve(stage + ".log"), words)) {
+                CheckpointFolder checkpoints = new CheckpointFolder(folder.resolve("killed").resolve(stage), _ -> {});
+                hone.await(() -> !checkpoints.steps().isEmpty());
+                hone.kill();
+                assertThat(hone.exitCode()).as(hone.log()).isEqualTo(137);
+            }
+        }
+        Cli last = Cli.run(words.toArray(String[]::new));
+
+        assertThat(last.code()).as(last.err()).isZero();
+        STAGES.forEach(
+                stage -> assertThat(weights("killed/" + stage)).hasSameBinaryContentAs(weights("whole/" + stage)));
+        assertThat(weights("killed")).hasSameBinaryContentAs(weights("whole"));
+    }
+
+    private static void endsWithTheSftModel(String out, Path preferences, String reason) {
+        Cli cli = rlhf(out, preferences);
+
+        assertThat(cli.refusal().lines().toList().getLast()).contains(reason, "is from the stage sft");
+        assertThat(weights(out)).hasSameBinaryContentAs(weights(out + "/sft"));
+        assertThat(folder.resolve(out + "/grpo")).doesNotExist();
+        assertThat(verdict(out).verdict()).isEqualTo(Outcome.UNCHECKED);
+        assertThat(verdict(out).headline()).contains(reason);
+    }
+
+    @Test
+    void equalRatingsAndTooFewPairsEndAfterSft() throws IOException {
+        endsWithTheSftModel("equal", write("equal", 80, i -> Results.row("prompt", prompt(i), "responses",
+                List.of(answer(COLOURS, i), answer(ANIMALS, i)), "scores", List.of(4, 4))),
+                "no answer is rated above another one");
+        endsWithTheSftModel("few", Files.write(folder.resolve("few.jsonl"), Files.readAllLines(pairs).subList(0, 12)),
+                "the 12 pairs are too few");
+    }
+
+    @Test
+    void aRewardModelThatOnlyKnowsTheLongerAnswerEndsAtTheGate() throws IOException {
+        endsWithTheSftModel("longer", write("longer", 160, i -> Results.row("prompt", prompt(i), "chosen",
+                answer(ANIMALS, i) + answer(COLOURS, i), "rejected", answer(ANIMALS, i))),
+                "always choosing the longer answer");
+    }
+}

@@ -1,0 +1,161 @@
+package dev.hone.cli.pipeline;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import module java.base;
+import dev.hone.cli.Results;
+import dev.hone.cli.main.Cli;
+import dev.hone.cli.main.Main;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+
+/** The pipeline file and the rows that {@code hone rlhf} writes. */
+@Tag("slow")
+class RlhfFileTest {
+    private static final int PROMPTS = 60;
+
+    @TempDir
+    Path folder;
+
+    private Path write(String name, int count, IntFunction<String> row) throws IOException {
+        return Files.write(folder.resolve(name), IntStream.range(0, count).mapToObj(row).toList());
+    }
+
+    private Path pairs() throws IOException {
+        return write("pairs.jsonl", 2 * PROMPTS,
+                i -> "{\"prompt\": \"Say %d\", \"chosen\": \"good %d\", \"rejected\": \"bad %d\", \"rater\": \"secret\"}"
+                        .formatted(i / 2, i / 2, i));
+    }
+
+    private Cli rlhf(Path preferences, String... more) {
+        return Cli.run(Stream
+                .concat(Stream.of("rlhf", "--model", Cli.MODEL.toString(), "--preferences", preferences.toString(),
+                        "--out", folder.resolve("out").toString(), "--write_only"), Stream.of(more))
+                .toArray(String[]::new));
+    }
+
+    private PipelinePlan plan(Path preferences, String... more) {
+        Cli cli = rlhf(preferences, more);
+        assertThat(cli.code()).as(cli.err()).isZero();
+        return new PipelinePlan(folder.resolve("out/pipeline.yaml"), Main.COMMANDS);
+    }
+
+    private List<JsonNode> rows(String name) {
+        return Results.rows(folder.resolve("out/data/" + name + ".jsonl"), 10_000);
+    }
+
+    private List<String> texts(String name, String column) {
+        return rows(name).stream().map(row -> row.path(column).path(0).path("content").asString()).toList();
+    }
+
+    private List<String> all(String name, String column) {
+        return Stream.of(name, name + "-held-out").flatMap(each -> texts(each, column).stream()).toList();
+    }
+
+    @Test
+    void allStagesHoldOutTheSamePrompts() throws IOException {
+        Path demonstrations = write("demonstrations.jsonl", 80,
+                i -> "{\"question\": \"SAY %d.\", \"answer\": \"fine\"}".formatted(i));
+        Path prompts = write("prompts.jsonl", 90, i -> "{\"prompt\": \"Say  %d\"}".formatted(i));
+        plan(pairs(), "--demonstrations", demonstrations.toString(), "--prompts", prompts.toString());
+
+        Set<String> held = numbers(texts("pairs-held-out", "prompt"));
+        assertThat(held).hasSize(12);
+        for (String kind : List.of("demonstrations", "preferred", "pairs", "prompts")) {
+            assertThat(numbers(texts(kind + "-held-out", "prompt"))).as(kind).isEqualTo(held);
+            assertThat(numbers(texts(kind, "prompt"))).as(kind).isNotEmpty().doesNotContainAnyElementsOf(held);
+        }
+        assertThat(rows("prompts")).hasSize(78);
+        assertThat(all("preferred", "completion")).hasSize(PROMPTS).allMatch(text -> text.startsWith("good"));
+        assertThat(folder.resolve("out/data/pairs.jsonl")).content().doesNotContain("secret");
+    }
+
+    private static Set<String> numbers(List<String> prompts) {
+        return prompts.stream().map(prompt -> prompt.replaceAll("\\D", "")).collect(Collectors.toSet());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {
+            "{'prompt': 'Say #', 'answers': ['good', 'bad']}",
+            "{'prompt': 'Say #', 'responses': ['bad', 'fair', 'good'], 'scores': [1, 3, 5]}",
+            "{'prompt': 'Say #', 'completions': ['good', 'bad'], 'ratings': [90, 40]}",
+            "{'prompt': 'Say #', 'response_a': 'bad', 'response_b': 'good', 'winner': 'b'}",
+            "{'prompt': 'Say #', 'completion': 'bad', 'score': 0.2}\n{'prompt': 'Say #', 'completion': 'good', 'score': 0.7}",
+            "{'prompt': 'Say #', 'completion': 'good', 'label': true}\n{'prompt': 'Say #', 'completion': 'bad', 'label': false}",
+            "{'chosen': '\\n\\nHuman: Say #\\n\\nAssistant: good', 'rejected': '\\n\\nHuman: Say #\\n\\nAssistant: bad'}"})
+    void rankingsRatingsAndLabelsGiveTheSamePairs(String row) throws IOException {
+        PipelinePlan plan = plan(write("rows.jsonl", PROMPTS, i -> row.replace('\'', '"').replace("#", "" + i)),
+                "--chat_template", "chatml");
+
+        assertThat(plan.names()).containsExactly("sft", "reward", "gate", "grpo");
+        assertThat(all("pairs", "chosen")).hasSize(PROMPTS).containsOnly("good");
+        assertThat(all("pairs", "rejected")).containsOnly("bad");
+        assertThat(all("preferred", "completion")).hasSize(PROMPTS).containsOnly("good");
+        assertThat(rows("pairs")).noneMatch(pair -> pair.has("margin"));
+    }
+
+    @Test
+    void aTableWithOtherColumnsAndAnAnswerThatRatersDisagreeOn() throws IOException {
+        Path table = write("votes.csv", PROMPTS + 2,
+                i -> i == 0 ? "Frage;Besser;Schlechter" : i == 1 ? "Say 2;bad;good" : "Say " + i + ";good;bad");
+        plan(table, "--columns", "prompt=Frage,chosen=Besser,rejected=Schlechter");
+
+        assertThat(all("pairs", "prompt")).hasSize(PROMPTS + 1);
+        assertThat(all("preferred", "prompt")).hasSize(PROMPTS - 1).doesNotContain("Say 2");
+    }
+
+    @Test
+    void textsWithACommonBeginningNeedNoTemplate() throws IOException {
+        PipelinePlan plan = plan(write("texts.jsonl", PROMPTS,
+                i -> "{\"chosen\": \"Film %d is good\", \"rejected\": \"Film %d is bad\"}".formatted(i, i)));
+
+        assertThat(rows("preferred")).allMatch(row -> row.path("text").asString().matches("Film \\d+ is good"));
+        assertThat(plan.stages().getLast().config().toMap()).containsEntry("chat_template", "none");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"grpo", "ppo", "rloo", "raft"})
+    void theFileHasTheChosenValuesAndTheUsersFlags(String method) throws IOException {
+        PipelinePlan plan = plan(pairs(), "--method", method, "--seed", "7", "--dtype", "fp32",
+                "--" + method + ".max_steps", "3",
+                "--gate_accuracy", "0.7", "--chat_template", "chatml");
+        List<Map<String, Object>> stages = plan.stages().stream().map(stage -> stage.config().toMap()).toList();
+
+        assertThat(plan.results()).containsExactly(method, "sft");
+        assertThat(stages.get(1)).containsEntry("spoiled_pairs", 0.5).containsEntry("seed", 7L)
+                .containsEntry("model", folder.resolve("out/sft/model").toString());
+        assertThat(stages.get(2)).containsEntry("fail_if_length_suffices", true).containsEntry("gate_accuracy", 0.7);
+        assertThat(stages.get(3)).containsEntry("max_steps", 3L).containsEntry("outlier_penalty", 4.0)
+                .containsEntry("stop_on_collapse", true).containsEntry("max_completion_length", 16)
+                .containsEntry("chat_template", "chatml");
+    }
+
+    @Test
+    void anEditedFileStaysUntilTheArgumentsChange() throws IOException {
+        plan(pairs());
+        Path file = folder.resolve("out/pipeline.yaml");
+        String edited = Files.readString(file).replace("spoiled_pairs: 0.5", "spoiled_pairs: 1");
+        Files.writeString(file, edited);
+
+        assertThat(plan(pairs(), "--resume").stages().get(1).config().toMap()).containsEntry("spoiled_pairs", 1.0);
+        assertThat(rlhf(pairs(), "--seed", "1").refusal()).contains("other arguments or rows", "--overwrite true");
+        Files.writeString(pairs(), "{\"prompt\": \"New\", \"chosen\": \"a\", \"rejected\": \"b\"}\n",
+                StandardOpenOption.APPEND);
+        assertThat(rlhf(folder.resolve("pairs.jsonl")).refusal()).contains("other arguments or rows");
+        assertThat(file).hasContent(edited);
+        assertThat(plan(pairs(), "--overwrite").stages().get(1).config().toMap()).containsEntry("spoiled_pairs", 0.5);
+        assertThat(folder.resolve("out/data.tmp")).doesNotExist();
+    }
+
+    @Test
+    void mistakesAreReportedTogether() throws IOException {
+        assertThat(rlhf(pairs(), "--data", "x.jsonl", "--learning_rat", "1", "--ppo.lam", "1").refusal())
+                .contains("3 mistakes", "--preferences", "learning_rat", "ppo.lam");
+        assertThat(rlhf(write("plain.jsonl", 3, i -> "{\"prompt\": \"a\", \"completion\": \"b\"}")).refusal())
+                .contains("chosen");
+    }
+}
