@@ -1,0 +1,134 @@
+package dev.hone;
+
+import dev.hone.cli.Terminal;
+import dev.hone.cli.main.Main;
+import dev.hone.cli.pipeline.Rlhf;
+import dev.hone.cli.pipeline.RlhfSettings;
+import dev.hone.config.Config;
+import dev.hone.config.ConfigReader;
+import dev.hone.config.io.Log;
+import dev.hone.train.report.RunListener;
+import dev.hone.train.run.RunSummary;
+import dev.hone.train.run.TrainingChoice;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/**
+ * Learns from people's preferences in three stages, as {@code hone rlhf} does: SFT, a reward model, and reinforcement
+ * learning. {@link #with} also sets a key of all stages, such as {@code seed}, or of one, such as
+ * {@code grpo.max_steps}. A builder is mutable and not thread-safe.
+ *
+ * <pre>{@code
+ * Trained run = Hone.rlhf(model).preferences(pairs).out(Path.of("runs/rlhf")).run();
+ * }</pre>
+ */
+public final class RlhfBuilder implements Configurable<RlhfBuilder> {
+    private static final ConfigReader READER = ConfigReader.of(RlhfSettings.class);
+
+    private final Inputs inputs = new Inputs();
+    private final List<Consumer<Progress>> observers = new ArrayList<>();
+
+    RlhfBuilder(String model) { with("model", model); }
+
+    @Override public RlhfBuilder with(String key, Object value) {
+        inputs.set(key, value);
+        return this;
+    }
+
+    /** A file with pairs, rankings or ratings of answers. */
+    public RlhfBuilder preferences(Path file) { return with("preferences", List.of(file)); }
+
+    /** Rows such as {@link Preference}, {@link Ranking} or {@link ScoredAnswer}, or your own records with such columns. */
+    public RlhfBuilder preferences(Collection<? extends Record> rows) { return records("preferences", rows); }
+
+    /** A file with prompts and good answers, which SFT learns together with the preferred answers. */
+    public RlhfBuilder demonstrations(Path file) { return with("demonstrations", List.of(file)); }
+
+    /** Rows such as {@link Demonstration}; see {@link #demonstrations(Path)}. */
+    public RlhfBuilder demonstrations(Collection<? extends Record> rows) { return records("demonstrations", rows); }
+
+    /** A file with prompts for reinforcement learning. Default: the prompts of the preferences. */
+    public RlhfBuilder prompts(Path file) { return with("prompts", List.of(file)); }
+
+    /** Records with a component {@code prompt}; see {@link #prompts(Path)}. */
+    public RlhfBuilder prompts(Collection<? extends Record> rows) { return records("prompts", rows); }
+
+    private RlhfBuilder records(String key, Collection<? extends Record> rows) {
+        inputs.records(key, RowSource.of(rows));
+        return this;
+    }
+
+    /** The folder or the hub name of the model that the reward model starts from. Default: the SFT model. */
+    public RlhfBuilder rewardBase(String model) { return with("reward_base", model); }
+
+    /** The method of reinforcement learning: grpo, ppo, rloo or raft. Default: grpo. */
+    public RlhfBuilder method(String name) { return with("method", name); }
+
+    /** A built-in chat template, a .jinja file, or none for plain text. Default: the model's template. */
+    public RlhfBuilder chatTemplate(String template) { return with("chat_template", template); }
+
+    /** The maximum tokens of an answer in reinforcement learning. Default: room for the preferred answers. */
+    public RlhfBuilder maxCompletionLength(int tokens) { return with("max_completion_length", tokens); }
+
+    /** The folder for the pipeline file, the stages and the final model. */
+    public RlhfBuilder out(Path folder) { return with("out", folder); }
+
+    /** Whether to continue the interrupted stage from its last checkpoint. */
+    public RlhfBuilder resume(boolean resume) { return with("resume", resume); }
+
+    /** Whether to replace the pipeline in the folder. Only stages whose settings or rows have changed run again. */
+    public RlhfBuilder overwrite(boolean overwrite) { return with("overwrite", overwrite); }
+
+    /** Calls a function after each step, on the training thread. The steps of each stage count from 1. */
+    public RlhfBuilder onProgress(Consumer<Progress> observer) {
+        observers.add(observer);
+        return this;
+    }
+
+    /**
+     * Trains and waits for the end. The result has the last stage's model if that is better, otherwise the SFT model.
+     *
+     * @throws dev.hone.config.ConfigException with all invalid and missing values
+     * @throws dev.hone.eval.GateException if the preferences give no usable reward model. The SFT model is saved.
+     */
+    public Trained run() { return launch().await(); }
+
+    /** Checks the settings and writes the program's rows on this thread, then trains in the background. */
+    public Training start() { return launch().logFailure(); }
+
+    private Training launch() { return BuilderNames.in(getClass(), this::prepare); }
+
+    private Training prepare() {
+        RlhfSettings checked = config(inputs.settings()).get(RlhfSettings.class);
+        if (checked.writeOnly()) { throw new IllegalArgumentException("write_only is a flag of hone rlhf: remove it"); }
+        Map<String, Object> values = inputs.settings(inputs.write(checked.out()));
+        Config config = config(values);
+        values.keySet().removeIf(READER::knows);
+        Rlhf rlhf = new Rlhf(config, TrainingChoice.flags(values), Main.COMMANDS, Log.NOTICES);
+
+        ProgressLog log = new ProgressLog();
+        List<RunListener> listeners = new ArrayList<>(List.of(log));
+        observers.forEach(observer -> listeners.add(log.notifying(observer)));
+        PrintStream silent = new PrintStream(OutputStream.nullOutputStream());
+        return new Training(log, stop -> {
+            RunSummary summary = BuilderNames.in(getClass(),
+                    () -> rlhf.write().run(Terminal.of(InputStream.nullInputStream(), silent, silent), stop,
+                            listeners));
+            return new Trained(checked.out(), summary);
+        });
+    }
+
+    private static Config config(Map<String, Object> values) {
+        Map<String, Object> known = new LinkedHashMap<>(values);
+        known.keySet().removeIf(key -> !READER.knows(key));
+        return READER.bind(known, "Java program");
+    }
+}

@@ -1,0 +1,50 @@
+package dev.hone;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import module java.base;
+import dev.hone.eval.GateException;
+import dev.hone.tensor.ComputeDType;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("slow")
+class RlhfBuilderTest {
+    @TempDir
+    Path folder;
+
+    private RlhfBuilder builder(int pairs) {
+        return Hone.rlhf(Tiny.MODEL).out(folder).chatTemplate("chatml").maxCompletionLength(6)
+                .preferences(Tiny.orders(pairs).stream().map(order -> Preference.of(order.question(), "soon", "gone"))
+                        .toList())
+                .demonstrations(Tiny.demonstrations(8).toList()).with("dtype", ComputeDType.FP32).with("max_steps", 4)
+                .with("reward.learning_rate", 3e-3).with("gate_accuracy", 1e-9).with("fail_if_length_suffices", false);
+    }
+
+    @Test
+    void aProgramStopsResumesAndOpensTheResult() {
+        CompletableFuture<Training> started = new CompletableFuture<>();
+        try (Training training = builder(60).onProgress(_ -> started.join().requestStop()).start()) {
+            started.complete(training);
+            assertThat(training.await().end()).isEqualTo(Trained.End.STOPPED);
+        }
+        List<Long> steps = new ArrayList<>();
+        Trained run = builder(60).resume(true).onProgress(progress -> steps.add(progress.step())).run();
+
+        assertThat(steps).containsExactly(2L, 3L, 4L, 1L, 2L, 3L, 4L, 1L, 2L, 3L, 4L);
+        assertThat(run.steps()).isEqualTo(4);
+        assertThat(run.report()).content().contains("<h1>" + run.verdict().headline());
+        try (LanguageModel model = LanguageModel.open(run.model())) {
+            assertThat(model.answer("Where is order 1?", Trained.End.class)).isIn((Object[]) Trained.End.values());
+        }
+    }
+
+    @Test
+    void tooFewPairsKeepTheSftModel() {
+        assertThatThrownBy(() -> builder(5).run()).isInstanceOf(GateException.class)
+                .hasMessageContaining("5 pairs are too few");
+        assertThat(folder.resolve("model/config.json")).exists();
+    }
+}
