@@ -54,8 +54,11 @@ public final class BoardCommand extends Command {
         StageCommand evaluate = (StageCommand) call.commands().require("evaluate");
         FormCommand evaluation = new FormCommand(evaluate.name(), evaluate.manual().summary(), evaluate::reader,
                 evaluate::require);
+        Command rlhf = call.commands().require("rlhf");
+        FormCommand stages = new FormCommand(rlhf.name(), rlhf.manual().summary(), rlhf::reader, _ -> {});
         Board board = new Board(folder,
-                Optional.of(new RunStarter(folder, settings.files(), main, Commands::typed, List.of(evaluation))));
+                Optional.of(
+                        new RunStarter(folder, settings.files(), main, Commands::typed, List.of(stages, evaluation))));
         try (ServedModels models = new ServedModels(model -> open(model, board, call, terminal), board::models)) {
             List<Route> routes = Stream.of(Pages.board(), board.routes(), OpenAiRoutes.chat(models, new Metrics()))
                     .flatMap(List::stream).toList();

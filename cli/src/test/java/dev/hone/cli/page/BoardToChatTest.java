@@ -81,6 +81,34 @@ class BoardToChatTest {
     }
 
     @Test
+    void aUserRunsAllStagesOfRlhf() throws IOException {
+        Path base = SmallServer.folder(Files.createDirectory(folder.resolve("base")));
+        Path pairs = Files.writeString(folder.resolve("pairs.csv"), "prompt,chosen,rejected\n"
+                + IntStream.range(0, 60).mapToObj(i -> "Hi " + i + ",Yes,Go away now\n").collect(Collectors.joining()));
+        try (TestBrowser browser = TestBrowser.open();
+                RunningCommand board = RunningCommand.start("board", folder.resolve("runs").toString(), "--files",
+                        folder.toString(), "--port", "0")) {
+            Page page = browser.page(1280, ColorScheme.LIGHT);
+            page.navigate(board.address());
+            button(page, "Start a run").click();
+            page.getByLabel("Method").selectOption("rlhf");
+            assertThat(page.locator("#form")).containsText("Still needed: model and preferences");
+            page.getByLabel("Name").fill("polite");
+            page.getByLabel("Choose model").selectOption(base.toString());
+            page.getByLabel("Upload preferences").setInputFiles(pairs);
+            set(page, "chat_template", "chatml");
+            assertThat(page.getByLabel("Command line")).containsText("hone rlhf ");
+            button(page, "Start").click();
+
+            assertThat(page.locator(".state")).hasText(Collections.nCopies(4, "finished").toArray(String[]::new));
+            assertThat(page.locator(".verdict h2"))
+                    .hasText(RunVerdict.read(folder.resolve("runs/polite")).orElseThrow().headline());
+            assertThat(button(page, "Export as GGUF")).isVisible();
+            browser.requireFaultless(page);
+        }
+    }
+
+    @Test
     void aUserWithAPhoneGetsFromACsvToAVerdictAndAGgufFile() throws IOException {
         Path base = SmallServer.folder(Files.createDirectory(folder.resolve("base")));
         Path data = Files.writeString(folder.resolve("our faq.csv"), "Customer asks,Our reply\n"

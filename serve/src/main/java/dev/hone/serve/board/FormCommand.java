@@ -10,7 +10,7 @@ import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.Methods;
 
 /**
- * A command that the board's form starts. It has the settings {@code model}, {@code data} and {@code out}.
+ * A command that the board's form starts. It has the settings {@code model} and {@code out}, and settings for data.
  *
  * @param check throws a {@link dev.hone.config.ConfigException} for settings that the command would refuse
  */

@@ -16,7 +16,8 @@ import tools.jackson.databind.JsonNode;
 final class ListedRun {
     static final String EVALUATION = "evaluation.json";
     private static final Pattern EXPORTED = Pattern.compile("[\\w.-]+\\.gguf(\\.Modelfile)?");
-    private static final String LOCK = ".checkpoints.lock";
+    /** The files that name the process of a run, and that of a pipeline. */
+    private static final List<String> LOCKS = List.of(".checkpoints.lock", ".runs.lock");
     private static final int TAIL = 1 << 16;
     private static final Pattern MEMORY = Pattern.compile("VmHWM:\\s+(\\d{1,15}) kB\\s+VmRSS:\\s+(\\d{1,15}) kB");
     /** A run of another machine, whose process is unknown here, counts as running if it wrote metrics so recently. */
@@ -68,9 +69,11 @@ final class ListedRun {
 
     boolean isEvaluation() {
         return Files.exists(folder.root().resolve(EVALUATION))
-                || !Files.exists(folder.manifest())
-                        && read(folder.root().resolve(RunStarter.FORM)).path("method").asString("").equals("evaluate");
+                || !Files.exists(folder.manifest()) && formMethod().equals("evaluate");
     }
+
+    /** The command with which the board has started the run; empty for other runs. */
+    private String formMethod() { return read(folder.root().resolve(RunStarter.FORM)).path("method").asString(""); }
 
     /** The names of the files to download: the reports, and exports that are not older than the model. */
     List<String> downloads() {
@@ -143,7 +146,10 @@ final class ListedRun {
 
     /** The process that trains; empty if it has ended or runs on another machine. */
     Optional<ProcessHandle> process() {
-        Path lock = folder.root().resolve(LOCK);
+        return LOCKS.stream().flatMap(name -> process(folder.root().resolve(name)).stream()).findFirst();
+    }
+
+    private static Optional<ProcessHandle> process(Path lock) {
         String text = FileTail.read(lock, TAIL);
         if (!text.matches("process \\d{1,18}")) { return Optional.empty(); }
         Instant locked = Stamp.of(lock).time().plusSeconds(1);
@@ -176,7 +182,7 @@ final class ListedRun {
         KeyMetrics.of(last.keySet()).names().stream().limit(2).forEach(name -> latest.put(name, last.get(name)));
         long changed = Math.max(metrics.time().toEpochMilli(), judged.time().toEpochMilli());
         Map<String, Object> run = Json.object("id", id, "state", state, "method",
-                about.method().orElse(isEvaluation() ? "evaluate" : ""), "model",
+                about.method().orElseGet(() -> isEvaluation() ? "evaluate" : formMethod()), "model",
                 about.text("model"), "started",
                 about.started().map(Instant::toString)
                         .orElse(judged.equals(Stamp.NONE) ? "" : judged.time().toString()),

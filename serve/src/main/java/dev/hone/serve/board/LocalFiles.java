@@ -8,10 +8,8 @@ import dev.hone.model.ModelException;
 import dev.hone.serve.ApiException;
 import dev.hone.text.DataException;
 import dev.hone.text.data.file.DataFiles;
-import dev.hone.train.task.DataCheck;
 import dev.hone.train.settings.DataPart;
-import dev.hone.train.settings.DataSettings;
-import dev.hone.train.settings.ModelSettings;
+import dev.hone.train.task.DataCheck;
 
 /** The models and data files that the form of the board offers. Their names are as a command line needs them. */
 record LocalFiles(SortedSet<String> models, SortedSet<String> data) {
@@ -23,6 +21,8 @@ record LocalFiles(SortedSet<String> models, SortedSet<String> data) {
     private static final Pattern DATA = Pattern.compile("(?i).+\\.(jsonl|json|csv|tsv|xls[xm]|parquet)(\\.gz|\\.zst)?");
     private static final Pattern SKIPPED = Pattern
             .compile("\\..*|~\\$.*|target|build|src|node_modules|venv|checkpoint-\\d+");
+    private static final List<String> DATA_KEYS = List.of("data", "eval_data", "preferences", "demonstrations",
+            "prompts");
 
     /** Searches folders with their subfolders, and the models in the cache of the hub. */
     static LocalFiles in(List<Path> roots) {
@@ -111,13 +111,17 @@ record LocalFiles(SortedSet<String> models, SortedSet<String> data) {
 
     /** @throws ApiException with status 400 if the model or a data file does not exist, or if the columns do not fit */
     static void require(Config config) {
-        Path model = config.get(ModelSettings.class).model();
+        Map<String, Object> values = config.toMap();
+        Path model = Path.of(String.valueOf(values.get("model")));
         if (!Files.exists(model) && !isOnHub(model.toString())) {
             throw ApiException.badField("model", "model: there is no folder " + model + " in "
                     + Path.of("").toAbsolutePath() + ". Choose one from the list, or give a name on the hub: ORG/NAME");
         }
-        requireData("data", config.get(DataSettings.class).data());
-        requireData("eval_data", config.get(DataSettings.class).evalData());
+        for (String key : DATA_KEYS) {
+            if (values.get(key) instanceof List<?> files) {
+                requireData(key, files.stream().map(String::valueOf).toList());
+            }
+        }
         try {
             DataCheck.require(config);
         } catch (ModelException unusable) {

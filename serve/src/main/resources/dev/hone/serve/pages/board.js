@@ -306,8 +306,9 @@ export class Board {
     if (this.page === 'curves' && !runs.some(run => Object.keys(run.data.curves).length)) {
       const { state, method } = this.runs.get(this.chosen.at(-1).id) ?? {};
       const curveless = state === 'finished' || method === 'evaluate';
-      this.panel.replaceChildren(make('p', { className: 'empty', textContent: curveless ? 'This run has no curves. Its report has the details.'
-        : 'There are no metrics yet. Curves appear with the first steps.' }));
+      const textContent = method === 'rlhf' ? 'Each stage is a run of its own in the list, with its curves.'
+        : curveless ? 'This run has no curves. Its report has the details.' : 'There are no metrics yet. Curves appear with the first steps.';
+      this.panel.replaceChildren(make('p', { className: 'empty', textContent }));
     } else if (this.page === 'curves') {
       if (this.panel.firstChild !== this.curves) { this.panel.replaceChildren(this.curves); }
       this.draw();

@@ -3,11 +3,14 @@ import { ask, make } from '/pages/dom.js';
 
 /** Settings that most runs of a method have, in this order; all others can be added. */
 const USUAL = ['model', 'data', 'reward', 'teacher_model', 'learning_rate', 'num_train_epochs', 'train_mode'];
-const USUAL_OF = { train: ['model', 'data'], evaluate: ['model', 'data', 'before', 'reward'] };
-const REQUIRED = ['model', 'data'];
+const USUAL_OF = { train: ['model', 'data'], evaluate: ['model', 'data', 'before', 'reward'],
+  rlhf: ['model', 'preferences', 'demonstrations', 'reward_base'] };
+const REQUIRED = ['model', 'data', 'preferences'];
+const UPLOADED = ['data', 'preferences', 'demonstrations', 'prompts'];
 const OWN = new Set(['out', 'output_dir', 'resume', 'resume_from_checkpoint', 'overwrite', 'overwrite_output_dir']);
 /** The list of the server from which a setting can be picked. */
-const PICKED = { model: 'models', teacher_model: 'models', ref_model: 'models', before: 'models', data: 'data', eval_data: 'data' };
+const PICKED = { model: 'models', teacher_model: 'models', ref_model: 'models', before: 'models', reward_base: 'models',
+  data: 'data', eval_data: 'data', preferences: 'data', demonstrations: 'data', prompts: 'data' };
 const PAUSE = 300;
 
 export class StartForm {
@@ -91,21 +94,21 @@ export class StartForm {
     input.value = this.values[key] ?? '';
     input.setAttribute('aria-label', key);
     input.setAttribute('aria-describedby', 'about-' + key);
-    const label = make('label', { 'data-key': key }, key, ...this.picker(key, input), input, key === 'data' ? this.upload(input) : '',
+    const label = make('label', { 'data-key': key }, key, ...this.picker(key, input), input, UPLOADED.includes(key) ? this.upload(key, input) : '',
       make('small', { id: 'about-' + key, textContent: description }));
     this.settings.append(label);
     return label;
   }
 
   /** Sends a file from the user's device to the board, and fills a field with its path. */
-  upload(input) {
-    const file = make('input', { type: 'file', 'aria-label': 'Upload a file', onchange: async () => {
+  upload(key, input) {
+    const file = make('input', { type: 'file', 'aria-label': key === 'data' ? 'Upload a file' : `Upload ${key}`, onchange: async () => {
       const [chosen] = file.files;
       if (!chosen) { return; }
       try {
         input.value = (await ask('/board/data?name=' + encodeURIComponent(chosen.name), chosen)).file;
         input.dispatchEvent(new Event('input'));
-      } catch (failure) { this.report({ message: failure.message, param: 'data' }); }
+      } catch (failure) { this.report({ message: failure.message, param: key }); }
     } });
     return file;
   }
