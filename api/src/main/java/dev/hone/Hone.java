@@ -237,30 +237,18 @@ public final class Hone {
     public static Builders.Reward reward(Trained model) { return new Builders.Reward().model(model); }
 
     /** Reward model from preference pairs, with a score at every token. The model is a folder or a name on the hub. */
-    public static Builders.RewardTokens rewardTokens(String model) {
-        return new Builders.RewardTokens().model(model);
-    }
+    public static Builders.RewardTokens rewardTokens(String model) { return new Builders.RewardTokens().model(model); }
     /** Like {@link #rewardTokens(String)}, with the model in a folder. */
-    public static Builders.RewardTokens rewardTokens(Path model) {
-        return new Builders.RewardTokens().model(model);
-    }
+    public static Builders.RewardTokens rewardTokens(Path model) { return new Builders.RewardTokens().model(model); }
     /** Like {@link #rewardTokens(String)}, with the model of a run. An adapter is trained further. */
-    public static Builders.RewardTokens rewardTokens(Trained model) {
-        return new Builders.RewardTokens().model(model);
-    }
+    public static Builders.RewardTokens rewardTokens(Trained model) { return new Builders.RewardTokens().model(model); }
 
     /** Reward model from ranked lists of completions. The model is a folder or a name on the hub. */
-    public static Builders.RewardRanked rewardRanked(String model) {
-        return new Builders.RewardRanked().model(model);
-    }
+    public static Builders.RewardRanked rewardRanked(String model) { return new Builders.RewardRanked().model(model); }
     /** Like {@link #rewardRanked(String)}, with the model in a folder. */
-    public static Builders.RewardRanked rewardRanked(Path model) {
-        return new Builders.RewardRanked().model(model);
-    }
+    public static Builders.RewardRanked rewardRanked(Path model) { return new Builders.RewardRanked().model(model); }
     /** Like {@link #rewardRanked(String)}, with the model of a run. An adapter is trained further. */
-    public static Builders.RewardRanked rewardRanked(Trained model) {
-        return new Builders.RewardRanked().model(model);
-    }
+    public static Builders.RewardRanked rewardRanked(Trained model) { return new Builders.RewardRanked().model(model); }
 
     /** Reward model that predicts given scores. The model is a folder or a name on the hub. */
     public static Builders.RewardRegression rewardRegression(String model) {

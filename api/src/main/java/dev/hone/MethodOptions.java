@@ -203,6 +203,18 @@ public final class MethodOptions {
         /** Learn one embedding that is added to prompt tokens and one for completion tokens. Other programs ignore
             these embeddings. Default: false. Key: {@code role_embeddings}. */
         default B roleEmbeddings(boolean value) { return with("role_embeddings", value); }
+        /** Classifiers on an encoder: first = fit the head on the frozen encoder, then tune both; only = take no
+            steps, and cross-validate the head. One of none, first or only. Default: none. Key: {@code head_fit}. */
+        default B headFit(dev.hone.train.settings.ScoreSettings.HeadFit value) { return with("head_fit", value); }
+        /** Classifiers: decline unsure texts, so that the others have this accuracy, such as 0.95. A number above 0
+            and below 1. Optional. Key: {@code target_accuracy}. */
+        default B targetAccuracy(double value) { return with("target_accuracy", value); }
+        /** Probability with which target_accuracy holds on new texts. A number of at least 0.5 and below 1. Default:
+            0.95. Key: {@code target_confidence}. */
+        default B targetConfidence(double value) { return with("target_confidence", value); }
+        /** Classifiers: decline texts below this confidence, without a promise. 0 = a FAQ declines no text. A number
+            between 0 and 1. Optional. Key: {@code decline_below}. */
+        default B declineBelow(double value) { return with("decline_below", value); }
     }
 
     /** The settings of {@link dev.hone.train.settings.RolloutSettings}. */
@@ -274,7 +286,7 @@ public final class MethodOptions {
         /** Reward model, used in addition to reward. Also accepts a hub name (org/name). Optional. Key:
             {@code reward_model}. */
         default B rewardModel(Trained value) { return with("reward_model", value.model()); }
-        /** Label whose logit is the reward, if reward_model is a classifier, such as POSITIVE. Optional. Key:
+        /** Label whose score is the reward, if reward_model is a classifier, such as POSITIVE. Optional. Key:
             {@code reward_label}. */
         default B rewardLabel(String value) { return with("reward_label", value); }
         /** Weights of the reward model and the reward functions, in this order; they multiply the weights in reward.
@@ -513,6 +525,9 @@ public final class MethodOptions {
         /** Measure costs in standard deviations, so that the limit works in any unit. false = the formulas of
             Safe-RLHF. New runs default to true. Default: false. Key: {@code standardise_costs}. */
         default B standardiseCosts(boolean value) { return with("standardise_costs", value); }
+        /** Label whose score is the cost, if cost_model is a classifier, such as toxic. Optional. Key:
+            {@code cost_label}. */
+        default B costLabel(String value) { return with("cost_label", value); }
     }
 
     /** The settings of {@link dev.hone.train.settings.KlSettings.KlBound}. */
