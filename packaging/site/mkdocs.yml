@@ -26,6 +26,7 @@ nav:
       - Teach facts or a format: guide-facts.md
       - Classify texts: classifiers.md
       - Learn from preferences: guide-preferences.md
+      - RLHF with one command: rlhf.md
       - Learn from a reward: guide-rewards.md
       - Ship the result: guide-shipping.md
       - Recipes: recipes.md

@@ -51,9 +51,7 @@ public final class Hone {
     }
 
     /** Opens a model with named classes, from a folder or the hub. */
-    public static Classifier classifier(String model) {
-        return classifier(model, defaults -> {});
-    }
+    public static Classifier classifier(String model) { return classifier(model, defaults -> {}); }
 
     /** Opens the classifier in a folder. */
     public static Classifier classifier(Path model) { return classifier(model.toString()); }

@@ -39,6 +39,7 @@ class DocCommandsTest {
             Map.entry("max_new_tokens", "4"), Map.entry("samples", "0"), Map.entry("tensorboard", "false"),
             Map.entry("dtype", "fp32"), Map.entry("overwrite", "true"), Map.entry("min_reward", "0"),
             Map.entry("warmup_ratio", "0"), Map.entry("warmup_steps", "0"), // the only step must change weights
+            Map.entry("write_only", "true"), // RlhfCommandTest runs the stages
             Map.entry("stop", "a,e,i,o,u,n,s,t")); // or an untrained model ends no answer
     /** What the text around a command gives for it. */
     private static final Map<String, String> GIVEN = Map.of("model", "models/base", "data", "rewarded.jsonl", "out",

@@ -1,5 +1,7 @@
 package dev.hone.train.run;
 
+import dev.hone.train.settings.ProtectionSettings;
+
 /** The numbers with which {@code hone train} chooses settings, each with its source. */
 enum RuleNumber {
     // The model on which the rates were measured, and the size from which published rates apply.
@@ -102,7 +104,7 @@ enum RuleNumber {
     /** A long run finds the faults of a learned reward. */
     SMALL_POLICY_LEARNED_STEPS(24, Source.MEASURED),
     LEARNED_REWARD_BETA(0.05, Source.JUDGEMENT),
-    OUTLIER_PENALTY(4, Source.MEASURED),
+    OUTLIER_PENALTY(ProtectionSettings.USUAL_PENALTY, Source.MEASURED),
     SHARED_CRITIC_RATE(3e-4, Source.JUDGEMENT),
     /** For each pair of a reward model. */
     SPOILED_PAIRS(0.5, Source.MEASURED),

@@ -12,4 +12,7 @@ public record ProtectionSettings(
         double outlierPenalty,
         @Setting(value = "false", doc = "End the run when its completions collapse, and save the last healthy weights"
                 + " as the model.")
-        boolean stopOnCollapse) {}
+        boolean stopOnCollapse) {
+    /** The {@code outlier_penalty} that Hone chooses and advises. */
+    public static final double USUAL_PENALTY = 4;
+}

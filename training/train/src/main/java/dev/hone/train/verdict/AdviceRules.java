@@ -7,6 +7,8 @@ import dev.hone.train.report.RunHistory;
 import dev.hone.train.report.RunVerdict.Outcome;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.LabelledSettings;
+import dev.hone.train.settings.ProtectionSettings;
+import dev.hone.train.settings.RewardSettings;
 import dev.hone.train.settings.ShareLimit;
 import dev.hone.train.verdict.Measurement.Metric;
 
@@ -72,9 +74,14 @@ record AdviceRules(VerdictRules.Result result, Evidence evidence, JobSettings se
                         .isPresent();
     }
 
-    /** If the completions of an online run no longer end, the penalty must outweigh their gain. */
+    /** A learned reward needs the protections first. If completions still do not end, a penalty must outweigh their gain. */
     private Advice afterCollapse() {
         if (evidence.after().task() != Metric.REWARD) { return slower(); }
+        if (settings.find(RewardSettings.class).flatMap(RewardSettings::rewardModel).isPresent()
+                && settings.find(ProtectionSettings.class).filter(each -> each.outlierPenalty() == 0).isPresent()) {
+            return Advice.of("Train again from the start")
+                    .with("outlier_penalty", ProtectionSettings.USUAL_PENALTY).with("stop_on_collapse", true);
+        }
         List<Collapse.Sign> signs = Collapse.signs(Collapse.texts(evidence.before().replies()),
                 Collapse.texts(evidence.after().replies()));
         if (!signs.contains(Collapse.Sign.TRUNCATED)) { return slower(); }
