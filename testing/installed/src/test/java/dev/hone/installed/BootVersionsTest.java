@@ -20,7 +20,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /**
  * The example service under the BOMs of Spring Boot, built outside the clone from the artifacts of the working tree.
- * With {@code -Dboot=3.5.16}, only this version runs the service.
+ * With {@code -Dboot=3.5.16}, only this version runs the service; commas separate several.
  */
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 class BootVersionsTest {
@@ -62,7 +62,8 @@ class BootVersionsTest {
     static Set<String> versions() { return SPRING_AI.keySet(); }
 
     static Set<String> chosenVersions() {
-        return Optional.ofNullable(System.getProperty("boot")).map(Set::of).orElse(versions());
+        return Optional.ofNullable(System.getProperty("boot")).map(given -> Set.of(given.split(",")))
+                .orElse(versions());
     }
 
     private void copyExample(String boot) throws IOException {
