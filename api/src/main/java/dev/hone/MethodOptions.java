@@ -153,9 +153,9 @@ public final class MethodOptions {
 
     /** The settings of {@link dev.hone.train.settings.ImitationSettings}. */
     public interface Imitation<B> extends Configurable<B> {
-        /** Share of the steps that only imitate the chosen completions, from 0 to below 1. The later steps add a
-            quarter of the method's loss. auto = 0.5 if the model cannot write such completions yet, otherwise 0.
-            Default: 0. Key: {@code imitation_share}. */
+        /** Share of the steps that only imitate the chosen completions, from 0 to below 1. They have 2.5 times the
+            learning rate. The later steps add a quarter of the method's loss. auto = 0.75 if the model cannot write
+            such completions yet, otherwise 0. Default: 0. Key: {@code imitation_share}. */
         default B imitationShare(String value) { return with("imitation_share", value); }
     }
 

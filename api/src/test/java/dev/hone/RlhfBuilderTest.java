@@ -33,9 +33,9 @@ class RlhfBuilderTest {
         List<Long> steps = new ArrayList<>();
         Trained run = builder(60).resume(true).onProgress(progress -> steps.add(progress.step())).run();
 
-        assertThat(steps).containsExactly(2L, 3L, 4L, 1L, 2L, 3L, 4L, 1L, 2L, 3L, 4L);
+        assertThat(steps).containsExactly(2L, 3L, 4L, 1L, 2L, 3L, 4L, 1L, 2L, 3L, 4L, 1L, 2L, 3L, 4L);
         assertThat(run.steps()).isEqualTo(4);
-        assertThat(run.report()).content().contains("<h1>" + run.verdict().headline());
+        assertThat(run.report()).content().contains("<h1>" + run.verdict().headline().replace(" %", "\u00a0%"));
         try (LanguageModel model = LanguageModel.open(run.model())) {
             assertThat(model.answer("Where is order 1?", Trained.End.class)).isIn((Object[]) Trained.End.values());
         }

@@ -200,7 +200,7 @@ rlhf:
   summary: "learn from people's preferences: SFT, a reward model and reinforcement learning"
   usage: --model DIR --preferences FILE --out DIR [--key value …]
   purpose: |
-    Trains three stages. SFT learns the demonstrations and the preferred answers. A reward model learns the pairs, and
+    Trains three stages. SFT learns the demonstrations, and then the preferred answers. A reward model learns the pairs. It
     is tested on held-out pairs and on spoiled answers. The policy then learns from this reward. All stages hold out the
     same prompts. DIR/model is the last stage's model if its verdict is better, and otherwise the SFT model.
 

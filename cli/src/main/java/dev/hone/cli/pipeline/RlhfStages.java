@@ -67,7 +67,7 @@ final class RlhfStages {
      */
     Map<String, Object> choose(RlhfSettings local, RlhfData data, Path written, Path kept) {
         Rows rows = new Rows(data.rows(), written, kept);
-        List<Map<String, Object>> stages = new ArrayList<>(List.of(sft(local, rows)));
+        List<Map<String, Object>> stages = new ArrayList<>(sft(local, rows));
         List<String> results = new ArrayList<>(List.of(SFT));
         if (data.obstacle().isEmpty()) {
             stages.addAll(List.of(reward(local, rows), gate(rows), policy(local, rows, data)));
@@ -77,36 +77,54 @@ final class RlhfStages {
     }
 
     private record Rows(StageRows rows, Path written, Path kept) {
-        /** The keys for the training and the held-out files of some kinds of rows. */
-        Map<String, Object> keys(Path folder, String... kinds) {
-            Map<String, Object> keys = Results.row(DATA, files(folder, Stream.of(kinds)), EVAL_DATA,
-                    files(folder, Stream.of(kinds).map(StageRows::heldOut)));
+        Data of(String kind) { return new Data(keys(written, kind), keys(kept, kind)); }
+
+        private Map<String, Object> keys(Path folder, String kind) {
+            Map<String, Object> keys = Results.row(DATA, files(folder, kind), EVAL_DATA,
+                    files(folder, StageRows.heldOut(kind)));
             keys.values().remove(List.of());
             return keys;
         }
 
-        List<String> files(Path folder, Stream<String> names) {
-            return names.filter(name -> rows.count(name) > 0)
-                    .map(name -> folder.resolve(StageRows.file(name)).toString()).toList();
+        List<String> files(Path folder, String name) {
+            return rows.count(name) > 0 ? List.of(folder.resolve(StageRows.file(name)).toString()) : List.of();
         }
     }
 
-    private Map<String, Object> sft(RlhfSettings local, Rows rows) {
+    /** The keys for the training and the held-out rows of a stage: where they are now, and where they will be. */
+    private record Data(Map<String, Object> written, Map<String, Object> kept) {}
+
+    /** The preferred answers come after the demonstrations, because a model writes like the rows that it saw last. */
+    private List<Map<String, Object>> sft(RlhfSettings local, Rows rows) {
+        int demonstrations = rows.rows().count(StageRows.DEMONSTRATIONS);
+        int preferred = rows.rows().count(StageRows.PREFERRED);
         Map<String, Object> values = values(SFT, Map.of("task_kind", "examples"));
         if (String.valueOf(values.get("train_mode")).matches("q?lora")) { values.putIfAbsent("merge_adapter", true); }
-        int count = rows.rows().count(StageRows.DEMONSTRATIONS) + rows.rows().count(StageRows.PREFERRED);
-        if (count >= ONE_EPOCH && !values.containsKey("max_steps")) { values.putIfAbsent("num_train_epochs", 1); }
-        return training(SFT, Supervision.DEMONSTRATIONS, values, Map.of(MODEL, local.model()),
-                Results.row(MODEL, named.model().toString()), rows, StageRows.DEMONSTRATIONS, StageRows.PREFERRED);
+        if (demonstrations + preferred >= ONE_EPOCH && !values.containsKey("max_steps")) {
+            values.putIfAbsent("num_train_epochs", 1);
+        }
+        List<Map<String, Object>> stages = new ArrayList<>();
+        String start = named.model().toString();
+        if (demonstrations > 0 && preferred > 0) {
+            Map<String, Object> unchecked = new LinkedHashMap<>(values);
+            unchecked.keySet().removeIf(key -> key.contains("verdict"));
+            unchecked.put("verdict", false); // the pipeline's verdict compares with the initial model
+            stages.add(training(StageRows.DEMONSTRATIONS, SFT, Supervision.DEMONSTRATIONS, unchecked,
+                    Map.of(MODEL, local.model()), Results.row(MODEL, start), rows.of(StageRows.DEMONSTRATIONS)));
+            start = PipelinePlan.reference(StageRows.DEMONSTRATIONS);
+        }
+        stages.add(training(SFT, SFT, Supervision.DEMONSTRATIONS, values, Map.of(MODEL, local.model()),
+                Results.row(MODEL, start), rows.of(preferred > 0 ? StageRows.PREFERRED : StageRows.DEMONSTRATIONS)));
+        return stages;
     }
 
     private Map<String, Object> reward(RlhfSettings local, Rows rows) {
         Map<String, Object> values = values(REWARD, Map.of("skip_long_rows", true));
         Path base = local.rewardBase().orElse(local.model());
         if (TaskReader.isEncoder(base)) { withoutTemplate(values, REWARD); }
-        return training(REWARD, Supervision.PAIRS, values, Map.of(MODEL, base),
-                Results.row(MODEL, named.rewardBase().map(Path::toString).orElse(PipelinePlan.reference(SFT))), rows,
-                StageRows.PAIRS);
+        return training(REWARD, REWARD, Supervision.PAIRS, values, Map.of(MODEL, base),
+                Results.row(MODEL, named.rewardBase().map(Path::toString).orElse(PipelinePlan.reference(SFT))),
+                rows.of(StageRows.PAIRS));
     }
 
     /** Removes the keys of the policy's template, unless the user has given them to this stage alone. */
@@ -120,7 +138,7 @@ final class RlhfStages {
     /** The reward model has saved the template that it reads. */
     private Map<String, Object> gate(Rows rows) {
         Map<String, Object> stage = Results.row("command", GATE, REWARD_MODEL, PipelinePlan.reference(REWARD), DATA,
-                rows.files(rows.kept(), Stream.of(StageRows.heldOut(StageRows.PAIRS))), "fail_if_length_suffices",
+                rows.files(rows.kept(), StageRows.heldOut(StageRows.PAIRS)), "fail_if_length_suffices",
                 true);
         Map<String, Object> values = new LinkedHashMap<>(given(GATE));
         values.remove(PipelineStage.DEVICES);
@@ -137,10 +155,10 @@ final class RlhfStages {
                 named.maxCompletionLength().orElse(room), "logging_steps", 1));
         values.putIfAbsent("load_best_model_at_end", false); // the verdict needs prompts that have chosen nothing
         if (data.plain()) { values.putIfAbsent(TEMPLATE, "none"); }
-        return training(method, Supervision.REWARD, values,
+        return training(method, method, Supervision.REWARD, values,
                 Map.of(MODEL, local.model(), REWARD_MODEL, local.rewardBase().orElse(local.model())),
-                Results.row(MODEL, PipelinePlan.reference(SFT), REWARD_MODEL, PipelinePlan.reference(REWARD)), rows,
-                StageRows.PROMPTS);
+                Results.row(MODEL, PipelinePlan.reference(SFT), REWARD_MODEL, PipelinePlan.reference(REWARD)),
+                rows.of(StageRows.PROMPTS));
     }
 
     private Map<String, Object> given(String stage) { return given.getOrDefault(stage, Map.of()); }
@@ -161,22 +179,22 @@ final class RlhfStages {
      * @param standIns by key, existing models with the shape and the tokenizer of those that earlier stages will make
      * @param models by key, as the file names them
      */
-    private Map<String, Object> training(String method, Supervision supervision, Map<String, Object> values,
-            Map<String, Path> standIns, Map<String, Object> models, Rows rows, String... kinds) {
+    private Map<String, Object> training(String name, String method, Supervision supervision,
+            Map<String, Object> values, Map<String, Path> standIns, Map<String, Object> models, Data data) {
         Map<String, Object> stage = Results.row("command", method);
+        if (!name.equals(method)) { stage.put("name", name); }
         stage.putAll(models);
-        stage.putAll(rows.keys(rows.kept(), kinds));
+        stage.putAll(data.kept());
         Optional<String> devices = Optional.ofNullable(values.remove(PipelineStage.DEVICES)).map(String::valueOf);
         devices.ifPresent(count -> stage.put(PipelineStage.DEVICES, count));
 
         Map<String, Object> all = new LinkedHashMap<>(standIns);
-        all.putAll(rows.keys(rows.written(), kinds));
-
-        all.putAll(Map.of("out", named.out().resolve(method), "overwrite", true)); // a former run has no influence
+        all.putAll(data.written());
+        all.putAll(Map.of("out", named.out().resolve(name), "overwrite", true)); // a former run has no influence
         int ranks = devices.filter(count -> count.matches("[1-9]\\d{0,3}")).map(Integer::parseInt).orElse(1);
         TrainingChoice choice = TrainingChoice.of(Objectives.find(method).orElseThrow(), supervision,
                 reader -> read(reader, all, values), TrainingChoice.Site.local(ranks, notes));
-        notes.accept("stage " + method + ": " + String.join(" ", choice.flags()));
+        notes.accept("stage " + name + ": " + String.join(" ", choice.flags()));
         choice.estimate().map(RunEstimate::notices).orElse(List.of()).forEach(notice -> notice.sendTo(notes));
 
         stage.putAll(typed(values, read(choice.methodReader(), all, values)));

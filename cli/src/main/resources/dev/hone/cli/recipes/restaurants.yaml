@@ -8,8 +8,22 @@ chat_template: none
 max_completion_length: 80
 save_steps: 0.2
 stages:
-  - command: sft                  # on people's descriptions, and on the answers that raters preferred
-    data: [restaurants-data/demonstrations.jsonl, restaurants-data/preferred.jsonl]
+  - command: sft
+    name: demonstrations          # people's descriptions
+    data: restaurants-data/demonstrations.jsonl
+    task_kind: examples
+    train_mode: lora
+    merge_adapter: true
+    lora_r: 32
+    lora_dropout: 0
+    learning_rate: 7.5e-4
+    per_device_train_batch_size: 4
+    num_train_epochs: 1
+    warmup_ratio: 0.05
+    eval_split: 30
+    verdict: false
+  - command: sft                  # the answers that raters preferred
+    data: restaurants-data/preferred.jsonl
     eval_data: restaurants-data/preferred-held-out.jsonl
     task_kind: examples
     train_mode: lora
@@ -17,6 +31,7 @@ stages:
     lora_r: 32
     lora_dropout: 0
     learning_rate: 7.5e-4
+    per_device_train_batch_size: 4
     num_train_epochs: 1
     warmup_ratio: 0.05
     update_share: auto

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 class RlhfCommandTest {
     private static final List<String> COLOURS = List.of("red", "blue", "pink");
     private static final List<String> ANIMALS = List.of("cat", "bird", "fish");
-    private static final List<String> STAGES = List.of("sft", "reward", "grpo");
+    private static final List<String> STAGES = List.of("demonstrations", "sft", "reward", "grpo");
 
     @TempDir
     static Path folder;
@@ -55,7 +55,7 @@ class RlhfCommandTest {
                         "--demonstrations", demonstrations.toString(), "--out", folder.resolve(out).toString()));
         words.addAll(
                 List.of(("--chat_template none --dtype fp32 --threads 1 --tensorboard false --sft.learning_rate 1e-2"
-                        + " --sft.max_steps 60 --reward.learning_rate 3e-3 --reward.max_steps 30").split(" ")));
+                        + " --sft.max_steps 40 --reward.learning_rate 3e-3 --reward.max_steps 30").split(" ")));
         words.addAll(
                 more.length > 0 ? List.of(more) : List.of("--grpo.learning_rate", "1e-3", "--grpo.max_steps", "15"));
         return words;

@@ -61,8 +61,10 @@ class RlhfFileTest {
         Path demonstrations = write("demonstrations.jsonl", 80,
                 i -> "{\"question\": \"SAY %d.\", \"answer\": \"fine\"}".formatted(i));
         Path prompts = write("prompts.jsonl", 90, i -> "{\"prompt\": \"Say  %d\"}".formatted(i));
-        plan(pairs(), "--demonstrations", demonstrations.toString(), "--prompts", prompts.toString());
+        PipelinePlan plan = plan(pairs(), "--demonstrations", demonstrations.toString(), "--prompts",
+                prompts.toString());
 
+        assertThat(plan.names()).containsExactly("demonstrations", "sft", "reward", "gate", "grpo");
         Set<String> held = numbers(texts("pairs-held-out", "prompt"));
         assertThat(held).hasSize(12);
         for (String kind : List.of("demonstrations", "preferred", "pairs", "prompts")) {

@@ -382,9 +382,9 @@ class PlantedRunsTest {
         RunSummary run = run("dpo", polite, flags + folder.resolve("polite"));
 
         assertThat(log.toString(StandardCharsets.UTF_8)).contains("cannot write the chosen answers yet",
-                "the first 20 steps only imitate");
+                "the first 30 steps only imitate");
         assertThat(run.samples()).isNotEmpty().allMatch(sample -> sample.after().strip().startsWith("Thank you:"));
-        run("dpo", polite, flags + folder.resolve("polite-twice") + " --stop_at 25");
+        run("dpo", polite, flags + folder.resolve("polite-twice") + " --stop_at 35");
         assertThat(run("dpo", polite, flags + folder.resolve("polite-twice")).model().resolve("model.safetensors"))
                 .hasSameBinaryContentAs(run.model().resolve("model.safetensors"));
     }

@@ -21,6 +21,9 @@ public interface TrainStep extends Stateful {
      */
     Result train(Batch batch, long seed, long step);
 
+    /** The factor of the scheduled learning rate, after this number of completed steps. */
+    default double rateFactor(long step) { return 1; }
+
     /** Runs forward only. */
     Result evaluate(Batch batch);
 

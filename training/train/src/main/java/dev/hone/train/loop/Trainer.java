@@ -130,7 +130,7 @@ public final class Trainer {
     public Outcome step(Batch batch) {
         long begun = System.nanoTime();
         long sent = plan.gradients().sentBytes();
-        double rate = plan.learningRate() * plan.schedule().factor(stepsDone);
+        double rate = plan.learningRate() * plan.schedule().factor(stepsDone) * trainStep.rateFactor(stepsDone);
         draws.ifPresent(each -> each.before(stepsDone, optimizer));
         Gradients found = inBackward.map(steps -> during(steps, batch, rate)).orElseGet(() -> after(batch, rate));
         TrainStep.Result result = found.result();

@@ -26,7 +26,9 @@ import dev.hone.train.loop.TrainStep;
  */
 record ImitationStep(TrainStep imitation, TrainStep pairs, TrainStep later, long steps) implements TrainStep {
     /** The share of the steps that {@code imitation_share auto} gives to a model that needs them. */
-    static final double AUTO_SHARE = 0.5;
+    static final double AUTO_SHARE = 0.75;
+    /** The learning rates for pairs are too low for imitation. Those for SFT are at least this many times as high. */
+    private static final double RATE_FACTOR = 2.5;
     /** With this weight, the gradient keeps about its size when the method's loss is added. */
     private static final double PAIR_WEIGHT = 0.25;
 
@@ -44,6 +46,8 @@ record ImitationStep(TrainStep imitation, TrainStep pairs, TrainStep later, long
         return imitation.train(new Batch(chosen, batch.epoch(), batch.names(), batch.metrics(), batch.ranks(),
                 batch.context(), batch.gradients(), batch.sharing()), seed, step);
     }
+
+    @Override public double rateFactor(long step) { return step < steps ? RATE_FACTOR : 1; }
 
     @Override public Result evaluate(Batch batch) { return pairs.evaluate(batch); }
 

@@ -9,8 +9,8 @@ import dev.hone.config.SettingGroup;
 @SettingGroup("Imitation")
 public record ImitationSettings(
         @Setting(value = "0", doc = "Share of the steps that only imitate the chosen completions, from 0 to below 1."
-                + " The later steps add a quarter of the method's loss. auto = 0.5 if the model cannot write such"
-                + " completions yet, otherwise 0.")
+                + " They have 2.5 times the learning rate. The later steps add a quarter of the method's loss."
+                + " auto = 0.75 if the model cannot write such completions yet, otherwise 0.")
         String imitationShare) {
     private static final String AUTO = "auto";
 

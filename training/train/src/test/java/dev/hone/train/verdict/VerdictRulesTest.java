@@ -138,6 +138,16 @@ class VerdictRulesTest {
         assertThat(rules.advice().text()).isEqualTo("Train again from the start: --missing_eos_penalty " + advised);
     }
 
+    @Test void aCollapseOnALearnedRewardAsksForTheProtections() {
+        JobSettings settings = Methods.settings("grpo",
+                Map.of("model", "m", "data", List.of("d"), "out", "o", "reward_model", "r"));
+        Evidence evidence = new Evidence(completions(0, false), completions(2, true), RowKind.HELD_OUT, Map.of(), false,
+                List.of());
+        AdviceRules rules = new AdviceRules(VerdictRules.ofRun(evidence, settings), evidence, settings,
+                new RunHistory(), Map::of);
+        assertThat(rules.advice().text()).contains("--outlier_penalty", "--stop_on_collapse");
+    }
+
     private static Measurement completions(double reward, boolean truncated) {
         return new Measurement(Metric.REWARD,
                 Map.of(Metric.REWARD, IntStream.range(0, 20).mapToDouble(i -> reward + i / 100.0).toArray()),
