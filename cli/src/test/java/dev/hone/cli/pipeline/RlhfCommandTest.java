@@ -15,11 +15,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs all stages of {@code hone rlhf} on a tiny model. People prefer answers that begin with a colour. */
+/** Runs all stages of {@code hone rlhf} on a tiny model. People prefer colours to animals, and animals to numbers. */
 @Tag("slow")
 class RlhfCommandTest {
     private static final List<String> COLOURS = List.of("red", "blue", "pink");
     private static final List<String> ANIMALS = List.of("cat", "bird", "fish");
+    private static final List<String> NUMBERS = List.of("one", "four", "five");
     private static final List<String> STAGES = List.of("demonstrations", "sft", "reward", "grpo");
 
     @TempDir
@@ -33,7 +34,8 @@ class RlhfCommandTest {
         demonstrations = write("demonstrations", 240,
                 i -> Results.row("prompt", prompt(i), "completion", answer(ANIMALS, i)));
         pairs = write("pairs", 160,
-                i -> Results.row("prompt", prompt(i), "chosen", answer(COLOURS, i), "rejected", answer(ANIMALS, i)));
+                i -> Results.row("prompt", prompt(i), "chosen", answer(i % 3 == 0 ? COLOURS : ANIMALS, i), "rejected",
+                        answer(i % 3 == 0 ? ANIMALS : NUMBERS, i)));
         whole = rlhf("whole", pairs);
         assertThat(whole.code()).as(whole.err()).isZero();
     }
