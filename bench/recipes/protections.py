@@ -56,7 +56,9 @@ def panel(title: str, left: int, lines: list[list[Point]]) -> list[str]:
         parts.append(f'<path d="M{left} {height}h{WIDTH}" stroke="#8884"/>')
         parts.append(f'<text x="{left - 7}" y="{height + 4}" text-anchor="end">{row * up:g}</text>')
     for column in range(columns + 1):
-        parts.append(f'<text x="{place(column * across, 0)[0]}" y="208" text-anchor="middle">{column * across:g}</text>')
+        parts.append(
+            f'<text x="{place(column * across, 0)[0]}" y="208" text-anchor="middle">{column * across:g}</text>'
+        )
     for colour, line in zip(COLOURS, lines, strict=False):
         points = [place(x, y) for x, y in line]
         path = " ".join(f"{x},{y}" for x, y in points)

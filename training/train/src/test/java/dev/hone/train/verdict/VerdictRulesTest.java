@@ -138,7 +138,8 @@ class VerdictRulesTest {
         assertThat(rules.advice().text()).isEqualTo("Train again from the start: --missing_eos_penalty " + advised);
     }
 
-    @Test void aCollapseOnALearnedRewardAsksForTheProtections() {
+    @Test
+    void aCollapseOnALearnedRewardAsksForTheProtections() {
         JobSettings settings = Methods.settings("grpo",
                 Map.of("model", "m", "data", List.of("d"), "out", "o", "reward_model", "r"));
         Evidence evidence = new Evidence(completions(0, false), completions(2, true), RowKind.HELD_OUT, Map.of(), false,
