@@ -49,7 +49,7 @@ final class Values {
 
     static List<Message> question(String prompt) { return List.of(Message.user(present("prompt", prompt))); }
 
-    /** The components of a record, by their names in snake_case, without those that Jackson ignores. */
+    /** The components of a record, by their names in snake_case, except the ignored ones. */
     static Map<String, @Nullable Object> columns(Record row) { return columns(row, 0); }
 
     /** A value of a column, as a JSON value. An empty Optional becomes null. */

@@ -146,7 +146,7 @@ final class PipelinePlan {
     /** Whether a value stands for the result of another stage. */
     static boolean isReference(String value) { return value.equals("previous") || value.startsWith(STAGE); }
 
-    /** The value that stands for the result of a stage. */
+    /** The value that refers to the result of a stage. */
     static String reference(String stage) { return STAGE + stage; }
 
     Path out() { return out; }

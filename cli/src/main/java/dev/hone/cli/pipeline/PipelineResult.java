@@ -36,7 +36,7 @@ record PipelineResult(PipelineStage stage, Map<String, RunVerdict.Outcome> rejec
         return Optional.empty();
     }
 
-    /** The stages whose verdicts describe this model. After a rejection, these are its stage and those that it uses. */
+    /** The stages whose verdicts describe this model. After a rejection, these are its stage and its sources. */
     List<PipelineStage> leadingTo(List<PipelineStage> stages) {
         if (rejected.isEmpty()) { return stages; }
         return stages.stream().filter(each -> each.name().equals(stage.name()) || isUsedBy(each, stage, stages))

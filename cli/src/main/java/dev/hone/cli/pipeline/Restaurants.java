@@ -13,7 +13,7 @@ import dev.hone.train.settings.DataSettings;
 
 /**
  * The data of the recipe {@code restaurants}: descriptions of restaurants from the E2E data set (Novikova, Dušek and
- * Rieser, arXiv 1706.09254; CC BY-SA 4.0), and people's ratings of what systems wrote for its challenge (Dušek,
+ * Rieser, arXiv 1706.09254; CC BY-SA 4.0), and people's ratings of the systems in its challenge (Dušek,
  * Novikova and Rieser, arXiv 1901.07931). The columns about the raters are never written.
  */
 final class Restaurants {

@@ -163,7 +163,7 @@ final class RlhfStages {
 
     private Map<String, Object> given(String stage) { return given.getOrDefault(stage, Map.of()); }
 
-    /** The user's values for a training, with those that it has unless the user sets them. */
+    /** The user's values for a training, with the defaults of {@code hone rlhf}. */
     private Map<String, Object> values(String stage, Map<String, Object> usual) {
         Map<String, Object> values = new LinkedHashMap<>(usual);
         values.put("save_steps", SAVE_STEPS);
@@ -176,7 +176,7 @@ final class RlhfStages {
     /**
      * A stage with the settings that {@code hone train} would choose.
      *
-     * @param standIns by key, existing models with the shape and the tokenizer of those that earlier stages will make
+     * @param standIns by key, existing models with the same shape and tokenizer as the results of earlier stages
      * @param models by key, as the file names them
      */
     private Map<String, Object> training(String name, String method, Supervision supervision,

@@ -76,7 +76,7 @@ final class StageRows {
         return written;
     }
 
-    /** The margins of ratings are left out, because their unit is not that of a reward model's scores. */
+    /** The margins of ratings are dropped, because their unit is not that of a reward model's scores. */
     private static Map<String, Object> pair(Sample row) {
         if (row.prompt() instanceof Passage.Plain) {
             return Results.row("chosen", wholeText(row, 0), "rejected", wholeText(row, 1));

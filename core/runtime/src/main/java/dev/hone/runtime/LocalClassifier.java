@@ -14,7 +14,7 @@ import dev.hone.tensor.HelperThreads;
 /**
  * A model with one output for each named class. It is thread-safe and computes one batch at a time; close it after use.
  *
- * <p>A text that is longer than those of the training loses its end. {@link Prediction#truncated} tells that, and
+ * <p>A text that is longer than the training texts loses its end. {@link Prediction#truncated} reports that, and
  * {@link #requireFits} throws a {@link PromptTooLongException} for such a text. After {@link #close}, all methods that
  * take a text throw an {@link IllegalStateException}.
  */

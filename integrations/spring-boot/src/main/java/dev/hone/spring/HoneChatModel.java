@@ -66,7 +66,7 @@ public final class HoneChatModel implements ChatModel {
 
     /**
      * Emits the reply in parts, on a virtual thread. The last part has the finish reason and the usage. Cancelling the
-     * subscription cancels the request. The errors are those of {@link #call(Prompt)}.
+     * subscription cancels the request. It fails like {@link #call(Prompt)}.
      */
     @Override public Flux<ChatResponse> stream(Prompt prompt) {
         return Flux.create(sink -> {

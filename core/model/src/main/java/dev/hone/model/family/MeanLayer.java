@@ -20,7 +20,7 @@ import dev.hone.tensor.safetensors.SafetensorsEntry;
  */
 public final class MeanLayer {
     private static final String KEY = "score_pooler_layer";
-    /** The residual is left with 1/1024 of its weight. A larger factor could overflow in float16. */
+    /** The residual keeps 1/1024 of its weight. A larger factor could overflow in float16. */
     private static final double FACTOR = 32;
 
     private MeanLayer() {}

@@ -13,9 +13,9 @@ import dev.hone.text.tokenizer.Tokenizer;
  * How a classifier reads texts, and how its scores become labels. It is saved in {@code config.json}.
  *
  * @param multiLabel whether each label has its own probability
- * @param columns those of the texts in the training data
+ * @param columns the text columns of the training data
  * @param separator the text between the two texts of a pair
- * @param maxLength tokens of a row in the training; 0 if the folder does not say
+ * @param maxLength tokens of a row in the training; 0 if unknown
  * @param threshold a text with a lower confidence is declined
  * @param promise the accuracy of the other texts
  * @param slope turns the {@link #lead} into the log-odds of a right answer; 0 if the softmax gives the confidence
@@ -29,7 +29,7 @@ public record ClassifierSpec(boolean multiLabel, ClassColumns columns, String se
     /** A threshold that no confidence reaches. */
     public static final double DECLINES_ALL = 2;
 
-    /** The room of a row that is left for its begin and end. */
+    /** The tokens of a row that are reserved for its begin and end. */
     public static final int SPECIAL_TOKENS = 4;
 
     /** The temperature at which the {@link #lead} is measured. */
@@ -72,7 +72,7 @@ public record ClassifierSpec(boolean multiLabel, ClassColumns columns, String se
                 Optional.empty(), 0);
     }
 
-    /** Whether the folder says how the classifier was trained. */
+    /** Whether the folder records how the classifier was trained. */
     public boolean isKnown() { return maxLength > 0; }
 
     public boolean readsPairs() { return columns.isPair(); }

@@ -270,7 +270,7 @@ public final class RewardModel implements Model {
         normaliser = Optional.of(given);
     }
 
-    /** Takes what a saved configuration says beyond the options of the head. */
+    /** Takes the keys of a saved configuration that are no options of the head. */
     @Internal
     public void readSaved(HubConfig config) {
         ScoreConfig.normaliser(config, labels()).ifPresent(this::normaliser);

@@ -69,7 +69,7 @@ public record ScalarHead(HeadPlan plan, Optional<Linear> dense, Linear output, L
 
     /**
      * Makes the layers before the output pass their input on almost linearly, as far as they train. Their weights are
-     * random or come from another task, so they would only lose what the encoder knows.
+     * random or come from another task, so they would only lose the encoder's knowledge.
      */
     @Internal
     public void passThrough() {

@@ -78,7 +78,7 @@ public final class JsonMappers {
                         DateTimeFeature.WRITE_DURATIONS_AS_TIMESTAMPS);
     }
 
-    /** The components of a record without those that Jackson does not write, such as those with {@code @JsonIgnore}. */
+    /** The components of a record that Jackson writes. {@code @JsonIgnore} excludes a component. */
     public static List<RecordComponent> writtenComponents(Class<?> record) {
         SerializationContext context = ANNOTATED._serializationContext();
         ValueSerializer<?> serializer = context.findValueSerializer(record);

@@ -16,7 +16,7 @@ sealed interface JsonType {
 
     /**
      * @param longest maximum length of strings, which also limits lists; {@link Grammar#ANY} = no limit
-     * @param nulls names of properties that can be null although their type does not say so
+     * @param nulls names of properties that can be null although their type is not nullable
      */
     ObjectNode schema(int longest, Set<String> nulls);
 
@@ -24,7 +24,7 @@ sealed interface JsonType {
      * Converts Jackson's JSON of a value to the model's.
      *
      * @param prompt the text that the value answers
-     * @param nulls whether a property with this name may be null although its type does not say so
+     * @param nulls whether a property with this name may be null although its type is not nullable
      * @throws DataException if the schema does not allow the value
      */
     JsonNode write(JsonNode json, String prompt, Predicate<String> nulls);
@@ -157,7 +157,7 @@ sealed interface JsonType {
     enum Presence {
         /** Never, as for a primitive type. */
         ALWAYS,
-        /** The type does not say so, but the training data can have nulls. */
+        /** The type is not nullable, but the training data can have nulls. */
         USUALLY,
         /** It is declared as nullable, and written as {@code null}. */
         NULLABLE,

@@ -265,7 +265,7 @@ final class JsonTypes {
         return Stream.of(type.getDeclaredFields()).anyMatch(field -> !Modifier.isStatic(field.getModifiers()));
     }
 
-    /** A deserializer of the program is trusted to read what Jackson writes. */
+    /** A deserializer of the program is trusted to read Jackson's output. */
     private static boolean reads(ValueDeserializer<?> deserializer, String property) {
         return !(deserializer instanceof BeanDeserializerBase bean) || bean.getKnownPropertyNames().contains(property);
     }

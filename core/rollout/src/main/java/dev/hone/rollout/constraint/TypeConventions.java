@@ -137,7 +137,7 @@ final class TypeConventions extends NopAnnotationIntrospector {
                 .findFirst().map(each -> classes(each).get(attribute));
     }
 
-    /** The attributes of an annotation that name a class, without those that have their default. */
+    /** The attributes of an annotation that name a class and differ from their default. */
     private static Map<String, Class<?>> classes(Annotation annotation) {
         Map<String, Class<?>> classes = new TreeMap<>();
         for (Method attribute : annotation.annotationType().getDeclaredMethods()) {

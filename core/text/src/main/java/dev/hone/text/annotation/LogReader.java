@@ -4,7 +4,7 @@ import module java.base;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
-/** Reads the rows of a {@link SyncedLog}, also while it is written. An incomplete last row is left out. */
+/** Reads the rows of a {@link SyncedLog}, also while it is written. An incomplete last row is skipped. */
 public final class LogReader implements Closeable {
     private final InputStream in;
     private final byte[] buffer = new byte[1 << 16];

@@ -108,7 +108,7 @@ public final class SyncedLog implements AutoCloseable {
         file.setLength(end);
     }
 
-    /** @throws UncheckedIOException if the row could not be stored; then nothing of it is in the file */
+    /** @throws UncheckedIOException if the row could not be stored; then the file is unchanged */
     public void append(Object row) { write(row, true); }
 
     /** Like {@link #append}, but faster. The row survives a killed process, and after {@link #sync} a power failure. */

@@ -113,7 +113,7 @@ public final class ClassNames {
     }
 
     /**
-     * Whether separators join labels. Then the parts are no more than their combinations, or a part also stands alone. A
+     * Whether separators join labels. Then the parts are no more than their combinations, or a part also occurs alone. A
      * class such as "Cards, lost or stolen" has parts that occur nowhere else.
      *
      * @param ofClasses false if the cells may be answers, such as "Yes" and "Yes, on Mondays"

@@ -33,7 +33,7 @@ public final class DeclineRule {
     /**
      * The lowest threshold that keeps a promise; empty if the rows support none.
      *
-     * @param results of independent rows that have fitted nothing
+     * @param results of independent rows that were not used for fitting
      */
     public static OptionalDouble threshold(ClassResults results, ClassifierSpec.Promise promise) {
         int rows = results.size();
@@ -65,8 +65,8 @@ public final class DeclineRule {
     }
 
     /**
-     * A threshold for a FAQ that has no other questions to test with. It promises nothing. A question without the score of
-     * its own entry stands for a question that the FAQ does not answer.
+     * A threshold for a FAQ that has no other questions to test with. It is no promise. A question without the score of
+     * its own entry simulates a question that the FAQ does not answer.
      */
     public static double forUnknownQuestions(ClassResults trained) {
         double[] confidences = IntStream.range(0, trained.size()).mapToDouble(row -> {

@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import java.util.function.ToDoubleFunction;
 
 /**
- * The usual length and repetition of some answers. A reward model stores those of its preferred answers, because its
+ * The usual length and repetition of some answers. A reward model stores them for its preferred answers, because its
  * scores mean little outside this range.
  *
  * @param shortest in characters, so that models with different tokenizers agree

@@ -212,7 +212,7 @@ public final class Checkpointing implements AutoCloseable {
     /** Restores the best checkpoint of the run, if there is one. */
     public Optional<CheckpointState> best() { return store.best().map(this::restoreAndClose); }
 
-    /** Replaces the weights by those of a model or an adapter that this run has saved. All other state stays. */
+    /** Loads the weights of a model or an adapter that this run has saved. All other state stays. */
     @Internal
     public void restoreWeights(Path folder) {
         try (CheckpointWeights stored = new CheckpointWeights(policy, folder)) {

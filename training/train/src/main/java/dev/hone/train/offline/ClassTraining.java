@@ -31,7 +31,7 @@ import dev.hone.train.loop.Training;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.ScoreSettings;
 
-/** Adds to the training of a score head what a classifier needs: the fitted head, the calibration, the threshold and the report. */
+/** Adds a classifier's parts to the training of a score head: the fitted head, the calibration, the threshold and the report. */
 final class ClassTraining {
     private static final int SCORED_TOGETHER = 1024;
     private static final int LEAST_CALIBRATED = 20;

@@ -97,7 +97,7 @@ final class WordCounts {
     /**
      * Fits a logistic regression by stochastic gradient descent, and gives the labels of each text.
      *
-     * @param labels those of each training text, from 0
+     * @param labels the labels of each training text, from 0
      * @param multiLabel whether a text can have any number of labels
      */
     List<List<Integer>> classify(List<List<Integer>> labels, boolean multiLabel, List<String> texts) {

@@ -51,7 +51,7 @@ final class FeedbackRows extends RowReader {
         return new AnnotationFolder(Objects.requireNonNullElse(file.getParent(), Path.of("")));
     }
 
-    /** Whether a file, with or without a part, stands for the folder of a recorder. */
+    /** Whether a file, with or without a part, means the folder of a recorder. */
     static boolean isNamed(Path found) {
         return folder(found).records().toString().equals(withoutPart(found.toString())) && folder(found).isRecorded();
     }
@@ -75,7 +75,7 @@ final class FeedbackRows extends RowReader {
         }
     }
 
-    /** Messages about the damaged rows of a folder, which are left out. */
+    /** Messages about the damaged rows of a folder, which are skipped. */
     static List<String> damage(Path found) {
         List<String> notes = new ArrayList<>();
         for (Path file : List.of(folder(found).records(), folder(found).judgements())) {
