@@ -73,7 +73,7 @@ enum RuleNumber {
     MOST_DECODER_CLASSES_EPOCHS(6, Source.JUDGEMENT),
     /** With fewer rows in all or for each class, an encoder stays frozen. */
     LEAST_TUNED_ROWS(500, Source.JUDGEMENT),
-    LEAST_TUNED_CLASS_ROWS(15, Source.JUDGEMENT),
+    LEAST_TUNED_CLASS_ROWS(50, Source.JUDGEMENT),
     /** Cross-validation gives a promise all rows, while steps leave it only a part of the held-out ones. */
     LEAST_TUNED_ROWS_FOR_PROMISE(3000, Source.JUDGEMENT),
     MOST_HELD_OUT_FOR_PROMISE(1500, Source.JUDGEMENT),

@@ -316,8 +316,9 @@ final class SettingRules {
             return "none";
         }
         RuleNumber least = given.containsKey(PROMISE) ? LEAST_TUNED_ROWS_FOR_PROMISE : LEAST_TUNED_ROWS;
-        boolean few = task.facts()
-                || task.rows() < Math.max(least.value(), LEAST_TUNED_CLASS_ROWS.value() * names.size());
+        double perClass = task.classes().stream()
+                .flatMapToInt(classes -> IntStream.range(0, names.size()).map(classes::count)).average().orElse(0);
+        boolean few = task.facts() || task.rows() < least.value() || perClass < LEAST_TUNED_CLASS_ROWS.value();
         boolean wantsSteps = gives(
                 String.join("|", RATE, EPOCHS, STEPS, BATCH, MODE, LAYERS, "optim|lisa_.*|.*lora.*|label_smoothing"));
         return few && !wantsSteps && !readsPairs() ? "only" : "first";

@@ -156,8 +156,8 @@ class SettingRulesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"385, 77, '', only", "1500, 150, '', only", "1540, 77, '', first", "1540, 77, target_accuracy, only",
-            "385, 77, max_steps, first"})
+    @CsvSource({"385, 77, '', only", "1500, 150, '', only", "1540, 77, '', only", "1540, 20, '', first",
+            "1540, 20, target_accuracy, only", "385, 77, max_steps, first"})
     void anEncoderStaysFrozenOnFewRows(int rows, int classes, String given, String headFit) {
         ClassColumns columns = new ClassColumns("text", "label");
         List<Sample> samples = IntStream.range(0, rows)
