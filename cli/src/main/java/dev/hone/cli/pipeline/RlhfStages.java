@@ -15,6 +15,7 @@ import dev.hone.train.task.TaskReader;
 
 /** Chooses the stages of {@code hone rlhf} and their settings, as the content of a pipeline file. */
 final class RlhfStages {
+    private static final String DEMONSTRATIONS = "demonstrations";
     private static final String SFT = "sft";
     private static final String REWARD = "reward";
     private static final String GATE = "gate";
@@ -22,6 +23,7 @@ final class RlhfStages {
     private static final String DATA = "data";
     private static final String EVAL_DATA = "eval_data";
     private static final String REWARD_MODEL = "reward_model";
+    private static final String PTX_DATA = "ptx_data";
     private static final String TEMPLATE = "chat_template";
     /** Keys for the policy's chat template. An encoder reads the texts without one. */
     private static final List<String> OF_TEMPLATE = List.of(TEMPLATE, "chat_template_kwargs", "system_prompt");
@@ -32,6 +34,9 @@ final class RlhfStages {
     /** The limit for answers is this many times the length of the preferred ones, rounded up to this unit. */
     private static final double ROOM = 1.5;
     private static final int LENGTH_UNIT = 16;
+    /** The last stage also imitates preferred answers. Otherwise it loses the details that the reward model ignores. */
+    private static final double PTX_COEF = 0.5;
+    private static final int PTX_BATCH = 4;
 
     private final RlhfSettings named;
     private final Commands commands;
@@ -53,11 +58,18 @@ final class RlhfStages {
             overrides.take(key).ifPresent(value -> problems.add(new Problem(key, value, "no value", "flag --" + key,
                     "hone rlhf takes --preferences, --demonstrations, --prompts and --reward_base.")));
         }
+        if (!named.demonstrations().isEmpty()) {
+            given.put(DEMONSTRATIONS, overrides(overrides, DEMONSTRATIONS, SFT));
+        }
         for (String stage : List.of(SFT, REWARD, GATE, named.method().command())) {
-            given.put(stage, new LinkedHashMap<>(overrides.values(stage, commands.require(stage).reader())));
+            given.put(stage, overrides(overrides, stage, stage));
         }
         problems.addAll(overrides.problems(given.keySet()));
         if (!problems.isEmpty()) { throw new ConfigException(problems); }
+    }
+
+    private Map<String, Object> overrides(Overrides overrides, String stage, String command) {
+        return new LinkedHashMap<>(overrides.values(stage, commands.require(command).reader()));
     }
 
     /**
@@ -98,24 +110,27 @@ final class RlhfStages {
     private List<Map<String, Object>> sft(RlhfSettings local, Rows rows) {
         int demonstrations = rows.rows().count(StageRows.DEMONSTRATIONS);
         int preferred = rows.rows().count(StageRows.PREFERRED);
-        Map<String, Object> values = values(SFT, Map.of("task_kind", "examples"));
-        if (String.valueOf(values.get("train_mode")).matches("q?lora")) { values.putIfAbsent("merge_adapter", true); }
-        if (demonstrations + preferred >= ONE_EPOCH && !values.containsKey("max_steps")) {
-            values.putIfAbsent("num_train_epochs", 1);
-        }
         List<Map<String, Object>> stages = new ArrayList<>();
         String start = named.model().toString();
         if (demonstrations > 0 && preferred > 0) {
-            Map<String, Object> unchecked = new LinkedHashMap<>(values);
-            unchecked.keySet().removeIf(key -> key.contains("verdict"));
-            unchecked.put("verdict", false); // the pipeline's verdict compares with the initial model
-            stages.add(training(StageRows.DEMONSTRATIONS, SFT, Supervision.DEMONSTRATIONS, unchecked,
-                    Map.of(MODEL, local.model()), Results.row(MODEL, start), rows.of(StageRows.DEMONSTRATIONS)));
-            start = PipelinePlan.reference(StageRows.DEMONSTRATIONS);
+            Map<String, Object> values = sftValues(DEMONSTRATIONS, demonstrations + preferred);
+            values.keySet().removeIf(key -> key.contains("verdict"));
+            values.put("verdict", false); // the pipeline's verdict compares with the initial model
+            stages.add(training(DEMONSTRATIONS, SFT, Supervision.DEMONSTRATIONS, values, Map.of(MODEL, local.model()),
+                    Results.row(MODEL, start), rows.of(StageRows.DEMONSTRATIONS)));
+            start = PipelinePlan.reference(DEMONSTRATIONS);
         }
-        stages.add(training(SFT, SFT, Supervision.DEMONSTRATIONS, values, Map.of(MODEL, local.model()),
-                Results.row(MODEL, start), rows.of(preferred > 0 ? StageRows.PREFERRED : StageRows.DEMONSTRATIONS)));
+        stages.add(training(SFT, SFT, Supervision.DEMONSTRATIONS, sftValues(SFT, demonstrations + preferred),
+                Map.of(MODEL, local.model()), Results.row(MODEL, start),
+                rows.of(preferred > 0 ? StageRows.PREFERRED : StageRows.DEMONSTRATIONS)));
         return stages;
+    }
+
+    private Map<String, Object> sftValues(String stage, int rows) {
+        Map<String, Object> values = values(stage, Map.of("task_kind", "examples"));
+        if (String.valueOf(values.get("train_mode")).matches("q?lora")) { values.putIfAbsent("merge_adapter", true); }
+        if (rows >= ONE_EPOCH && !values.containsKey("max_steps")) { values.putIfAbsent("num_train_epochs", 1); }
+        return values;
     }
 
     private Map<String, Object> reward(RlhfSettings local, Rows rows) {
@@ -155,10 +170,16 @@ final class RlhfStages {
                 named.maxCompletionLength().orElse(room), "logging_steps", 1));
         values.putIfAbsent("load_best_model_at_end", false); // the verdict needs prompts that have chosen nothing
         if (data.plain()) { values.putIfAbsent(TEMPLATE, "none"); }
+        Data files = rows.of(StageRows.PROMPTS);
+        if (commands.require(method).reader().knows(PTX_DATA) && rows.rows().count(StageRows.PREFERRED) > 0) {
+            files.written().put(PTX_DATA, rows.files(rows.written(), StageRows.PREFERRED));
+            files.kept().put(PTX_DATA, rows.files(rows.kept(), StageRows.PREFERRED));
+            values.putIfAbsent("ptx_coef", PTX_COEF);
+            values.putIfAbsent("ptx_batch_size", PTX_BATCH);
+        }
         return training(method, method, Supervision.REWARD, values,
                 Map.of(MODEL, local.model(), REWARD_MODEL, local.rewardBase().orElse(local.model())),
-                Results.row(MODEL, PipelinePlan.reference(SFT), REWARD_MODEL, PipelinePlan.reference(REWARD)),
-                rows.of(StageRows.PROMPTS));
+                Results.row(MODEL, PipelinePlan.reference(SFT), REWARD_MODEL, PipelinePlan.reference(REWARD)), files);
     }
 
     private Map<String, Object> given(String stage) { return given.getOrDefault(stage, Map.of()); }

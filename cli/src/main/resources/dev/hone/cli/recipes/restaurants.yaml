@@ -62,6 +62,9 @@ stages:
     beta: 0.05
     outlier_penalty: 4            # keeps answers like those that the reward model knows
     stop_on_collapse: true
+    ptx_data: restaurants-data/preferred.jsonl # keeps the details that the reward model ignores, such as "not"
+    ptx_coef: 0.5
+    ptx_batch_size: 4
     eval_steps: 0.5
     load_best_model_at_end: false
     logging_steps: 1

@@ -15,12 +15,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs all stages of {@code hone rlhf} on a tiny model. People prefer colours to animals, and animals to numbers. */
+/** Runs all stages of {@code hone rlhf} on a tiny model. People prefer answers that begin with a colour. */
 @Tag("slow")
 class RlhfCommandTest {
     private static final List<String> COLOURS = List.of("red", "blue", "pink");
     private static final List<String> ANIMALS = List.of("cat", "bird", "fish");
-    private static final List<String> NUMBERS = List.of("one", "four", "five");
     private static final List<String> STAGES = List.of("demonstrations", "sft", "reward", "grpo");
 
     @TempDir
@@ -32,10 +31,9 @@ class RlhfCommandTest {
     @BeforeAll
     static void runTheWholeJob() throws IOException {
         demonstrations = write("demonstrations", 240,
-                i -> Results.row("prompt", prompt(i), "completion", answer(ANIMALS, i)));
+                i -> Results.row("prompt", prompt(i), "completion", answer(i % 4 == 0 ? COLOURS : ANIMALS, i)));
         pairs = write("pairs", 160,
-                i -> Results.row("prompt", prompt(i), "chosen", answer(i % 3 == 0 ? COLOURS : ANIMALS, i), "rejected",
-                        answer(i % 3 == 0 ? ANIMALS : NUMBERS, i)));
+                i -> Results.row("prompt", prompt(i), "chosen", answer(COLOURS, i), "rejected", answer(ANIMALS, i)));
         whole = rlhf("whole", pairs);
         assertThat(whole.code()).as(whole.err()).isZero();
     }
@@ -56,8 +54,9 @@ class RlhfCommandTest {
                 List.of("rlhf", "--model", Cli.MODEL.toString(), "--preferences", preferences.toString(),
                         "--demonstrations", demonstrations.toString(), "--out", folder.resolve(out).toString()));
         words.addAll(
-                List.of(("--chat_template none --dtype fp32 --threads 1 --tensorboard false --sft.learning_rate 1e-2"
-                        + " --sft.max_steps 40 --reward.learning_rate 3e-3 --reward.max_steps 30").split(" ")));
+                List.of(("--chat_template none --dtype fp32 --threads 1 --tensorboard false --sft.learning_rate 1e-5"
+                        + " --sft.max_steps 5 --demonstrations.learning_rate 1e-2 --demonstrations.max_steps 60"
+                        + " --reward.learning_rate 3e-3 --reward.max_steps 30").split(" ")));
         words.addAll(
                 more.length > 0 ? List.of(more) : List.of("--grpo.learning_rate", "1e-3", "--grpo.max_steps", "15"));
         return words;
@@ -73,7 +72,7 @@ class RlhfCommandTest {
 
     @Test
     void theResultIsTheLastStageIfItIsBetter() {
-        assertThat(verdict("whole/grpo").verdict()).as(whole.err()).isEqualTo(Outcome.BETTER);
+        assertThat(verdict("whole/grpo").verdict()).as("%s", verdict("whole/grpo").lines()).isEqualTo(Outcome.BETTER);
         assertThat(weights("whole")).hasSameBinaryContentAs(weights("whole/grpo"));
         assertThat(whole.out()).contains("(from the stage grpo)");
         assertThat(whole.err()).contains("wins of spoiled answers", "like those of the reward model's training");
