@@ -668,7 +668,7 @@ methods:
       Use it if you need a model that predicts scores on a given scale.
   reward-bins:
     data: classes
-    result: results.md#typed-answers-and-classes
+    result: results.md#classifiers
     use: |-
       Use it if you need a model that predicts scores with a few levels, such as 0 to 4 stars.
       With a text and the name of its class in each row, it trains a classifier.

@@ -98,7 +98,8 @@ public final class RecipeStandIns {
         SMALL.keySet().stream().filter(key -> recipe.contains(key + ":"))
                 .forEach(key -> words.add("--" + key + "=" + SMALL.get(key)));
         if (!recipe.contains("chat_template:")) { words.add("--chat_template=chatml"); }
-        if (recipe.contains("command: grpo")) { // random weights earn the same reward for each answer
+        // Random weights earn the same reward from a rule for each answer.
+        if (recipe.contains("command: grpo") && !recipe.contains("reward_model: stage")) {
             words.add("--grpo.reward=numeric_match,length(target=40,unit=characters)");
         }
         return words;

@@ -58,9 +58,7 @@ final class RlhfStages {
             overrides.take(key).ifPresent(value -> problems.add(new Problem(key, value, "no value", "flag --" + key,
                     "hone rlhf takes --preferences, --demonstrations, --prompts and --reward_base.")));
         }
-        if (!named.demonstrations().isEmpty()) {
-            given.put(DEMONSTRATIONS, overrides(overrides, DEMONSTRATIONS, SFT));
-        }
+        if (!named.demonstrations().isEmpty()) { given.put(DEMONSTRATIONS, overrides(overrides, DEMONSTRATIONS, SFT)); }
         for (String stage : List.of(SFT, REWARD, GATE, named.method().command())) {
             given.put(stage, overrides(overrides, stage, stage));
         }

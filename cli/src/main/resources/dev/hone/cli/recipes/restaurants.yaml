@@ -20,7 +20,7 @@ stages:
     per_device_train_batch_size: 4
     num_train_epochs: 1
     warmup_ratio: 0.05
-    eval_split: 30
+    eval_split: 0.05
     verdict: false
   - command: sft                  # the answers that raters preferred
     data: restaurants-data/preferred.jsonl
@@ -57,6 +57,7 @@ stages:
     lora_r: 32
     lora_dropout: 0
     learning_rate: 5.3e-4
+    num_generations: 8
     per_device_train_batch_size: 32
     max_steps: 24
     beta: 0.05

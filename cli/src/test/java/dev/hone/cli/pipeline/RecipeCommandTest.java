@@ -71,7 +71,7 @@ class RecipeCommandTest {
         Files.writeString(file, Files.readString(file).replace(name + "-data/", folder.resolve(name + "-data") + "/"));
         words.addAll(List.of("--dtype=fp32", "--devices=1", "--sharding=none"));
         if (recipe(name).hasSources()) {
-            words.addAll(List.of("--gate_accuracy=1e-9", "--fail_if_length_suffices=false"));
+            words.addAll(List.of("--gate_accuracy=1e-9", "--fail_if_length_suffices=false", "--update_share=1"));
         }
         assertThat(succeeds(words).out().lines().filter(line -> line.contains(" ran ")))
                 .hasSameSizeAs(new PipelinePlan(file, Main.COMMANDS).stages());

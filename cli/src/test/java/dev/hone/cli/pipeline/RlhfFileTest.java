@@ -135,7 +135,8 @@ class RlhfFileTest {
                 .containsEntry("stop_on_collapse", true).containsEntry("max_completion_length", 16)
                 .containsEntry("chat_template", "chatml");
         assertThat(stages.get(3).get("ptx_data"))
-                .isEqualTo(method.equals("raft") ? null : List.of(folder.resolve("out/data/preferred.jsonl").toString()));
+                .isEqualTo(
+                        method.equals("raft") ? null : List.of(folder.resolve("out/data/preferred.jsonl").toString()));
     }
 
     @Test

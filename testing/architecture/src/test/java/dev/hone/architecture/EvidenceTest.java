@@ -38,7 +38,7 @@ class EvidenceTest {
         }
         // These sections describe the method without naming its command.
         results.get("results.md#quickstart").add("reward");
-        results.get("results.md#typed-answers-and-classes").add("reward-bins");
+        results.get("results.md#classifiers").add("reward-bins");
         return results;
     }
 

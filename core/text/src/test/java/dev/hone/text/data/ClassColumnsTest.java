@@ -27,18 +27,18 @@ class ClassColumnsTest {
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '#', textBlock = """
-            text,label / a,1 / b,0                              # false # {completion=text, label=label}
-            premise,hypothesis,label / a,b,yes / a,c,no         # false # {prompt=premise, completion=hypothesis, label=label}
-            prompt,completion,label / a,b,true / a,c,false      # false # none
-            prompt,completion,label / a,b,true / a,c,false      # true  # {prompt=prompt, completion=completion, label=label}
-            question,answer / a,b / c,d                         # false # none
-            id,question,answer,category / 1,a,b,x / 2,c,d,x     # true  # {completion=question, label=answer}
-            Customer asks,Our reply / a,long reply / c,another  # true  # {completion=Customer asks, label=Our reply}
-            team,words / x,a / x,b / y,c                        # true  # {completion=words, label=team}
-            text,rude,spam / a,0,1 / b,1,1                      # true  # {completion=text, labels=rude+spam}
-            prompt,completion,score / a,b,0.5 / a,c,0.25        # true  # none
-            text,score / a,0.5 / b,0.25                         # true  # none
+    @CsvSource(delimiter = '^', textBlock = """
+            text,label / a,1 / b,0                              ^ false ^ {completion=text, label=label}
+            premise,hypothesis,label / a,b,yes / a,c,no         ^ false ^ {prompt=premise, completion=hypothesis, label=label}
+            prompt,completion,label / a,b,true / a,c,false      ^ false ^ none
+            prompt,completion,label / a,b,true / a,c,false      ^ true  ^ {prompt=prompt, completion=completion, label=label}
+            question,answer / a,b / c,d                         ^ false ^ none
+            id,question,answer,category / 1,a,b,x / 2,c,d,x     ^ true  ^ {completion=question, label=answer}
+            Customer asks,Our reply / a,long reply / c,another  ^ true  ^ {completion=Customer asks, label=Our reply}
+            team,words / x,a / x,b / y,c                        ^ true  ^ {completion=words, label=team}
+            text,rude,spam / a,0,1 / b,1,1                      ^ true  ^ {completion=text, labels=rude+spam}
+            prompt,completion,score / a,b,0.5 / a,c,0.25        ^ true  ^ none
+            text,score / a,0.5 / b,0.25                         ^ true  ^ none
             """)
     void findsTheColumns(String rows, boolean encoder, String roles) throws IOException {
         assertThat(ClassColumns.find(table(rows), ReadOptions.defaults(), encoder)
