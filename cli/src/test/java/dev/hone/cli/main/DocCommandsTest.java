@@ -7,6 +7,7 @@ import module java.base;
 import dev.hone.cli.Command;
 import dev.hone.cli.StageCommand;
 import dev.hone.config.ConfigReader;
+import dev.hone.runtime.Recorder;
 import dev.hone.tensor.WithReferenceKernels;
 import dev.hone.testkit.Clone;
 import dev.hone.testkit.Golden;
@@ -39,7 +40,6 @@ class DocCommandsTest {
             Map.entry("max_new_tokens", "4"), Map.entry("samples", "0"), Map.entry("tensorboard", "false"),
             Map.entry("dtype", "fp32"), Map.entry("overwrite", "true"), Map.entry("min_reward", "0"),
             Map.entry("warmup_ratio", "0"), Map.entry("warmup_steps", "0"), // the only step must change weights
-            Map.entry("write_only", "true"), // RlhfCommandTest runs the stages
             Map.entry("stop", "a,e,i,o,u,n,s,t")); // or an untrained model ends no answer
     /** What the text around a command gives for it. */
     private static final Map<String, String> GIVEN = Map.of("model", "models/base", "data", "rewarded.jsonl", "out",
@@ -130,6 +130,7 @@ class DocCommandsTest {
     void theCommandsOfAPageWork(String page) throws IOException {
         prepare(page);
         if (page.endsWith("vision.md")) { preparePhotos(); }
+        if (page.endsWith("spring.md")) { prepareFeedback(); }
         List<String> failed = new ArrayList<>();
         for (Line line : lines(page)) {
             String problem = line.run() ? run(line.text()) : unknownFlags(line.text());
@@ -217,6 +218,7 @@ class DocCommandsTest {
                 words.addAll(List.of("--" + key, value));
             }
         });
+        if (named.name().equals("rlhf")) { words.add("--write_only"); } // RlhfCommandTest runs the stages
         if (line.matches("serve --model runs/\\S+")) { return served(words); }
         if (NOT_RUN.containsKey(command.manual().name()) || words.contains("--teacher_url") // where nobody answers
                 || line.contains("language=python")) { // which this machine may lack
@@ -266,11 +268,18 @@ class DocCommandsTest {
 
     /** Files that the project has, else those of this test. */
     private String place(String word) {
+        if (word.startsWith("feedback#")) { return folder.resolve(word).toString(); }
         if (NAME.matcher(word).matches() || !FILE.matcher(word).matches() && !Files.exists(folder.resolve(word))) {
             return word;
         }
         Path inClone = Clone.root().resolve(word);
         return (Files.exists(inClone) ? inClone : folder.resolve(word)).toString();
+    }
+
+    private void prepareFeedback() {
+        try (Recorder recorder = Recorder.open(folder.resolve("feedback"))) {
+            recorder.correct(recorder.recordClass("router", "Where is my parcel?", "billing"), "shipping");
+        }
     }
 
     private void prepare(String page) throws IOException {
