@@ -18,8 +18,8 @@ public final class CommonOptions {
         /** Model folder in Hugging Face format, GGUF file, or adapter folder that names its base model. Also accepts
             a hub name (org/name). Required. Key: {@code model}. */
         default B model(Trained value) { return with("model", value.model()); }
-        /** Number type: auto = the fastest for the device; bf16 and fp16 (for older GPUs) also keep trained weights
-            in float32; fp64 is slow, for comparing runs. One of auto, bf16, fp16, fp32 or fp64. Default: auto. Key:
+        /** Number type: auto = the fastest safe one; bf16 and fp16 (for older GPUs) also keep trained weights in
+            float32; fp64 is slow, for comparing runs. One of auto, bf16, fp16, fp32 or fp64. Default: auto. Key:
             {@code dtype}. */
         default B dtype(dev.hone.tensor.ComputeDType value) { return with("dtype", value); }
         /** Device: auto, cpu, cuda or cuda:N. Default: auto. Key: {@code device}. */

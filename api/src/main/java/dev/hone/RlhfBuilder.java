@@ -49,7 +49,7 @@ public final class RlhfBuilder implements Configurable<RlhfBuilder> {
     /** Rows such as {@link Preference}, {@link Ranking} or {@link ScoredAnswer}, or your own records with such columns. */
     public RlhfBuilder preferences(Collection<? extends Record> rows) { return records("preferences", rows); }
 
-    /** A file with prompts and good answers, which SFT learns together with the preferred answers. */
+    /** A file with prompts and good answers, which SFT learns before the preferred answers. */
     public RlhfBuilder demonstrations(Path file) { return with("demonstrations", List.of(file)); }
 
     /** Rows such as {@link Demonstration}; see {@link #demonstrations(Path)}. */

@@ -53,8 +53,12 @@ final class RewardRun {
      */
     static void run(RewardData data, ModelSettings files, WeightFormat format, ScoreSettings settings,
             LabelledSettings labelled, Results results, Consumer<String> notes) {
-        new Checks().require(labelled.spoiledPairs() == 0, "spoiled_pairs", labelled.spoiledPairs(), "0, for scoring",
-                "It adds training rows. hone gate tests a reward model on spoiled answers.").done();
+        new Checks()
+                .require(labelled.similarPromptPairs() == 0, "similar_prompt_pairs", labelled.similarPromptPairs(),
+                        "0, for scoring")
+                .require(labelled.spoiledPairs() == 0, "spoiled_pairs", labelled.spoiledPairs(), "0, for scoring",
+                        "It adds training rows. hone gate tests a reward model on spoiled answers.")
+                .done();
         try (LoadedModel<RewardModel> model = LoadedModel.reward(files, format, settings.chatTemplate(),
                 settings.chatTemplateKwargs(), notes)) {
             RewardRun run = new RewardRun(model, data, settings, files.text());

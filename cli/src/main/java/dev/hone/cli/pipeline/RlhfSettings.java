@@ -13,7 +13,7 @@ public record RlhfSettings(
         List<String> preferences,
         @Setting(required = true, doc = "Folder for pipeline.yaml, the stages and the final model.")
         Path out,
-        @Setting(names = Setting.Names.DATASET, doc = "Files with prompts and good answers, which SFT learns together with the preferred answers.")
+        @Setting(names = Setting.Names.DATASET, doc = "Files with prompts and good answers, which SFT learns before the preferred answers.")
         List<String> demonstrations,
         @Setting(names = Setting.Names.DATASET, doc = "Files with prompts for reinforcement learning. Default: the prompts of the preferences.")
         List<String> prompts,

@@ -35,7 +35,7 @@ final class RlhfStages {
     private static final double ROOM = 1.5;
     private static final int LENGTH_UNIT = 16;
     /** The last stage also imitates preferred answers. Otherwise it loses the details that the reward model ignores. */
-    private static final double PTX_COEF = 0.5;
+    private static final double PTX_COEF = 0.1;
     private static final int PTX_BATCH = 4;
 
     private final RlhfSettings named;
@@ -117,6 +117,9 @@ final class RlhfStages {
             stages.add(training(DEMONSTRATIONS, SFT, Supervision.DEMONSTRATIONS, values, Map.of(MODEL, local.model()),
                     Results.row(MODEL, start), rows.of(StageRows.DEMONSTRATIONS)));
             start = PipelinePlan.reference(DEMONSTRATIONS);
+        }
+        if (preferred == 0) { // the stage sft then learns the demonstrations
+            given(DEMONSTRATIONS).forEach(given(SFT)::putIfAbsent);
         }
         stages.add(training(SFT, SFT, Supervision.DEMONSTRATIONS, sftValues(SFT, demonstrations + preferred),
                 Map.of(MODEL, local.model()), Results.row(MODEL, start),

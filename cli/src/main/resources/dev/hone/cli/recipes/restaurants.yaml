@@ -40,6 +40,7 @@ stages:
     data: restaurants-data/pairs.jsonl
     eval_data: restaurants-data/pairs-held-out.jsonl
     spoiled_pairs: 0.5            # people rated no answers that repeat themselves, but a policy will write them
+    similar_prompt_pairs: 0.6     # nor answers with one wrong fact, such as a missing "not"
     learning_rate: 1e-4
     per_device_train_batch_size: 16
     num_train_epochs: 1
@@ -59,12 +60,12 @@ stages:
     learning_rate: 5.3e-4
     num_generations: 8
     per_device_train_batch_size: 32
-    max_steps: 24
+    max_steps: 36
     beta: 0.05
     outlier_penalty: 4            # keeps answers like those that the reward model knows
     stop_on_collapse: true
-    ptx_data: restaurants-data/preferred.jsonl # keeps the details that the reward model ignores, such as "not"
-    ptx_coef: 0.5
+    ptx_data: restaurants-data/preferred.jsonl # keeps the details that the reward model ignores
+    ptx_coef: 0.1
     ptx_batch_size: 4
     eval_steps: 0.5
     load_best_model_at_end: false

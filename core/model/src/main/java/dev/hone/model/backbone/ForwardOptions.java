@@ -1,6 +1,7 @@
 package dev.hone.model.backbone;
 
 import module java.base;
+import dev.hone.config.Internal;
 import dev.hone.model.TokenBatch;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
@@ -25,6 +26,14 @@ public record ForwardOptions(EmbeddingChange embedded, int checkpointedLayers, A
         boolean recomputedInner, Consumer<List<Parameter>> complete, boolean dropout,
         Optional<RouterLoss> routerLoss, int[] read) {
     public static final ForwardOptions PLAIN = new ForwardOptions((tape, x, rows) -> x, 0);
+
+    private static final ScopedValue<Boolean> RECOMPUTES_ALL = ScopedValue.newInstance();
+
+    /** Runs passes in which backward recomputes all layers, whatever their options are. */
+    @Internal
+    public static <T> T recomputingAll(Supplier<T> passes) {
+        return ScopedValue.where(RECOMPUTES_ALL, true).call(passes::get);
+    }
 
     /** Changes the embedded tokens of a training pass, for example by noise. */
     @FunctionalInterface
@@ -94,7 +103,9 @@ public record ForwardOptions(EmbeddingChange embedded, int checkpointedLayers, A
             return result;
         }
         tape.before(training, complete);
-        return index < checkpointedLayers ? tape.checkpoint(x, memory, layer) : layer.run(tape, x);
+        return index < checkpointedLayers || RECOMPUTES_ALL.isBound()
+                ? tape.checkpoint(x, memory, layer)
+                : layer.run(tape, x);
     }
 
     /** Marks the first use of these parameters. When backward returns to this point, their gradients are complete. */

@@ -12,7 +12,7 @@ import dev.hone.text.data.Sample;
  */
 public final class SpoiledAnswers {
     /** Scripts that are written without blanks between words. */
-    private static final String UNSPACED = "\\p{IsHan}\\p{IsHiragana}\\p{IsKatakana}\\p{IsThai}\\p{IsLao}\\p{IsKhmer}"
+    static final String UNSPACED = "\\p{IsHan}\\p{IsHiragana}\\p{IsKatakana}\\p{IsThai}\\p{IsLao}\\p{IsKhmer}"
             + "\\p{IsMyanmar}\\p{IsTibetan}";
     /** In a script without blanks, two characters count as a word. */
     private static final Pattern WORD = Pattern
@@ -65,6 +65,12 @@ public final class SpoiledAnswers {
             return new Answer(sample.prompt().text(),
                     last.role() == Role.ASSISTANT && !last.hasToolCalls() ? last.content() : "");
         }
+
+        /** Another text, with the blanks around this one. */
+        String replaced(String other) {
+            int start = text.indexOf(text.strip());
+            return text.substring(0, start) + other + text.substring(start + text.strip().length());
+        }
     }
 
     public SpoiledAnswers(List<Answer> answers, long seed) {
@@ -94,9 +100,7 @@ public final class SpoiledAnswers {
             case CUT -> cut(text, random);
             case SWAPPED -> foreign(answer, random);
         };
-        int start = answer.text().indexOf(text);
-        return spoiled
-                .map(each -> answer.text().substring(0, start) + each + answer.text().substring(start + text.length()));
+        return spoiled.map(answer::replaced);
     }
 
     /** Appends a random sentence of the source. */

@@ -10,27 +10,34 @@ import dev.hone.text.data.Passage;
 import dev.hone.text.data.Sample;
 import dev.hone.text.encode.ExampleEncoder;
 import dev.hone.train.data.SpoiledAnswers.Kind;
+import dev.hone.train.settings.LabelledSettings;
 
 /**
  * Training rows with added pairs, each of which prefers the best answer of a row to a spoiled copy.
  *
  * @param rows each added pair follows its source
- * @param counts of the added pairs
+ * @param counts of the added pairs of each kind
  * @param missing the kinds that were tried and never made
+ * @param similar the number of added pairs with the answer to a similar prompt; empty if none were requested
  */
-public record SpoiledPairs(Dataset rows, Map<Kind, Integer> counts, Set<Kind> missing) {
+public record SpoiledPairs(Dataset rows, Map<Kind, Integer> counts, Set<Kind> missing, OptionalInt similar) {
     /** The field that marks an added pair. */
     private static final String MARK = "hone.spoiled";
+    private static final String SIMILAR = "of a similar prompt";
 
     /**
      * The kinds take turns. A pair is omitted if its kind cannot be made, or if it does not fit {@code max_length}.
      *
      * @param given pairs or rankings, with the best answer first
-     * @param share added pairs per row
      */
-    static SpoiledPairs add(Dataset given, DataKind data, double share, long seed, ExampleEncoder encoder) {
-        if (share == 0) { return new SpoiledPairs(given, Map.of(), Set.of()); }
-        SpoiledAnswers spoiler = new SpoiledAnswers(RowList.map(given.samples(), SpoiledAnswers.Answer::of), seed);
+    static SpoiledPairs add(Dataset given, DataKind data, LabelledSettings settings, ExampleEncoder encoder) {
+        double share = settings.spoiledPairs();
+        double similarShare = settings.similarPromptPairs();
+        if (share + similarShare == 0) { return new SpoiledPairs(given, Map.of(), Set.of(), OptionalInt.empty()); }
+        List<SpoiledAnswers.Answer> answers = RowList.map(given.samples(), SpoiledAnswers.Answer::of);
+        SpoiledAnswers spoiler = new SpoiledAnswers(answers, settings.pairSeed());
+        SimilarPrompts prompts = new SimilarPrompts(answers, settings.pairSeed());
+        int similar = 0;
         List<Sample> rows = new RowList<>();
         Map<Kind, Integer> counts = new EnumMap<>(Kind.class);
         Set<Kind> missing = EnumSet.noneOf(Kind.class);
@@ -41,24 +48,31 @@ public record SpoiledPairs(Dataset rows, Map<Kind, Integer> counts, Set<Kind> mi
             for (; turn < Math.round((i + 1) * share); turn++) {
                 Kind kind = Kind.values()[(int) (turn % Kind.values().length)];
                 missing.add(kind);
-                spoiler.spoil(i, kind).map(text -> pair(source, data, kind, text))
+                spoiler.spoil(i, kind).map(text -> pair(source, data, kind.key(), text))
                         .filter(pair -> fits(pair, data, encoder)).ifPresent(pair -> {
                             rows.add(pair);
                             counts.merge(kind, 1, Integer::sum);
                         });
             }
+            if (Math.round((i + 1) * similarShare) > Math.round(i * similarShare)) {
+                Optional<Sample> pair = prompts.answer(i).map(text -> pair(source, data, SIMILAR, text))
+                        .filter(each -> fits(each, data, encoder));
+                pair.ifPresent(rows::add);
+                similar += pair.isPresent() ? 1 : 0;
+            }
         }
         missing.removeAll(counts.keySet());
-        return new SpoiledPairs(new Dataset(rows, given.schema(), given.skipped()), counts, missing);
+        return new SpoiledPairs(new Dataset(rows, given.schema(), given.skipped()), counts, missing,
+                similarShare > 0 ? OptionalInt.of(similar) : OptionalInt.empty());
     }
 
     /** The spoiled answer replaces the rejected one, so a margin and a gold answer stay. */
-    private static Sample pair(Sample source, DataKind data, Kind kind, String text) {
+    private static Sample pair(Sample source, DataKind data, String kind, String text) {
         boolean ranked = data == DataKind.RANKED;
         List<Passage> answers = new ArrayList<>(ranked ? source.answers().subList(0, 2) : source.answers());
         answers.set(1, SpoiledAnswers.rewritten(source, text));
         Map<String, String> fields = new HashMap<>(source.fields());
-        fields.put(MARK, kind.key());
+        fields.put(MARK, kind);
         return new Sample(source.prompt(), answers, ranked ? Map.of(Label.PLACE, List.of(0.0, 1.0)) : source.numbers(),
                 fields, source.origin());
     }
@@ -77,12 +91,17 @@ public record SpoiledPairs(Dataset rows, Map<Kind, Integer> counts, Set<Kind> mi
 
     /** The numbers of added pairs; empty if there are none. */
     Optional<String> describe() {
-        return Optional.of(counts.entrySet().stream().map(each -> each.getValue() + " " + each.getKey().key())
+        return Optional.of(Stream
+                .concat(counts.entrySet().stream().map(each -> each.getValue() + " " + each.getKey().key()),
+                        similar.stream().filter(count -> count > 0).mapToObj(count -> count + " " + SIMILAR))
                 .collect(Collectors.joining(", "))).filter(text -> !text.isEmpty());
     }
 
     List<String> warnings() {
-        return missing.stream().map(kind -> "spoiled_pairs has skipped the kind " + kind.key() + ": it needs "
-                + kind.needs() + " that fit max_length").toList();
+        return Stream.concat(missing.stream().map(kind -> "spoiled_pairs has skipped the kind " + kind.key()
+                + ": it needs "
+                + kind.needs() + " that fit max_length"), similar.stream().filter(count -> count == 0).mapToObj(
+                        _ -> "similar_prompt_pairs has added no pair: it needs prompts with a common word and different answers"))
+                .toList();
     }
 }

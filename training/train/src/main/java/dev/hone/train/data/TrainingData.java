@@ -154,7 +154,7 @@ public record TrainingData(DataKind kind, ModelText modelText, EncodedDataset tr
         ModelText trained = new ModelText(modelText.folder(), tokenizer, template.map(defaults::applyTo));
         Optional<ChatTemplate> encoding = prompted ? trained.template() : template;
         ExampleEncoder encoder = ExampleEncoder.of(tokenizer, encoding, options);
-        SpoiledPairs spoiled = SpoiledPairs.add(training, kind, labelled.spoiledPairs(), labelled.pairSeed(), encoder);
+        SpoiledPairs spoiled = SpoiledPairs.add(training, kind, labelled, encoder);
         SampleOrder.Encoded encoded = SampleOrder.encode(spoiled.rows(), data.parts(),
                 data.packing() ? SampleOrder.Reads.ALL : reads,
                 samples -> encoder.encode(samples, kind));

@@ -102,12 +102,13 @@ enum RuleNumber {
     SMALL_POLICY_PARAMETERS(5e8, Source.JUDGEMENT),
     SMALL_POLICY_STEPS(48, Source.JUDGEMENT),
     /** A long run finds the faults of a learned reward. */
-    SMALL_POLICY_LEARNED_STEPS(24, Source.JUDGEMENT),
+    SMALL_POLICY_LEARNED_STEPS(36, Source.MEASURED),
     LEARNED_REWARD_BETA(0.05, Source.JUDGEMENT),
     OUTLIER_PENALTY(ProtectionSettings.USUAL_PENALTY, Source.MEASURED),
     SHARED_CRITIC_RATE(3e-4, Source.JUDGEMENT),
     /** For each pair of a reward model. */
     SPOILED_PAIRS(0.5, Source.MEASURED),
+    SIMILAR_PROMPT_PAIRS(0.6, Source.MEASURED),
 
     // Schedule and evaluations.
     WARMUP_RATIO(0.05, Source.JUDGEMENT),

@@ -74,6 +74,7 @@ import static dev.hone.train.run.RuleNumber.SOME_TEXTS;
 import static dev.hone.train.run.RuleNumber.SPECIALIST_EPOCHS;
 import static dev.hone.train.run.RuleNumber.SPECIALIST_SEEN;
 import static dev.hone.train.run.RuleNumber.SPECIALIST_WIDTH_EXPONENT;
+import static dev.hone.train.run.RuleNumber.SIMILAR_PROMPT_PAIRS;
 import static dev.hone.train.run.RuleNumber.SPOILED_PAIRS;
 import static dev.hone.train.run.RuleNumber.TEACHER_EPOCHS;
 import static dev.hone.train.run.RuleNumber.TEACHER_FACTOR;
@@ -120,11 +121,13 @@ final class SettingRules {
     private static final String STOP = "stop_on_collapse";
     private static final String IMITATION = "imitation_share";
     private static final String SPOILED = "spoiled_pairs";
+    private static final String SIMILAR = "similar_prompt_pairs";
     /** All keys that {@code hone train} can choose. */
     private static final List<String> KEYS = List.of(HEAD, LAYERS, MODE, MERGE, SHARDING, "lora_r", "lora_dropout",
             RATE, BATCH,
             EPOCHS, STEPS, "warmup_ratio", GROUP, "num_iterations", "temperature", "critic", "critic_learning_rate",
-            "lam", "beta", OUTLIERS, STOP, IMITATION, SPOILED, HYBRID, SPLIT, "eval_steps", BEST, "update_share",
+            "lam", "beta", OUTLIERS, STOP, IMITATION, SPOILED, SIMILAR, HYBRID, SPLIT, "eval_steps", BEST,
+            "update_share",
             LengthRules.ROW,
             LengthRules.COMPLETION, LengthRules.NEW_TOKENS, "columns");
     /** Settings with which the user also decides a key. */
@@ -300,6 +303,7 @@ final class SettingRules {
         rate(REWARD_MODEL_FACTOR.value(), published(PUBLISHED_REWARD_MODEL_RATE),
                 epochs(batch, toSee(PAIRS_SEEN.value(), PAIRS_EPOCHS)));
         chosen.put(SPOILED, SPOILED_PAIRS.value());
+        chosen.put(SIMILAR, SIMILAR_PROMPT_PAIRS.value());
     }
 
     private void preferences(Optional<RuleNumber> lora) {

@@ -39,7 +39,10 @@ public record LabelledSettings(
         String stepSeparator,
         @Setting(value = "0", min = 0, max = 4, doc = "Pairs to add per training row, such as 0.5. Each prefers the best"
                 + " answer to a spoiled copy: with a repeated or a foreign sentence, cut short, or of another prompt.")
-        double spoiledPairs) {
+        double spoiledPairs,
+        @Setting(value = "0", min = 0, max = 1, doc = "Further pairs per training row, such as 0.6. Each prefers the"
+                + " best answer to that of the most similar prompt, which teaches the details of a prompt.")
+        double similarPromptPairs) {
     private static final String SEPARATOR = "\\n";
 
     public LabelledSettings {
@@ -52,7 +55,7 @@ public record LabelledSettings(
     /** Without spoiled pairs. */
     public LabelledSettings(Map<String, String> columns, boolean skipLongRows, PairOptions.Choice pairChoice,
             long pairSeed, double lengthPenalty, double marginScale, String stepSeparator) {
-        this(columns, skipLongRows, pairChoice, pairSeed, lengthPenalty, marginScale, stepSeparator, 0);
+        this(columns, skipLongRows, pairChoice, pairSeed, lengthPenalty, marginScale, stepSeparator, 0, 0);
     }
 
     /** Adds the checks of the setting {@code columns}. */
@@ -122,11 +125,14 @@ public record LabelledSettings(
         LabelledSettings usual = defaults();
         checks.require(pairs || pairChoice == usual.pairChoice, "pair_choice", pairChoice,
                 "nothing, for " + kind.title())
-                .require(pairs || spoiledPairs > 0 || pairSeed == usual.pairSeed, "pair_seed", pairSeed,
+                .require(pairs || spoiledPairs + similarPromptPairs > 0 || pairSeed == usual.pairSeed, "pair_seed",
+                        pairSeed,
                         "nothing, for " + kind.title())
                 .require(pairs || kind == DataKind.RANKED || spoiledPairs == 0, "spoiled_pairs", spoiledPairs,
                         "0, for " + kind.title(),
                         "It applies to methods on pairs and rankings, such as dpo and reward.")
+                .require(pairs || kind == DataKind.RANKED || similarPromptPairs == 0, "similar_prompt_pairs",
+                        similarPromptPairs, "0, for " + kind.title(), "It applies to methods on pairs and rankings.")
                 .require(pairs || lengthPenalty == 0, "length_penalty", lengthPenalty, "0, for " + kind.title())
                 .require(pairs || marginScale == 1, "margin_scale", marginScale, "1, for " + kind.title())
                 .require(kind == DataKind.STEPS || stepSeparator.equals(SEPARATOR), "step_separator", stepSeparator,

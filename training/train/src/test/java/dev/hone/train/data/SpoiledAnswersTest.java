@@ -55,6 +55,29 @@ class SpoiledAnswersTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"pub near the river for families, pub near the river for adults, cafe in town for families",
+            "河边的酒吧适合家庭, 河边的酒吧不适合家庭, 市中心的咖啡馆"})
+    void theMostSimilarOtherPromptGivesItsAnswer(String prompt, String similar, String distant) {
+        SimilarPrompts prompts = new SimilarPrompts(List.of(new Answer(prompt, " Yes.\n"), new Answer(prompt, "Sure."),
+                new Answer(distant, "Far."), new Answer(similar, "No."), new Answer(prompt + " !", "Sure."),
+                new Answer("xyz", "Alone.")), 1);
+        assertThat(prompts.answer(0)).contains(" No.\n");
+        assertThat(prompts.answer(5)).isEmpty();
+    }
+
+    @Test
+    void similarPromptsAreFoundInEveryBlockOfRows() {
+        List<Answer> answers = IntStream.range(0, 9000)
+                .mapToObj(row -> new Answer("about " + row / 2 + (row % 2 == 0 ? " yes" : " no") + " x" + row / 2,
+                        "" + row))
+                .toList();
+        SimilarPrompts prompts = new SimilarPrompts(answers, 1);
+        for (int row = 0; row < answers.size(); row += 499) {
+            assertThat(prompts.answer(row)).contains("" + (row ^ 1));
+        }
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"Yes.", "don't !", "是的。", "42", "👍"})
     void oneWordCannotBeCut(String word) {
         assertThat(spoiled(word, "No", Kind.CUT)).isEmpty();
@@ -79,13 +102,26 @@ class SpoiledAnswersTest {
     }
 
     private TrainingData load(DataKind kind, String chosen, double share, int maxLength) {
+        return load(kind, chosen, Map.of("spoiled_pairs", share), maxLength);
+    }
+
+    @Test
+    void pairsOfSimilarPromptsAreAddedAndCounted() {
+        TrainingData data = load(DataKind.PREFERENCES, " It is ", Map.of("similar_prompt_pairs", 0.25), 128);
+        assertThat(data.trainingSamples()).filteredOn(SpoiledPairs::isAdded).hasSize(8)
+                .allMatch(row -> row.answers().get(1).text().contains("It is")
+                        && !row.answers().get(1).equals(row.answers().get(0)));
+        assertThat(data.report().render(false)).contains("8 of a similar prompt");
+    }
+
+    private TrainingData load(DataKind kind, String chosen, Map<String, Object> labelled, int maxLength) {
         Path file = RecipeRuns.in(folder).write("pairs", IntStream.range(0, 40).mapToObj(
                 i -> "{\"prompt\": \"Say %d:\", \"chosen\": \"%s%d\", \"rejected\": \" no\"}".formatted(i, chosen, i))
                 .toList());
         return TrainingData.load(kind, RecipeRuns.POLICY,
                 ConfigReader.record(DataSettings.class, Map.of("data", List.of(file.toString()), "eval_split", 8,
                         "chat_template", "none", "max_length", maxLength)),
-                ConfigReader.record(LabelledSettings.class, Map.of("spoiled_pairs", share)));
+                ConfigReader.record(LabelledSettings.class, labelled));
     }
 
     @ParameterizedTest

@@ -92,7 +92,7 @@ class SettingRulesTest {
                 .containsEntry("stop_on_collapse", true).containsEntry("max_steps", 48)
                 .doesNotContainKey("outlier_penalty");
         assertThat(SettingRules.choose(task, SMALL, Map.of("reward_model", "judge"), true).settings())
-                .containsEntry("stop_on_collapse", true).containsEntry("max_steps", 24).containsKey("outlier_penalty");
+                .containsEntry("stop_on_collapse", true).containsEntry("max_steps", 36).containsKey("outlier_penalty");
     }
 
     @Test
@@ -102,7 +102,8 @@ class SettingRulesTest {
         assertThat(SettingRules.choose(task, SMALL, Map.of(), true).settings()).containsEntry("imitation_share", "auto")
                 .doesNotContainKey("spoiled_pairs");
         assertThat(SettingRules.choose(Objectives.find("reward").orElseThrow(), task, SMALL, Map.of(), true).settings())
-                .containsEntry("spoiled_pairs", 0.5).containsEntry("learning_rate", 7.5e-4)
+                .containsEntry("spoiled_pairs", 0.5).containsEntry("similar_prompt_pairs", 0.6)
+                .containsEntry("learning_rate", 7.5e-4)
                 .doesNotContainKey("imitation_share");
     }
 

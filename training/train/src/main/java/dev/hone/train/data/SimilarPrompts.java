@@ -1,0 +1,74 @@
+package dev.hone.train.data;
+
+import module java.base;
+
+import dev.hone.train.data.SpoiledAnswers.Answer;
+
+/**
+ * Finds the answer to the most similar other prompt, by the share of common words (Jaccard). Such an answer fits the
+ * prompt except for a few details. The results depend only on the answers and the seed.
+ */
+final class SimilarPrompts {
+    /** A prompt is compared within its block of rows, so that the time grows linearly with the rows. */
+    private static final int BLOCK = 4096;
+    /** The end of a prompt that is compared. */
+    private static final int CHARACTERS = 2000;
+    private static final Pattern WORD = Pattern
+            .compile("[" + SpoiledAnswers.UNSPACED + "]|[\\p{L}\\p{M}\\p{N}&&[^" + SpoiledAnswers.UNSPACED + "]]++");
+
+    private final List<Answer> answers;
+    private final long seed;
+    private int first = -1;
+    private List<Answer> block = List.of();
+    private List<Set<String>> words = List.of();
+    private final Map<String, List<Integer>> rowsByWord = new HashMap<>();
+
+    SimilarPrompts(List<Answer> answers, long seed) {
+        this.answers = answers;
+        this.seed = seed;
+    }
+
+    /**
+     * The answer of the most similar prompt, with the blanks of the row's own answer. Ask in the order of the rows.
+     *
+     * @return empty if no other prompt has a common word and another answer
+     */
+    Optional<String> answer(int index) {
+        read(index / BLOCK * BLOCK);
+        int row = index - first;
+        Answer own = block.get(row);
+        int[] common = new int[block.size()];
+        words.get(row).forEach(word -> rowsByWord.getOrDefault(word, List.of()).forEach(other -> common[other]++));
+        Set<String> fitting = block.stream().filter(other -> other.prompt().equals(own.prompt()))
+                .map(other -> other.text().strip()).collect(Collectors.toSet());
+        List<String> best = new ArrayList<>();
+        double most = Double.MIN_VALUE;
+        for (int other = 0; other < common.length && !own.text().isBlank(); other++) {
+            double share = common[other] / (double) (words.get(row).size() + words.get(other).size() - common[other]);
+            String text = share >= most ? block.get(other).text().strip() : "";
+            if (text.isEmpty() || fitting.contains(text)) { continue; }
+            if (share > most) { best.clear(); }
+            most = share;
+            best.add(text);
+        }
+        return best.isEmpty()
+                ? Optional.empty()
+                : Optional.of(own.replaced(best.get(new SplittableRandom(seed + index).nextInt(best.size()))));
+    }
+
+    private void read(int from) {
+        if (from == first) { return; }
+        first = from;
+        block = List.copyOf(answers.subList(from, Math.min(answers.size(), from + BLOCK)));
+        words = block.stream().map(answer -> words(answer.prompt())).toList();
+        rowsByWord.clear();
+        for (int row = 0; row < block.size(); row++) {
+            for (String word : words.get(row)) { rowsByWord.computeIfAbsent(word, _ -> new ArrayList<>()).add(row); }
+        }
+    }
+
+    private static Set<String> words(String prompt) {
+        String end = prompt.substring(Math.max(0, prompt.length() - CHARACTERS)).toLowerCase(Locale.ROOT);
+        return WORD.matcher(end).results().map(MatchResult::group).collect(Collectors.toSet());
+    }
+}
