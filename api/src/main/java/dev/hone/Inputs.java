@@ -6,7 +6,10 @@ import dev.hone.model.HubFolder;
 import dev.hone.reward.NamedReward;
 import dev.hone.reward.RewardInput;
 import dev.hone.reward.Score;
+import dev.hone.rollout.constraint.TrainedAnswers;
 import dev.hone.text.Message;
+import dev.hone.train.checkpoint.RunFolder;
+import dev.hone.train.settings.RunSettings;
 import dev.hone.train.task.AnswerSchema;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -18,6 +21,7 @@ final class Inputs {
     /** The column that leads from a row back to the program's object, such as {@code data:12}. */
     private static final String ROW = "hone_row";
     private static final String PROMPT = "prompt";
+    private static final String SCHEMA = "answer-schema.json";
     private static final RowSource.Format<Record> RECORDS = (row, key, number) -> Values.columns(row);
     private static final RowSource.Format<Map<String, @Nullable Object>> COLUMNS = (row, key, number) -> row;
 
@@ -26,7 +30,9 @@ final class Inputs {
     private final Set<String> withObjects = new HashSet<>();
     private @Nullable PromptFormat prompts;
     private boolean needsObjects;
+    /** The answers of the training rows. */
     private @Nullable TypedAnswers<?> typed;
+    private final List<TypedAnswers<?>> allTyped = new ArrayList<>();
 
     private interface Writer {
         RowSource.Written<?> write(Path out);
@@ -92,6 +98,7 @@ final class Inputs {
         RowSource.Format<T> format = (row, _,
                 _) -> new TreeMap<>(Map.of("completion", answers.apply(row), PROMPT, prompt.apply(row)));
         source(key, out -> rows.write(out, key, format, false));
+        allTyped.add(answers);
         if (key.equals(DATA)) { typed = answers; }
     }
 
@@ -99,12 +106,27 @@ final class Inputs {
     <T> void expected(Function<? super T, ?> answer) {
         TypedAnswers<T> answers = new TypedAnswers<>(format().prompt(), answer);
         column("answer", answers);
+        allTyped.add(answers);
         typed = answers;
     }
 
     /** Writes typed answers as the model in a folder has learned them. */
     void followModel(Path model) {
-        if (typed != null && java.nio.file.Files.isDirectory(model)) { typed.follow(model); }
+        if (typed != null && java.nio.file.Files.isDirectory(model)) {
+            typed.follow(new TrainedAnswers(TrainedAnswers.of(model).schema(), false));
+        }
+    }
+
+    /** Writes typed answers with the names with which a resumed run began. Earlier versions ignored annotations. */
+    void followRun(RunSettings run) {
+        Path schema = run.out().resolve(SCHEMA);
+        TrainedAnswers earlier = TrainedAnswers.NONE;
+        if (run.resume() && !allTyped.isEmpty() && java.nio.file.Files.exists(new RunFolder(run.out()).manifest())) {
+            earlier = java.nio.file.Files.exists(schema)
+                    ? new TrainedAnswers(Optional.of(AnswerSchema.read(schema)), false)
+                    : TrainedAnswers.JAVA_NAMES;
+        }
+        for (TypedAnswers<?> answers : allTyped) { answers.follow(earlier); }
     }
 
     /** Whether the rows have answers that a function of the program gives. */
@@ -203,7 +225,7 @@ final class Inputs {
         Map<String, RowSource.Written<?>> written = new LinkedHashMap<>();
         sources.forEach((key, source) -> written.put(key, source.write(out)));
         Optional<JsonNode> schema = Optional.ofNullable(typed).flatMap(TypedAnswers::schema);
-        Path file = out.resolve("answer-schema.json");
+        Path file = out.resolve(SCHEMA);
         schema.ifPresent(each -> HubFolder.write(file, JsonNodes.object(each)));
         return new Files(written, schema.map(_ -> file));
     }

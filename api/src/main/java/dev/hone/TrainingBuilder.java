@@ -22,6 +22,7 @@ import dev.hone.train.run.TrainingChoice;
 import dev.hone.train.run.TrainingJob;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.Methods;
+import dev.hone.train.settings.RunSettings;
 import dev.hone.train.settings.TrainMode;
 import dev.hone.train.task.DataCheck;
 
@@ -197,7 +198,9 @@ public abstract class TrainingBuilder<B extends TrainingBuilder<B>>
     private Training launch() { return BuilderNames.in(getClass(), this::prepare); }
 
     private Training prepare() {
-        Path out = JobSettings.of(check(withTrainMode(inputs.settings())), List.of()).run().out();
+        RunSettings run = JobSettings.of(check(withTrainMode(inputs.settings())), List.of()).run();
+        Path out = run.out();
+        inputs.followRun(run);
         Inputs.Files files = inputs.write(out);
         Choice choice = choose(withTrainMode(inputs.settings(files)));
         Config config = choice.bind();

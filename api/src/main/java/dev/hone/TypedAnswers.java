@@ -22,9 +22,9 @@ final class TypedAnswers<T> implements Function<T, String> {
         this.answer = answer;
     }
 
-    /** Uses the names and the nulls in the schema that a model has stored. */
-    void follow(Path model) {
-        trained = new TrainedAnswers(TrainedAnswers.of(model).schema(), false);
+    /** Uses the names and the nulls of an earlier training. */
+    void follow(TrainedAnswers earlier) {
+        trained = earlier;
         type = null;
     }
 

@@ -16,6 +16,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -78,6 +80,21 @@ class ProgramTypesTest {
         try (LanguageModel model = LanguageModel.open(withoutSchema)) {
             assertThat(model.answerList(ROWS.get(1).mail(), Renamed.class)).containsExactly(new Renamed("A7"));
         }
+    }
+
+    /** A record without annotations gives the rows that earlier versions wrote for the annotated one. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aRunThatBeganWithJavasNamesResumesWithThem(boolean storedSchema, @TempDir Path out) throws IOException {
+        record Former(String id) {}
+        record Renamed(@JsonProperty("order_number") String id) {}
+        List<String> ids = List.of("A7", "B2");
+        Tiny.steps(4, Hone.train(Tiny.MODEL), out).examples(ids, id -> "Order " + id, Former::new)
+                .evalExamples(ids, id -> "Is it " + id, Former::new).with("stop_at", 2).run();
+        if (!storedSchema) { Files.delete(out.resolve("answer-schema.json")); }
+        Trained resumed = Tiny.steps(4, Hone.train(Tiny.MODEL), out).examples(ids, id -> "Order " + id, Renamed::new)
+                .evalExamples(ids, id -> "Is it " + id, Renamed::new).resume(true).run();
+        assertThat(resumed.model().resolve("hone.json")).content().contains("\"id\"").doesNotContain("order_number");
     }
 
     @Test

@@ -116,7 +116,7 @@ public final class AnswerType<T> {
                 ? derive(type, JsonMappers.JAVA_NAMES).form
                 : Optional.empty();
         if (former.isEmpty()) { return List.of(annotated.require()); }
-        if (annotated.form.isEmpty()) { return List.of(former.get()); }
+        if (annotated.form.isEmpty() || trained.onlyJavaNames()) { return List.of(former.get()); }
         JsonNode current = annotated.require().json.schema(Grammar.ANY, Set.of());
         JsonNode earlier = former.get().json.schema(Grammar.ANY, Set.of());
         if (trained.schema().isPresent()) {

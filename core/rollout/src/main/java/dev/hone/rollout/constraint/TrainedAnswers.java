@@ -11,10 +11,18 @@ import tools.jackson.databind.JsonNode;
  *
  * @param schema the schema of its training, if its folder has one
  * @param mayHaveJavaNames whether Hone may have trained it without Jackson's annotations and without storing the schema
+ * @param onlyJavaNames whether Hone is known to have done so
  */
-public record TrainedAnswers(Optional<JsonNode> schema, boolean mayHaveJavaNames) {
+public record TrainedAnswers(Optional<JsonNode> schema, boolean mayHaveJavaNames, boolean onlyJavaNames) {
     /** For a model that Hone has not trained. */
     public static final TrainedAnswers NONE = new TrainedAnswers(Optional.empty(), false);
+
+    /** For a run of a version that stored no schema. */
+    public static final TrainedAnswers JAVA_NAMES = new TrainedAnswers(Optional.empty(), true, true);
+
+    public TrainedAnswers(Optional<JsonNode> schema, boolean mayHaveJavaNames) {
+        this(schema, mayHaveJavaNames, false);
+    }
 
     /** @param folder of a model or an adapter */
     public static TrainedAnswers of(Path folder) {
