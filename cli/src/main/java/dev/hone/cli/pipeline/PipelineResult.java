@@ -57,11 +57,7 @@ record PipelineResult(PipelineStage stage, Map<String, RunVerdict.Outcome> rejec
 
     private static void link(Path file, Path target) {
         try {
-            try {
-                Files.createLink(target, file);
-            } catch (IOException | UnsupportedOperationException noLinks) {
-                Files.copy(file, target);
-            }
+            AtomicFiles.linkOrCopy(file, target);
         } catch (IOException failure) {
             throw AtomicFiles.unwritable(target, failure);
         }

@@ -154,11 +154,7 @@ public final class FileStore {
     /** Links or copies the content for a job, so that it survives the deletion of the file. */
     public void copy(StoredFile file, Path target) {
         try {
-            try {
-                Files.createLink(target, content(file));
-            } catch (UnsupportedOperationException | FileSystemException otherDisk) {
-                Files.copy(content(file), target, StandardCopyOption.REPLACE_EXISTING);
-            }
+            AtomicFiles.linkOrCopy(content(file), target);
         } catch (IOException failure) {
             throw noRoom(failure);
         }

@@ -1,6 +1,7 @@
 package dev.hone.config.io;
 
 import module java.base;
+import dev.hone.config.Internal;
 
 /** Replaces files so that a reader never sees half of one. Error messages contain a remedy. */
 public final class AtomicFiles {
@@ -108,5 +109,15 @@ public final class AtomicFiles {
             case FileSystemException system when system.getReason() != null -> system.getReason();
             default -> String.valueOf(cause.getMessage());
         };
+    }
+
+    /** Gives a file a second name. If the file system cannot do that, it copies the file. */
+    @Internal
+    public static void linkOrCopy(Path file, Path target) throws IOException {
+        try {
+            Files.createLink(target, file);
+        } catch (UnsupportedOperationException | FileSystemException noLinks) {
+            Files.copy(file, target, StandardCopyOption.REPLACE_EXISTING);
+        }
     }
 }

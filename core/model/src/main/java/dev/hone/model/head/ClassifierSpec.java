@@ -1,13 +1,14 @@
 package dev.hone.model.head;
 
-import tools.jackson.databind.node.ObjectNode;
 import module java.base;
+import dev.hone.config.Internal;
 import dev.hone.model.HubConfig;
 import dev.hone.text.data.ClassColumns;
 import dev.hone.text.data.Label;
 import dev.hone.text.data.Passage;
 import dev.hone.text.data.Sample;
 import dev.hone.text.tokenizer.Tokenizer;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * How a classifier reads texts, and how its scores become labels. It is saved in {@code config.json}.
@@ -155,7 +156,9 @@ public record ClassifierSpec(boolean multiLabel, ClassColumns columns, String se
 
     private static double sigmoid(double score) { return 1 / (1 + Math.exp(-score)); }
 
-    private static double[] softmax(double[] scores, double temperature) {
+    /** softmax(scores / temperature). */
+    @Internal
+    public static double[] softmax(double[] scores, double temperature) {
         double most = Arrays.stream(scores).max().orElseThrow();
         double[] shares = new double[scores.length];
         Arrays.setAll(shares, k -> Math.exp((scores[k] - most) / temperature));

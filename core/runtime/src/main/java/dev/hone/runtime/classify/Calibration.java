@@ -1,6 +1,7 @@
 package dev.hone.runtime.classify;
 
 import module java.base;
+import dev.hone.model.head.ClassifierSpec;
 
 /** Measures and corrects the confidence of a classifier (arXiv 1706.04599). */
 public final class Calibration {
@@ -11,10 +12,7 @@ public final class Calibration {
 
     /** softmax(scores / temperature). */
     public static double[] probabilities(double[] scores, double temperature) {
-        double most = scores[best(scores)];
-        double[] weights = Arrays.stream(scores).map(score -> Math.exp((score - most) / temperature)).toArray();
-        double sum = Arrays.stream(weights).sum();
-        return Arrays.stream(weights).map(weight -> weight / sum).toArray();
+        return ClassifierSpec.softmax(scores, temperature);
     }
 
     /** The index of the highest score. */
