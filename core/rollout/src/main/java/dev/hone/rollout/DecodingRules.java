@@ -7,6 +7,7 @@ import dev.hone.model.backbone.Decoder;
 import dev.hone.rollout.sampling.DecodingStrategy;
 import dev.hone.rollout.sampling.DeviceSampler;
 import dev.hone.rollout.sampling.LogitsProcessor;
+import dev.hone.rollout.sampling.Penalties;
 import dev.hone.rollout.sampling.Sampler;
 import dev.hone.rollout.sampling.TokenText;
 import dev.hone.text.tokenizer.TokenSet;
@@ -47,9 +48,11 @@ record DecodingRules(GenerationConfig generation, DecodingStrategy decoding, Sam
         }
         return new DecodingRules(generation, decoding, new Sampler(generation.sampling(), generation.support().kept()),
                 onDevice && decoding == DecodingStrategy.STANDARD
-                        && DeviceSampler.supports(generation.sampling(), generation.support())
-                                ? Optional.of(new DeviceSampler(generation.sampling(), generation.support().kept()))
-                                : Optional.empty(),
+                        && (DeviceSampler.supports(generation.sampling(), generation.support())
+                                || Penalties.of(constraint).isPresent())
+                                        ? Optional.of(
+                                                new DeviceSampler(generation.sampling(), generation.support().kept()))
+                                        : Optional.empty(),
                 new StopRule(generation.stop(), text),
                 TokenSet.of(generation.stop().tokens().stream().mapToInt(Integer::intValue).toArray()), suppressed,
                 new BatchKey(guides.stream().findFirst(), constraint.reader().map(any -> constraint), adapter));

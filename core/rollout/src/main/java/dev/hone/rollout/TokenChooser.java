@@ -3,6 +3,7 @@ package dev.hone.rollout;
 import module java.base;
 import dev.hone.rollout.SlotModels.Scores;
 import dev.hone.rollout.sampling.LogitsProcessor;
+import dev.hone.rollout.sampling.Penalties;
 import dev.hone.rollout.sampling.Sampler;
 import dev.hone.rollout.sampling.Sampler.Choice;
 import dev.hone.rollout.sampling.Sampling;
@@ -80,13 +81,19 @@ record TokenChooser(int version) {
                             .to(scores.device()));
             List<Optional<Choice>> chosen = rows.get(places.getFirst()).rules().device().orElseThrow().tryChoose(
                     selected,
-                    places.stream().map(i -> rows.get(i).question(TokenSet.ALL)).toList());
+                    places.stream().map(i -> rows.get(i).question(TokenSet.ALL)).toList(),
+                    places.stream().map(i -> offsets(rows.get(i))).toList());
             for (int i = 0; i < chosen.size(); i++) {
                 int place = places.get(i);
                 choices[place] = chosen.get(i).orElse(null);
                 if (chosen.get(i).isEmpty()) { rows.get(place).result().completeExceptionally(Sampler.notFinite()); }
             }
         });
+    }
+
+    private static Map<Integer, Double> offsets(ActiveRow row) {
+        return Penalties.of(row.rules().constraint())
+                .map(penalties -> penalties.offsets(row.written(Optional.empty()).ids())).orElse(Map.of());
     }
 
     /** Runs constraints one after the other, and all other rows on several threads. */

@@ -1,6 +1,7 @@
 package dev.hone.rollout.sampling;
 
 import module java.base;
+import dev.hone.config.Internal;
 import dev.hone.text.tokenizer.TokenSet;
 
 /**
@@ -26,23 +27,41 @@ public record Penalties(double frequency, double presence, Map<Integer, Double> 
     /** Returns a processor that applies these penalties and a constraint without a guide. */
     public LogitsProcessor with(LogitsProcessor constraint) {
         if (frequency == 0 && presence == 0 && bias.isEmpty()) { return constraint; }
-        return new LogitsProcessor() {
-            @Override public TokenSet allowed(Written written) { return constraint.allowed(written); }
+        return new Penalised(this, constraint);
+    }
 
-            @Override public boolean complete(Written written) { return constraint.complete(written); }
+    private record Penalised(Penalties penalties, LogitsProcessor constraint) implements LogitsProcessor {
+        @Override public TokenSet allowed(Written written) { return constraint.allowed(written); }
 
-            @Override public float[] biased(float[] scores, Written written) { return apply(scores, written.ids()); }
-        };
+        @Override public boolean complete(Written written) { return constraint.complete(written); }
+
+        @Override
+        public float[] biased(float[] scores, Written written) { return penalties.apply(scores, written.ids()); }
+    }
+
+    /** The penalties of a processor that does nothing else. */
+    @Internal
+    public static Optional<Penalties> of(LogitsProcessor processor) {
+        return processor instanceof Penalised penalised && penalised.constraint == LogitsProcessor.NONE
+                ? Optional.of(penalised.penalties)
+                : Optional.empty();
+    }
+
+    /** The value that is added to each changed score after a completion, by token id. */
+    @Internal
+    public Map<Integer, Double> offsets(int[] completion) {
+        Map<Integer, Double> offsets = new HashMap<>(bias);
+        BitSet seen = new BitSet();
+        for (int id : completion) {
+            offsets.merge(id, -(seen.get(id) ? frequency : frequency + presence), Double::sum);
+            seen.set(id);
+        }
+        return offsets;
     }
 
     private float[] apply(float[] scores, int[] completion) {
         float[] changed = scores.clone();
-        bias.forEach((id, value) -> changed[id] += value.floatValue());
-        BitSet seen = new BitSet();
-        for (int id : completion) {
-            changed[id] -= (float) (seen.get(id) ? frequency : frequency + presence);
-            seen.set(id);
-        }
+        offsets(completion).forEach((id, value) -> changed[id] += value.floatValue());
         return changed;
     }
 }

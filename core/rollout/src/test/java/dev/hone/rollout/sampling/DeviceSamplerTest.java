@@ -28,7 +28,9 @@ class DeviceSamplerTest {
         return Stream.of(Sampling.GREEDY, plain, Sampling.of(0.6, 0), Sampling.of(1.7, 0), plain.withTopK(1),
                 plain.withTopK(20), plain.withTopK(100_000), plain.withTopP(0.9), plain.withTopP(0.3),
                 plain.withTopP(1e-9), plain.withMinP(0.05), plain.withMinP(1),
-                Sampling.of(0.8, 0).withTopK(30).withTopP(0.8).withMinP(0.1));
+                Sampling.of(0.8, 0).withTopK(30).withTopP(0.8).withMinP(0.1),
+                Sampling.GREEDY.withRepetitionPenalty(1.5), plain.withRepetitionPenalty(1.3),
+                Sampling.of(0.7, 0).withTopK(20).withTopP(0.95).withRepetitionPenalty(1.05));
     }
 
     @ParameterizedTest
@@ -46,7 +48,8 @@ class DeviceSamplerTest {
                     row[3] += 30 * random.nextInt(2); // a banned one may have nearly all of the probability
                 }
                 List<Question> questions = IntStream.range(0, ROWS).mapToObj(row -> new Question(TokenSet.ALL,
-                        row % 3 == 0 ? TokenSet.of(0, 3) : TokenSet.of(), new int[0], random.nextDouble())).toList();
+                        row % 3 == 0 ? TokenSet.of(0, 3) : TokenSet.of(), random.ints(row % 9, 0, 5).toArray(),
+                        random.nextDouble())).toList();
                 compare(sampling, scores, questions);
             }
         }
@@ -64,7 +67,8 @@ class DeviceSamplerTest {
             assertThat(choice.logProb()).isCloseTo(expected.logProb(), within(1e-5f));
             assertThat(choice.policyLogProb()).isCloseTo(expected.policyLogProb(), within(1e-5f));
             assertThat(choice.support()).isEqualTo(expected.support());
-            if (sampling.unfiltered() && !sampling.greedy() && questions.get(row).isFree(scores[row].length)) {
+            if (sampling.unfiltered() && !sampling.greedy() && !host.penalises()
+                    && questions.get(row).isFree(scores[row].length)) {
                 assertThat(choice.logProb()).isEqualTo(choice.policyLogProb()); // so that their ratio is exactly 1
             }
         }
@@ -74,6 +78,39 @@ class DeviceSamplerTest {
         try (Scope scope = Scope.open()) {
             Tensor all = Tensors.stack(Arrays.stream(scores).map(Tensors::of).toList(), 0);
             return sampler.choose(all, questions);
+        }
+    }
+
+    @Test
+    void allTokensThatTieWithTheLastOfTopKStay() {
+        float[][] scores = new float[2][400];
+        scores[0][7] = 1;
+        compare(Sampling.of(1, 0).withTopK(3).withTopP(0.9), scores,
+                List.of(SamplerTest.free(0.8), SamplerTest.free(0.99)));
+    }
+
+    @ParameterizedTest
+    @MethodSource("theTokensAreThoseOfTheHost")
+    void penaltiesChangeTheDrawAsOnTheHost(Sampling sampling) {
+        Random random = new Random(3);
+        Penalties penalties = new Penalties(0.7, 0.4, Map.of(2, 5.0, 9, -3.0));
+        for (int trial = 0; trial < 20; trial++) {
+            float[] scores = new float[300];
+            for (int id = 0; id < scores.length; id++) {
+                scores[id] = (float) ((id < 12 ? 5 : 0) + random.nextGaussian());
+            }
+            int[] written = random.ints(trial, 0, 12).toArray();
+            Question question = new Question(TokenSet.ALL, TokenSet.of(), written, random.nextDouble());
+            Choice expected = new Sampler(sampling, false).choose(scores, penalties.with(LogitsProcessor.NONE)
+                    .biased(scores, new LogitsProcessor.Written(0, 0, new int[0], written, Optional.empty())),
+                    question);
+            try (Scope scope = Scope.open()) {
+                Choice found = new DeviceSampler(sampling).tryChoose(Tensors.of(scores, 1, scores.length),
+                        List.of(question), List.of(penalties.offsets(written))).getFirst().orElseThrow();
+                assertThat(found.token()).isEqualTo(expected.token());
+                assertThat(found.logProb()).isCloseTo(expected.logProb(), within(1e-5f));
+                assertThat(found.policyLogProb()).isCloseTo(expected.policyLogProb(), within(1e-5f));
+            }
         }
     }
 
@@ -103,7 +140,7 @@ class DeviceSamplerTest {
     void whatNeedsTheHostIsLeftToIt() {
         Sampling plain = Sampling.of(1, 0);
         assertThat(DeviceSampler.supports(plain.withTopP(0.9), AllowedTokens.WHOLE.withMinNewTokens(3))).isTrue();
-        assertThat(DeviceSampler.supports(plain.withRepetitionPenalty(1.1), AllowedTokens.WHOLE)).isFalse();
+        assertThat(DeviceSampler.supports(plain.withRepetitionPenalty(1.1), AllowedTokens.WHOLE)).isTrue();
         assertThat(DeviceSampler.supports(plain, AllowedTokens.WHOLE.keeping())).isTrue();
         assertThat(DeviceSampler.supports(plain, AllowedTokens.WHOLE.withConstraint(written -> TokenSet.of(1))))
                 .isFalse();
