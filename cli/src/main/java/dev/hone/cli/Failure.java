@@ -3,6 +3,7 @@ package dev.hone.cli;
 import module java.base;
 import dev.hone.hub.Hub;
 import dev.hone.hub.HubException;
+import dev.hone.tensor.OutOfMemory;
 
 /**
  * Reports why a command failed: the message for a mistake of the user; a short stack trace and a request for a bug
@@ -52,17 +53,9 @@ public final class Failure {
         return isMistake() ? 2 : 1;
     }
 
-    private boolean isOutOfMemory() {
-        String message = String.valueOf(cause.getMessage());
-        return cause instanceof OutOfMemoryError || message.contains("DefaultCPUAllocator")
-                || Stream.of("CUDA out of memory", CUDA_RUNTIME, "_STATUS_ALLOC_FAILED").anyMatch(message::contains);
-    }
+    private boolean isOutOfMemory() { return cause instanceof OutOfMemoryError || OutOfMemory.caused(cause); }
 
-    /** The first line, without libtorch's C++ stack and its advice for Python programs. */
-    private String shortMessage() {
-        return String.valueOf(cause.getMessage()).lines().findFirst().orElse("")
-                .replaceFirst("\\.? (Of the allocated memory|If reserved but).*", "");
-    }
+    private String shortMessage() { return OutOfMemory.describe(cause); }
 
     private String moreMemory() {
         if (cause instanceof OutOfMemoryError) {
@@ -74,7 +67,7 @@ public final class Failure {
         }
         return shortMessage().contains("CUDA") || shortMessage().contains("_STATUS_ALLOC_FAILED")
                 ? "Check with nvidia-smi that no other process uses the GPU. For training, set a smaller"
-                        + " microbatch_tokens, or train_mode lora or qlora, optim adamw_8bit, or optim_offload true."
+                        + " microbatch_tokens, gradient_checkpointing on, train_mode lora or qlora, optim adamw_8bit, or optim_offload true."
                 : "Use a smaller model, shorter rows (max_length) or smaller batches (microbatch_tokens).";
     }
 }

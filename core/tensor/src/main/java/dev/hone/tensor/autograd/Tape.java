@@ -216,15 +216,25 @@ public final class Tape {
      * Runs all backward steps in reverse order, from the gradients {@linkplain #addGradient added} to results. Frees
      * results and their gradients on the way. The gradients of {@linkplain #track tracked} inputs remain.
      */
-    public void run() { while (!steps.isEmpty()) { steps.removeLast().run(); } }
+    public void run() {
+        try {
+            while (!steps.isEmpty()) { steps.removeLast().run(); }
+        } catch (RuntimeException failure) { // the caller may try again with less memory
+            slots.values().stream().map(slot -> slot.gradient).filter(Objects::nonNull).forEach(Gradient::drop);
+            slots.clear();
+            throw failure;
+        }
+    }
 
     private void undo(Tensor output, Consumer<Tensor> backward) {
         Slot slot = slots.remove(output);
         if (slot != null && slot.gradient != null) {
+            Gradient gradient = slot.gradient;
             try (Scope scope = Scope.open()) {
-                backward.accept(slot.gradient.sum);
+                backward.accept(gradient.sum);
+            } finally {
+                gradient.drop();
             }
-            slot.gradient.drop();
         }
         output.close();
     }

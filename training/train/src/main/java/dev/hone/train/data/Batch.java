@@ -16,7 +16,7 @@ import dev.hone.train.optim.GradientSum;
  * @param microbatches rows that pass through the model together. Each rank has the same number of micro-batches, in the
  *         order of ranks; some can be empty.
  * @param epoch passes over the data after this batch
- * @param names of the rows, for messages
+ * @param names of the rows, for messages; the longest row comes first
  * @param metrics recorded while the batch was created
  * @param ranks that train on this batch
  * @param context ranks that process the same rows as this one, each a part of the tokens
@@ -141,6 +141,20 @@ public record Batch(List<List<Example>> microbatches, double epoch, List<String>
             shares.get(least).add(row);
             loads[least] += row.packed().tokens();
         }
+        return new Batch(cut(shares, longest), epoch, names, metrics, others, context, together, sharing);
+    }
+
+    /** The same rows on the same ranks, in micro-batches of at most this load. A longer row has a separate one. */
+    public Batch limited(int tokens) {
+        if (microbatches.stream().allMatch(rows -> rows.size() < 2 || load(rows) <= tokens)) { return this; }
+        List<List<Example>> shares = IntStream.range(0, shares(ranks, context))
+                .mapToObj(share -> microbatches.subList(share * rounds(), (share + 1) * rounds()))
+                .map(parts -> parts.stream().flatMap(List::stream).toList()).toList();
+        return new Batch(cut(shares, tokens), epoch, names, metrics, ranks, context, gradients, sharing);
+    }
+
+    /** Cuts the rows of each rank into the same number of micro-batches. */
+    private List<List<Example>> cut(List<List<Example>> shares, int longest) {
         List<List<List<Example>>> cut = shares.stream().map(rows -> sharing.cut(rows, Example::packed, longest))
                 .toList();
         int most = cut.stream().mapToInt(List::size).max().orElseThrow();
@@ -149,6 +163,6 @@ public record Batch(List<List<Example>> microbatches, double epoch, List<String>
             whole.addAll(share);
             whole.addAll(Collections.nCopies(most - share.size(), List.of()));
         }
-        return new Batch(whole, epoch, names, metrics, others, context, together, sharing);
+        return whole;
     }
 }

@@ -246,6 +246,10 @@ public final class RunLoop {
     /** Saves a checkpoint and tells the user. The error keeps its class, because programs catch it. */
     private RuntimeException advised(RuntimeException failure) {
         Optional<String> advice = saveAfter(failure);
+        if (failure instanceof StepMemoryException full) {
+            advice.ifPresent(text -> full.reword(message -> message + ". " + text));
+            return full;
+        }
         boolean unavailable = failure instanceof UnavailableException;
         if (advice.isEmpty() || !unavailable && failure.getClass() != DataException.class) {
             advice.ifPresent(watch.listener().notices());
@@ -256,8 +260,8 @@ public final class RunLoop {
     }
 
     /**
-     * Saves the completed steps before an error ends the run. Within a step, only an error of the data is known to
-     * leave the weights unchanged.
+     * Saves the completed steps before an error ends the run. Within a step, only errors of the data and a
+     * {@link StepMemoryException} are known to leave the weights unchanged.
      *
      * @return what is saved, for the user
      */
@@ -268,7 +272,7 @@ public final class RunLoop {
         }
         try {
             settle();
-            boolean intact = !updating || failure instanceof DataException;
+            boolean intact = !updating || failure instanceof DataException || failure instanceof StepMemoryException;
             boolean together = intact && (failure instanceof UnavailableException || allRanksFailed());
             // With rows from files and no sharding, the first rank has the whole state.
             if (together || intact && source.readsAhead() && watch.checkpointing().savesAlone()) {

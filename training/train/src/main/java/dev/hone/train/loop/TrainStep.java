@@ -24,6 +24,9 @@ public interface TrainStep extends Stateful {
     /** The factor of the scheduled learning rate, after this number of completed steps. */
     default double rateFactor(long step) { return 1; }
 
+    /** Whether {@link #train} itself changes weights. */
+    default boolean changesWeights() { return false; }
+
     /** Runs forward only. */
     Result evaluate(Batch batch);
 

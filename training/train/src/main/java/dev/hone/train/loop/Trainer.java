@@ -34,6 +34,7 @@ public final class Trainer {
     private final Optional<LisaLayers> draws;
     private final Optional<RouterLoss> routerLoss;
     private final LossScaler scaler;
+    private MemoryFallback fallback = new MemoryFallback(false, _ -> {});
     private long stepsDone;
     private long tokensSeen;
     private int skippedInARow;
@@ -88,6 +89,12 @@ public final class Trainer {
         this.scaler = new LossScaler(parameters);
     }
 
+    /** Sets how steps are repeated after they have run out of memory. */
+    public Trainer with(MemoryFallback other) {
+        fallback = other;
+        return this;
+    }
+
     /** Returns the number of completed steps, including skipped ones. */
     public long stepsDone() { return stepsDone; }
 
@@ -125,6 +132,7 @@ public final class Trainer {
     /**
      * Performs one optimizer step. If the loss or the gradient is not finite, the weights do not change.
      *
+     * @throws StepMemoryException if the step does not fit the memory
      * @throws NonFiniteException after too many successive steps without a finite loss and gradient
      */
     public Outcome step(Batch batch) {
@@ -159,8 +167,15 @@ public final class Trainer {
 
     /** Runs forward and backward without updating the weights, to test whether there is enough memory. */
     void rehearse(Batch batch) {
-        pass(batch, 0);
+        fittingPass("the dry run", batch, 0);
         batch.gradients().forget(parameters);
+    }
+
+    /** A pass that changes weights cannot be repeated. */
+    private TrainStep.Result fittingPass(String name, Batch batch, long step) {
+        return inBackward.isPresent() || trainStep.changesWeights()
+                ? pass(batch, step)
+                : fallback.run(name, batch, parameters, fitted -> pass(fitted, step));
     }
 
     private TrainStep.Result pass(Batch batch, long step) {
@@ -172,7 +187,9 @@ public final class Trainer {
 
     private TrainStep.Result learn(Batch batch) {
         boolean learns = callbacks.stream().allMatch(callback -> callback.learns(stepsDone));
-        TrainStep.Result result = learns ? pass(batch, stepsDone) : TrainStep.Result.NONE;
+        TrainStep.Result result = learns
+                ? fittingPass("step " + (stepsDone + 1), batch, stepsDone)
+                : TrainStep.Result.NONE;
         for (StepCallback callback : callbacks) { result = callback.after(batch, stepsDone, result); }
         return result;
     }

@@ -2,6 +2,7 @@ package dev.hone.train.optim;
 
 import module java.base;
 import dev.hone.config.Internal;
+import dev.hone.tensor.OutOfMemory;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
@@ -29,6 +30,10 @@ public final class GradientSum implements Consumer<List<Parameter>> {
     private final Map<Parameter, Tensor> sums = new IdentityHashMap<>();
     private final Deque<Runnable> underWay = new ArrayDeque<>();
     private List<List<Parameter>> waiting = List.of();
+    private boolean defers;
+    /** Whether a bucket is partly sent, so that this rank cannot continue after a failure. */
+    private boolean sending;
+    private boolean outOfMemory;
 
     /**
      * @param parameters of the model, in the order of the forward pass
@@ -81,14 +86,41 @@ public final class GradientSum implements Consumer<List<Parameter>> {
      */
     public void round(boolean last, Runnable pass) {
         if (peers().size() == 1 || !last && !eachRound) {
-            pass.run();
+            run(pass);
             return;
         }
         waiting = shards.buckets(trained().reversed());
         complete.clear();
-        pass.run();
+        run(pass);
         waiting.forEach(this::send);
         waiting = List.of();
+    }
+
+    private void run(Runnable pass) {
+        if (outOfMemory) { return; }
+        try {
+            pass.run();
+        } catch (RuntimeException failure) {
+            if (!defers || sending || !OutOfMemory.caused(failure)) { throw failure; }
+            outOfMemory = true;
+        }
+    }
+
+    /**
+     * Runs the rounds of a step. A rank whose pass runs out of memory skips its other passes, but still sends its
+     * buckets, so that no rank waits in vain. The passes must have no collective operations of their own.
+     *
+     * @return empty on all ranks if any has run out of memory. The gradients are then incomplete.
+     */
+    public <T> Optional<T> unlessOutOfMemory(Supplier<T> rounds) {
+        defers = true;
+        try {
+            T result = rounds.get();
+            return ranks().sum(outOfMemory ? 1 : 0)[0] > 0 ? Optional.empty() : Optional.of(result);
+        } finally {
+            defers = false;
+            outOfMemory = false;
+        }
     }
 
     /** Receives parameters whose gradients are complete in this backward pass. */
@@ -96,7 +128,9 @@ public final class GradientSum implements Consumer<List<Parameter>> {
         if (waiting.isEmpty()) { return; }
         complete.addAll(more);
         while (!waiting.isEmpty() && complete.containsAll(waiting.getFirst())) {
+            sending = true;
             send(waiting.getFirst());
+            sending = false;
             waiting = waiting.subList(1, waiting.size());
         }
     }

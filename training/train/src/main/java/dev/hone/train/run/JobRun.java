@@ -13,6 +13,7 @@ import dev.hone.train.data.DataPosition;
 import dev.hone.train.data.Microbatches;
 import dev.hone.train.data.ModelPlacement;
 import dev.hone.train.loop.FrozenModels;
+import dev.hone.train.loop.MemoryFallback;
 import dev.hone.train.loop.Neftune;
 import dev.hone.train.loop.Resources;
 import dev.hone.train.loop.Run;
@@ -38,6 +39,7 @@ final class JobRun implements Run, AutoCloseable {
     private final Resources resources = new Resources();
     private Optional<RunIdentity> identity = Optional.empty();
     private Optional<RouterLoss> routerLoss = Optional.empty();
+    private boolean recomputesAll;
 
     /**
      * The model to train with its optimizer.
@@ -85,6 +87,9 @@ final class JobRun implements Run, AutoCloseable {
     /** Returns the auxiliary loss that balances the experts of a mixture-of-experts model. */
     Optional<RouterLoss> routerLoss() { return routerLoss; }
 
+    /** Returns the way to repeat steps that need more memory than planned. */
+    MemoryFallback fallback() { return new MemoryFallback(recomputesAll, listener.notices()); }
+
     @Override public StepPlan plan(StepSize size) {
         if (identity.isPresent()) { throw new IllegalStateException("Run.plan was called twice, expected once"); }
         MemoryPlan memory = memory(size);
@@ -101,7 +106,10 @@ final class JobRun implements Run, AutoCloseable {
         }
         identity = Optional.of(runIdentity);
         planned.run();
-        listener.message(memory.describe(learner.policy().backbone().load().layers()));
+        int layers = learner.policy().backbone().load().layers();
+        // the ranks plan separately, but must repeat a step alike
+        recomputesAll = ranks.sum(learner.frozenLayers() + memory.checkpointedLayers() < layers ? 1 : 0)[0] == 0;
+        listener.message(memory.describe(layers));
         return new StepPlan(new Microbatches(memory.microbatchTokens(), ranks), options(memory), resumption.step(),
                 runIdentity.totalSteps(), weights, size.epochs().isPresent() ? runIdentity.start() : DataPosition.START,
                 runIdentity.sharesPrefixes().orElse(false));

@@ -5,6 +5,7 @@ import dev.hone.objective.MetricTotals;
 import dev.hone.train.checkpoint.StateDict;
 import dev.hone.train.data.Batch;
 import dev.hone.train.data.BatchSource;
+import dev.hone.train.loop.MemoryFallback;
 import dev.hone.train.loop.TrainStep;
 
 /**
@@ -18,11 +19,14 @@ public record MixedStep(TrainStep policy, BatchSource demonstrations, TrainStep 
         double weight) implements TrainStep {
     @Override public Result train(Batch batch, long seed, long step) {
         Result result = policy.train(batch, seed, step);
-        Batch demonstrationBatch = demonstrations.batch(step).among(batch.ranks(), batch.gradients());
+        Batch demonstrationBatch = MemoryFallback
+                .limited(demonstrations.batch(step).among(batch.ranks(), batch.gradients()));
         Result imitated = imitation.train(demonstrationBatch, seed, step);
         return new Result(result.loss() + imitated.loss(), result.metrics())
                 .plus(MetricTotals.mean("ptx_loss", imitated.loss() / weight, 1));
     }
+
+    @Override public boolean changesWeights() { return policy.changesWeights(); }
 
     @Override public Result evaluate(Batch batch) { return policy.evaluate(batch); }
 

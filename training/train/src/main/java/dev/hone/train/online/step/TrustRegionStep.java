@@ -115,6 +115,8 @@ public final class TrustRegionStep implements TrainStep {
         };
     }
 
+    @Override public boolean changesWeights() { return true; }
+
     @Override public Result evaluate(Batch batch) { return surrogate.evaluate(batch); }
 
     /** Warns about the first search that leaves the policy unchanged. */
