@@ -152,7 +152,8 @@ public record MemoryPlan(int microbatchTokens, int stepTokens, int checkpointedL
                     .orElse(StepMemory.Adapting.NONE);
             int before = Adapter.of(model).map(Adapter::virtualTokens).orElse(0);
             return new StepMemory(load, adapterMemory, bytes,
-                    new StepMemory.Sequences(cut.longestSequence(), false, before, !model.backbone().device().isCpu()),
+                    StepMemory.Sequences.on(model.backbone().device(), model.backbone().spec(), cut.longestSequence(),
+                            false, before),
                     frozen);
         }
 

@@ -1,6 +1,7 @@
 package dev.hone.train.memory;
 
 import module java.base;
+import dev.hone.model.ModelSpec;
 import dev.hone.model.hub.ParameterCount;
 import dev.hone.model.layer.CheckpointSource;
 import dev.hone.model.layer.Linear;
@@ -19,7 +20,7 @@ import dev.hone.train.settings.TrainMode;
  *
  * @param storedBytes per weight in its files
  */
-record ModelMemory(PlannedModel planned, ParameterCount count, int storedBytes, ForecastRun run) {
+record ModelMemory(PlannedModel planned, ParameterCount count, ModelSpec spec, int storedBytes, ForecastRun run) {
     /** Bytes per weight in NF4 with block size 64 and double quantisation, arXiv 2305.14314 §3. */
     static final double NF4 = (4 + 8.0 / 64 + 32.0 / (64 * 256)) / 8;
 
@@ -37,7 +38,8 @@ record ModelMemory(PlannedModel planned, ParameterCount count, int storedBytes, 
             if (model.updates() == Updates.CACHED || onlyHead) { continue; }
             ModelSize size = sizes.apply(inPolicy ? plan.settings().model().model() : plan.folder(model));
             boolean scores = model.use().scores() && !inPolicy || plan.kind() == MethodKind.REWARD_MODEL;
-            all.add(new ModelMemory(model, scores ? size.count().scoring() : size.count(), size.storedBytes(),
+            all.add(new ModelMemory(model, scores ? size.count().scoring() : size.count(), size.spec(),
+                    size.storedBytes(),
                     run));
         }
         return all;
@@ -150,7 +152,7 @@ record ModelMemory(PlannedModel planned, ParameterCount count, int storedBytes, 
                         drops, isQuantised())
                 : StepMemory.Adapting.NONE;
         return new StepMemory(count.load(), adapter, bytes(),
-                new StepMemory.Sequences(run.shape().length(), true, virtualTokens(), !device().isCpu()),
+                StepMemory.Sequences.on(device(), spec, run.shape().length(), true, virtualTokens()),
                 count.load().layers() - trainedLayers());
     }
 }

@@ -2,6 +2,8 @@ package dev.hone.train.memory;
 
 import module java.base;
 import dev.hone.model.HubConfig;
+import dev.hone.model.ModelSpec;
+import dev.hone.model.family.Families;
 import dev.hone.model.hub.ParameterCount;
 
 /**
@@ -9,11 +11,12 @@ import dev.hone.model.hub.ParameterCount;
  *
  * @param storedBytes per weight in its files
  */
-record ModelSize(ParameterCount count, int storedBytes) {
+record ModelSize(ParameterCount count, ModelSpec spec, int storedBytes) {
     static ModelSize of(HubConfig config) {
         boolean narrow = Stream.concat(Stream.of(config), config.wrapper().stream())
                 .flatMap(each -> each.text("dtype").or(() -> each.text("torch_dtype")).stream())
                 .anyMatch(type -> type.endsWith("float16"));
-        return new ModelSize(ParameterCount.of(config), narrow ? Short.BYTES : Float.BYTES);
+        return new ModelSize(ParameterCount.of(config), Families.of(config).spec().apply(config),
+                narrow ? Short.BYTES : Float.BYTES);
     }
 }

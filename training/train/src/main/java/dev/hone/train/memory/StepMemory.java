@@ -1,6 +1,7 @@
 package dev.hone.train.memory;
 
 import module java.base;
+import dev.hone.model.ModelSpec;
 import dev.hone.model.backbone.TokenCost;
 import dev.hone.model.backbone.TokenHead;
 import dev.hone.tensor.Device;
@@ -32,6 +33,12 @@ record StepMemory(TokenCost load, Adapting adapter, int bytes, Sequences sequenc
      * of allocations.
      */
     private static final double GAPS = 0.33;
+    /** Matrices of scores that backward reads: the results of the cap and of the softmax. */
+    private static final long SAVED_MATRICES = 2;
+    /** Further matrices that exist while a block of sequences is computed, one for each op. */
+    private static final long PASSING_MATRICES = 5;
+    /** Bytes for each pair of tokens while the masks are built, through int64 distances. */
+    private static final long MASK_BYTES = 16;
 
     static int mostTokens(Device device) { return device.isCpu() ? MOST_TOKENS : MOST_TOKENS_ON_GPU; }
 
@@ -62,8 +69,14 @@ record StepMemory(TokenCost load, Adapting adapter, int bytes, Sequences sequenc
      * @param uniform whether all sequences have this length; otherwise it is the maximum
      * @param virtual learned tokens before each sequence; the keys and values of a prefix count the same
      * @param fused whether attention stores its rotated inputs instead of its weights, as on a GPU
+     * @param matrices whether a GPU must build the whole matrices of scores, for soft caps or sinks
      */
-    record Sequences(int longest, boolean uniform, int virtual, boolean fused) {
+    record Sequences(int longest, boolean uniform, int virtual, boolean fused, boolean matrices) {
+        static Sequences on(Device device, ModelSpec model, int longest, boolean uniform, int virtual) {
+            return new Sequences(longest, uniform, virtual, !device.isCpu(),
+                    !device.isCpu() && !model.attention().scores().fuses());
+        }
+
         /** Tokens that pass through the layers, including virtual ones. */
         long through(long tokens) { return tokens + Math.ceilDiv(tokens, Math.max(1, longest)) * virtual; }
 
@@ -132,7 +145,19 @@ record StepMemory(TokenCost load, Adapting adapter, int bytes, Sequences sequenc
     long working(long tokens, Keeping keeping) {
         long again = keeping.again() > 0 ? layer(tokens) : keeping.inner() ? inner(tokens) : 0;
         return again + (load.working() * bytes + adapter.passing()) * sequences.through(tokens) + scratch()
-                + 2 * input(tokens);
+                + 2 * input(tokens) + matrixWork(sequences.through(tokens));
+    }
+
+    /** The elements of a layer's score matrices on a GPU. They are square, because the masked half is computed too. */
+    private long matrices(long through) {
+        return sequences.matrices() ? load.heads() * through * Math.min(through, sequences.length()) : 0;
+    }
+
+    /** Bytes of the matrices that the current layer builds, and of their masks. */
+    private long matrixWork(long through) {
+        long all = matrices(through);
+        long block = Math.min(all, Math.max(TokenCost.mostScores(), matrices(Math.min(through, sequences.length()))));
+        return (SAVED_MATRICES * all + PASSING_MATRICES * block) * bytes + MASK_BYTES * all / Math.max(1, load.heads());
     }
 
     /** A GPU dequantises a whole matrix at once, through int32 codes and two float32 copies. */
@@ -146,7 +171,10 @@ record StepMemory(TokenCost load, Adapting adapter, int bytes, Sequences sequenc
 
     private long layer(long tokens) {
         long through = sequences.through(tokens);
-        return (load.activations() + adapter.kept() / load.layers()) * bytes * through + scores(through) * bytes;
+        return (load.activations() + adapter.kept() / load.layers()) * bytes * through + scores(through) * bytes
+                + SAVED_MATRICES * bytes * (matrices(through) <= TokenCost.mostScores()
+                        ? matrices(through)
+                        : sequences.uniform() ? 0 : TokenCost.mostScores());
     }
 
     /** Elements that the attention of a layer stores. */
