@@ -7,8 +7,10 @@ import dev.hone.config.Config;
 import dev.hone.config.ConfigException;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.Problem;
+import dev.hone.model.hub.GpuWeights;
 import dev.hone.objective.registry.Objectives;
 import dev.hone.objective.registry.Supervision;
+import dev.hone.train.run.RuleNumber;
 import dev.hone.train.run.RunEstimate;
 import dev.hone.train.run.TrainingChoice;
 import dev.hone.train.task.TaskReader;
@@ -170,6 +172,10 @@ final class RlhfStages {
         Map<String, Object> values = values(method, Results.row("max_completion_length",
                 named.maxCompletionLength().orElse(room), "logging_steps", 1));
         values.putIfAbsent("load_best_model_at_end", false); // the verdict needs prompts that have chosen nothing
+        if (!values.containsKey("num_train_epochs")
+                && GpuWeights.count(local.model()).parameters() < RuleNumber.SMALL_POLICY_PARAMETERS.value()) {
+            values.putIfAbsent("max_steps", RuleNumber.SMALL_POLICY_RLHF_STEPS.count());
+        }
         if (data.plain()) { values.putIfAbsent(TEMPLATE, "none"); }
         Data files = rows.of(StageRows.PROMPTS);
         if (commands.require(method).reader().knows(PTX_DATA) && rows.rows().count(StageRows.PREFERRED) > 0) {

@@ -40,7 +40,7 @@ stages:
     data: restaurants-data/pairs.jsonl
     eval_data: restaurants-data/pairs-held-out.jsonl
     spoiled_pairs: 0.5            # people rated no answers that repeat themselves, but a policy will write them
-    similar_prompt_pairs: 0.6     # nor answers with one wrong fact, such as a missing "not"
+    similar_prompt_pairs: 0.3     # nor answers with one wrong fact, such as a missing "not"
     learning_rate: 1e-4
     per_device_train_batch_size: 16
     num_train_epochs: 1
@@ -60,7 +60,7 @@ stages:
     learning_rate: 5.3e-4
     num_generations: 8
     per_device_train_batch_size: 32
-    max_steps: 36
+    max_steps: 24
     beta: 0.05
     outlier_penalty: 4            # keeps answers like those that the reward model knows
     stop_on_collapse: true

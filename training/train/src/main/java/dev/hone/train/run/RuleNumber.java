@@ -3,7 +3,7 @@ package dev.hone.train.run;
 import dev.hone.train.settings.ProtectionSettings;
 
 /** The numbers with which {@code hone train} chooses settings, each with its source. */
-enum RuleNumber {
+public enum RuleNumber {
     // The model on which the rates were measured, and the size from which published rates apply.
     MEASURED_WIDTH(576, Source.MEASURED),
     MEASURED_PARAMETERS(135e6, Source.MEASURED),
@@ -103,12 +103,14 @@ enum RuleNumber {
     SMALL_POLICY_STEPS(48, Source.JUDGEMENT),
     /** A long run finds the faults of a learned reward. */
     SMALL_POLICY_LEARNED_STEPS(36, Source.MEASURED),
+    /** In {@code hone rlhf}, the policy has already learned the preferred answers. */
+    SMALL_POLICY_RLHF_STEPS(24, Source.MEASURED),
     LEARNED_REWARD_BETA(0.05, Source.JUDGEMENT),
     OUTLIER_PENALTY(ProtectionSettings.USUAL_PENALTY, Source.MEASURED),
     SHARED_CRITIC_RATE(3e-4, Source.JUDGEMENT),
     /** For each pair of a reward model. */
     SPOILED_PAIRS(0.5, Source.MEASURED),
-    SIMILAR_PROMPT_PAIRS(0.6, Source.MEASURED),
+    SIMILAR_PROMPT_PAIRS(0.3, Source.MEASURED),
 
     // Schedule and evaluations.
     WARMUP_RATIO(0.05, Source.JUDGEMENT),
@@ -159,9 +161,9 @@ enum RuleNumber {
         this.source = source;
     }
 
-    double value() { return value; }
+    public double value() { return value; }
 
-    int count() { return (int) value; }
+    public int count() { return (int) value; }
 
     Source source() { return source; }
 }

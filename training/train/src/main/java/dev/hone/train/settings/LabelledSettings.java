@@ -40,7 +40,7 @@ public record LabelledSettings(
         @Setting(value = "0", min = 0, max = 4, doc = "Pairs to add per training row, such as 0.5. Each prefers the best"
                 + " answer to a spoiled copy: with a repeated or a foreign sentence, cut short, or of another prompt.")
         double spoiledPairs,
-        @Setting(value = "0", min = 0, max = 1, doc = "Further pairs per training row, such as 0.6. Each prefers the"
+        @Setting(value = "0", min = 0, max = 1, doc = "Further pairs per training row, such as 0.3. Each prefers the"
                 + " best answer to that of the most similar prompt, which teaches the details of a prompt.")
         double similarPromptPairs) {
     private static final String SEPARATOR = "\\n";
