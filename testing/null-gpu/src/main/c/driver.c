@@ -29,6 +29,11 @@ int cuDeviceGetUuid_v2(char *uuid, int device) {
     return 0;
 }
 
+int cuDeviceGetName(char *name, int bytes) {
+    strncpy(name, "null device", bytes);
+    return 0;
+}
+
 int cuDeviceGetAttribute(int *value, int attribute) {
     switch (attribute) {
     case CAPABILITY_MAJOR: *value = null_capability() / 10; break;

@@ -51,9 +51,20 @@ int cudaLaunchKernelExC(const cudaLaunchConfig_t *config, const void *kernel) {
     return launch(config->gridDim, config->blockDim);
 }
 
+// A GPU runs the newest of libtorch's builds that is not newer than itself: a card of 8.9 runs the code for 8.0.
+static int code_version(void) {
+    static const int builds[] = {120, 100, 90, 80, 75};
+    for (size_t i = 0; i < sizeof builds / sizeof *builds; i++) {
+        if (builds[i] <= null_capability()) {
+            return builds[i];
+        }
+    }
+    return null_capability();
+}
+
 int cudaFuncGetAttributes(struct cudaFuncAttributes *attributes) {
     *attributes = (struct cudaFuncAttributes){
-        .maxThreadsPerBlock = 1024, .numRegs = 32, .ptxVersion = null_capability(), .binaryVersion = null_capability()};
+        .maxThreadsPerBlock = 1024, .numRegs = 32, .ptxVersion = code_version(), .binaryVersion = code_version()};
     return cudaSuccess;
 }
 

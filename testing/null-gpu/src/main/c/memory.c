@@ -29,7 +29,9 @@ static pthread_mutex_t allocation_lock = PTHREAD_MUTEX_INITIALIZER;
 static _Atomic long used_bytes;
 
 // NULL_TAKEN_GIB is the memory that other processes hold.
-long null_free_bytes(void) { return null_total_bytes() - ((long)null_setting("NULL_TAKEN_GIB", 0) << 30) - used_bytes; }
+long null_free_bytes(void) {
+    return MAX(0, null_total_bytes() - ((long)null_setting("NULL_TAKEN_GIB", 0) << 30) - used_bytes);
+}
 
 // Each process keeps its peak in a file of the folder NULL_PEAKS, so that a test can read it during a run.
 static void note_peak(void) {
@@ -66,8 +68,12 @@ static void map_shadow(char *start, size_t bytes) {
 }
 
 // NULL_PINNED_MIB limits the size of a page-locked allocation.
+// With NULL_SPILL=1, no allocation on the device fails, as under WSL 2.
 static size_t room(int on_device) {
-    return on_device ? null_free_bytes() : (long)null_setting("NULL_PINNED_MIB", 1 << 18) << 20;
+    if (on_device) {
+        return null_setting("NULL_SPILL", 0) ? LONG_MAX : null_free_bytes();
+    }
+    return (long)null_setting("NULL_PINNED_MIB", 1 << 18) << 20;
 }
 
 static int allocate(void **pointer, size_t bytes, enum cudaMemoryType type) {
@@ -149,6 +155,7 @@ int cudaMemcpyAsync(void *to, const void *from, size_t bytes, enum cudaMemcpyKin
         memmove(kind == cudaMemcpyDeviceToHost ? to : null_shadow(to),
                 kind == cudaMemcpyHostToDevice ? from : null_shadow(from), bytes);
     } else if (kind == cudaMemcpyDeviceToHost) {
+        null_counters[NULL_DOWNLOADED_BYTES] += bytes;
         memset(to, 0, bytes);
     } else {
         null_counters[kind == cudaMemcpyHostToDevice ? NULL_UPLOADS : NULL_LAUNCHES]++;

@@ -8,7 +8,15 @@
 
 #define NULL_HANDLE ((void *)64) // a context, module or the like, which nobody reads
 
-enum null_counter { NULL_LAUNCHES, NULL_WAITS, NULL_UPLOADS, NULL_REPLAYS, NULL_PEAK_BYTES, NULL_COUNTERS };
+enum null_counter {
+    NULL_LAUNCHES,
+    NULL_WAITS,
+    NULL_UPLOADS,
+    NULL_REPLAYS,
+    NULL_PEAK_BYTES,
+    NULL_DOWNLOADED_BYTES,
+    NULL_COUNTERS
+};
 
 // Tests read this array, in the order of NullDevice.Counter.
 extern _Atomic long null_counters[NULL_COUNTERS];

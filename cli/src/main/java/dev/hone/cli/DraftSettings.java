@@ -7,6 +7,7 @@ import dev.hone.config.SettingGroup;
 import dev.hone.model.AdapterFolder;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.head.QValueHeads;
+import dev.hone.model.hub.DTypeChoice;
 import dev.hone.model.hub.Models;
 import dev.hone.model.hub.WeightFormat;
 import dev.hone.text.tokenizer.Vocabulary;
@@ -44,7 +45,8 @@ public record DraftSettings(
                 .done();
         return Resources.opening(open -> {
             TextGenerator generator = open.add(plain.get());
-            Decoder draft = open.add(Models.decoder(folder, files.computed(), files.place(), WeightFormat.AUTO));
+            Decoder draft = open.add(Models.decoder(folder, DTypeChoice.type(files.dtype(), folder, files.place()),
+                    files.place(), WeightFormat.AUTO));
             return generator.withDraft(draft, numAssistantTokens.orElse(USUAL_TOKENS));
         });
     }

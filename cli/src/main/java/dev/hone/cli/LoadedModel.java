@@ -9,6 +9,7 @@ import dev.hone.model.ModelException;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.backbone.Model;
 import dev.hone.model.head.RewardModel;
+import dev.hone.model.hub.DTypeChoice;
 import dev.hone.model.hub.Models;
 import dev.hone.model.hub.WeightFormat;
 import dev.hone.rollout.ModelText;
@@ -62,7 +63,8 @@ public record LoadedModel<M extends Model>(M model, ModelText text) implements A
         Decoder.requireFits(text.tokenizer().vocabulary(), config)
                 .ifPresent(warning -> Notice.warning("model", warning).sendTo(notes));
         if (settings.threads() > 0) { Engine.threads(settings.threads()); }
-        settings.dtype().notice(settings.place()).ifPresent(notice -> notice.sendTo(notes));
+        DTypeChoice.of(settings.dtype(), settings.model(), settings.place()).notice()
+                .ifPresent(notice -> notice.sendTo(notes));
         return new LoadedModel<>(weights.get(), text);
     }
 

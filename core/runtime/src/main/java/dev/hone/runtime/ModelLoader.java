@@ -6,6 +6,7 @@ import dev.hone.config.Internal;
 import dev.hone.config.LibraryCheck;
 import dev.hone.config.io.Log;
 import dev.hone.model.ModelException;
+import dev.hone.model.hub.DTypeChoice;
 import dev.hone.model.hub.Models;
 import dev.hone.model.hub.WeightFormat;
 import dev.hone.rollout.chat.LocalModel;
@@ -96,7 +97,8 @@ public final class ModelLoader {
                     + " ModelLoader.classifier, or in Spring Boot below hone.classifiers");
         }
         Device place = Device.here(device);
-        return LocalModel.open(model, () -> Models.decoder(model, dtype.on(place), place, quantisation), "",
+        return LocalModel.open(model,
+                () -> Models.decoder(model, DTypeChoice.type(dtype, model, place), place, quantisation), "",
                 maxWaiting);
     }
 
@@ -113,7 +115,7 @@ public final class ModelLoader {
                 "A classifier opens with the weights of its training.").done();
         Path model = prepare();
         Device place = Device.here(device);
-        return new TextClassifier(model, dtype.on(place), place);
+        return new TextClassifier(model, DTypeChoice.type(dtype, model, place), place);
     }
 
     private Path prepare() {

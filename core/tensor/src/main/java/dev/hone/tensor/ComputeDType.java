@@ -1,6 +1,7 @@
 package dev.hone.tensor;
 
 import module java.base;
+import dev.hone.config.Internal;
 import dev.hone.config.io.Notice;
 
 /** The {@code dtype} setting: a fixed number type, or the fastest one for the device. */
@@ -16,7 +17,13 @@ public enum ComputeDType {
         };
     }
 
-    /** Resolves {@link #AUTO} to the type for a device. */
+    /** The setting for a floating-point type. */
+    @Internal
+    public static ComputeDType of(DType dtype) {
+        return Stream.of(BF16, FP16, FP32, FP64).filter(each -> each.on(Device.CPU) == dtype).findFirst().orElseThrow();
+    }
+
+    /** Resolves {@link #AUTO} to the type for a device that is safe for every model. */
     public ComputeDType settled(Device device) { return this == AUTO ? settled(Capability.of(device)) : this; }
 
     ComputeDType settled(Capability device) { return this != AUTO ? this : device.bf16() ? BF16 : FP32; }
@@ -39,7 +46,7 @@ public enum ComputeDType {
                     .of(Notice.warning("dtype",
                             "fp16 can overflow and is meant for GPUs without bf16; --dtype auto selects "
                                     + AUTO.settled(device) + " here"))
-                    .filter(needless -> device.bf16() || !device.kernels().startsWith("CUDA"));
+                    .filter(needless -> !device.onlyFp16());
             case FP32, FP64 -> Optional.empty();
         };
     }

@@ -8,6 +8,7 @@ final class CudaDriver {
     private static final int MAJOR = 75; // CU_DEVICE_ATTRIBUTE_COMPUTE_CAPABILITY_MAJOR
     private static final int UUID_BYTES = 16;
     private static final int MINOR = 76;
+    private static final int NAME_BYTES = 255;
 
     private CudaDriver() {}
 
@@ -58,6 +59,17 @@ final class CudaDriver {
         }
     }
 
+    /** The product name of a GPU, such as "Tesla T4"; empty if the driver gives none. */
+    static String name(int device) {
+        try (Arena arena = Arena.ofConfined()) {
+            SymbolLookup driver = driver(arena);
+            MemorySegment name = arena.allocate(NAME_BYTES + 1);
+            CLibrary.call(driver, "cuInit", 0);
+            CLibrary.call(driver, "cuDeviceGetName", name, NAME_BYTES, device);
+            return name.getString(0);
+        }
+    }
+
     /** @param device index among the visible devices */
     static Version computeCapability(int device) {
         try (Arena arena = Arena.ofConfined()) {
@@ -102,6 +114,11 @@ final class CudaDriver {
      */
     static long memoryAvailable(int device) {
         emptyCache();
+        return memoryUnreserved(device);
+    }
+
+    /** Bytes of a device that neither libtorch nor another process has reserved. Does not load libtorch. */
+    static long memoryUnreserved(int device) {
         try (Arena arena = Arena.ofConfined()) {
             SymbolLookup driver = driver(arena);
             MemorySegment context = arena.allocate(ValueLayout.ADDRESS);

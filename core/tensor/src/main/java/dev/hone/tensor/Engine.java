@@ -98,6 +98,7 @@ public final class Engine {
         CLibrary.setDefault("KMP_BLOCKTIME", "0");
         CLibrary.setDefault("OPENBLAS_THREAD_TIMEOUT", "16"); // its threads spin for 2^16 cycles instead of 2^28
         if (!BUILD.gpu() && Gpu.shipped()) { System.setProperty("org.bytedeco.javacpp.platform.extension", ""); }
+        if (BUILD.gpu()) { WindowsDriver.limitAllocator(); }
         directSearch();
         try {
             Loader.load(torch.class);
@@ -110,6 +111,7 @@ public final class Engine {
         }
         setThreads(usable(Math.max(1, Integer.getInteger("hone.threads", Machine.cores()))));
         torch.globalContext().setAllowBF16ReductionCuBLAS(false); // else partial sums of bf16 products are bf16
+        torch.globalContext().setAllowFP16ReductionCuBLAS(false);
         torch.globalContext().setSDPUseCuDNN(false); // it plans again for each shape
         return Optional.empty();
     }

@@ -3,7 +3,7 @@ package dev.hone.tensor;
 import module java.base;
 import dev.hone.config.Internal;
 import org.bytedeco.javacpp.Loader;
-import org.bytedeco.pytorch.global.torch;
+import org.bytedeco.pytorch.Context;
 
 /**
  * The state of GPU support on this machine.
@@ -23,6 +23,7 @@ public record Gpu(boolean natives, boolean loaded, List<String> missing, Optiona
     /** The script {@code hone} sets this property to the folder with the jars of an unpacked archive. */
     private static final String ARCHIVE = "hone.lib";
     private static final String COMPARE = "hone.gpu.compare";
+    private static final Path DRIVER_FILE = Path.of("/proc/driver/nvidia/version");
     private static final int HOPPER = 9;
     private static final Map<Device, Boolean> GROUPED = new ConcurrentHashMap<>();
 
@@ -40,7 +41,8 @@ public record Gpu(boolean natives, boolean loaded, List<String> missing, Optiona
         int devices = Engine.cudaDevices();
         OptionalInt driver = CudaDriver.version();
         Engine.Build build = Engine.build();
-        return new Gpu(shipped() || torch.hasCUDA(), torch.hasCUDA(), build.missing(), driver,
+        boolean loaded = Context.hasCUDART(); // hasCUDA also needs a working device
+        return new Gpu(shipped() || loaded, loaded, build.missing(), driver,
                 driver.isPresent() ? CudaDriver.devices() : onBus(Path.of("/sys/bus/pci/devices")), devices,
                 build.older());
     }
@@ -126,13 +128,41 @@ public record Gpu(boolean natives, boolean loaded, List<String> missing, Optiona
         if (device.kind() == Device.Kind.CUDA) { CudaDriver.emptyCache(); }
     }
 
+    /** The product name, the compute capability and the memory of a GPU. */
+    @Internal
+    public static String describe(Device gpu) {
+        return String.format(Locale.ROOT, "%s, compute capability %s, %.1f GiB", CudaDriver.name(gpu.index()),
+                CudaDriver.computeCapability(gpu.index()), CudaDriver.memory(gpu.index()) / (double) (1L << 30));
+    }
+
+    /** The version of NVIDIA's kernel module, such as 580.82.07; empty if the system does not show it. */
+    @Internal
+    public static Optional<String> driverRelease() {
+        return Pattern.compile("\\b\\d{3}\\.\\d+(\\.\\d+)?\\b").matcher(Machine.text(DRIVER_FILE)).results().findFirst()
+                .map(MatchResult::group);
+    }
+
+    /** The source of the CUDA libraries in use: Maven artifacts, or the user's files. */
+    @Internal
+    public static String librarySource() {
+        return Engine.build().unpacks() ? "from Maven artifacts" : "from pip or a toolkit";
+    }
+
+    /** Bytes of a GPU that all processes have reserved, with libtorch's cache. Any thread can call it during a run. */
+    @Internal
+    public static long memoryReserved(Device gpu) {
+        synchronized (CudaGraph.CAPTURE) {
+            return CudaDriver.memory(gpu.index()) - CudaDriver.memoryUnreserved(gpu.index());
+        }
+    }
+
     /** A unique identifier of a GPU, the same in all processes. */
     public static String identifier(Device gpu) { return CudaDriver.identifier(gpu.index()); }
 
     /** Identifies a GPU together with its driver and libraries. Any of them can change the results of an op. */
     public static String installation(Device gpu) {
         return String.join("\n", identifier(gpu), Capability.of(gpu).kernels(), cuda(CudaDriver.version().orElse(0)),
-                Machine.text(Path.of("/proc/driver/nvidia/version")), Engine.version(), Engine.build().libraries());
+                Machine.text(DRIVER_FILE), Engine.version(), Engine.build().libraries());
     }
 
     /** Whether a device multiplies groups of rows in bfloat16 without the host, as compute capability 9.0 does. */

@@ -11,8 +11,10 @@ public final class SelfTest {
     private static final int SIZE = 1024;
     /** For types without hardware support, which may need seconds for the large size. */
     private static final int SMALL = 256;
-    /** A GPU multiplies matrices of {@link #SIZE} faster than it launches a kernel. */
+    /** A GPU multiplies matrices of {@link #SIZE} faster than it launches a kernel. This is its largest size. */
     private static final int GPU_SIZE = 8192;
+    /** Seconds of a product on a GPU from which larger matrices are not faster. */
+    private static final double LONG_ENOUGH = 0.003;
     private static final int GPU_PRODUCTS = 20;
     private static final double SLOW = 0.01;
 
@@ -42,9 +44,18 @@ public final class SelfTest {
     /** The speed of one type in GFLOP/s. */
     public static double rate(DType dtype, Device device, Duration time) {
         Engine.start();
-        if (!device.isCpu()) { return rate(dtype, device, GPU_SIZE, time); }
+        if (!device.isCpu()) { return rate(dtype, device, gpuSize(dtype, device), time); }
         int size = rate(dtype, device, SMALL, Duration.ZERO) < 2.0 * SMALL * SMALL * SMALL / SLOW / 1e9 ? SMALL : SIZE;
         return rate(dtype, device, size, time);
+    }
+
+    private static int gpuSize(DType dtype, Device gpu) {
+        int size = SMALL;
+        while (size < GPU_SIZE
+                && 2.0 * size * size * size / 1e9 / rate(dtype, gpu, size, Duration.ZERO) < LONG_ENOUGH) {
+            size *= 2;
+        }
+        return size;
     }
 
     private static double rate(DType dtype, Device device, int size, Duration time) {

@@ -35,6 +35,13 @@ class LargeRunsTest {
                 "--train_mode qlora --max_length 1024", "", "");
     }
 
+    /** Its soft cap needs whole matrices of scores. */
+    @Test
+    void gemmaOnLongRows() throws IOException {
+        compare("sft", SparseModel.GEMMA2_2B, new Gpus(1, "rtx4090", 24), "{\"text\": \"%d" + WORD.repeat(8300) + "\"}",
+                "--train_mode lora --max_length 8192", "", "");
+    }
+
     @Test
     void dpoWithQlora() throws IOException {
         compare("dpo", SparseModel.LLAMA_7B, new Gpus(1, "rtx4090", 24),
@@ -99,6 +106,7 @@ class LargeRunsTest {
                     .until(() -> steps() >= 2 || !run.isAlive());
             System.out.println(Files.readString(log));
             assertThat(steps()).as("finished steps").isGreaterThanOrEqualTo(2);
+            assertThat(log).content().doesNotContain("ran out of memory");
         } finally {
             NullDevice.kill(run);
         }

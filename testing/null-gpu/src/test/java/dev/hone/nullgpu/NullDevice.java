@@ -21,7 +21,7 @@ final class NullDevice implements BeforeAllCallback {
 
     /** The counters of null.h. */
     enum Counter {
-        LAUNCHES, WAITS, UPLOADS, REPLAYS, PEAK_BYTES;
+        LAUNCHES, WAITS, UPLOADS, REPLAYS, PEAK_BYTES, DOWNLOADED_BYTES;
 
         long value() {
             try (Arena arena = Arena.ofConfined()) {

@@ -11,6 +11,8 @@ record SparseModel(String family, int vocabulary, int hidden, int inner, int lay
     static final SparseModel QWEN2_1_5B = new SparseModel("qwen2", 151_936, 1536, 8960, 28, 12, 2);
     static final SparseModel POLICY_6_7B = new SparseModel("llama", 32_256, 4096, 11_008, 32, 32, 32);
     static final SparseModel REWARD_2B = new SparseModel("llama", 92_544, 2048, 8192, 29, 16, 8);
+    static final SparseModel GEMMA2_2B = new SparseModel("gemma2", 256_000, 2304, 9216, 26, 8, 4);
+    static final SparseModel TINY_GEMMA = new SparseModel("gemma2", 512, 128, 64, 2, 2, 1);
     static final SparseModel TINY = new SparseModel("qwen2", 512, 128, 64, 2, 2, 1);
     private static final JsonMapper JSON = new JsonMapper();
 
@@ -48,35 +50,46 @@ record SparseModel(String family, int vocabulary, int hidden, int inner, int lay
         ObjectNode config = JSON.createObjectNode().put("model_type", family).put("vocab_size", vocabulary)
                 .put("hidden_size", hidden).put("intermediate_size", inner).put("num_hidden_layers", layers)
                 .put("num_attention_heads", heads).put("num_key_value_heads", keyHeads)
-                .put("max_position_embeddings", 4096).put("tie_word_embeddings", false).put("eos_token_id", 505)
+                .put("max_position_embeddings", 8192).put("tie_word_embeddings", isGemma()).put("eos_token_id", 505)
                 .put("pad_token_id", 503);
         config.putArray("architectures").add(Character.toUpperCase(family.charAt(0)) + family.substring(1)
                 + (scores ? "ForSequenceClassification" : "ForCausalLM"));
+        if (isGemma()) { config.put("head_dim", headSize()).put("sliding_window", 4096); }
         if (scores) { config.putObject("id2label").put("0", "LABEL_0"); }
         return config;
     }
+
+    private boolean isGemma() { return family.equals("gemma2"); }
+
+    private int headSize() { return isGemma() ? 256 : hidden / heads; }
 
     private Map<String, List<Integer>> shapes(boolean scores) {
         Map<String, List<Integer>> shapes = new LinkedHashMap<>();
         shapes.put("model.embed_tokens.weight", List.of(vocabulary, hidden));
         shapes.put("model.norm.weight", List.of(hidden));
-        shapes.put(scores ? "score.weight" : "lm_head.weight", List.of(scores ? 1 : vocabulary, hidden));
+        if (scores || !isGemma()) {
+            shapes.put(scores ? "score.weight" : "lm_head.weight", List.of(scores ? 1 : vocabulary, hidden));
+        }
         for (int layer = 0; layer < layers; layer++) {
             String prefix = "model.layers." + layer + ".";
             for (String name : List.of("q", "k", "v")) {
-                int rows = name.equals("q") ? hidden : hidden / heads * keyHeads;
+                int rows = headSize() * (name.equals("q") ? heads : keyHeads);
                 shapes.put(prefix + "self_attn." + name + "_proj.weight", List.of(rows, hidden));
                 if (family.equals("qwen3") && !name.equals("v")) {
                     shapes.put(prefix + "self_attn." + name + "_norm.weight", List.of(hidden / heads));
                 }
                 if (family.equals("qwen2")) { shapes.put(prefix + "self_attn." + name + "_proj.bias", List.of(rows)); }
             }
-            shapes.put(prefix + "self_attn.o_proj.weight", List.of(hidden, hidden));
+            shapes.put(prefix + "self_attn.o_proj.weight", List.of(hidden, heads * headSize()));
             shapes.put(prefix + "mlp.gate_proj.weight", List.of(inner, hidden));
             shapes.put(prefix + "mlp.up_proj.weight", List.of(inner, hidden));
             shapes.put(prefix + "mlp.down_proj.weight", List.of(hidden, inner));
             shapes.put(prefix + "input_layernorm.weight", List.of(hidden));
             shapes.put(prefix + "post_attention_layernorm.weight", List.of(hidden));
+            if (isGemma()) {
+                shapes.put(prefix + "pre_feedforward_layernorm.weight", List.of(hidden));
+                shapes.put(prefix + "post_feedforward_layernorm.weight", List.of(hidden));
+            }
         }
         return shapes;
     }

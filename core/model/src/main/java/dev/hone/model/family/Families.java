@@ -1,6 +1,7 @@
 package dev.hone.model.family;
 
 import module java.base;
+import dev.hone.config.Internal;
 import dev.hone.model.HubConfig;
 import dev.hone.model.ModelSpec;
 import dev.hone.model.ModelSpec.Architecture.Recurrent;
@@ -191,6 +192,10 @@ public final class Families {
             Map.entry("t5", Families::t5), Map.entry("mt5", Families::t5)));
 
     private static final Map<String, Function<HubConfig, Family>> ENCODERS = EncoderFamilies.ALL;
+    /** Families that are commonly run in float16. Others, such as Gemma and T5, have activations above 65,504. */
+    private static final Set<String> FP16 = Set.of("llama", "mistral", "mixtral", "qwen2", "qwen3", "smollm3", "phi3",
+            "stablelm", "starcoder2", "cohere", "chatglm", "gpt2", "gpt_neox", "opt", "bloom", "bert", "roberta",
+            "xlm-roberta", "distilbert", "ernie");
 
     private Families() {}
 
@@ -204,6 +209,12 @@ public final class Families {
 
     /** The {@code model_type}s of the supported decoders. */
     public static Set<String> decoders() { return DECODERS.keySet(); }
+
+    /** Whether a model's activations stay within the range of float16. False if that is unknown. */
+    @Internal
+    public static boolean fitsFp16(HubConfig config) {
+        return config.wrapper().isEmpty() && config.text("model_type").filter(FP16::contains).isPresent();
+    }
 
     /** The {@code model_type}s of the supported encoders. */
     public static Set<String> encoders() { return ENCODERS.keySet(); }

@@ -7,6 +7,7 @@ import dev.hone.config.SettingGroup;
 import dev.hone.model.TokenBatch;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.backbone.ForwardOptions;
+import dev.hone.model.hub.DTypeChoice;
 import dev.hone.model.hub.Models;
 import dev.hone.model.hub.WeightFormat;
 import dev.hone.reward.BatchReward;
@@ -102,9 +103,11 @@ public final class ImplicitReward implements BatchReward, AutoCloseable {
             ModelText text = ModelText.open(path, "");
             ExampleEncoder encoder = ExampleEncoder.of(text.tokenizer(), text.template(),
                     EncodeOptions.of(Integer.MAX_VALUE));
-            Decoder model = Models.decoder(path, dtype.on(device), device, WeightFormat.AUTO);
+            Decoder model = Models.decoder(path, DTypeChoice.type(dtype, path, device), device, WeightFormat.AUTO);
             try {
-                return new ImplicitReward(model, Models.decoder(reference, dtype.on(device), device, WeightFormat.AUTO),
+                return new ImplicitReward(model,
+                        Models.decoder(reference, DTypeChoice.type(dtype, reference, device), device,
+                                WeightFormat.AUTO),
                         encoder, this);
             } catch (RuntimeException e) {
                 model.close();

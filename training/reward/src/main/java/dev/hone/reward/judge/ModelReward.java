@@ -18,6 +18,7 @@ import dev.hone.model.head.RewardScorer;
 import dev.hone.model.head.ScoreConfig;
 import dev.hone.model.head.ScoreMeaning;
 import dev.hone.model.head.ScoreNormaliser;
+import dev.hone.model.hub.DTypeChoice;
 import dev.hone.model.hub.Models;
 import dev.hone.model.hub.ParameterCount;
 import dev.hone.reward.BatchReward;
@@ -27,6 +28,7 @@ import dev.hone.reward.RewardSpec;
 import dev.hone.reward.Score;
 import dev.hone.rollout.ModelText;
 import dev.hone.tensor.ComputeDType;
+import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.text.DataException;
 import dev.hone.text.Message;
@@ -334,12 +336,14 @@ public final class ModelReward implements BatchReward, AutoCloseable {
         }
 
         /** @throws dev.hone.config.ConfigException if the folder, device or label does not exist */
-        @Override public ModelReward open() { return opened(() -> Models.reward(path, dtype.on(place()), place())); }
+        @Override public ModelReward open() { return opened(() -> Models.reward(path, computed(), place())); }
 
         /** Shares the policy's base weights, in their number type, if this model is an adapter on the same base. */
         @Override public ModelReward open(Models.Resident policy) {
             return shares(policy) ? opened(() -> Models.reward(path, policy)) : open();
         }
+
+        private DType computed() { return DTypeChoice.type(dtype, path, place()); }
 
         private boolean shares(Models.Resident policy) {
             return place().equals(policy.model().device())
@@ -355,7 +359,7 @@ public final class ModelReward implements BatchReward, AutoCloseable {
             return !Files.isDirectory(path) || shares(policy)
                     ? 0
                     : ParameterCount.of(HubConfig.read(AdapterFolder.weights(path))).parameters()
-                            * dtype.on(place()).bytes();
+                            * computed().bytes();
         }
 
         private ModelReward opened(Supplier<RewardModel> weights) {

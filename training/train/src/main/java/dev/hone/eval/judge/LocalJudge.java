@@ -3,6 +3,7 @@ package dev.hone.eval.judge;
 import module java.base;
 import dev.hone.model.ModelException;
 import dev.hone.model.backbone.Decoder;
+import dev.hone.model.hub.DTypeChoice;
 import dev.hone.model.hub.Models;
 import dev.hone.model.hub.WeightFormat;
 import dev.hone.rollout.GenerationConfig;
@@ -37,7 +38,8 @@ final class LocalJudge implements Judge {
         prompts = new PromptEncoder(tokenizer, text.template());
         greedy = new GenerationConfig(longest, 1, new Sampling(1, 1, 1, 0, 1, 0),
                 StoppingCriteria.at(text.endTokens()));
-        model = Models.decoder(folder, ComputeDType.AUTO.on(Device.best()), Device.best(), WeightFormat.AUTO);
+        model = Models.decoder(folder, DTypeChoice.type(ComputeDType.AUTO, folder, Device.best()), Device.best(),
+                WeightFormat.AUTO);
     }
 
     @Override public List<Reply> ask(List<String> asked) {

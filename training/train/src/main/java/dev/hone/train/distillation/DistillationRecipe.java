@@ -7,6 +7,7 @@ import dev.hone.model.AdapterFolder;
 import dev.hone.model.HubConfig;
 import dev.hone.model.ModelException;
 import dev.hone.model.backbone.Decoder;
+import dev.hone.model.family.Families;
 import dev.hone.model.hub.Models;
 import dev.hone.model.hub.ParameterCount;
 import dev.hone.model.hub.WeightFormat;
@@ -305,9 +306,10 @@ public final class DistillationRecipe extends OfflineRecipe<Decoder> {
     }
 
     private DType dtype(Decoder student) {
-        return named.teacherDtype() == ComputeDType.AUTO
-                ? student.dtype()
-                : named.teacherDtype().on(student.device());
+        if (named.teacherDtype() != ComputeDType.AUTO) { return named.teacherDtype().on(student.device()); }
+        boolean overflows = student.dtype() == DType.FLOAT16 && named.teacherModel()
+                .filter(folder -> !Families.fitsFp16(HubConfig.read(AdapterFolder.weights(folder)))).isPresent();
+        return overflows ? DType.FLOAT32 : student.dtype();
     }
 
     /** By default an adapter opens on the base that it was trained on. */

@@ -35,8 +35,8 @@ record StepMemory(TokenCost load, Adapting adapter, int bytes, Sequences sequenc
     private static final double GAPS = 0.33;
     /** Matrices of scores that backward reads: the results of the cap and of the softmax. */
     private static final long SAVED_MATRICES = 2;
-    /** Further matrices that exist while a block of sequences is computed, one for each op. */
-    private static final long PASSING_MATRICES = 5;
+    /** Further matrices of the block of sequences that is computed. The others reuse the free blocks of the head. */
+    private static final long PASSING_MATRICES = 2;
     /** Bytes for each pair of tokens while the masks are built, through int64 distances. */
     private static final long MASK_BYTES = 16;
 

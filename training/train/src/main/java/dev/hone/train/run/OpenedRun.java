@@ -1,6 +1,7 @@
 package dev.hone.train.run;
 
 import dev.hone.model.backbone.Model;
+import dev.hone.model.hub.DTypeChoice;
 import dev.hone.tensor.collective.Collective;
 import dev.hone.train.checkpoint.CheckpointStore;
 import dev.hone.train.loop.ModelOpening;
@@ -22,8 +23,8 @@ record OpenedRun<M extends Model>(RunPlan plan, Recipe<M> recipe, CheckpointStor
         JobSettings given = checked.plan().settings();
         CheckpointStore store = resources.add(store(given, host));
         Resumption resumption = resources.add(Resumption.open(given, store));
-        RunArithmetic arithmetic = RunArithmetic.of(given, resumption.former());
-        arithmetic.note().ifPresent(host.listener()::notice);
+        DTypeChoice arithmetic = RunArithmetic.of(given, resumption.former());
+        arithmetic.notice().ifPresent(host.listener()::notice);
         ModelOpening.of(given).conversion().ifPresent(host.notices());
 
         JobSettings settings = given.in(arithmetic.dtype());

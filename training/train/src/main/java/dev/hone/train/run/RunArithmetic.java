@@ -1,7 +1,7 @@
 package dev.hone.train.run;
 
 import module java.base;
-import dev.hone.config.io.Notice;
+import dev.hone.model.hub.DTypeChoice;
 import dev.hone.objective.policy.TrustRegionObjective;
 import dev.hone.tensor.Capability;
 import dev.hone.tensor.ComputeDType;
@@ -9,34 +9,33 @@ import dev.hone.tensor.Device;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.ModelSettings;
 
-/**
- * The data type of a run's computations.
- *
- * @param dtype the selected type, never {@code auto}
- * @param note message for the user if the type was selected automatically or is slow on the device
- */
-record RunArithmetic(ComputeDType dtype, Optional<Notice> note) {
+/** The data type of a run's computations. */
+final class RunArithmetic {
     /** Key of the data type in {@link RunIdentity}, which a resumed run reads. */
     private static final String DTYPE = "dtype";
 
+    private RunArithmetic() {}
+
     /**
-     * Returns the requested type. For {@code auto}, a run that began in float32 keeps it; otherwise the type depends on
-     * the device and the method.
+     * Returns the requested type. For {@code auto}, a resumed run keeps its type, unless the device is slow in
+     * it. The type of a new run depends on the device, the model and the method.
      */
-    static RunArithmetic of(JobSettings settings, Optional<RunIdentity> former) {
-        ComputeDType asked = settings.model().dtype();
-        Device device = settings.model().place();
-        if (asked == ComputeDType.AUTO && settings.objective() instanceof TrustRegionObjective) {
-            return new RunArithmetic(ComputeDType.FP32,
-                    Optional.of(Notice.info("computing in fp32: the method tries steps that are too small for bf16")));
+    static DTypeChoice of(JobSettings settings, Optional<RunIdentity> former) {
+        ModelSettings model = settings.model();
+        Device device = model.place();
+        if (model.dtype() != ComputeDType.AUTO) { return DTypeChoice.of(model.dtype(), model.model(), device); }
+        if (settings.objective() instanceof TrustRegionObjective) {
+            return DTypeChoice.because(ComputeDType.FP32, "the method tries steps that are too small for bf16");
         }
-        boolean wide = former.filter(run -> ComputeDType.FP32.toString().equals(run.arithmetic().get(DTYPE)))
-                .isPresent();
-        if (asked == ComputeDType.AUTO && wide) {
-            return new RunArithmetic(ComputeDType.FP32,
-                    Optional.of(Notice.info("computing in fp32: the run was started in fp32")));
+        String started = former.map(run -> String.valueOf(run.arithmetic().get(DTYPE))).orElse("");
+        for (ComputeDType kept : device.isCpu()
+                ? List.of(ComputeDType.FP32)
+                : List.of(ComputeDType.FP32, ComputeDType.FP16)) {
+            if (started.equals(kept.toString())) { return DTypeChoice.because(kept, "the run was started in " + kept); }
         }
-        return new RunArithmetic(asked.settled(device), asked.notice(device));
+        return former.isPresent()
+                ? new DTypeChoice(model.dtype().settled(device), model.dtype().notice(device))
+                : DTypeChoice.of(model.dtype(), model.model(), device);
     }
 
     /** Returns the data type and kernels, which affect the rounding of results. */

@@ -5,6 +5,7 @@ import dev.hone.config.ConfigException;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
 import dev.hone.model.AdapterFolder;
+import dev.hone.model.hub.DTypeChoice;
 import dev.hone.tensor.ComputeDType;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
@@ -15,7 +16,7 @@ public record ModelSettings(
         @Setting(names = Setting.Names.MODEL, required = true, aliases = "model_name_or_path", doc = "Model folder in"
                 + " Hugging Face format, GGUF file, or adapter folder that names its base model.")
         Path model,
-        @Setting(value = "auto", aliases = "torch_dtype", doc = "Number type: auto = the fastest for the device; bf16"
+        @Setting(value = "auto", aliases = "torch_dtype", doc = "Number type: auto = the fastest safe one; bf16"
                 + " and fp16 (for older GPUs) also keep trained weights in float32; fp64 is slow, for comparing runs.")
         ComputeDType dtype,
         @Setting(value = "auto", doc = "Device: auto, cpu, cuda or cuda:N.")
@@ -45,6 +46,6 @@ public record ModelSettings(
                 : this;
     }
 
-    /** The data type for the device. */
-    public DType computed() { return dtype.on(place()); }
+    /** The data type for the model on the device. */
+    public DType computed() { return DTypeChoice.type(dtype, model, place()); }
 }
