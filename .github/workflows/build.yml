@@ -54,6 +54,20 @@ jobs:
           cache: maven
       - run: ./mvnw -B -ntp -Pinstalled -pl :hone-installed -am test
 
+  cuda-downloads:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: 25
+          cache: maven
+      - run: >
+          ./mvnw -B -ntp -Pnull-gpu -pl :hone-null-gpu -am package -Dtest=DownloadTest -Dnull-gpu.downloads=true
+          -Dsurefire.failIfNoSpecifiedTests=false
+
   dockerfile:
     runs-on: ubuntu-24.04
     timeout-minutes: 10

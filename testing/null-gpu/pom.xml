@@ -63,6 +63,7 @@
           </environmentVariables>
           <systemPropertyVariables>
             <null-gpu.folder>${null-gpu.folder}</null-gpu.folder>
+            <cuda.version>${cuda.version}</cuda.version>
           </systemPropertyVariables>
           <!-- Ranks inherit these options. -->
           <argLine>${hone.jvm} -Dhone.gpu.compare=false "-Dorg.bytedeco.javacpp.cachedir=${null-gpu.folder}/cache"</argLine>
