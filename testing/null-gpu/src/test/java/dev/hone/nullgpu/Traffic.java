@@ -5,7 +5,6 @@ import static java.lang.foreign.ValueLayout.JAVA_DOUBLE;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 
 import module java.base;
-
 import dev.hone.model.TokenBatch;
 import dev.hone.model.adapter.Adapter;
 import dev.hone.model.adapter.LoraSpec;
@@ -13,6 +12,7 @@ import dev.hone.model.backbone.Decoder;
 import dev.hone.model.backbone.TokenHead;
 import dev.hone.model.layer.Quantisation;
 import dev.hone.rollout.GenerationConfig;
+import dev.hone.rollout.GenerationListener;
 import dev.hone.rollout.PromptTokens;
 import dev.hone.rollout.RolloutEngine;
 import dev.hone.rollout.StoppingCriteria;
@@ -21,6 +21,8 @@ import dev.hone.tensor.CudaModule;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.Engine;
+import dev.hone.tensor.Gpu;
+import dev.hone.tensor.Machine;
 import dev.hone.tensor.RandomKey;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
@@ -43,6 +45,9 @@ final class Traffic {
     private static final int LAZY_AND_GLOBAL = 0x101;
     private static final int PROMPT = 256;
     private static final int COMPLETION = 1024;
+    /** The range of uneven completions. */
+    private static final int SHORTEST = 100;
+    private static final int LONGEST = 4000;
     private static final int GROUP = 8;
     private static final int GROUPS = 64;
 
@@ -84,8 +89,10 @@ final class Traffic {
         print("LoRA", scaled(36, 1, layers -> sft(layers, Quantisation.NONE, true)));
         print("QLoRA", scaled(36, 1, layers -> sft(layers, Quantisation.NF4, true)));
         print("full SFT", scaled(36, 1, layers -> sft(layers, Quantisation.NONE, false)));
-        print("GRPO, training", scaled(28, GROUPS, this::group));
-        print("GRPO, generation", generation());
+        print("GRPO, training", scaled(28, GROUPS, layers -> group(layers, COMPLETION, COMPLETION)));
+        generation("GRPO, generation", COMPLETION, COMPLETION);
+        print("uneven, training", scaled(28, GROUPS, layers -> group(layers, SHORTEST, LONGEST)));
+        generation("uneven, generation", SHORTEST, LONGEST);
     }
 
     /** Qwen3-8B has the width 4,096, and Qwen3-1.7B has 2,048. */
@@ -135,9 +142,10 @@ final class Traffic {
         tape.run();
     }
 
-    /** The completions of one prompt, with all weights in training. */
-    private double[] group(int layers) {
-        List<int[]> completions = IntStream.rangeClosed(1, GROUP).mapToObj(seed -> tokens(seed, COMPLETION)).toList();
+    /** The completions of one prompt, with all weights in training. Their lengths are evenly spaced. */
+    private double[] group(int layers, int shortest, int longest) {
+        List<int[]> completions = IntStream.range(0, GROUP)
+                .mapToObj(i -> tokens(i + 1, shortest + (longest - shortest) * i / (GROUP - 1))).toList();
         try (Decoder model = qwen3(2048, layers, Quantisation.NONE)) {
             Runnable pass = () -> {
                 TokenBatch rows = TokenBatch.of(Example.of(tokens(0, PROMPT), completions).packed(), model.vocabulary(),
@@ -155,19 +163,49 @@ final class Traffic {
 
     private static int[] tokens(int seed, int count) { return new Random(seed).ints(count, 0, 100_000).toArray(); }
 
-    /** Every completion reaches its full length. Master weights and Adam's moments take their memory meanwhile. */
-    private double[] generation() {
+    /** The lengths are drawn between two limits. Master weights and Adam's moments take their memory meanwhile. */
+    private void generation(String job, int shortest, int longest) {
         try (Decoder model = qwen3(2048, 28, Quantisation.NONE); Scope scope = Scope.open()) {
             Tensors.empty(DType.FLOAT32, GPU, 3, 1_720_000_000);
             List<PromptTokens> prompts = PromptTokens
                     .of(IntStream.range(0, GROUPS).mapToObj(seed -> tokens(seed, PROMPT)).toList());
+            CacheUse cache = new CacheUse(model);
             double[] counts = count(() -> new RolloutEngine(model).generate(prompts,
-                    new GenerationConfig(COMPLETION, GROUP, Sampling.of(1, 1), StoppingCriteria.NEVER)));
-            double cacheRead = (double) GROUPS * GROUP * (COMPLETION - 1) * model.cacheBytes(PROMPT + COMPLETION / 2);
+                    new GenerationConfig(longest, GROUP, Sampling.of(1, 1), StoppingCriteria.NEVER)
+                            .withShortestLimit(shortest),
+                    cache));
             int attention = FIGURES * PARTS.indexOf("attention");
-            counts[attention + 1] += cacheRead;
-            counts[attention + 2] += cacheRead / BYTES_PER_SECOND;
-            return counts;
+            counts[attention + 1] += cache.read;
+            counts[attention + 2] += cache.read / BYTES_PER_SECOND;
+            print(job, counts);
+            System.out.printf(Locale.ROOT, "  %,d decode steps; %.0f %% of the cache is wasted%n", cache.steps,
+                    100 * (1 - cache.read / cache.reserved));
+        }
+    }
+
+    /** Sums over the decode steps the bytes of the cache that hold tokens, and those that generation has reserved. */
+    private static final class CacheUse implements GenerationListener {
+        private final Decoder model;
+        private final long before = Machine.memory(GPU) - Machine.memoryAvailable(GPU);
+        private final int[] lengths = new int[GROUPS * GROUP];
+        /** The rows that have a token in the current step. */
+        private final BitSet served = new BitSet();
+        private double read;
+        private double reserved;
+        private long steps;
+
+        CacheUse(Decoder model) { this.model = model; }
+
+        @Override public void onToken(int prompt, int sample, int token) {
+            int row = prompt * GROUP + sample;
+            if (lengths[row]++ == 0) { return; } // the pass over the prompt gives the first token
+            if (served.get(row) || steps == 0) {
+                served.clear();
+                steps++;
+                reserved += Gpu.memoryReserved(GPU) - before;
+            }
+            served.set(row);
+            read += model.cachedPerToken() * model.dtype().bytes() * (PROMPT + lengths[row] - 1);
         }
     }
 
