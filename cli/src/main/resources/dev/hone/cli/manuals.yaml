@@ -523,7 +523,7 @@ plan:
 
 doctor:
   summary: 'check this machine: Java, natives, memory, speed; or a model'
-  usage: '[--json] [--model DIR]'
+  usage: '[--json] [--model DIR] [--report]'
   purpose: |
     Prints the JDK, processor, memory, native libraries, BLAS, threads and GPU, and measures matrix products in
     fp32 and bf16 for about a second. Reports which number type Hone uses and why, and how to fix each problem. The
@@ -531,6 +531,10 @@ doctor:
 
     With --model, checks a model folder instead: its base, its prompt, and the outputs that its run has stored. The
     exit code is 1 if it does not open or is not the trained model.
+
+    With --report, also runs the self-check and short trainings of SmolLM2-135M, which it downloads. It prints one
+    page for an issue and writes it to hone-report.md. The page has no names, paths or keys, and Hone does not send
+    it. The exit code is 1 if a part fails or its numbers differ.
   examples:
     - hone doctor
     - hone doctor --json

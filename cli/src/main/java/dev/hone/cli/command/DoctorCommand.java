@@ -4,11 +4,14 @@ import module java.base;
 import dev.hone.cli.Command;
 import dev.hone.cli.Results;
 import dev.hone.cli.Terminal;
+import dev.hone.config.Checks;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
+import dev.hone.config.io.AtomicFiles;
 import dev.hone.model.ModelException;
 import dev.hone.model.backbone.GpuCheck;
 import dev.hone.tensor.Capability;
+import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.Engine;
 import dev.hone.tensor.EngineException;
@@ -24,6 +27,8 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** {@code hone doctor}: whether this machine is ready, and how fast it is; or whether a model is intact. */
 public final class DoctorCommand extends Command {
+    static final String FAST_PATH = "fast path";
+    private static final String PAGE = "hone-report.md";
     private static final int JAVA = 25;
     private static final double GIBIBYTE = 1L << 30;
     private static final double LITTLE_MEMORY = 2;
@@ -38,7 +43,17 @@ public final class DoctorCommand extends Command {
             boolean json,
             @Setting(names = Setting.Names.MODEL, doc = "Check this model or adapter instead of the machine: whether it"
                     + " opens, and gives the outputs that its run has stored.")
-            Optional<Path> model) {}
+            Optional<Path> model,
+            @Setting(value = "false", doc = "Also run short trainings, and write a page for an issue. With model, the"
+                    + " runs use this model.")
+            boolean report,
+            @Setting(doc = "File for the page of report; by default " + PAGE + ".")
+            Optional<Path> out) {
+        Settings {
+            new Checks().require(report || out.isEmpty(), "out", out, "no value without report",
+                    "Add --report, or remove it.").done();
+        }
+    }
 
     public DoctorCommand() { super("doctor", List.of(Settings.class)); }
 
@@ -58,19 +73,36 @@ public final class DoctorCommand extends Command {
     }
 
     @Override public int run(Call call, Terminal terminal) {
+        if (call.get(Settings.class).report()) { return report(call.get(Settings.class), terminal); }
         Map<String, Object> json = Results.row("hone", RunManifest.version());
         List<Finding> findings = call.get(Settings.class).model().map(ModelFindings::of).orElseGet(() -> machine(json));
         json.put("findings", findings);
         if (call.get(Settings.class).json()) {
-            terminal.result(JsonMapper.builder().enable(SerializationFeature.INDENT_OUTPUT).build()
-                    .writeValueAsString(json));
+            terminal.result(indented(json));
         } else {
             findings.forEach(finding -> printFinding(finding, terminal));
         }
         return findings.stream().anyMatch(Finding::failed) ? 1 : 0;
     }
 
-    private static List<Finding> machine(Map<String, Object> json) {
+    private static String indented(Object value) {
+        return JsonMapper.builder().enable(SerializationFeature.INDENT_OUTPUT).build().writeValueAsString(value);
+    }
+
+    /** Prints the page first, so that a folder that is not writable does not lose it. */
+    private static int report(Settings settings, Terminal terminal) {
+        DoctorReport report = DoctorReport.run(settings.model(), terminal::note);
+        ReportPage page = new ReportPage(report);
+        String text = PrivateText.local(settings.model().stream().toList()).removeFrom(page.text());
+        terminal.result(settings.json() ? indented(report) : text.strip());
+        Path file = settings.out().orElse(Path.of(PAGE));
+        AtomicFiles.createFolder(AtomicFiles.folderOf(file));
+        AtomicFiles.replace(file, text.getBytes(StandardCharsets.UTF_8));
+        terminal.note("wrote " + file + ". Hone has sent nothing. Please read the page, and paste it into an issue.");
+        return page.passes() ? 0 : 1;
+    }
+
+    static List<Finding> machine(Map<String, Object> json) {
         List<Finding> findings = new ArrayList<>(List.of(jdk(), processor(), memory(), heap()));
         try {
             Engine.EngineInfo engine = Engine.info();
@@ -166,8 +198,10 @@ public final class DoctorCommand extends Command {
         if (gpu.devices() == 0) { return List.of(Finding.ok("GPU", "none")); }
         List<Finding> findings = new ArrayList<>(List.of(
                 Finding.ok("GPU", gpu.devices() + (gpu.devices() == 1 ? " CUDA device" : " CUDA devices")),
-                Finding.ok("driver", "CUDA " + Gpu.cuda(gpu.driver().orElse(0)))));
+                Finding.ok("driver", Gpu.driverRelease().map(release -> release + ", ").orElse("") + "CUDA "
+                        + Gpu.cuda(gpu.driver().orElse(0)) + "; libraries " + Gpu.librarySource())));
         for (int index = 0; index < gpu.devices(); index++) {
+            findings.add(Finding.ok("cuda:" + index, Gpu.describe(Device.cuda(index))));
             double free = Machine.memoryAvailable(Device.cuda(index)) / GIBIBYTE;
             findings.add(Finding.check("GPU memory", number("%.1f GiB free on cuda:%d", free, index),
                     free >= LITTLE_MEMORY,
@@ -191,7 +225,7 @@ public final class DoctorCommand extends Command {
                     Stream.of(Finding.check("self-check", gpu + (Gpu.compares(gpu)
                             ? " agrees with the CPU"
                             : " ran, but was not compared"), Gpu.compares(gpu), "Remove -Dhone.gpu.compare=false.")),
-                    Stream.of(FastPath.values()).map(path -> Finding.check("fast path",
+                    Stream.of(FastPath.values()).map(path -> Finding.check(FAST_PATH,
                             path.label() + (off.containsKey(path) ? ": off, because " + off.get(path) : ""),
                             !off.containsKey(path), "Results are right without it, but runs are slower.")))
                     .toList();
@@ -203,10 +237,21 @@ public final class DoctorCommand extends Command {
 
     /** Measures matrix products on the default device. */
     private static List<Finding> speed(Map<String, Object> json) {
-        SelfTest.Rates rates = SelfTest.rates(Device.best(), SELF_TEST);
+        Device device = Device.best();
+        if (Capability.of(device).onlyFp16()) { return speedWithoutBf16(device, json); }
+        SelfTest.Rates rates = SelfTest.rates(device, SELF_TEST);
         json.put("gemm_gflops", rates);
         return List.of(Finding.ok("fp32", rate(rates.fp32())), Finding.ok("bf16", rate(rates.bf16())),
-                dtype(Capability.of(Device.best()), rates));
+                dtype(Capability.of(device), rates));
+    }
+
+    private static List<Finding> speedWithoutBf16(Device gpu, Map<String, Object> json) {
+        SelfTest.Rates rates = SelfTest.rates(gpu, SELF_TEST);
+        double fp16 = SelfTest.rate(DType.FLOAT16, gpu, SELF_TEST.dividedBy(2));
+        json.put("gemm_gflops", Results.row("fp32", rates.fp32(), "bf16", rates.bf16(), "fp16", fp16));
+        return List.of(Finding.ok("fp32", rate(rates.fp32())), Finding.ok("fp16", rate(fp16)),
+                Finding.check("dtype", "fp16, or fp32 for families that overflow: " + Capability.of(gpu).reason(),
+                        rates.fp32() < MUCH_FASTER * fp16, "fp32 was measured faster: give it as --dtype."));
     }
 
     /** Compares the default number type with the measured speeds of fp32 and bf16. */

@@ -11,6 +11,7 @@ import dev.hone.tensor.Device;
 import dev.hone.tensor.Engine;
 import dev.hone.tensor.FastPath;
 import dev.hone.tensor.Gpu;
+import dev.hone.tensor.OutOfMemory;
 import dev.hone.tensor.kernel.Kernels;
 
 /**
@@ -74,12 +75,20 @@ public final class GpuCheck {
      */
     public static Map<FastPath, String> repeat(Device gpu) {
         synchronized (CHECKED) {
-            DType narrow = Capability.of(gpu).bf16() ? DType.BFLOAT16 : DType.FLOAT16;
-            GpuCheck check = new GpuCheck(gpu, List.of(DType.FLOAT32, narrow), paths -> Kernels.with(gpu, paths));
+            GpuCheck check = new GpuCheck(gpu, dtypes(gpu), paths -> Kernels.with(gpu, paths));
             return apply(gpu,
                     check.run(unavailable(gpu), Gpu.compares(gpu) ? Optional.of(file(gpu)) : Optional.empty()));
         }
     }
+
+    /** Float32, and the narrow type of a device that has one. */
+    static List<DType> dtypes(Device device) {
+        if (Capability.of(device).bf16()) { return List.of(DType.FLOAT32, DType.BFLOAT16); }
+        return device.isCpu() ? List.of(DType.FLOAT32) : List.of(DType.FLOAT32, DType.FLOAT16);
+    }
+
+    /** The fast paths that the check tries on a GPU. */
+    static Set<FastPath> available(Device gpu) { return without(unavailable(gpu).keySet()); }
 
     /** The paths that are not tried. They are a part of the key of a stored result. */
     private static Map<FastPath, String> unavailable(Device gpu) {
@@ -169,10 +178,10 @@ public final class GpuCheck {
                 Optional<String> difference = expected.flatMap(found::difference);
                 if (difference.isPresent()) { return difference; }
             } catch (RuntimeException | LinkageError e) {
-                String message = String.valueOf(e.getMessage());
-                // a lack of memory says nothing about the path
-                if (message.contains("out of memory") || message.contains("_ALLOC_FAILED")) { throw e; }
-                return Optional.of("a trial ended with an error: " + message.lines().findFirst().orElse(""));
+                if (OutOfMemory.caused(e)) { throw e; } // it says nothing about the path
+                return Optional.of(
+                        "a trial ended with an error: "
+                                + String.valueOf(e.getMessage()).lines().findFirst().orElse(""));
             }
         }
         return Optional.empty();

@@ -3,6 +3,7 @@ package dev.hone.model.backbone;
 import module java.base;
 import dev.hone.model.HubConfig;
 import dev.hone.model.TokenBatch;
+import dev.hone.tensor.ComputeDType;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.RandomKey;
@@ -136,13 +137,22 @@ record GpuTrial(DType dtype, Map<String, float[]> results) {
     Optional<String> difference(GpuTrial expected) {
         for (Map.Entry<String, float[]> each : results.entrySet()) {
             double error = error(each.getValue(), Objects.requireNonNull(expected.results.get(each.getKey())));
-            if (!(error <= (dtype == DType.FLOAT32 ? WIDE_TOLERANCE : NARROW_TOLERANCE))) {
+            if (!(error <= tolerance(dtype))) {
                 return Optional.of(String.format(Locale.ROOT, "the %s in %s differs from the CPU's by %.3g %%",
-                        each.getKey(), dtype == DType.FLOAT32 ? "fp32" : dtype == DType.FLOAT16 ? "fp16" : "bf16",
-                        100 * error));
+                        each.getKey(), ComputeDType.of(dtype), 100 * error));
             }
         }
         return Optional.empty();
+    }
+
+    static double tolerance(DType dtype) { return dtype == DType.FLOAT32 ? WIDE_TOLERANCE : NARROW_TOLERANCE; }
+
+    /** The largest error of each computation, among all models and steps. */
+    Map<String, Double> errors(GpuTrial expected) {
+        Map<String, Double> errors = new LinkedHashMap<>();
+        results.forEach((name, found) -> errors.merge(name.replaceFirst("( \\d+)? of a tiny .*| at temperature .*", ""),
+                error(found, Objects.requireNonNull(expected.results.get(name))), Math::max));
+        return errors;
     }
 
     static double error(float[] found, float[] expected) {

@@ -1,0 +1,33 @@
+package dev.hone.nullgpu;
+
+import static dev.hone.nullgpu.NullDevice.words;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import module java.base;
+
+import dev.hone.nullgpu.NullDevice.Ran;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code hone doctor --report} on the computing device. */
+@Tag(ComputingDevice.TAG)
+@ExtendWith(NullDevice.class)
+class ComputedReportTest {
+    /** The device has another identifier, so that the other tests do not read the result of its self-check. */
+    @Test
+    void aWrongKernelIsShownAndTheRunsAvoidIt(@TempDir Path folder) throws Exception {
+        Path page = folder.resolve("report.md");
+        Ran ran = NullDevice.child(words("doctor --report --model %s --out %s", NullDevice.MODEL, page),
+                Map.of("NULL_FAULT", "aten::_fused_rms_norm_backward 1.5", "CUDA_VISIBLE_DEVICES", "5"), true);
+        assertThat(ran.code()).as(ran.text()).isEqualTo(1);
+        assertThat(page).content()
+                .contains("null device, compute capability 9.0", "fused norms: off",
+                        "self-check (fp32, fast paths) differs",
+                        "| LoRA | agrees | cuda:0, bf16 |", "| QLoRA | agrees |", "| GRPO | ran |",
+                        "| generation | agrees |")
+                .containsPattern("gradient for the norms \\| [^*|]+\\| [^*|]+\\| \\*\\*")
+                .doesNotContain("plain ops) differs");
+    }
+}
