@@ -149,7 +149,7 @@ public final class MethodOptions {
             repeated or a foreign sentence, cut short, or of another prompt. A number between 0 and 4. Default: 0.
             Key: {@code spoiled_pairs}. */
         default B spoiledPairs(double value) { return with("spoiled_pairs", value); }
-        /** Further pairs per training row, such as 0.6. Each prefers the best answer to that of the most similar
+        /** Further pairs per training row, such as 0.3. Each prefers the best answer to that of the most similar
             prompt, which teaches the details of a prompt. A number between 0 and 1. Default: 0. Key:
             {@code similar_prompt_pairs}. */
         default B similarPromptPairs(double value) { return with("similar_prompt_pairs", value); }

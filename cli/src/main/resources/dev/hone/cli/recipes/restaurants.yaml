@@ -64,6 +64,7 @@ stages:
     beta: 0.05
     outlier_penalty: 4            # keeps answers like those that the reward model knows
     stop_on_collapse: true
+    update_share: auto
     ptx_data: restaurants-data/preferred.jsonl # keeps the details that the reward model ignores
     ptx_coef: 0.1
     ptx_batch_size: 4

@@ -1,7 +1,6 @@
 package dev.hone.config.io;
 
 import module java.base;
-import dev.hone.config.Internal;
 
 /** Replaces files so that a reader never sees half of one. Error messages contain a remedy. */
 public final class AtomicFiles {
@@ -112,7 +111,6 @@ public final class AtomicFiles {
     }
 
     /** Gives a file a second name. If the file system cannot do that, it copies the file. */
-    @Internal
     public static void linkOrCopy(Path file, Path target) throws IOException {
         try {
             Files.createLink(target, file);

@@ -283,8 +283,11 @@ final class SettingRules {
             rate(LONG_FACTOR.value(), published(PUBLISHED_LONG_RATE),
                     epochs(widerBatch(), toSee(LONG_SEEN.value(), LONG_EPOCHS)));
         }
-        if (!task.answers().isSpecialist() && mode().matches("full|q?lora") && checked
-                && !chosen.containsKey(SHARDING)) {
+        if (!task.answers().isSpecialist()) { limitForgetting(); }
+    }
+
+    private void limitForgetting() {
+        if (mode().matches("full|q?lora") && checked && !chosen.containsKey(SHARDING)) {
             chosen.put("update_share", "auto");
         }
     }
@@ -380,6 +383,7 @@ final class SettingRules {
         chosen.put(STOP, true);
         if (learned) { // a policy can exploit such a reward, so it must stay near the answers that the reward knows
             chosen.put("beta", LEARNED_REWARD_BETA.value());
+            limitForgetting();
             if (!given.containsKey("environment")) { chosen.put(OUTLIERS, OUTLIER_PENALTY.value()); }
         }
     }

@@ -230,10 +230,16 @@ public final class VerdictRules {
         if (run.filter(each -> each.findings().contains(CheckName.CHANCE.key())).isPresent()) {
             checks.add(CheckResult.failure(CheckName.CHANCE,
                     "the scores come from " + model + ", which is no better than chance"));
-        } else if (run.filter(each -> each.verdict() == Outcome.UNCHECKED).isPresent()) {
+        } else if (run.filter(each -> each.verdict() == Outcome.UNCHECKED && !beatsChance(each)).isPresent()) {
             checks.add(CheckResult.remark(CheckName.CHANCE,
                     "the scores come from " + model + ", which has not been shown to beat chance on new rows"));
         }
+    }
+
+    /** A base that already knows the task leaves a run without a clear gain, but far above a coin. */
+    static boolean beatsChance(RunVerdict run) {
+        return run.alternatives().stream()
+                .anyMatch(each -> each.name().equals(Alternative.COIN.key()) && each.low() > 0);
     }
 
     private void secondJudge(List<String> judges) {

@@ -92,7 +92,8 @@ class SettingRulesTest {
                 .containsEntry("stop_on_collapse", true).containsEntry("max_steps", 48)
                 .doesNotContainKey("outlier_penalty");
         assertThat(SettingRules.choose(task, SMALL, Map.of("reward_model", "judge"), true).settings())
-                .containsEntry("stop_on_collapse", true).containsEntry("max_steps", 36).containsKey("outlier_penalty");
+                .containsEntry("stop_on_collapse", true).containsEntry("max_steps", 36)
+                .containsEntry("update_share", "auto").containsKey("outlier_penalty");
     }
 
     @Test

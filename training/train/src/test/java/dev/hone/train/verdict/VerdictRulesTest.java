@@ -37,6 +37,14 @@ class VerdictRulesTest {
         return VerdictRules.of(new Evidence(before, after, rows, alternatives, false, List.of())).written("");
     }
 
+    @Test
+    void aScorerWithoutAClearGainCanStillBeatChance() {
+        assertThat(VerdictRules.beatsChance(verdict(answers(76, 100), answers(80, 100), RowKind.HELD_OUT,
+                Map.of(Alternative.COIN, answers(50, 100))))).isTrue();
+        assertThat(VerdictRules.beatsChance(verdict(answers(50, 100), answers(52, 100), RowKind.HELD_OUT,
+                Map.of(Alternative.COIN, answers(50, 100))))).isFalse();
+    }
+
     @ParameterizedTest(name = "{0}")
     @CsvSource({"ahead of all, 90, 30, 50, BETTER, ''", "level with the nearest row, 70, 30, 70, BETTER, ''",
             "behind the nearest row, 60, 30, 90, MIXED, alternative",
