@@ -176,6 +176,9 @@ final class RlhfStages {
                 && GpuWeights.count(local.model()).parameters() < RuleNumber.SMALL_POLICY_PARAMETERS.value()) {
             values.putIfAbsent("max_steps", RuleNumber.SMALL_POLICY_RLHF_STEPS.count());
         }
+        if (!values.containsKey("environment")) {
+            values.putIfAbsent("outlier_penalty", RuleNumber.RLHF_OUTLIER_PENALTY.value());
+        }
         if (data.plain()) { values.putIfAbsent(TEMPLATE, "none"); }
         Data files = rows.of(StageRows.PROMPTS);
         if (commands.require(method).reader().knows(PTX_DATA) && rows.rows().count(StageRows.PREFERRED) > 0) {

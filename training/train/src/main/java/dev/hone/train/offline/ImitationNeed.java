@@ -29,6 +29,8 @@ record ImitationNeed(double samples, OptionalDouble yardstick) {
     private static final double LEAST_GAP = 0.05;
     /** A rejected answer that has more in common with the chosen one is an edited copy, which no sample can match. */
     private static final double EDITED = 0.5;
+    /** From this share of such copies on, all rejected answers count as edits. Short ones have few tokens in common. */
+    private static final double EDITED_SHARE = 0.25;
 
     /** @param pairs with the chosen answer first */
     static ImitationNeed of(Decoder policy, ModelText text, List<Example> pairs) {
@@ -43,8 +45,10 @@ record ImitationNeed(double samples, OptionalDouble yardstick) {
         double[] written = overlaps(asked, i -> samples.get(i).completionIds());
         double[] borrowed = overlaps(asked, i -> borrowed(asked.get(i), searched));
         double[] rejected = overlaps(asked, i -> answer(asked.get(i), 1));
+        boolean edited = Arrays.stream(rejected).filter(overlap -> overlap >= EDITED).count() >= EDITED_SHARE
+                * rejected.length;
         return new ImitationNeed(mean(written),
-                (mean(rejected) < EDITED ? Stream.of(borrowed, rejected) : Stream.of(borrowed))
+                (edited ? Stream.of(borrowed) : Stream.of(borrowed, rejected))
                         .filter(other -> isAhead(other, written)).mapToDouble(ImitationNeed::mean).max());
     }
 

@@ -107,6 +107,8 @@ public enum RuleNumber {
     SMALL_POLICY_RLHF_STEPS(24, Source.MEASURED),
     LEARNED_REWARD_BETA(0.05, Source.JUDGEMENT),
     OUTLIER_PENALTY(ProtectionSettings.USUAL_PENALTY, Source.MEASURED),
+    /** A policy that has learned the preferred answers rarely pays it, so it can be stricter. */
+    RLHF_OUTLIER_PENALTY(4, Source.MEASURED),
     SHARED_CRITIC_RATE(3e-4, Source.JUDGEMENT),
     /** For each pair of a reward model. */
     SPOILED_PAIRS(0.5, Source.MEASURED),

@@ -14,5 +14,5 @@ public record ProtectionSettings(
                 + " as the model.")
         boolean stopOnCollapse) {
     /** The {@code outlier_penalty} that Hone chooses and advises. */
-    public static final double USUAL_PENALTY = 4;
+    public static final double USUAL_PENALTY = 2;
 }
