@@ -16,7 +16,6 @@
     <skipTests>${hone.inSuite}</skipTests>
     <maven.install.skip>true</maven.install.skip>
     <maven.source.skip>true</maven.source.skip>
-    <maven.javadoc.skip>true</maven.javadoc.skip>
     <gpg.skip>true</gpg.skip>
   </properties>
 
@@ -29,6 +28,11 @@
     <!-- The programs lie in the module's root folder, where a reader finds them. -->
     <sourceDirectory>${project.basedir}</sourceDirectory>
     <plugins>
+      <plugin>
+        <!-- The source folder also contains other projects. A property on the command line must not enable this. -->
+        <artifactId>maven-javadoc-plugin</artifactId>
+        <configuration><skip>true</skip></configuration>
+      </plugin>
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
         <executions>
