@@ -37,20 +37,29 @@ public sealed interface Advantage {
                     + " not change.")
             boolean whitenRewards,
             @Setting(value = "true", doc = "Normalise advantages to mean 0 and standard deviation 1.")
-            boolean whitenAdvantages) implements Advantage {
-        public Gae { Checks.ranges(Gae.class, gamma, lam, whitenRewards, whitenAdvantages).done(); }
+            boolean whitenAdvantages,
+            @Setting(value = "false", doc = "Subtract the mean reward of the prompt's completions, or of the generation"
+                    + " if the prompt has only one. The critic then need not learn the level of the rewards.")
+            boolean centerRewards) implements Advantage {
+        public Gae { Checks.ranges(Gae.class, gamma, lam, whitenRewards, whitenAdvantages, centerRewards).done(); }
+
+        /** An estimation from rewards that are not centred. */
+        public Gae(double gamma, double lam, boolean whitenRewards, boolean whitenAdvantages) {
+            this(gamma, lam, whitenRewards, whitenAdvantages, false);
+        }
 
         @Override public boolean readsValues() { return true; }
 
         /** The same estimation without whitening. */
-        public Gae unwhitened() { return new Gae(gamma, lam, whitenRewards, false); }
+        public Gae unwhitened() { return new Gae(gamma, lam, whitenRewards, false, centerRewards); }
 
         @Override public Estimate of(Experience e) {
             if (e.values().length != e.count()) {
                 throw new IllegalArgumentException(
                         "experience without values: generalised estimation requires a critic");
             }
-            double[][] rewards = whitenRewards ? Statistics.whitened(e.rewards(), false) : e.rewards();
+            double[][] rewards = centerRewards ? Statistics.centered(e) : e.rewards();
+            if (whitenRewards) { rewards = Statistics.whitened(rewards, false); }
             double[][] advantages = new double[e.count()][];
             double[][] returns = new double[e.count()][];
             for (int i = 0; i < e.count(); i++) {

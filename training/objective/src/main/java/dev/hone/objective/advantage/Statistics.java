@@ -46,6 +46,21 @@ public final class Statistics {
                 : row.clone()).toArray(double[][]::new);
     }
 
+    /** The rewards, with the mean of its group subtracted at each completion's end. A group of one uses the mean of all. */
+    static double[][] centered(Experience experience) {
+        Map<Integer, RunningMeanStd> groups = byGroup(experience);
+        RunningMeanStd all = moments(experience.totals());
+        double[][] rewards = new double[experience.count()][];
+        for (int i = 0; i < rewards.length; i++) {
+            rewards[i] = experience.rewards()[i].clone();
+            RunningMeanStd group = groups.getOrDefault(experience.groups()[i], all);
+            if (rewards[i].length > 0) {
+                rewards[i][rewards[i].length - 1] -= (group.count() > 1 ? group : all).mean();
+            }
+        }
+        return rewards;
+    }
+
     private static boolean isUsable(double[] row) { return Arrays.stream(row).noneMatch(Double::isNaN); }
 
     /** Whether all numbers are equal, except for rounding. */

@@ -82,6 +82,21 @@ class AdvantageTest {
     }
 
     @Test
+    void centredReturnsDoNotDependOnTheLevelOfAPrompt() {
+        double[][] values = {{0, 0}, {0}, {0}, {0}, {0}, {0}};
+        double[][] rewards = {{1, 10}, {13}, {NONE}, {-5}, {-1}, {2}};
+        Estimate estimate = new Gae(1, 1, false, false, true)
+                .of(new Experience(new int[]{0, 0, 0, 1, 1, 2}, rewards, values));
+        assertNear(estimate.returns()[0], -1, -2);
+        assertNear(estimate.returns()[1], 1);
+        assertNear(estimate.returns()[2], 0);
+        assertNear(estimate.returns()[3], -2);
+        assertNear(estimate.returns()[4], 2);
+        assertNear(estimate.returns()[5], 2 - 4); // its prompt has no other completion, and the mean of all is 4
+        assertThat(estimate.metrics().reported()).containsEntry("reward", 4.0);
+    }
+
+    @Test
     void anUnusableCompletionDoesNotMoveTheOthers() {
         Experience both = new Experience(new int[2], new double[][]{{1, 0, 2}, {NONE, 1}},
                 new double[][]{{0.5, 1, 1.5}, {3, 3}});

@@ -126,7 +126,8 @@ final class SettingRules {
     private static final List<String> KEYS = List.of(HEAD, LAYERS, MODE, MERGE, SHARDING, "lora_r", "lora_dropout",
             RATE, BATCH,
             EPOCHS, STEPS, "warmup_ratio", GROUP, "num_iterations", "temperature", "critic", "critic_learning_rate",
-            "lam", "beta", OUTLIERS, STOP, IMITATION, SPOILED, SIMILAR, HYBRID, SPLIT, "eval_steps", BEST,
+            "lam", "center_rewards", "beta", OUTLIERS, STOP, IMITATION, SPOILED, SIMILAR, HYBRID, SPLIT, "eval_steps",
+            BEST,
             "update_share",
             LengthRules.ROW,
             LengthRules.COMPLETION, LengthRules.NEW_TOKENS, "columns");
@@ -390,7 +391,7 @@ final class SettingRules {
 
     /** A critic has little time to learn in a short run, so it shares the policy and only provides a baseline. */
     private void critic() {
-        chosen.putAll(Map.of("num_iterations", 1, "temperature", 1.0, "lam", 1.0));
+        chosen.putAll(Map.of("num_iterations", 1, "temperature", 1.0, "lam", 1.0, "center_rewards", true));
         if (!given.containsKey("value_model")) { chosen.put("critic", "shared"); }
         if (given.getOrDefault("critic", chosen.getOrDefault("critic", "")).equals("shared")) {
             chosen.put("critic_learning_rate", SHARED_CRITIC_RATE.value());
