@@ -16,7 +16,7 @@ enum {
     DEPTH = 256,               /* products that are summed before they are added to the result */
     FLOAT_ROWS = LANES * 3 / 4, /* rows whose sums are in registers together */
     INTEGER_ROWS = LANES / 2,
-    DIRECT_ROWS = 4,
+    DIRECT_ROWS = 4, /* rows that multiply weights as they are widened in registers */
     MOST_ROWS = 64, /* rows of one call with integers */
     MOST_STEP = 64  /* inputs that are rounded with one factor */
 };
@@ -427,43 +427,49 @@ static __attribute__((noinline)) void add_rows(long step, long rows, const ints 
     else add_blocks(64, rows, wide, group, shifted, x, sums);
 }
 
-/* Sums WIDTH outputs. A single row widens the weights in registers, and several rows share them in the cache. */
-INLINE void integer_sums(const int encoding, const int single, const Matrix *restrict m, const char *data, long column,
-                         const word *x, long rows, floats *restrict sums) {
+/* Sums WIDTH outputs. `held` rows use the weights as they are widened. Any `more` rows read them from the cache. */
+INLINE void integer_sums(const int encoding, const int held, const int more, const Matrix *restrict m, const char *data,
+                         long column, const word *x, long rows, floats *restrict sums) {
     const Strip strips[2] = {strip(m, data, column), strip(m, data, column + LANES)};
     const long step = m->step, inputs = m->inputs, apart = LANES < TILE ? 4 * LANES : strips[1].tile - strips[0].tile;
-    const long pace = WIDTH / TILE * m->tile_bytes / (inputs / UNIT) + 1;
+    const long pace = WIDTH / TILE * m->tile_bytes / (inputs / UNIT) + 1, size = step / 2 + 2;
     const int shifted = m->offsets != NO_OFFSETS || m->zero != 0;
     const char *unit = codes(encoding, strips[0], 0);
     long ahead = WIDTH / TILE * m->tile_bytes; /* the next outputs arrive while these are multiplied */
-    floats totals[2] = {all(0), all(0)};
+    floats totals[2] = {all(0), all(0)}, *to = held == 1 ? totals : sums;
     for (long input = 0, index = 0; input < inputs; index++) {
         Group group;
         read_group(encoding, m, strips, index, &group);
-        for (const long end = least(inputs, input + m->group); input < end; input += step, x += rows * (step / 2 + 2)) {
-            ints exact[2] = {{0}, {0}}, wide[MOST_STEP] __attribute__((aligned(LINE)));
+        for (const long end = least(inputs, input + m->group); input < end; input += step, x += rows * size) {
+            ints exact[2 * DIRECT_ROWS], wide[MOST_STEP] __attribute__((aligned(LINE)));
+            UNROLLED for (int i = 0; i < 2 * held; i++) exact[i] = (ints){0};
             for (long first = 0; first < step / 2; first += 8, unit += unit_bytes(encoding), ahead += pace) {
                 UNROLLED for (int at = 0; at <= WIDTH / TILE * unit_bytes(encoding); at += LINE) prefetch(strips[0].tile, ahead + at);
-                UNROLLED for (int i = 0; i < 16; i++) {
-                    const int h = i / 4 % 2, j = i / 8 * 4 + i % 4;
-                    const ints two = integers(encoding, m, unit + h * apart, j);
-                    if (single) exact[h] = dot(exact[h], all_words(x[first + j]), two);
-                    else wide[2 * (first + j) + h] = two;
+                UNROLLED for (int j = 0; j < 8; j++) {
+                    const ints left = integers(encoding, m, unit, j), right = integers(encoding, m, unit + apart, j);
+                    if (more) wide[2 * (first + j)] = left, wide[2 * (first + j) + 1] = right;
+                    UNROLLED for (int row = 0; row < held; row++) {
+                        const ints two = all_words(x[row * size + first + j]);
+                        exact[2 * row] = dot(exact[2 * row], two, left);
+                        exact[2 * row + 1] = dot(exact[2 * row + 1], two, right);
+                    }
                 }
             }
-            if (single) {
-                UNROLLED for (int h = 0; h < 2; h++) totals[h] = add_step(totals[h], exact[h], &group, h, shifted, x + step / 2);
-            } else {
-                add_rows(step, rows, wide, &group, shifted, x, sums);
+            UNROLLED for (int i = 0; i < 2 * held; i++) {
+                to[i] = add_step(to[i], exact[i], &group, i % 2, shifted, x + i / 2 * size + step / 2);
             }
+            if (more) add_rows(step, rows - held, wide, &group, shifted, x + held * size, sums + 2 * held);
         }
     }
-    if (single) sums[0] = totals[0], sums[1] = totals[1];
+    if (held == 1) sums[0] = totals[0], sums[1] = totals[1];
 }
 
 INLINE void integers_as(const int encoding, const Matrix *m, const char *data, long column, const word *x, long rows, floats *sums) {
-    if (rows == 1) integer_sums(encoding, 1, m, data, column, x, 1, sums);
-    else integer_sums(encoding, 0, m, data, column, x, rows, sums);
+    if (rows == 1) integer_sums(encoding, 1, 0, m, data, column, x, 1, sums);
+    else if (rows == 2) integer_sums(encoding, 2, 0, m, data, column, x, 2, sums);
+    else if (rows == 3) integer_sums(encoding, 3, 0, m, data, column, x, 3, sums);
+    else if (rows == 4) integer_sums(encoding, 4, 0, m, data, column, x, 4, sums);
+    else integer_sums(encoding, 4, 1, m, data, column, x, rows, sums);
 }
 
 void hone_integers(const Matrix *m, const char *data, const word *x, long rows, float *y, long stride, long from, long end) {

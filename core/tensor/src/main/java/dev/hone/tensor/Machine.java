@@ -15,11 +15,13 @@ import java.lang.management.ManagementFactory;
  * @param java version and vendor of the running JDK
  */
 public record Machine(int processors, String cpu, long memoryBytes, String os, String java) {
+    private static final boolean VECTORS = ModuleLayer.boot().findModule("jdk.incubator.vector").isPresent();
+
     /**
      * Whether this JVM was started with {@code --add-modules=jdk.incubator.vector}, which speeds up norms, losses,
      * optimizers and recurrent layers. The C kernels do not need it.
      */
-    public static boolean vectors() { return ModuleLayer.boot().findModule("jdk.incubator.vector").isPresent(); }
+    public static boolean vectors() { return VECTORS; }
 
     public static Machine here() {
         String os = System.getProperty("os.name") + " " + System.getProperty("os.version") + " "

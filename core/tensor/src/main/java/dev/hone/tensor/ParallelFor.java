@@ -9,6 +9,8 @@ import org.bytedeco.javacpp.Loader;
  * is spread over the cores without synchronising after every op.
  */
 public final class ParallelFor {
+    /** The most rows of a pass whose loops are {@link #brief}. */
+    public static final int FEW_ROWS = 16;
     private static final Map<Long, Runnable> RUNNING = new ConcurrentHashMap<>();
     private static final AtomicLong NEXT = new AtomicLong(1);
     private static final Optional<OpenMp> OPEN_MP = openMp();
@@ -61,6 +63,18 @@ public final class ParallelFor {
     public static void brief(int count, IntConsumer body) {
         int threads = threads(count);
         if (threads == 1 || !Helpers.run(new SharedLoop(count, body), threads - 1)) { each(count, body); }
+    }
+
+    /**
+     * A loop of a pass over this number of rows, whose body calls no ops of libtorch. In a pass with few rows, these
+     * ops use one thread, so the loop is {@link #brief}. Otherwise their threads would compete with a second pool.
+     */
+    public static void forRows(long rows, int count, IntConsumer body) {
+        if (rows <= FEW_ROWS) {
+            brief(count, body);
+        } else {
+            each(count, body);
+        }
     }
 
     /** The number of threads that a loop would get now: 1 inside another loop. */

@@ -27,6 +27,8 @@ public final class Tensor implements AutoCloseable {
     /** Shared by the tensors that {@link Tensors#joined} has put next to each other. */
     private volatile @Nullable Object block;
     private int moves;
+    /** Forgotten whenever libtorch gets the handle, because an op can change the tensor. */
+    private volatile @Nullable PlainMemory plain;
 
     private Tensor(org.bytedeco.pytorch.Tensor raw) {
         this.raw = raw;
@@ -50,6 +52,7 @@ public final class Tensor implements AutoCloseable {
             });
             compact = null;
         }
+        if (plain != null) { plain = null; }
         return handle();
     }
 
@@ -69,6 +72,7 @@ public final class Tensor implements AutoCloseable {
     @Override public void close() {
         if (!closed) {
             closed = true;
+            plain = null;
             raw.close();
             if (shard != null) { shard.close(); }
             if (compact != null) { compact.close(_ -> {}); }
@@ -200,23 +204,26 @@ public final class Tensor implements AutoCloseable {
 
     // shape and device
 
-    public int rank() { return (int) handle().dim(); }
+    public int rank() { return plain instanceof PlainMemory known ? known.shape.length : (int) handle().dim(); }
 
     /** Negative axes count from the end. */
-    public long size(int axis) { return handle().size(axis); }
+    public long size(int axis) {
+        return plain instanceof PlainMemory known && known.has(axis) ? known.size(axis) : handle().size(axis);
+    }
 
     public long[] shape() {
         long[] shape = new long[rank()];
-        Arrays.setAll(shape, handle()::size);
+        Arrays.setAll(shape, this::size);
         return shape;
     }
 
     /** Number of elements. */
-    public long count() { return handle().numel(); }
+    public long count() { return plain instanceof PlainMemory known ? known.count : handle().numel(); }
 
-    public DType dtype() { return Types.of(handle().scalar_type()); }
+    public DType dtype() { return plain instanceof PlainMemory known ? known.dtype : Types.of(handle().scalar_type()); }
 
     public Device device() {
+        if (plain != null) { return Device.CPU; }
         if (!handle().is_cuda()) { return handle().is_meta() ? Device.META : Device.CPU; }
         try (org.bytedeco.pytorch.Device place = raw().device()) {
             return Device.cuda(place.index());
@@ -570,14 +577,23 @@ public final class Tensor implements AutoCloseable {
      * @throws IllegalStateException if the tensor is on another device or not contiguous, see {@link #isPlain}
      */
     public MemorySegment memory() {
+        if (plain instanceof PlainMemory known) { return known.memory; }
         if (!isPlain()) {
             throw new IllegalStateException("memory() of " + describe() + ": expected a contiguous tensor on the cpu");
         }
-        long bytes = count() * dtype().bytes();
-        return bytes == 0 ? MemorySegment.NULL : MemorySegment.ofAddress(raw().data_ptr().address()).reinterpret(bytes);
+        return remember(dtype(), shape(), requiresGrad()).memory;
     }
 
-    public boolean isPlain() { return raw().is_cpu() && raw().is_contiguous(); }
+    PlainMemory remember(DType dtype, long[] shape, boolean requiresGrad) {
+        return plain = new PlainMemory(handle(), dtype, shape, requiresGrad);
+    }
+
+    /** Whether libtorch records the ops that read this tensor. */
+    public boolean requiresGrad() {
+        return plain instanceof PlainMemory known ? known.requiresGrad : handle().requires_grad();
+    }
+
+    public boolean isPlain() { return plain != null || raw().is_cpu() && raw().is_contiguous(); }
 
     public String describe() { return dtype() + Arrays.toString(shape()) + " on " + device(); }
 

@@ -25,7 +25,9 @@ public final class Tensors {
 
     /** Uninitialised memory. The caller must write every element. */
     public static Tensor empty(DType dtype, Device device, long... shape) {
-        return Tensor.wrap(torch.empty(shape, Types.options(dtype, device), Types.ANY_FORMAT));
+        Tensor tensor = Tensor.wrap(torch.empty(shape, Types.options(dtype, device), Types.ANY_FORMAT));
+        if (device.isCpu()) { tensor.remember(dtype, shape.clone(), false); }
+        return tensor;
     }
 
     /**

@@ -54,8 +54,15 @@ final class AttentionLayers implements AutoCloseable {
                 Attending.of(attention, prefix.map(keys -> new Learned(keys.pass(tape), members)), true), shape);
     }
 
-    /** Attention of more tokens of one sequence. It reads the cached keys and values like a learned prefix. */
+    /** Attention of more tokens of one sequence. Many tokens read the cached keys and values like a learned prefix. */
     Attending extend(TokenBatch rows, KvCache cache, int slot, int past) {
+        if (rows.images().ahead().length == 0) {
+            IntFunction<Optional<DecodeAttention>> steps = ropes.byLayer(ropes.angles(table -> table.of(rows)),
+                    turn -> Kernels.of(device).extensionAttention(cache, slot, rows.tokens(), turn));
+            if (steps.apply(0).isPresent()) {
+                return (tape, qkv, layer) -> steps.apply(layer).orElseThrow().attend(qkv, layer);
+            }
+        }
         return Attending.of(attention(shape, rows, past, 0, Optional.of(new Attention.Slots(cache, slot, 1))),
                 Optional.of(new Cached(cache, slot, past)), true);
     }

@@ -77,10 +77,12 @@ public final class Encoder extends Backbone {
         Tensor embedded = options.embedded().change(tape, embed(tape, rows, tokenTypes), rows);
         Tensor x = Ops.dropout(tape, wordsNorm.orElse(norm).apply(tape, embedded), spec.dropout().embedding());
         double dropout = tape.drops() ? spec.dropout().attention() : 0;
-        IntFunction<Attention> attention = ropes.byLayer(ropes.angles(table -> table.of(rows)),
-                angles -> Kernels.of(device).attention(new Attention.Plan(spec.attention().shape(), dtype,
-                        rows.starts(), rows.packed().parents(), rows.packed().shared(), 0, false, dropout, angles,
-                        Optional.empty())));
+        Kernels kernels = Kernels.of(device);
+        IntFunction<Attention> attention = ropes.byLayer(ropes.angles(table -> table.of(rows)), angles -> {
+            Attention.Plan plan = new Attention.Plan(spec.attention().shape(), dtype, rows.starts(),
+                    rows.packed().parents(), rows.packed().shared(), 0, false, dropout, angles, Optional.empty());
+            return tape.isRecording() ? kernels.attention(plan) : kernels.inferenceAttention(plan);
+        });
         Attending attending = Attending.of(attention, Optional.empty(), dropout > 0);
         int[] read = IntStream.of(options.read()).distinct().toArray();
         Optional<Tensor> needed = read.length == 0 ? Optional.empty() : Optional.of(TokenBatch.index(read, device));

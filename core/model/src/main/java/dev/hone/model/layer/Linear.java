@@ -13,6 +13,7 @@ import dev.hone.tensor.autograd.Ops;
 import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.autograd.QuantisedOps;
 import dev.hone.tensor.autograd.Tape;
+import dev.hone.tensor.kernel.Kernels;
 import dev.hone.tensor.prepacked.PrepackedMatrix;
 import dev.hone.tensor.quantised.PackedWeight;
 
@@ -268,7 +269,7 @@ public final class Linear {
         if (prepacked.isPresent()) { return prepacked.get().product(x, Optional.of(shift)); }
         if (weight.codes().isEmpty() && !isPacked()) { return shift.addMatmul(x, matrix(x.dtype())); }
         Tensor y = product(x);
-        y.addInPlace(shift);
+        Kernels.of(y.device()).addBias(y, shift);
         return y;
     }
 

@@ -4,6 +4,7 @@ import module java.base;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
+import dev.hone.tensor.kernel.Kernels;
 import org.bytedeco.pytorch.global.torch;
 
 /** Activation functions, each with its gradient. */
@@ -43,7 +44,7 @@ public enum Activation {
 
     private Tensor value(Tensor x) {
         return switch (this) {
-            case GELU -> Tensor.wrap(torch.gelu(x.raw(), "none"));
+            case GELU -> Kernels.of(x.device()).gelu(x);
             case GELU_TANH -> Tensor.wrap(torch.gelu(x.raw(), "tanh"));
             case QUICK_GELU -> x.mul(x.mul(QUICK).sigmoid());
             case RELU -> x.clampMin(0);

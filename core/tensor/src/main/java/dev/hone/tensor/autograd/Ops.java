@@ -91,16 +91,17 @@ public final class Ops {
 
     private static Tensor composedLayerNorm(Tape tape, Tensor x, Parameter weight, Optional<Parameter> bias,
             double epsilon) {
-        Tensor mean = Scope.tidy(() -> x.to(DType.FLOAT32).mean(-1, true)); // [R, 1]
-        Tensor inverse = Scope
-                .tidy(() -> x.to(DType.FLOAT32).sub(mean).square().mean(-1, true).add(epsilon).rsqrt()); // [R, 1]
-        Tensor y = Scope.tidy(() -> {
-            Tensor normed = x.to(DType.FLOAT32).sub(mean).mul(inverse).mul(weight.value());
-            return bias.map(shift -> normed.add(shift.value())).orElse(normed).to(x.dtype());
-        });
+        Tensor y = Kernels.of(x.device()).layerNormValue(x, weight.value(), bias.map(Parameter::value), epsilon)
+                .orElseGet(() -> Scope.tidy(() -> {
+                    Tensor centred = centred(x);
+                    Tensor normed = centred.mul(inverseDeviation(centred, epsilon)).mul(weight.value());
+                    return bias.map(shift -> normed.add(shift.value())).orElse(normed).to(x.dtype());
+                }));
         if (!tape.requiresGrad(x) && !weight.trainable()) { return y; }
         return tape.record(y, gradient -> {
-            Tensor normed = x.to(DType.FLOAT32).sub(mean).mul(inverse);
+            Tensor normed = centred(x);
+            Tensor inverse = inverseDeviation(normed, epsilon);
+            normed.mulInPlace(inverse);
             Tensor wide = gradient.to(DType.FLOAT32);
             if (weight.trainable()) {
                 weight.accumulate(wide.mul(normed).sum(0, false));
@@ -110,6 +111,19 @@ public final class Ops {
             Tensor along = inner.mul(normed).mean(-1, true);
             tape.addGradient(x, inner.sub(inner.mean(-1, true)).sub(normed.mul(along)).mul(inverse).to(x.dtype()));
         });
+    }
+
+    /** The rows minus their means, in float32. */
+    private static Tensor centred(Tensor x) {
+        return Scope.tidy(() -> {
+            Tensor wide = x.to(DType.FLOAT32);
+            return wide.sub(wide.mean(-1, true));
+        });
+    }
+
+    /** [R, 1] */
+    private static Tensor inverseDeviation(Tensor centred, double epsilon) {
+        return Scope.tidy(() -> centred.square().mean(-1, true).add(epsilon).rsqrt());
     }
 
     /** silu(gate) · up for [gate | up] = x [T, 2F] → [T, F] (arXiv 2002.05202). */

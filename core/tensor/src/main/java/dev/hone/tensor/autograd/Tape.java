@@ -7,6 +7,7 @@ import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
 import dev.hone.tensor.collective.Collective;
+import dev.hone.tensor.kernel.Kernels;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -183,7 +184,7 @@ public final class Tape {
 
     /** x + y of the same shape, for residual connections. Both inputs share the result's gradient without a copy. */
     public Tensor add(Tensor x, Tensor y) {
-        Tensor sum = x.add(y);
+        Tensor sum = Kernels.of(x.device()).add(x, y);
         if (!requiresGrad(x) && !requiresGrad(y)) { return sum; }
         Slot slot = new Slot();
         slots.put(sum, slot);

@@ -289,14 +289,15 @@ public final class GgufFile implements AutoCloseable {
     /** Reads a count. It cannot exceed the remaining bytes, because each entry takes at least one. */
     private int count(int most, String unit) {
         long count = int64();
-        require(count >= 0 && count <= Math.min(most, all.byteSize() - at),
-                Long.toUnsignedString(count) + " " + unit, "at most " + Math.min(most, all.byteSize() - at));
+        long room = Math.min(most, all.byteSize() - at);
+        if (count < 0 || count > room) { throw broken(Long.toUnsignedString(count) + " " + unit, "at most " + room); }
         return (int) count;
     }
 
     private String text() {
-        int length = count(LONGEST_TEXT, "bytes of text");
-        return new String(all.asSlice(take(length), length).toArray(JAVA_BYTE), StandardCharsets.UTF_8);
+        byte[] bytes = new byte[count(LONGEST_TEXT, "bytes of text")];
+        MemorySegment.copy(all, JAVA_BYTE, take(bytes.length), bytes, 0, bytes.length);
+        return new String(bytes, StandardCharsets.UTF_8);
     }
 
     private int int32() { return all.get(INT, take(4)); }
@@ -304,7 +305,9 @@ public final class GgufFile implements AutoCloseable {
     private long int64() { return all.get(LONG, take(8)); }
 
     private long take(int bytes) {
-        require(bytes <= all.byteSize() - at, "the end of the file at byte " + all.byteSize(), "a complete header");
+        if (bytes > all.byteSize() - at) {
+            throw broken("the end of the file at byte " + all.byteSize(), "a complete header");
+        }
         at += bytes;
         return at - bytes;
     }

@@ -18,19 +18,28 @@ import dev.hone.tensor.quantised.QuantisedMatrix;
  */
 final class CpuKernels extends ReferenceKernels {
     static final Kernels HERE = new CpuKernels();
+    /** Up to this number of new tokens, reading the cache for each of them is faster than copying it for all. */
+    private static final int MOST_EXTENDED = 32;
 
     private CpuKernels() { super(Device.CPU); }
 
     private static boolean reads(DType dtype) { return dtype == DType.FLOAT32 || dtype == DType.BFLOAT16; }
 
-    private static boolean reads(Tensor... tensors) { return Stream.of(tensors).allMatch(Lines::supports); }
+    private static boolean reads(Tensor... tensors) {
+        for (Tensor tensor : tensors) { if (!Lines.supports(tensor)) { return false; } }
+        return true;
+    }
+
+    private static Tensor plain(Tensor x) { return x.isPlain() ? x : x.contiguous(); }
 
     private static boolean inLanes(Tensor... tensors) { return Lines.VECTORS && reads(tensors); }
 
     @Override public Result rmsNorm(Tensor x, Tensor weight, double epsilon) {
         if (!reads(x, weight) || !VectorNorm.supports(x)) { return super.rmsNorm(x, weight, epsilon); }
         Tensor y = Tensors.empty(x.dtype(), x.device(), x.shape());
-        float[] inverses = VectorNorm.forward(x, weight, epsilon, y);
+        float[] inverses = NativeRows.supports(x, 1) && isRow(weight, x)
+                ? NativeRows.rmsNorm(x, weight, epsilon, y)
+                : VectorNorm.forward(x, weight, epsilon, y);
         return new Result(y, gradient -> {
             Tensor byX = Tensors.empty(x.dtype(), x.device(), x.shape());
             return List.of(byX, Tensors.of(VectorNorm.backward(x, inverses, weight, gradient.contiguous(), byX)));
@@ -41,6 +50,50 @@ final class CpuKernels extends ReferenceKernels {
         return plan.isStrictlyCausal() && reads(plan.dtype()) && plan.shape().scores().linear()
                 ? new CpuAttention(plan)
                 : super.attention(plan);
+    }
+
+    @Override public Attention inferenceAttention(Attention.Plan plan) {
+        return EncoderAttention.supports(plan) ? new EncoderAttention(plan) : attention(plan);
+    }
+
+    @Override public Optional<DecodeAttention> extensionAttention(KvCache cache, int slot, int tokens,
+            Optional<Rotation> rotation) {
+        if (!cache.separate() || tokens > MOST_EXTENDED) { return Optional.empty(); }
+        StepRows rows = StepRows.last(cache, slot, tokens);
+        return Optional.of((qkv, layer) -> VectorStepAttention.extend(plain(qkv), cache.kept(layer, slot, rows),
+                cache.shape(), rotation, NativeKernels.isLoaded()));
+    }
+
+    @Override
+    public Optional<Tensor> layerNormValue(Tensor x, Tensor weight, Optional<Tensor> bias, double epsilon) {
+        return NativeRows.supports(x, 1) && isRow(weight, x) && bias.stream().allMatch(row -> isRow(row, x))
+                ? Optional.of(NativeRows.layerNorm(x, weight, bias, epsilon))
+                : Optional.empty();
+    }
+
+    private static boolean isRow(Tensor row, Tensor x) {
+        return NativeRows.supports(row, 1) && row.count() == x.size(-1);
+    }
+
+    @Override public Tensor add(Tensor x, Tensor other) {
+        return NativeRows.supports(x, 1) && NativeRows.supports(other, 1) && Arrays.equals(x.shape(), other.shape())
+                ? NativeRows.add(x, other)
+                : x.add(other);
+    }
+
+    @Override public void addBias(Tensor y, Tensor bias) {
+        if (NativeRows.supports(y, 1) && isRow(bias, y)) {
+            NativeRows.addRow(y, bias);
+        } else {
+            y.addInPlace(bias);
+        }
+    }
+
+    @Override
+    public Tensor gelu(Tensor x) { return NativeRows.supports(x, 1) ? NativeRows.gelu(x) : super.gelu(x); }
+
+    @Override Tensor swigluValue(Tensor gateUp) {
+        return NativeRows.supports(gateUp, 2) ? NativeRows.swiglu(gateUp) : super.swigluValue(gateUp);
     }
 
     @Override public KvCache cache(AttentionShape shape, int slots, int capacity, int before, DType dtype) {
@@ -54,7 +107,7 @@ final class CpuKernels extends ReferenceKernels {
             Tensor newest) {
         if (!cache.separate()) { return super.decodeAttention(cache, first, rows, rotation, newest); }
         StepRows stepRows = StepRows.of(cache, first, rows);
-        return (qkv, layer) -> VectorStepAttention.apply(qkv.contiguous(), cache.kept(layer, first, stepRows),
+        return (qkv, layer) -> VectorStepAttention.apply(plain(qkv), cache.kept(layer, first, stepRows),
                 cache.shape(), rotation, NativeKernels.isLoaded());
     }
 

@@ -131,6 +131,32 @@ public interface Kernels {
     /** Creates the attention of packed sequences. */
     Attention attention(Attention.Plan plan);
 
+    /** As {@link #attention}, for a pass without backward. */
+    default Attention inferenceAttention(Attention.Plan plan) { return attention(plan); }
+
+    /**
+     * Creates the attention of the last tokens of a slot, which the cache already counts. It gives the results of
+     * decoding them one by one. Empty if {@link #attention} is faster.
+     */
+    default Optional<DecodeAttention> extensionAttention(KvCache cache, int slot, int tokens,
+            Optional<Rotation> rotation) {
+        return Optional.empty();
+    }
+
+    /** The value of a layer norm in one op; empty if the device has none for these inputs. */
+    default Optional<Tensor> layerNormValue(Tensor x, Tensor weight, Optional<Tensor> bias, double epsilon) {
+        return Optional.empty();
+    }
+
+    /** x + other, for tensors of one shape. */
+    default Tensor add(Tensor x, Tensor other) { return x.add(other); }
+
+    /** Adds a bias [O] to each row of y [T, O]. */
+    default void addBias(Tensor y, Tensor bias) { y.addInPlace(bias); }
+
+    /** x·Φ(x). */
+    Tensor gelu(Tensor x);
+
     /**
      * Creates an empty cache of keys and values with the layout that {@link #decodeAttention} reads.
      *

@@ -54,14 +54,20 @@ class ReferenceKernels implements Kernels {
         });
     }
 
-    @Override public Result swiglu(Tensor gateUp) {
+    @Override public Tensor gelu(Tensor x) { return Tensor.wrap(torch.gelu(x.raw(), "none")); }
+
+    Tensor swigluValue(Tensor gateUp) {
         long width = gateUp.size(1) / 2;
-        Tensor y = Scope.tidy(() -> {
+        return Scope.tidy(() -> {
             Tensor active = gateUp.narrow(1, 0, width).silu();
             active.mulInPlace(gateUp.narrow(1, width, width));
             return active;
         });
-        return new Result(y, gradient -> {
+    }
+
+    @Override public Result swiglu(Tensor gateUp) {
+        long width = gateUp.size(1) / 2;
+        return new Result(swigluValue(gateUp), gradient -> {
             Tensor gate = gateUp.narrow(1, 0, width);
             Tensor whole = Tensors.empty(gateUp.dtype(), gateUp.device(), gateUp.shape());
             whole.narrow(1, width, width).copyFrom(gate.silu().mul(gradient));

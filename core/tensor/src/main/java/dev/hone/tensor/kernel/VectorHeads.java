@@ -102,6 +102,21 @@ final class VectorHeads {
             this.sineRows = rotation.map(turn -> Reader.of(turn.sines()));
         }
 
+        private Turning(Turning other) {
+            this.size = other.size;
+            this.half = other.half;
+            this.adjacent = other.adjacent;
+            this.direction = other.direction;
+            this.factor = other.factor;
+            this.cosines = new float[half];
+            this.sines = new float[half];
+            this.cosineRows = other.cosineRows;
+            this.sineRows = other.sineRows;
+        }
+
+        /** The same rotation for another thread. */
+        Turning copy() { return new Turning(this); }
+
         void apply(long row, float[] from, float[] to) {
             if (cosineRows.isEmpty() || sineRows.isEmpty()) {
                 scale(from, to, 0, from.length, factor);

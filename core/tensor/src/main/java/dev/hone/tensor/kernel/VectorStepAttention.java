@@ -11,8 +11,8 @@ import dev.hone.tensor.kernel.Vectors.Writer;
 /**
  * {@link DecodeAttention} that reads each row only up to its length, so that the result of a row does not depend on
  * other rows. Keys are stored in tiles by dimension and values by token, so that both products read contiguous memory.
- * Each thread computes some rows and reads their keys and values once for all queries of a group. The threads share a
- * single row by its key heads.
+ * Each thread computes some rows and reads their keys and values once for all queries of a group. The threads share
+ * few rows by their key heads.
  */
 final class VectorStepAttention {
     private static final int TILE = KvCache.TILE;
@@ -26,23 +26,23 @@ final class VectorStepAttention {
     private final Writer newValues;
     private final Writer out;
     private final boolean inC;
-    private final Group group;
+
     private final VectorHeads.Turning turning;
     private final float[] values;
     private final float[] turned;
     private final float[] result;
 
-    private VectorStepAttention(Kept kept, AttentionShape shape, Optional<Rotation> turn, Tensor out,
+    private VectorStepAttention(Kept kept, AttentionShape shape, VectorHeads.Turning turning, Writer out,
             boolean inC) {
         this.kept = kept;
         this.shape = shape;
         this.room = kept.room();
         this.newKeys = new Writer(kept.keys(), kept.narrow());
         this.newValues = new Writer(kept.values(), kept.narrow());
-        this.out = Writer.of(out);
+        this.out = out;
         this.inC = inC;
-        this.group = new Group();
-        this.turning = new VectorHeads.Turning(shape.size(), turn, 1, 1);
+
+        this.turning = turning;
         this.values = new float[shape.keyHeads() * shape.size()];
         this.turned = new float[(shape.heads() + shape.keyHeads()) * shape.size()];
         this.result = new float[shape.heads() * shape.size()];
@@ -87,6 +87,15 @@ final class VectorStepAttention {
                     .sorted(Comparator.comparingInt(row -> leaders[row])).mapToInt(row -> row).toArray());
         }
 
+        /** The last tokens of one slot, each as a row. They have all their tokens in common with the first row's slot. */
+        static StepRows last(DecodeCache cache, int slot, int tokens) {
+            int end = cache.batchLength(slot);
+            int[] shared = new int[tokens];
+            Arrays.fill(shared, Integer.MAX_VALUE);
+            return new StepRows(IntStream.rangeClosed(end - tokens + 1, end).toArray(), new int[tokens], shared,
+                    IntStream.range(0, tokens).toArray());
+        }
+
         /** The row from which another one reads the tokens before {@code end}. */
         int holder(int row, int end) { return end <= shared[row] ? leaders[row] : row; }
     }
@@ -97,36 +106,70 @@ final class VectorStepAttention {
      * @param inC whether to use {@link NativeKernels} for a float32 cache
      */
     static Tensor apply(Tensor qkv, Kept kept, AttentionShape shape, Optional<Rotation> turn, boolean inC) {
-        Tensor out = Tensors.empty(qkv.dtype(), qkv.device(), qkv.size(0), (long) shape.heads() * shape.size());
         int rows = Math.toIntExact(qkv.size(0));
+        if (rows == 1) { return extend(qkv, kept, shape, turn, inC); }
+        Tensor out = Tensors.empty(qkv.dtype(), qkv.device(), rows, (long) shape.heads() * shape.size());
         int threads = ParallelFor.threads();
         int parts = threads == 1 ? 1 : Math.min(rows, PARTS * threads);
         int[] order = kept.rows().order();
         Reader in = Reader.of(qkv);
-        ParallelFor.each(parts, part -> {
-            VectorStepAttention attention = new VectorStepAttention(kept, shape, turn, out, inC);
+        Supplier<VectorStepAttention> attentions = attentions(kept, shape, turn, out, inC);
+        ParallelFor.forRows(rows, parts, part -> {
+            VectorStepAttention attention = attentions.get();
+            Group group = attention.new Group();
             for (int i = part * rows / parts; i < (part + 1) * rows / parts; i++) {
-                attention.row(i < order.length ? order[i] : i, in, rows == 1);
+                int row = i < order.length ? order[i] : i;
+                if (attention.read(row, row, in)) {
+                    for (int head = 0; head < shape.keyHeads(); head++) { group.attend(row, head); }
+                }
+                group.tiles.write(row, attention.result);
             }
         });
         return out;
     }
 
-    private void row(int row, Reader in, boolean single) {
-        Arrays.fill(result, 0);
-        if (row < kept.rows().lengths().length) {
-            long start = (long) row * shape.width();
-            VectorHeads.read(in, start, shape.queries(), turned, 0);
-            VectorHeads.read(in, start, shape.keys(), turned, result.length);
-            VectorHeads.read(in, start, shape.values(), values, 0);
-            turning.apply(row, turned, turned);
-            if (single) {
-                ParallelFor.brief(shape.keyHeads(), head -> (head == 0 ? group : new Group()).attend(row, head));
-            } else {
-                for (int head = 0; head < shape.keyHeads(); head++) { group.attend(row, head); }
-            }
+    /** As {@link #apply}, for rows that follow each other in the first slot. */
+    static Tensor extend(Tensor qkv, Kept kept, AttentionShape shape, Optional<Rotation> turn, boolean inC) {
+        int count = Math.toIntExact(qkv.size(0));
+        Tensor out = Tensors.empty(qkv.dtype(), qkv.device(), count, (long) shape.heads() * shape.size());
+        Reader in = Reader.of(qkv);
+        Supplier<VectorStepAttention> attentions = attentions(kept, shape, turn, out, inC);
+        VectorStepAttention[] rows = new VectorStepAttention[count];
+        int live = 0;
+        for (int row = 0; row < count; row++) {
+            rows[row] = attentions.get();
+            live += rows[row].read(row, 0, in) ? 1 : 0;
         }
-        group.tiles.write(row, result);
+        int tokens = live;
+        ParallelFor.forRows(count, tokens * shape.keyHeads(),
+                task -> rows[task % tokens].new Group().attend(task % tokens, task / tokens));
+        StepTiles tiles = StepTiles.of(kept, shape, rows[0].out.memory(), inC);
+        for (int row = 0; row < count; row++) { tiles.write(row, rows[row].result); }
+        return out;
+    }
+
+    private static Supplier<VectorStepAttention> attentions(Kept kept, AttentionShape shape, Optional<Rotation> turn,
+            Tensor out, boolean inC) {
+        Writer writer = Writer.of(out);
+        VectorHeads.Turning turning = new VectorHeads.Turning(shape.size(), turn, 1, 1);
+        return () -> new VectorStepAttention(kept, shape, turning.copy(), writer, inC);
+    }
+
+    /**
+     * Rotates the heads of a row, and appends its keys and values to the slot of a row.
+     *
+     * @return false for an idle row
+     */
+    private boolean read(int row, int holder, Reader in) {
+        Arrays.fill(result, 0);
+        if (row >= kept.rows().lengths().length) { return false; }
+        long start = (long) row * shape.width();
+        VectorHeads.read(in, start, shape.queries(), turned, 0);
+        VectorHeads.read(in, start, shape.keys(), turned, result.length);
+        VectorHeads.read(in, start, shape.values(), values, 0);
+        turning.apply(row, turned, turned);
+        for (int head = 0; head < shape.keyHeads(); head++) { append(holder, head, kept.length(row) - 1); }
+        return true;
     }
 
     private long start(int row, int head) {
@@ -150,7 +193,7 @@ final class VectorStepAttention {
         void attend(int row, int head) {
             int size = shape.size();
             int length = kept.length(row);
-            append(row, head, length - 1);
+
             int begin = kept.begin(row);
             int first = begin / TILE * TILE;
             int last = Math.ceilDiv(length, TILE) * TILE;

@@ -103,7 +103,7 @@ public final class NativeKernels {
         try {
             Files.write(file, bytes.readAllBytes());
             SymbolLookup library = SymbolLookup.libraryLookup(file, Arena.global());
-            Stream.of("panels", "score", "mix", "exp")
+            Stream.of("panels", "score", "mix", "exp", "attend")
                     .forEach(name -> library.findOrThrow("hone_" + name));
             return library;
         } finally {

@@ -35,11 +35,6 @@ final class ColumnShares {
     /** Runs the shares of a product on the threads that suit its number of rows. */
     static void each(long rows, long[] widths, long most, Consumer<Share> work) {
         List<Share> shares = of(widths, most, ParallelFor.threads());
-        IntConsumer body = index -> work.accept(shares.get(index));
-        if (rows > 1) { // the other ops of such a step run on OpenMP's threads, which would compete with a second pool
-            ParallelFor.each(shares.size(), body);
-        } else {
-            ParallelFor.brief(shares.size(), body);
-        }
+        ParallelFor.forRows(rows, shares.size(), index -> work.accept(shares.get(index)));
     }
 }

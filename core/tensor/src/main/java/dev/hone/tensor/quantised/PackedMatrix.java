@@ -122,11 +122,24 @@ public final class PackedMatrix implements QuantisedMatrix {
         return values.view(-1, TILE).t();
     }
 
-    /** Reads the weights of one row. */
-    void row(long row, float[] values) {
-        float[] packed = order.length == 0 ? values : new float[values.length];
-        new TileReader(layout, memory()).row(Objects.checkIndex(row, rows()), packed);
+    /**
+     * Writes the weights of one row in float32.
+     *
+     * @param tile has room for the padded rows of a tile
+     */
+    void row(long row, MemorySegment tile, MemorySegment to) {
+        Objects.checkIndex(row, rows());
+        Optional<MatrixKernels> kernels = NativeKernels.matrices();
+        if (kernels.isPresent() && order.length == 0) {
+            kernels.get().rows(structure.address(), memory().address(), row / TILE * TILE, false, tile.address());
+            MemorySegment.copy(tile, row % TILE * layout.paddedColumns() * Float.BYTES, to, 0, to.byteSize());
+            return;
+        }
+        float[] packed = new float[layout.columns()];
+        new TileReader(layout, memory()).row(row, packed);
+        float[] values = order.length == 0 ? packed : new float[packed.length];
         for (int i = 0; i < order.length; i++) { values[order[i]] = packed[i]; }
+        to.copyFrom(MemorySegment.ofArray(values));
     }
 
     Tensor inPackedOrder(Tensor x) { return order.length == 0 ? x : x.indexSelect(1, Tensors.indices(order)); }

@@ -150,14 +150,15 @@ public record PackedWeight(List<PackedMatrix> parts) implements Tensor.Compact {
 
     @Override public Tensor select(long[] indices) {
         Tensor rows = Tensors.empty(DType.FLOAT32, Device.CPU, indices.length, columns());
-        MemorySegment memory = rows.memory();
-        float[] values = new float[Math.toIntExact(columns())];
-        for (int i = 0; i < indices.length; i++) {
-            long row = Objects.checkIndex(indices[i], rows());
-            int part = 0;
-            while (row >= parts.get(part).rows()) { row -= parts.get(part++).rows(); }
-            parts.get(part).row(row, values);
-            MemorySegment.copy(values, 0, memory, ValueLayout.JAVA_FLOAT, 4L * i * values.length, values.length);
+        try (Scope scope = Scope.open()) {
+            Tensor tile = Tensors.empty(DType.FLOAT32, Device.CPU, PackedLayout.TILE, PackedLayout.padded(columns()));
+            long bytes = columns() * Float.BYTES;
+            for (int i = 0; i < indices.length; i++) {
+                long row = Objects.checkIndex(indices[i], rows());
+                int part = 0;
+                while (row >= parts.get(part).rows()) { row -= parts.get(part++).rows(); }
+                parts.get(part).row(row, tile.memory(), rows.memory().asSlice(i * bytes, bytes));
+            }
         }
         return rows;
     }

@@ -53,6 +53,7 @@ class PackedMatrixTest {
                     assertThat(error(rows, dense.narrow(0, 3, 30).to(type))).as(kernels).isZero();
                 }
                 requireProducts(kernels, weight, dense, random.nextInt(2, 24));
+                requireFewRows(kernels, weight);
             });
         }
     }
@@ -68,6 +69,16 @@ class PackedMatrixTest {
                 PackedWeight weight = packed(first, second)) {
             Tensor dense = Tensors.cat(List.of(first.dense(0, outputs), second.dense(0, 11)), 0);
             KernelSets.each(kernels -> requireProducts(kernels, weight, dense, rows));
+        }
+    }
+
+    /** Each number of rows up to five has its own code. */
+    private void requireFewRows(String kernels, PackedWeight weight) {
+        Tensor x = normal(9, weight.columns());
+        Tensor all = weight.product(x, true);
+        for (int rows = 2; rows <= 5; rows++) {
+            assertThat(weight.product(x.narrow(0, 0, rows), true).toFloats()).as("%s, %d rows", kernels, rows)
+                    .isEqualTo(all.narrow(0, 0, rows).toFloats());
         }
     }
 

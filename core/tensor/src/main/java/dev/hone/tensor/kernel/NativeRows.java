@@ -1,0 +1,88 @@
+package dev.hone.tensor.kernel;
+
+import module java.base;
+import dev.hone.tensor.DType;
+import dev.hone.tensor.ParallelFor;
+import dev.hone.tensor.Tensor;
+import dev.hone.tensor.Tensors;
+import dev.hone.tensor.natives.LayerKernels;
+import dev.hone.tensor.natives.NativeKernels;
+
+/** Sums, norms and activations in {@link LayerKernels}. For a few rows, libtorch's ops would mostly wait for their threads. */
+final class NativeRows {
+    /** The numbers of the result that a thread computes at once. */
+    private static final int PIECE = 8192;
+
+    private NativeRows() {}
+
+    /**
+     * Whether the kernels can read a tensor whose rows consist of this number of equally wide parts. libtorch cannot
+     * differentiate them.
+     */
+    static boolean supports(Tensor x, int parts) {
+        return NativeKernels.isLoaded() && x.dtype() == DType.FLOAT32 && x.rank() > 0 && Lines.supports(x)
+                && !x.requiresGrad()
+                && x.size(-1) % ((long) parts * NativeKernels.lanes()) == 0;
+    }
+
+    static Tensor swiglu(Tensor gateUp) {
+        return map(gateUp, Tensors.empty(DType.FLOAT32, gateUp.device(), gateUp.size(0), gateUp.size(1) / 2),
+                LayerKernels::swiglu);
+    }
+
+    /** Adds one row to each row of x. */
+    static void addRow(Tensor x, Tensor row) {
+        long other = row.memory().address();
+        map(x, x, (from, to, rows, width) -> LayerKernels.add(from, to, rows, width, other, 0));
+    }
+
+    /** x + other, for tensors of one shape. */
+    static Tensor add(Tensor x, Tensor other) {
+        long distance = other.memory().address() - x.memory().address();
+        return map(x, like(x),
+                (from, to, rows, width) -> LayerKernels.add(from, to, rows, width, from + distance, width));
+    }
+
+    static Tensor gelu(Tensor x) { return map(x, like(x), LayerKernels::gelu); }
+
+    /** As {@link VectorNorm#forward}. */
+    static float[] rmsNorm(Tensor x, Tensor weight, double epsilon, Tensor y) {
+        long first = x.memory().address();
+        long factors = weight.memory().address();
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment inverses = arena.allocate(ValueLayout.JAVA_FLOAT, x.count() / x.size(-1));
+            long address = inverses.address();
+            map(x, y, (from, to, rows, width) -> LayerKernels.rmsNorm(from, to, rows, width, factors,
+                    address + (from - first) / width, (float) epsilon));
+            return inverses.toArray(ValueLayout.JAVA_FLOAT);
+        }
+    }
+
+    static Tensor layerNorm(Tensor x, Tensor weight, Optional<Tensor> bias, double epsilon) {
+        long factors = weight.memory().address();
+        long shifts = bias.map(given -> given.memory().address()).orElse(0L);
+        return map(x, like(x), (from, to, rows, width) -> LayerKernels.layerNorm(from, to, rows, width, factors, shifts,
+                (float) epsilon));
+    }
+
+    private static Tensor like(Tensor x) { return Tensors.empty(DType.FLOAT32, x.device(), x.shape()); }
+
+    private interface Kernel {
+        void run(long x, long y, long rows, long width);
+    }
+
+    private static Tensor map(Tensor x, Tensor y, Kernel kernel) {
+        long inputs = x.size(-1);
+        long width = y.size(-1);
+        long rows = y.count() / width;
+        long step = Math.ceilDiv(PIECE, width);
+        long from = x.memory().address();
+        long to = y.memory().address();
+        ParallelFor.forRows(rows, Math.toIntExact(Math.ceilDiv(rows, step)), piece -> {
+            long first = piece * step;
+            kernel.run(from + first * inputs * Float.BYTES, to + first * width * Float.BYTES,
+                    Math.min(step, rows - first), width);
+        });
+        return y;
+    }
+}

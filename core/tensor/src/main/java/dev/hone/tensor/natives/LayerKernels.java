@@ -1,0 +1,80 @@
+package dev.hone.tensor.natives;
+
+import module java.base;
+
+/**
+ * The functions of {@code kernels.c} for rows in float32. They take addresses, and widths that are multiples of
+ * {@link NativeKernels#lanes}. They check no bounds, so their callers must.
+ */
+public final class LayerKernels {
+    /** The queries whose scores {@link #attend} holds at once. */
+    private static final int QUERIES = 8;
+    /** All functions take up to 9 integers and a float. The calling convention lets them ignore further ones. */
+    private static final MethodHandle CALL = Linker.nativeLinker().downcallHandle(FunctionDescriptor
+            .ofVoid(Collections.nCopies(9, ValueLayout.JAVA_LONG).toArray(MemoryLayout[]::new))
+            .appendArgumentLayouts(ValueLayout.JAVA_FLOAT));
+    private static final MemorySegment SWIGLU = find("swiglu");
+    private static final MemorySegment ADD = find("add");
+    private static final MemorySegment GELU = find("gelu");
+    private static final MemorySegment RMS_NORM = find("rms_norm");
+    private static final MemorySegment LAYER_NORM = find("layer_norm");
+    private static final MemorySegment ATTEND = find("attend");
+
+    private LayerKernels() {}
+
+    private static MemorySegment find(String name) {
+        return NativeKernels.choice().library().orElseThrow().findOrThrow("hone_" + name);
+    }
+
+    /** y = silu(gate) · up for x = [gate | up]. The width is that of y. */
+    public static void swiglu(long x, long y, long rows, long width) { call(SWIGLU, x, y, rows, width, 0, 0, 0); }
+
+    /** y = x + other, whose rows are {@code stride} numbers apart. y may be x. */
+    public static void add(long x, long y, long rows, long width, long other, long stride) {
+        call(ADD, x, y, rows, width, other, stride, 0);
+    }
+
+    /** y = x·Φ(x). */
+    public static void gelu(long x, long y, long rows, long width) { call(GELU, x, y, rows, width, 0, 0, 0); }
+
+    /** @param inverses receives 1/√(mean x² + ε) of each row */
+    public static void rmsNorm(long x, long y, long rows, long width, long weight, long inverses, float epsilon) {
+        call(RMS_NORM, x, y, rows, width, weight, inverses, epsilon);
+    }
+
+    /** @param bias 0 for none */
+    public static void layerNorm(long x, long y, long rows, long width, long weight, long bias, float epsilon) {
+        call(LAYER_NORM, x, y, rows, width, weight, bias, epsilon);
+    }
+
+    private static void call(MemorySegment function, long x, long y, long rows, long width, long first, long second,
+            float number) {
+        try {
+            CALL.invokeExact(function, x, y, rows, width, first, second, 0L, 0L, 0L, number);
+        } catch (Throwable failure) {
+            throw NativeKernels.failed(failure);
+        }
+    }
+
+    /**
+     * One head of a sequence.
+     *
+     * @param stride the numbers from the query, key or value of a token to that of the next token
+     */
+    public record Head(long queries, long keys, long values, long stride, long tokens, long size) {}
+
+    /** The numbers that {@link #attend} needs as scratch memory. */
+    public static long scratch(long tokens, long size) {
+        return (tokens + NativeKernels.lanes()) * (size + QUERIES);
+    }
+
+    /** Attention in which each token attends to its whole sequence. The rows of out are {@code stride} numbers apart. */
+    public static void attend(Head head, float scale, long out, long stride, long scratch) {
+        try {
+            CALL.invokeExact(ATTEND, head.queries, head.keys, head.values, head.stride, head.tokens, head.size, out,
+                    stride, scratch, scale);
+        } catch (Throwable failure) {
+            throw NativeKernels.failed(failure);
+        }
+    }
+}

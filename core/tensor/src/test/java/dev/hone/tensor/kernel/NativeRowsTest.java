@@ -1,0 +1,72 @@
+package dev.hone.tensor.kernel;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import module java.base;
+import dev.hone.tensor.DType;
+import dev.hone.tensor.Device;
+import dev.hone.tensor.Native;
+import dev.hone.tensor.RandomKey;
+import dev.hone.tensor.Scope;
+import dev.hone.tensor.Tensor;
+import dev.hone.tensor.Tensors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The ops of this processor's kernels beside libtorch's, for few rows, many rows, and a width that fills no vector. */
+class NativeRowsTest {
+    private static final Kernels FAST = Kernels.of(Device.CPU);
+    private static final Kernels PLAIN = new ReferenceKernels(Device.CPU);
+
+    private static Tensor normal(long seed, long... shape) {
+        return RandomKey.of(seed).normal(3, DType.FLOAT32, Device.CPU, shape);
+    }
+
+    private static double error(Tensor found, Tensor expected) {
+        return found.sub(expected).abs().div(expected.abs().add(1)).max().item();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 32", "15, 1536", "300, 96", "5, 22"})
+    void opsEqualThoseOfLibtorch(long rows, long width) {
+        try (Scope scope = Scope.open()) {
+            Tensor x = normal(1, rows, width);
+            Tensor weight = normal(2, width);
+            Tensor bias = normal(3, width);
+            for (Function<Kernels, Tensor> op : List.<Function<Kernels, Tensor>>of(kernels -> kernels.gelu(x),
+                    kernels -> kernels.gelu(x.mul(40)), kernels -> kernels.swiglu(x).value(),
+                    kernels -> kernels.swiglu(x.mul(40)).value(), kernels -> kernels.add(x, normal(4, rows, width)),
+                    kernels -> kernels.rmsNorm(x, weight, 1e-6).value(),
+                    kernels -> kernels.rmsNorm(x, weight, 1e-6).gradient().apply(normal(5, rows, width)).getFirst())) {
+                assertThat(error(op.apply(FAST), op.apply(PLAIN))).isLessThan(3e-6);
+            }
+            Tensor shifted = x.copy();
+            FAST.addBias(shifted, bias);
+            assertThat(error(shifted, x.add(bias))).isZero();
+            for (Optional<Tensor> shift : List.of(Optional.of(bias), Optional.<Tensor>empty())) {
+                FAST.layerNormValue(x, weight, shift, 1e-5).ifPresent(
+                        normed -> assertThat(error(normed, Native.layerNorm(x, weight, shift, 1e-5))).isLessThan(3e-6));
+            }
+        }
+    }
+
+    @Test
+    void libtorchStillDifferentiatesItsLeaves() {
+        try (Scope scope = Scope.open()) {
+            Tensor x = Tensors.zeros(DType.FLOAT32, 2, 32).leaf();
+            FAST.add(FAST.gelu(x), x).sum().backward();
+            assertThat(x.grad().toFloats()).containsOnly(1.5f);
+        }
+    }
+
+    @Test
+    void aTensorForgetsItsLayoutWhenItsMemoryIsReplaced() {
+        try (Scope scope = Scope.open()) {
+            Tensor x = Tensors.empty(DType.FLOAT32, Device.CPU, 4, 32);
+            x.shard((place, _, _, _) -> place.fill(2));
+            x.unshard();
+            assertThat(FAST.add(x, x).toFloats()).hasSize(128).containsOnly(4f);
+        }
+    }
+}
