@@ -12,7 +12,7 @@ import dev.hone.runtime.classify.TextClassifier;
 import dev.hone.tensor.HelperThreads;
 
 /**
- * A model with one output for each named class. It is thread-safe and computes one batch at a time; close it after use.
+ * A model with one output for each named class. It is thread-safe, and computes calls that wait at the same time together. Close it after use.
  *
  * <p>A text that is longer than the training texts loses its end. {@link Prediction#truncated} reports that, and
  * {@link #requireFits} throws a {@link PromptTooLongException} for such a text. After {@link #close}, all methods that
@@ -182,9 +182,13 @@ public class LocalClassifier implements AutoCloseable {
         }
     }
 
-    private synchronized List<TextClassifier.Scored> score(List<TextClassifier.Texts> texts) {
-        requireOpen();
-        return model.score(texts);
+    private List<TextClassifier.Scored> score(List<TextClassifier.Texts> texts) {
+        try {
+            return model.score(texts);
+        } catch (CancellationException closing) {
+            requireOpen();
+            throw closing;
+        }
     }
 
     private void requireOpen() { if (closed) { throw new IllegalStateException("the classifier is closed"); } }

@@ -9,6 +9,7 @@ import dev.hone.model.head.RewardModel;
 import dev.hone.model.head.RewardScorer;
 import dev.hone.model.head.ScoreConfig;
 import dev.hone.model.head.ScoreMeaning;
+import dev.hone.model.head.SharedBatches;
 import dev.hone.rollout.ModelText;
 import dev.hone.text.DataException;
 import dev.hone.text.Message;
@@ -23,8 +24,8 @@ import dev.hone.text.tokenizer.TokenSpans;
 import dev.hone.text.tokenizer.Tokenizer;
 
 /**
- * A reward model, cost model or classifier of a server. It encodes texts as {@code hone score} does. One thread computes
- * the batches of all requests in turn.
+ * A reward model, cost model or classifier of a server. It encodes texts as {@code hone score} does. Requests that wait
+ * at the same time are computed together.
  */
 public final class ScoringModel implements AutoCloseable {
     /** Tokens in a forward pass. */
@@ -32,19 +33,21 @@ public final class ScoringModel implements AutoCloseable {
     private static final int UNLIMITED = 1 << 30;
 
     private final RewardModel model;
-    private final RewardScorer scorer;
+    private final SharedBatches<Example, double[]> batches;
     private final Tokenizer tokenizer;
     private final int window;
     private final ExampleEncoder encoder;
     /** Measures rows of any length. */
     private final ExampleEncoder unlimited;
-    private final ExecutorService thread = Executors
-            .newSingleThreadExecutor(Thread.ofPlatform().name("hone-scores").daemon().factory());
 
     /** @param model is closed with this object */
     public ScoringModel(RewardModel model, ModelText text) {
         this.model = model;
-        this.scorer = new RewardScorer(model, BATCH_TOKENS);
+        RewardScorer scorer = new RewardScorer(model, BATCH_TOKENS);
+        this.batches = new SharedBatches<>(rows -> judgesSteps()
+                ? scorer.steps(rows)
+                : scorer.score(rows.stream().map(row -> row.sequence(0)).toList()), row -> row.sequence(0).length(),
+                BATCH_TOKENS);
         this.tokenizer = text.tokenizer();
         this.window = Math.max(2,
                 Families.window(text.folder(), model.classifier().window(model.backbone().longest())));
@@ -154,14 +157,7 @@ public final class ScoringModel implements AutoCloseable {
             for (int tokens = 0; end < rows.size() && tokens < BATCH_TOKENS; end++) {
                 tokens += rows.get(end).sequence(0).length();
             }
-            List<Example> next = rows.subList(scores.size(), end);
-            try {
-                return thread.submit(() -> judgesSteps()
-                        ? scorer.steps(next)
-                        : scorer.score(next.stream().map(row -> row.sequence(0)).toList()));
-            } catch (RejectedExecutionException closed) {
-                throw new CancellationException("the model is closed");
-            }
+            return batches.submit(rows.subList(scores.size(), end));
         }
 
         /** For each row, the scores of its labels, or the probability that each of its steps is correct. */
@@ -185,7 +181,7 @@ public final class ScoringModel implements AutoCloseable {
 
     /** Waits for the submitted batches and frees the weights. */
     @Override public void close() {
-        thread.close();
+        batches.close();
         model.close();
     }
 }

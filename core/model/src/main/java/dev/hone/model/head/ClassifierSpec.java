@@ -35,6 +35,9 @@ public record ClassifierSpec(boolean multiLabel, ClassColumns columns, String se
 
     /** The temperature at which the {@link #lead} is measured. */
     private static final double FLATNESS = 4;
+    /** The temperature of a text is between this and its inverse. */
+    private static final double MOST_TEMPERATURE = 1e3;
+    private static final int MOST_STEPS = 100;
     static final String KEY = "score_classifier";
     private static final String PROBLEM = "problem_type";
     private static final String MULTI_LABEL = "multi_label_classification";
@@ -140,18 +143,26 @@ public record ClassifierSpec(boolean multiLabel, ClassColumns columns, String se
     public double[] probabilities(double[] scores) {
         if (multiLabel || scores.length == 1) { return Arrays.stream(scores).map(ClassifierSpec::sigmoid).toArray(); }
         if (slope == 0) { return softmax(scores, 1); }
-        double wanted = slope * lead(scores);
-        double low = 1e-3;
-        double high = 1e3;
-        while (high / low > 1 + 1e-9) {
-            double middle = Math.sqrt(low * high);
-            if (lead(scores, middle) > wanted) {
-                low = middle;
-            } else {
-                high = middle;
+        return softmax(scores, temperature(scores, slope * lead(scores)));
+    }
+
+    /** Finds the temperature with a lead by Newton's method. The lead is a rising, concave function of its inverse. */
+    private static double temperature(double[] scores, double wanted) {
+        int best = NONE.labels(scores).getFirst();
+        double sharpness = 1 / MOST_TEMPERATURE;
+        for (int step = 0; step < MOST_STEPS; step++) {
+            double others = 0;
+            double gaps = 0;
+            for (int k = 0; k < scores.length; k++) {
+                double weight = k == best ? 0 : Math.exp((scores[k] - scores[best]) * sharpness);
+                others += weight;
+                gaps += weight * (scores[best] - scores[k]);
             }
+            double change = (wanted + Math.log(others / (scores.length - 1))) * others / gaps;
+            if (!(change > 1e-10 * sharpness) || sharpness == MOST_TEMPERATURE) { break; }
+            sharpness = Math.min(sharpness + change, MOST_TEMPERATURE);
         }
-        return softmax(scores, high);
+        return 1 / sharpness;
     }
 
     private static double sigmoid(double score) { return 1 / (1 + Math.exp(-score)); }
@@ -171,13 +182,11 @@ public record ClassifierSpec(boolean multiLabel, ClassColumns columns, String se
      * The log-odds of the best class in a flat softmax, minus those of a guess. A sharp softmax compares only the best few
      * classes, and is often sure of a foreign text. A flat one also notices that no class scores far above the rest.
      */
-    public static double lead(double[] scores) { return lead(scores, FLATNESS); }
-
-    private static double lead(double[] scores, double temperature) {
+    public static double lead(double[] scores) {
         int best = NONE.labels(scores).getFirst();
         double others = 0;
         for (int k = 0; k < scores.length; k++) {
-            others += k == best ? 0 : Math.exp((scores[k] - scores[best]) / temperature);
+            others += k == best ? 0 : Math.exp((scores[k] - scores[best]) / FLATNESS);
         }
         return -Math.log(others / (scores.length - 1));
     }

@@ -88,8 +88,13 @@ public final class RewardModel implements Model {
      * @throws ModelException if files are missing, or if the configuration does not match the tensors
      */
     public static RewardModel load(Path folder, DType dtype, Device device) {
+        return load(folder, dtype, device, Quantisation.NONE);
+    }
+
+    /** Like {@link #load(Path, DType, Device)}, with quantised layers. The head is not quantised. */
+    public static RewardModel load(Path folder, DType dtype, Device device, Quantisation quantisation) {
         HubConfig config = HubConfig.read(folder);
-        try (CheckpointSource source = source(folder, config, dtype, device, Quantisation.NONE)) {
+        try (CheckpointSource source = source(folder, config, dtype, device, quantisation)) {
             if (source.shape(output(config)).isEmpty()) {
                 throw new ModelException("no " + output(config) + " in " + folder
                         + ": expected a model with a score head (" + Families.of(config).label()

@@ -70,7 +70,7 @@ public final class ScoreConfig {
      * Whether the model is a cross-encoder of sentence-transformers, which reads question and answer as separate texts.
      */
     static boolean readsPairs(HubConfig config) {
-        return config.json().has("sentence_transformers") || config.json().has("sbert_ce_default_activation_function");
+        return config.has("sentence_transformers") || config.has("sbert_ce_default_activation_function");
     }
 
     public static int labels(HubConfig config) {

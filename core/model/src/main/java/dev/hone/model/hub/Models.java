@@ -21,6 +21,7 @@ import dev.hone.model.head.QValueHeads;
 import dev.hone.model.head.RewardModel;
 import dev.hone.model.head.ScoreConfig;
 import dev.hone.model.layer.CheckpointSource;
+import dev.hone.model.layer.Linear;
 import dev.hone.model.layer.Quantisation;
 import dev.hone.model.layer.QuantisedFormat;
 import dev.hone.tensor.DType;
@@ -143,14 +144,27 @@ public final class Models {
         return reward(folder, dtype, device, WeightFormat.AUTO);
     }
 
-    /** @param format of an adapter's base; a whole reward model is not quantised */
+    /**
+     * @param format of an adapter's base. A whole reward model is only quantised with {@link WeightFormat#INT8}. With
+     *         this format, a CPU multiplies in integers.
+     */
     public static RewardModel reward(Path folder, DType dtype, Device device, WeightFormat format) {
         boolean adapter = AdapterFolder.isAdapter(folder);
-        Quantisation quantisation = adapter ? format.of(folder, device) : Quantisation.NONE;
+        Quantisation quantisation = adapter || format == WeightFormat.INT8
+                ? format.of(folder, device)
+                : Quantisation.NONE;
         GpuWeights.require(folder, dtype, device, quantisation);
-        if (!adapter) { return RewardModel.load(folder, dtype, device); }
-        Path base = base(folder, quantisation);
-        return reward(folder, base, head -> RewardModel.start(base, head, dtype, device, quantisation));
+        RewardModel model = adapter
+                ? reward(folder, base(folder, quantisation), dtype, device, quantisation)
+                : RewardModel.load(folder, dtype, device, quantisation);
+        if (format == WeightFormat.INT8) {
+            model.backbone().body().linears().stream().filter(Linear::isPacked).forEach(linear -> linear.layOut(1));
+        }
+        return model;
+    }
+
+    private static RewardModel reward(Path adapter, Path base, DType dtype, Device device, Quantisation quantisation) {
+        return reward(adapter, base, head -> RewardModel.start(base, head, dtype, device, quantisation));
     }
 
     /**
@@ -250,7 +264,7 @@ public final class Models {
 
     private static void save(Path adapter, Path base, Path out, ModelFolder.Format format, Quantisation codes) {
         try (Model model = AdapterFolder.scores(adapter)
-                ? reward(adapter, base, head -> RewardModel.start(base, head, DType.FLOAT32, Device.CPU, codes))
+                ? reward(adapter, base, DType.FLOAT32, Device.CPU, codes)
                 : with(restored(Decoder.load(base, DType.FLOAT32, Device.CPU, codes), adapter), adapter)) {
             ModelFolder.saveDequantised(model, out, format, Parameter::value);
         }

@@ -9,6 +9,7 @@ import dev.hone.model.head.ClassifierSpec;
 import dev.hone.model.head.RewardModel;
 import dev.hone.model.head.RewardScorer;
 import dev.hone.model.head.ScoreConfig;
+import dev.hone.model.head.SharedBatches;
 import dev.hone.model.hub.Models;
 import dev.hone.rollout.ModelText;
 import dev.hone.rollout.chat.PromptTooLongException;
@@ -17,9 +18,10 @@ import dev.hone.tensor.Device;
 import dev.hone.text.data.ClassNames;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.encode.EncodeOptions;
+import dev.hone.text.encode.Encoded;
 import dev.hone.text.encode.ExampleEncoder;
 
-/** A model that scores named classes for a text. It is not thread-safe. */
+/** A model that scores named classes for a text. Any thread can use it; calls that wait at the same time are computed together. */
 public final class TextClassifier implements AutoCloseable {
     private static final int SCORED_TOGETHER = 1024;
 
@@ -28,19 +30,45 @@ public final class TextClassifier implements AutoCloseable {
     private final int window;
     private final ExampleEncoder encoder;
     private final List<String> classes;
+    private final SharedBatches<Encoded, double[]> batches;
 
     /** @throws ModelException if the model has no named classes */
     public TextClassifier(Path folder, DType dtype, Device device) {
-        this.text = ModelText.open(folder, "");
+        this(folder, () -> Models.reward(folder, dtype, device));
+    }
+
+    /** @param weights runs on this thread, while another one reads the tokenizer */
+    public TextClassifier(Path folder, Supplier<RewardModel> weights) {
         if (classes(folder).isEmpty()) {
+            ModelText.open(folder, ""); // explains a folder that has no model
             throw new ModelException(
                     "the model in " + folder + " has no named classes (id2label), expected a classifier:"
                             + " train it on rows with a text and a label");
         }
-        this.model = Models.reward(folder, dtype, device);
+        CompletableFuture<ModelText> reading = CompletableFuture.supplyAsync(() -> ModelText.open(folder, ""),
+                task -> Thread.ofPlatform().name("hone-tokenizer").daemon().start(task));
+        this.model = weights.get();
+        try {
+            this.text = await(reading);
+        } catch (RuntimeException | Error failure) {
+            model.close();
+            throw failure;
+        }
         this.window = Families.window(text.folder(), model.classifier().window(model.backbone().longest()));
         this.encoder = ExampleEncoder.forScores(text.tokenizer(), text.template(), EncodeOptions.of(window));
         this.classes = model.labelNames();
+        this.batches = new SharedBatches<>(new RewardScorer(model, SCORED_TOGETHER)::score, Encoded::length,
+                SCORED_TOGETHER);
+    }
+
+    /** Waits for a result, or throws the exception of the other thread. */
+    private static <T> T await(CompletableFuture<T> result) {
+        try {
+            return result.join();
+        } catch (CompletionException failure) {
+            if (failure.getCause() instanceof Error fatal) { throw fatal; }
+            throw failure.getCause() instanceof RuntimeException cause ? cause : failure;
+        }
     }
 
     /** The classes of a model or an adapter; empty if the folder has no classifier. */
@@ -83,9 +111,9 @@ public final class TextClassifier implements AutoCloseable {
     /** Scores texts in batches. */
     public List<Scored> score(List<Texts> texts) {
         List<ClassifierSpec.Input> inputs = texts.stream().map(this::input).toList();
-        List<double[]> scores = new RewardScorer(model, SCORED_TOGETHER)
-                .score(inputs.stream().map(input -> encoder.encode(input.sample(), DataKind.GRADED).sequence(0))
-                        .toList());
+        List<double[]> scores = await(
+                batches.submit(inputs.stream().map(input -> encoder.encode(input.sample(), DataKind.GRADED).sequence(0))
+                        .toList()));
         return IntStream.range(0, inputs.size()).mapToObj(i -> new Scored(scores.get(i), inputs.get(i).cut())).toList();
     }
 
@@ -102,5 +130,9 @@ public final class TextClassifier implements AutoCloseable {
         throw new PromptTooLongException(tokens + ClassifierSpec.SPECIAL_TOKENS, window);
     }
 
-    @Override public void close() { model.close(); }
+    /** Waits for the running calls. Later ones get a {@link CancellationException}. */
+    @Override public void close() {
+        batches.close();
+        model.close();
+    }
 }

@@ -21,6 +21,7 @@ import dev.hone.model.head.ScoreNormaliser;
 import dev.hone.model.hub.DTypeChoice;
 import dev.hone.model.hub.Models;
 import dev.hone.model.hub.ParameterCount;
+import dev.hone.model.hub.WeightFormat;
 import dev.hone.reward.BatchReward;
 import dev.hone.reward.References;
 import dev.hone.reward.RewardInput;
@@ -307,7 +308,9 @@ public final class ModelReward implements BatchReward, AutoCloseable {
             @Setting(value = "auto", doc = "Compute dtype; auto = the fastest one for the device.")
             ComputeDType dtype,
             @Setting(value = "auto", doc = "Device: auto, cpu, cuda or cuda:N.")
-            String device) implements RewardSpec {
+            String device,
+            @Setting(value = "auto", doc = "Format of the layers' weights; int8 is faster on a CPU, and changes the scores slightly.")
+            WeightFormat quantisation) implements RewardSpec {
         /** How the scores of the labels are converted to a reward. */
         public enum Output {
             SCORE(true),
@@ -332,11 +335,24 @@ public final class ModelReward implements BatchReward, AutoCloseable {
                             "label_fact compares all labels.")
                     .require(!matches || !labelFact.isEmpty(), "label_fact", labelFact, "a column for output match",
                             "Name the column with the expected label.")
+                    .require(quantisation == WeightFormat.AUTO || quantisation == WeightFormat.INT8, "quantisation",
+                            quantisation, "auto or int8")
                     .done();
         }
 
+        /** For the weights as they are stored. */
+        public Settings(Path path, Optional<Output> output, String label, String labelFact, boolean withPrompt,
+                Steps steps,
+                boolean normalise, String relativeTo, Optional<Double> clip, double scale, String chatTemplate,
+                Map<String, String> chatTemplateKwargs, int maxLength, int microbatchTokens, ComputeDType dtype,
+                String device) {
+            this(path, output, label, labelFact, withPrompt, steps, normalise, relativeTo, clip, scale, chatTemplate,
+                    chatTemplateKwargs, maxLength, microbatchTokens, dtype, device, WeightFormat.AUTO);
+        }
+
         /** @throws dev.hone.config.ConfigException if the folder, device or label does not exist */
-        @Override public ModelReward open() { return opened(() -> Models.reward(path, computed(), place())); }
+        @Override
+        public ModelReward open() { return opened(() -> Models.reward(path, computed(), place(), quantisation)); }
 
         /** Shares the policy's base weights, in their number type, if this model is an adapter on the same base. */
         @Override public ModelReward open(Models.Resident policy) {
@@ -346,7 +362,7 @@ public final class ModelReward implements BatchReward, AutoCloseable {
         private DType computed() { return DTypeChoice.type(dtype, path, place()); }
 
         private boolean shares(Models.Resident policy) {
-            return place().equals(policy.model().device())
+            return quantisation == WeightFormat.AUTO && place().equals(policy.model().device())
                     && (dtype == ComputeDType.AUTO || dtype.on(place()) == policy.model().dtype())
                     && policy.carries(path);
         }
