@@ -7,6 +7,7 @@ import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
 import dev.hone.model.hub.WeightFormat;
 import dev.hone.runtime.ModelLoader;
+import dev.hone.tensor.EngineStart;
 import dev.hone.train.settings.ModelSettings;
 
 /** How to open a model: {@code Hone.open(tuned, with -> with.device("cpu").threads(4).quantisation("int8"))}. */
@@ -22,6 +23,11 @@ public final class OpenBuilder implements CommonOptions.Model<OpenBuilder> {
     record Waiting(
             @Setting(min = 1, doc = "Number of requests that may wait for a language model. Default: no limit.")
             Optional<Integer> maxWaiting) {}
+
+    @SettingGroup("Speculative decoding")
+    record Drafts(
+            @Setting(value = "true", doc = "Propose tokens from the prompt and from earlier answers.")
+            boolean drafts) {}
 
     OpenBuilder(String model, Consumer<OpenBuilder> settings) {
         values.put("model", model);
@@ -45,17 +51,26 @@ public final class OpenBuilder implements CommonOptions.Model<OpenBuilder> {
      */
     public OpenBuilder maxWaiting(int requests) { return with("max_waiting", requests); }
 
+    /**
+     * Whether a language model proposes tokens from the prompt and from earlier answers, and checks them in one pass.
+     * It changes only the speed. Default: true.
+     */
+    public OpenBuilder drafts(boolean on) { return with("drafts", on); }
+
     LanguageModel languageModel() { return open(loader -> new LanguageModel(loader.languageModel())); }
 
     Classifier classifier() { return open(loader -> new Classifier(loader.textClassifier())); }
 
     private <M> M open(Function<ModelLoader, M> opener) {
+        EngineStart.begin();
         return BuilderNames.in(getClass(), () -> {
-            Config config = ConfigReader.of(List.of(ModelSettings.class, Weights.class, Waiting.class)).bind(values,
-                    "Java program");
+            Config config = ConfigReader.of(List.of(ModelSettings.class, Weights.class, Waiting.class, Drafts.class))
+                    .bind(values,
+                            "Java program");
             ModelSettings files = config.get(ModelSettings.class);
             return opener.apply(ModelLoader.of(files.model()).dtype(files.dtype()).device(files.device())
                     .threads(files.threads()).quantisation(config.get(Weights.class).quantisation())
+                    .drafts(config.get(Drafts.class).drafts())
                     .maxWaiting(config.get(Waiting.class).maxWaiting().orElse(Integer.MAX_VALUE)));
         });
     }

@@ -14,6 +14,7 @@ import dev.hone.model.hub.Models;
 import dev.hone.model.hub.WeightFormat;
 import dev.hone.rollout.ModelText;
 import dev.hone.tensor.Engine;
+import dev.hone.tensor.EngineStart;
 import dev.hone.text.data.ImageOptions;
 import dev.hone.text.encode.EncodeOptions;
 import dev.hone.text.encode.ExampleEncoder;
@@ -58,25 +59,30 @@ public record LoadedModel<M extends Model>(M model, ModelText text) implements A
     private static <M extends Model> LoadedModel<M> open(ModelSettings settings, Supplier<ModelText> texts,
             Consumer<String> notes, Supplier<M> weights) {
         requireFolder(settings.model());
-        HubConfig config = HubConfig.read(settings.model());
-        ModelText text = whileEngineStarts(texts);
-        Decoder.requireFits(text.tokenizer().vocabulary(), config)
-                .ifPresent(warning -> Notice.warning("model", warning).sendTo(notes));
-        if (settings.threads() > 0) { Engine.threads(settings.threads()); }
-        DTypeChoice.of(settings.dtype(), settings.model(), settings.place()).notice()
-                .ifPresent(notice -> notice.sendTo(notes));
+        HubConfig.read(settings.model()); // its mistakes come before those of the tokenizer
+        EngineStart.begin();
+        ModelText text = fitting(settings.model(), texts.get(), notes);
+        prepare(settings, notes);
         return new LoadedModel<>(weights.get(), text);
     }
 
-    /** Loading libtorch and reading a tokenizer each take about a second. Later calls report a failure of libtorch. */
-    private static ModelText whileEngineStarts(Supplier<ModelText> texts) {
-        CompletableFuture<Void> engine = CompletableFuture.runAsync(Engine::start,
-                task -> Thread.ofPlatform().name("hone-engine-start").start(task));
-        try {
-            return texts.get();
-        } finally {
-            engine.exceptionally(failure -> null).join();
-        }
+    /** Opens only the weights of a language model, for a caller that reads its text side on another thread. */
+    public static Decoder weights(ModelSettings settings, WeightSettings weights, Consumer<String> notes) {
+        prepare(settings, notes);
+        return weights.open(settings);
+    }
+
+    /** Checks that the model in a folder has a row for each token, and returns the text side. */
+    public static ModelText fitting(Path folder, ModelText text, Consumer<String> notes) {
+        Decoder.requireFits(text.tokenizer().vocabulary(), HubConfig.read(folder))
+                .ifPresent(warning -> Notice.warning("model", warning).sendTo(notes));
+        return text;
+    }
+
+    private static void prepare(ModelSettings settings, Consumer<String> notes) {
+        if (settings.threads() > 0) { Engine.threads(settings.threads()); }
+        DTypeChoice.of(settings.dtype(), settings.model(), settings.place()).notice()
+                .ifPresent(notice -> notice.sendTo(notes));
     }
 
     /** The options for reading the images of rows for a model. The weights are not read. */

@@ -23,7 +23,7 @@ import dev.hone.train.settings.ModelSettings;
 
 /** A model with its sampling settings. If {@code hone ilql} trained it, its Q heads influence the sampling. */
 public record TextGenerator(LoadedModel<Decoder> model, PromptEncoder prompts, GenerationConfig config,
-        Optional<QValueHeads> heads, Optional<SpeculativeDecoding> draft) implements AutoCloseable {
+        Optional<QValueHeads> heads, Optional<SpeculativeDecoding> draft, boolean drafts) implements AutoCloseable {
     /** Default weight of the Q heads, as in trlX. */
     private static final double USUAL_BETA = 1;
 
@@ -106,12 +106,14 @@ public record TextGenerator(LoadedModel<Decoder> model, PromptEncoder prompts, G
         try {
             PromptEncoder prompts = model.prompts().asking(sampling.properties(), model.template());
             GenerationConfig config = among(choices, sampling.generation(model.text(), samples), model.tokenizer());
-            if (beta == 0) { return new TextGenerator(model, prompts, config, Optional.empty(), Optional.empty()); }
+            if (beta == 0) {
+                return new TextGenerator(model, prompts, config, Optional.empty(), Optional.empty(), false);
+            }
             QValueHeads heads = QValueHeads.forWriting(files.model(), model.model());
             AllowedTokens allowed = config.support();
             return new TextGenerator(model, prompts,
                     config.with(allowed.withConstraint(new Perturbed(heads, beta, allowed.constraint()))),
-                    Optional.of(heads), Optional.empty());
+                    Optional.of(heads), Optional.empty(), false);
         } catch (RuntimeException refused) {
             model.close();
             throw refused;
@@ -151,12 +153,15 @@ public record TextGenerator(LoadedModel<Decoder> model, PromptEncoder prompts, G
     /** Adds speculative decoding. The result owns the draft model and replaces this generator. */
     TextGenerator withDraft(Decoder small, int tokens) {
         return new TextGenerator(model, prompts, config, heads,
-                Optional.of(new SpeculativeDecoding(model.model(), small, tokens)));
+                Optional.of(new SpeculativeDecoding(model.model(), small, tokens)), false);
     }
+
+    /** See {@link RolloutEngine.Builder#drafts(boolean)}. The result replaces this generator. */
+    TextGenerator withDrafts(boolean on) { return new TextGenerator(model, prompts, config, heads, draft, on); }
 
     public RolloutEngine engine() {
         return RolloutEngine.builder(model.model()).text(model.tokenizer()::decodeWithoutSpecialTokens)
-                .decoding(draft.isPresent() ? draft.get() : DecodingStrategy.STANDARD).build();
+                .decoding(draft.isPresent() ? draft.get() : DecodingStrategy.STANDARD).drafts(drafts).build();
     }
 
     @Override public void close() {

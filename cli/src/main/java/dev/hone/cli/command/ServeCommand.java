@@ -2,6 +2,7 @@ package dev.hone.cli.command;
 
 import module java.base;
 import dev.hone.cli.Command;
+import dev.hone.cli.DraftSettings;
 import dev.hone.cli.LoadedModel;
 import dev.hone.cli.Terminal;
 import dev.hone.cli.WeightSettings;
@@ -53,6 +54,8 @@ public final class ServeCommand extends Command {
             @Setting(value = "256", min = 1, doc = "Maximum number of replies in the queue; further requests get"
                     + " status 429.")
             int maxQueue,
+            @Setting(value = "true", doc = DraftSettings.DRAFTS)
+            boolean drafts,
             @Setting(doc = "Makes the server a sampler for training runs: clients with the key can load adapters and"
                     + " new weights from folders below this one. Default: clients cannot load weights.")
             Optional<Path> samplerWeights) {}
@@ -85,10 +88,12 @@ public final class ServeCommand extends Command {
                 ? given
                 : new WeightSettings(given.quantisation(), given.gpuLayers(), Map.of());
         return LocalModel.open(folder,
-                () -> LoadedModel.open(files(call, folder), weights, settings.chatTemplate(), terminal::note).model(),
-                each -> ModelText.open(each, settings.chatTemplate(), settings.chatTemplateKwargs(),
-                        weights.imageProcessor()),
-                settings.maxQueue());
+                () -> LoadedModel.weights(files(call, folder), weights, terminal::note),
+                each -> LoadedModel.fitting(each,
+                        ModelText.open(each, settings.chatTemplate(), settings.chatTemplateKwargs(),
+                                weights.imageProcessor()),
+                        terminal::note),
+                settings.maxQueue(), settings.drafts());
     }
 
     private static boolean sees(Path folder) {
@@ -108,7 +113,9 @@ public final class ServeCommand extends Command {
         LoadedModel.requireFolder(folder);
         if (ScoringModel.isIn(folder)) {
             Settings settings = call.get(Settings.class);
-            LoadedModel<RewardModel> loaded = LoadedModel.reward(files(call, folder), WeightFormat.AUTO,
+            boolean int8 = call.get(WeightSettings.class).quantisation() == WeightFormat.INT8;
+            LoadedModel<RewardModel> loaded = LoadedModel.reward(files(call, folder),
+                    int8 ? WeightFormat.INT8 : WeightFormat.AUTO,
                     settings.chatTemplate(),
                     settings.chatTemplateKwargs(), terminal::note);
             models.add(name, new ScoringModel(loaded.model(), loaded.text()));

@@ -40,6 +40,7 @@ import dev.hone.cli.quickstart.QuickstartCommand;
 import dev.hone.config.Config;
 import dev.hone.model.hub.Models;
 import dev.hone.objective.registry.Objectives;
+import dev.hone.tensor.EngineStart;
 import dev.hone.train.checkpoint.ReadFiles;
 import dev.hone.train.report.ProgressLine;
 import dev.hone.train.report.RunManifest;
@@ -77,6 +78,9 @@ public final class Main {
     private static final Set<String> QUIET = Set.of("serve", "board", "annotate", "launch", "completion", "help",
             "version");
 
+    /** Commands whose user waits for a first answer. */
+    private static final Set<String> ANSWERING = Set.of("serve", "generate", "chat", "score");
+
     private Main() {}
 
     public static void main(String[] args) {
@@ -84,6 +88,10 @@ public final class Main {
         System.getProperties().putIfAbsent("slf4j.internal.verbosity", "ERROR");
         // warnings of the libraries look like Hone's other messages
         if (System.getProperty(LOG_FORMAT) == null) { System.setProperty(LOG_FORMAT, "hone: %5$s%6$s%n"); }
+        if (args.length > 1 && ANSWERING.contains(args[0])
+                && Collections.disjoint(List.of(args), List.of("--help", "-h"))) {
+            EngineStart.begin();
+        }
         System.exit(runWatched(List.of(args), Terminal.standard()));
     }
 

@@ -13,6 +13,7 @@ final class ActiveRow {
     private static final int ROOM = 16;
 
     private final DecodingRules rules;
+    private final CacheKey cacheKey;
     private final Prompt prompt;
     private final DrawKey key;
     private final int limit;
@@ -31,13 +32,15 @@ final class ActiveRow {
     private boolean readsWhole;
 
     /**
+     * @param salt as in {@link CacheKey}
      * @param limit maximum number of new tokens
      * @param conversation the conversation that the row continues
      * @param queue contains the row until it gets a slot
      */
-    ActiveRow(DecodingRules rules, Prompt prompt, DrawKey key, int limit, ReportedLogProbs reported,
+    ActiveRow(DecodingRules rules, String salt, Prompt prompt, DrawKey key, int limit, ReportedLogProbs reported,
             TokenListener listener, Optional<Conversation> conversation, RequestQueue queue) {
         this.rules = rules;
+        this.cacheKey = new CacheKey(rules.batch(), salt);
         this.prompt = prompt;
         this.key = key;
         this.limit = limit;
@@ -92,6 +95,12 @@ final class ActiveRow {
     boolean readsWhole() { return readsWhole; }
 
     void readsWhole(boolean whole) { readsWhole = whole; }
+
+    /** Only rows with equal keys share cached prompts and drafts. */
+    CacheKey cacheKey() { return cacheKey; }
+
+    /** A token of the completion. */
+    int token(int index) { return ids[index]; }
 
     int lastToken() { return ids[count - 1]; }
 

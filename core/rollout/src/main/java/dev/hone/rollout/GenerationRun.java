@@ -24,7 +24,7 @@ final class GenerationRun implements AutoCloseable {
     private final Decoder model;
     private final EngineLimits limits;
     private final RequestQueue queue;
-    private final ParkedSequences parked;
+    private final EngineMemory memory;
     private final EngineLoad.Meter meter;
     private final int version;
     private final Map<BatchKey, RunningBatch> batches = new LinkedHashMap<>();
@@ -41,7 +41,7 @@ final class GenerationRun implements AutoCloseable {
      * @param int8 whether to compute with a copy of the weights in 8 bits
      * @param grows as in {@link RunningBatch}
      */
-    GenerationRun(Decoder model, EngineLimits limits, RequestQueue queue, ParkedSequences parked,
+    GenerationRun(Decoder model, EngineLimits limits, RequestQueue queue, EngineMemory memory,
             EngineLoad.Meter meter, int version, Optional<Collective> led, boolean int8, boolean grows) {
         this.grows = grows;
         this.int8 = int8;
@@ -49,7 +49,7 @@ final class GenerationRun implements AutoCloseable {
         this.model = model;
         this.limits = limits;
         this.queue = queue;
-        this.parked = parked;
+        this.memory = memory;
         this.meter = meter;
         this.version = version;
         this.usual = Adapter.of(model);
@@ -82,7 +82,7 @@ final class GenerationRun implements AutoCloseable {
         try {
             use(key);
             batches.put(key,
-                    new RunningBatch(wanted, limits, queue, parked, version, grows, capacity -> slots(key, capacity),
+                    new RunningBatch(wanted, limits, queue, memory, version, grows, capacity -> slots(key, capacity),
                             (slots, capacity) -> open(wanted.getFirst(), slots, capacity)));
         } catch (RuntimeException | Error failure) { // e.g. a guide with another vocabulary, or no memory
             wanted.forEach(row -> {
@@ -155,7 +155,7 @@ final class GenerationRun implements AutoCloseable {
     @Override public void close() {
         List<ActiveRow> unfinished = batches.values().stream().flatMap(batch -> batch.leave().stream()).toList();
         batches.clear();
-        parked.forgetRequests();
+        memory.parked().forgetRequests();
         layout.ifPresent(PrepackedWeights::close);
         use(BatchKey.PLAIN);
         queue.putBack(unfinished);

@@ -1,7 +1,6 @@
 package dev.hone.rollout;
 
 import module java.base;
-import dev.hone.rollout.DecodingRules.BatchKey;
 import dev.hone.tensor.kernel.DecodeCache.Parked;
 
 /**
@@ -37,15 +36,15 @@ final class ParkedSequences {
      * @param ids the cached tokens
      * @param parts caches of the policy and its guide
      */
-    private record Entry(BatchKey batch, Object owner, int[] ids, List<Parked> parts, long bytes) {
+    private record Entry(CacheKey key, Object owner, int[] ids, List<Parked> parts, long bytes) {
         boolean isShortRequest() { return ids.length < LEAST && !(owner instanceof Conversation); }
 
         /**
          * The number of cached tokens that a request can use. The last token is always read, because its scores are
          * needed.
          */
-        int common(BatchKey other, int[] sequence, boolean shortens) {
-            if (!batch.equals(other)) { return 0; }
+        int common(CacheKey other, int[] sequence, boolean shortens) {
+            if (!key.equals(other)) { return 0; }
             int end = Math.min(ids.length, sequence.length - 1);
             int differs = Arrays.mismatch(ids, 0, end, sequence, 0, end);
             int common = differs < 0 ? end : differs;
@@ -73,9 +72,9 @@ final class ParkedSequences {
      *
      * @param owner the conversation or the request
      */
-    synchronized int known(BatchKey batch, Object owner, int[] sequence, boolean shortens) {
+    synchronized int known(CacheKey key, Object owner, int[] sequence, boolean shortens) {
         return usableBy(owner).mapToInt(entry -> {
-            int common = entry.common(batch, sequence, shortens);
+            int common = entry.common(key, sequence, shortens);
             return entry.owner == owner || common >= Math.min(LEAST, sequence.length / 2) ? common : 0;
         }).max().orElse(0);
     }
@@ -85,9 +84,9 @@ final class ParkedSequences {
      *
      * @return false if the tokens are no longer cached, because another thread has closed their conversation
      */
-    synchronized boolean resume(BatchKey batch, Object owner, int[] sequence, int known, SlotModels models) {
+    synchronized boolean resume(CacheKey key, Object owner, int[] sequence, int known, SlotModels models) {
         Optional<Entry> found = usableBy(owner)
-                .filter(each -> each.common(batch, sequence, models.shortens()) >= known).findFirst();
+                .filter(each -> each.common(key, sequence, models.shortens()) >= known).findFirst();
         found.ifPresent(entry -> {
             models.resume(entry.parts, known);
             entries.remove(entry);
@@ -101,11 +100,11 @@ final class ParkedSequences {
      *
      * @return whether there is enough memory
      */
-    synchronized boolean keep(BatchKey batch, Object owner, int[] ids, List<Parked> parts) {
-        Entry entry = new Entry(batch, owner, ids, parts, parts.stream().mapToLong(Parked::bytes).sum());
+    synchronized boolean keep(CacheKey key, Object owner, int[] ids, List<Parked> parts) {
+        Entry entry = new Entry(key, owner, ids, parts, parts.stream().mapToLong(Parked::bytes).sum());
         int[] longer = Arrays.copyOf(ids, ids.length + 1);
         removeIf(old -> (old.owner == owner || !(old.owner instanceof Conversation))
-                && old.common(batch, longer, false) == old.ids.length);
+                && old.common(key, longer, false) == old.ids.length);
         long free = mostBytes - entry.bytes();
         if (free < 0 || owner instanceof Conversation open && open.isClosed()) {
             entry.close();

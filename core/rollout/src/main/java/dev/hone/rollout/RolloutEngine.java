@@ -2,6 +2,7 @@ package dev.hone.rollout;
 
 import module java.base;
 import dev.hone.config.Internal;
+import dev.hone.config.io.Sha256;
 import dev.hone.model.ModelException;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.layer.Linear;
@@ -43,6 +44,7 @@ public final class RolloutEngine {
     private final EngineLoad.Meter meter = new EngineLoad.Meter();
     private final AtomicInteger version = new AtomicInteger();
     private final ParkedSequences parked;
+    private final Optional<Drafter> drafter;
     private final Optional<RemoteSampler> remote;
     private final boolean int8;
     private final DecodingStrategy decoding;
@@ -60,6 +62,7 @@ public final class RolloutEngine {
         this.onDevice = builder.onDevice && remote.isEmpty();
         this.int8 = builder.int8 && model.device().isCpu();
         this.parked = new ParkedSequences(limits.cacheBytes() / 2, !limits.readsAlone());
+        this.drafter = builder.drafts.map(Drafter::new);
     }
 
     /** Starts to describe an engine. The constructors and the other factories are short forms of this. */
@@ -73,6 +76,8 @@ public final class RolloutEngine {
         private Optional<Collective> ranks = Optional.empty();
         private Optional<RemoteSampler> remote = Optional.empty();
         private DecodingStrategy decoding = DecodingStrategy.STANDARD;
+        /** The clock that measures whether drafts pay. */
+        private Optional<LongSupplier> drafts = Optional.empty();
         private boolean int8;
         private boolean onDevice;
 
@@ -134,6 +139,22 @@ public final class RolloutEngine {
          */
         public Builder int8(boolean value) {
             int8 = value;
+            return this;
+        }
+
+        /**
+         * While only one request runs, proposes tokens from its prompt, from earlier answers and from its constraint,
+         * and checks them in one pass. Answers stay the same within rounding. Models with recurrent layers or an
+         * encoder, several ranks, and requests with a guide or a draft model get no such proposals. Default: false.
+         */
+        public Builder drafts(boolean value) {
+            drafts = value ? Optional.of(System::nanoTime) : Optional.empty();
+            return this;
+        }
+
+        /** Uses drafts, and measures the passes with this clock. */
+        Builder drafts(LongSupplier clock) {
+            drafts = Optional.of(clock);
             return this;
         }
 
@@ -226,7 +247,7 @@ public final class RolloutEngine {
             int room = roomAfter(prompt.index(), accepted.length());
             if (room < generation.maxNewTokens()) { listener.onShortened(prompt.index(), room); }
             for (int sample = 0; sample < generation.samplesPerPrompt(); sample++) {
-                rows.add(new ActiveRow(rules, accepted, new DrawKey(prompt.index(), sample, 0),
+                rows.add(new ActiveRow(rules, "", accepted, new DrawKey(prompt.index(), sample, 0),
                         Math.min(generation.limit(prompt.index(), sample), room), ReportedLogProbs.CHOSEN,
                         listening(listener, prompt.index(), sample), Optional.empty(), queue));
             }
@@ -280,7 +301,17 @@ public final class RolloutEngine {
      * @throws ModelException if the prompt is empty, contains an unknown token, or leaves no room for a new token
      */
     public CompletableFuture<Rollout> submit(Request request, TokenListener listener) {
-        return submit(request, accept(request.key().prompt(), request.ids()), listener, Optional.empty());
+        return submit(request, "", listener);
+    }
+
+    /**
+     * Like {@link #submit(Request, TokenListener)}. Requests with different salts share neither cached prompts nor
+     * drafts, so the time of an answer does not reveal the texts of other users.
+     *
+     * @param cacheSalt empty for none
+     */
+    public CompletableFuture<Rollout> submit(Request request, String cacheSalt, TokenListener listener) {
+        return submit(request, cacheSalt, accept(request.key().prompt(), request.ids()), listener, Optional.empty());
     }
 
     /**
@@ -296,7 +327,7 @@ public final class RolloutEngine {
      * @param prompt the tokens of the request, with their images
      * @param conversation the conversation that the request continues
      */
-    CompletableFuture<Rollout> submit(Request request, Prompt prompt, TokenListener listener,
+    CompletableFuture<Rollout> submit(Request request, String salt, Prompt prompt, TokenListener listener,
             Optional<Conversation> conversation) {
         requireFirst();
         int room = roomAfter(request.key().prompt(), prompt.length());
@@ -311,11 +342,17 @@ public final class RolloutEngine {
         }
         if (room < generation.maxNewTokens()) { listener.onShortened(room); }
         ActiveRow row = new ActiveRow(
-                DecodingRules.of(generation, decoding, text, onDevice, request.adapter(), suppressed), prompt,
+                DecodingRules.of(generation, decoding, text, onDevice, request.adapter(), suppressed), digest(salt),
+                prompt,
                 request.key(), Math.min(generation.limit(request.key().prompt(), request.key().sample()), room),
                 request.reported(), listener, conversation, queue);
         queue.add(List.of(row), limits.waiting());
         return row.result();
+    }
+
+    /** The engine remembers salts, so they must not be long. */
+    private static String digest(String salt) {
+        return salt.isEmpty() ? "" : Sha256.hex(salt.getBytes(StandardCharsets.UTF_8));
     }
 
     /**
@@ -365,7 +402,8 @@ public final class RolloutEngine {
     }
 
     private void run(Decoder part, EngineLimits most, BooleanSupplier until) {
-        try (GenerationRun run = new GenerationRun(part, most, queue, parked, meter, version.get(), joint, int8,
+        try (GenerationRun run = new GenerationRun(part, most, queue, new EngineMemory(parked, drafter), meter,
+                version.get(), joint, int8,
                 onDevice && !most.readsAlone())) {
             run.run(until);
         }
@@ -405,6 +443,9 @@ public final class RolloutEngine {
     public EngineLoad load() {
         return new EngineLoad(queue.waiting(), meter.running(), meter.tokensPerSecond(), version.get());
     }
+
+    /** The number of tokens so far that came from {@linkplain Builder#drafts drafts}; any thread can call this method. */
+    public long draftedTokens() { return drafter.map(Drafter::accepted).orElse(0L); }
 
     /** The maximum number of tokens in prompt and completion. */
     public int positions() { return model.longest(); }

@@ -18,6 +18,7 @@ final class RunningBatch implements AutoCloseable {
     private final EngineLimits limits;
     private final RequestQueue queue;
     private final ParkedSequences parked;
+    private final Optional<Drafter> drafter;
     private final TokenChooser chooser;
     private final boolean grows;
     private final IntUnaryOperator affordable;
@@ -38,11 +39,12 @@ final class RunningBatch implements AutoCloseable {
      * @param affordable computes from the tokens per slot how many slots fit into memory
      * @param open creates the caches from the number of slots and the tokens per slot
      */
-    RunningBatch(List<ActiveRow> first, EngineLimits limits, RequestQueue queue, ParkedSequences parked,
+    RunningBatch(List<ActiveRow> first, EngineLimits limits, RequestQueue queue, EngineMemory memory,
             int version, boolean mayGrow, IntUnaryOperator affordable, BiFunction<Integer, Integer, SlotModels> open) {
         this.limits = limits;
         this.queue = queue;
-        this.parked = parked;
+        this.parked = memory.parked();
+        this.drafter = memory.drafter();
         this.affordable = affordable;
         this.chooser = new TokenChooser(version);
         pending.addAll(first);
@@ -88,8 +90,8 @@ final class RunningBatch implements AutoCloseable {
     private int decode() {
         try {
             lengthen();
-            Optional<Speculation> speculation = Speculation.of(rows, models);
-            if (speculation.isPresent()) { return speculation.get().step(chooser); }
+            OptionalInt speculated = Speculation.step(rows, models, chooser, drafter);
+            if (speculated.isPresent()) { return speculated.getAsInt(); }
             chooser.choose(rows, models.decode(rows.stream().mapToInt(ActiveRow::lastToken).toArray()),
                     models.choosers());
         } catch (RuntimeException | Error failure) {
@@ -242,7 +244,7 @@ final class RunningBatch implements AutoCloseable {
     /** The number of tokens of a row that are cached from another sequence. */
     private int parkedTokens(ActiveRow row) {
         boolean looks = (limits.joinsAtOnce() || row.conversation().isPresent()) && models.extendsSequences();
-        return looks ? row.boundary(parked.known(key(row), row.owner(), row.sequence(), models.shortens())) : 0;
+        return looks ? row.boundary(parked.known(row.cacheKey(), row.owner(), row.sequence(), models.shortens())) : 0;
     }
 
     /** Fills free slots. New prompts are read together; other samples of a known prompt copy its slot. */
@@ -284,12 +286,12 @@ final class RunningBatch implements AutoCloseable {
         int end = row.boundary(limit);
         if (end <= known) { return false; }
         try {
-            if (known > 0 && parked.resume(key(row), row.owner(), sequence, known, models)) {
+            if (known > 0 && parked.resume(row.cacheKey(), row.owner(), sequence, known, models)) {
                 models.extend(row.input().slice(known, end));
             } else {
                 models.read(List.of(row.input().slice(0, end)), new int[]{end});
             }
-            row.readsWhole(!parked.keep(key(row), row.owner(), Arrays.copyOf(sequence, end), models.park(slot)));
+            row.readsWhole(!parked.keep(row.cacheKey(), row.owner(), Arrays.copyOf(sequence, end), models.park(slot)));
         } catch (RuntimeException | Error failure) {
             row.result().completeExceptionally(failure);
             requireRecoverable(failure);
@@ -311,17 +313,18 @@ final class RunningBatch implements AutoCloseable {
                 .forEach(n -> first.put(IntBuffer.wrap(readers.get(n).sequence()), scores.row(n))));
         rows.addAll(readers);
         next.copiers.stream()
-                .collect(Collectors.groupingBy(RunningBatch::prompt, LinkedHashMap::new, Collectors.toList()))
-                .forEach((prompt, samples) -> {
+                .collect(Collectors.groupingBy(row -> List.of(prompt(row), row.cacheKey()), LinkedHashMap::new,
+                        Collectors.toList()))
+                .values().forEach(samples -> {
                     int slot = 0;
                     while (!begins(rows.get(slot), samples.getFirst())) { slot++; }
-                    models.repeat(slot, prompt.capacity(), samples.size());
+                    models.repeat(slot, samples.getFirst().prompt().length, samples.size());
                     rows.addAll(samples);
                 });
         List<Scores> resumed = new ArrayList<>();
         next.resumers.forEach((row, known) -> {
             int[] sequence = row.sequence();
-            resumed.add(parked.resume(key(row), row.owner(), sequence, known, models)
+            resumed.add(parked.resume(row.cacheKey(), row.owner(), sequence, known, models)
                     ? models.extend(row.input().slice(known, sequence.length))
                     : models.read(List.of(row.input()), new int[]{row.prompt().length}));
             rows.add(row);
@@ -348,10 +351,11 @@ final class RunningBatch implements AutoCloseable {
     private static IntBuffer prompt(ActiveRow row) { return IntBuffer.wrap(row.prompt()); }
 
     /**
-     * Whether another row can copy the slot of a running row: both have the same prompt, which was read in one pass.
+     * Whether another row can copy the slot of a running row: both have the same salt and the same prompt, which was read in one pass.
      */
     private static boolean begins(ActiveRow running, ActiveRow other) {
-        return !running.continued() && other.count() == 0 && prompt(running).equals(prompt(other));
+        return !running.continued() && other.count() == 0 && prompt(running).equals(prompt(other))
+                && running.cacheKey().equals(other.cacheKey());
     }
 
     /** Whether a row can copy the slot of a running row and the scores after its prompt are known. */
@@ -366,6 +370,7 @@ final class RunningBatch implements AutoCloseable {
             if (row.isOver()) {
                 keep(row, slot);
                 remove(slot);
+                drafter.ifPresent(answers -> answers.remember(row));
                 row.finish();
             }
         }
@@ -382,7 +387,7 @@ final class RunningBatch implements AutoCloseable {
     private void keep(ActiveRow row, int slot) {
         boolean continues = row.conversation().isPresent() || limits.joinsAtOnce();
         if (!continues || !models.extendsSequences()) { return; }
-        parked.keep(key(row), row.owner(), Arrays.copyOf(row.sequence(), models.length(slot)), models.park(slot));
+        parked.keep(row.cacheKey(), row.owner(), Arrays.copyOf(row.sequence(), models.length(slot)), models.park(slot));
     }
 
     /** Frees the caches and returns the unfinished requests in the order of their arrival. */

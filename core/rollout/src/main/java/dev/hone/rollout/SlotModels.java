@@ -146,6 +146,15 @@ final class SlotModels implements AutoCloseable {
     /** Whether the first tokens of a parked sequence can be resumed without the rest. */
     boolean shortens() { return parts.stream().allMatch(part -> part.cache.shortens()); }
 
+    /**
+     * Whether the policy alone can read proposals and take them back, with the results of single steps. Ranks would
+     * disagree on the number of proposals. Some rotary positions depend on the length of the whole sequence.
+     */
+    boolean checksProposals() {
+        return parts.size() == 1 && reader.isEmpty() && ranks().size() == 1 && shortens()
+                && !parts.getFirst().model.spec().attention().rotatesByLength();
+    }
+
     /** The number of tokens in a slot. */
     int length(int slot) { return parts.getFirst().cache.length(slot); }
 

@@ -36,7 +36,7 @@ class AdapterRequestsTest {
     static void restore() { Engine.threads(threads); }
 
     /** An adapter whose tensors are all random, so that it changes what the model writes. */
-    private static Adapter adapter(Decoder model, AdapterSpec spec, long seed) {
+    static Adapter adapter(Decoder model, AdapterSpec spec, long seed) {
         Adapter adapter = Adapter.fresh(model, spec, "base", seed);
         try (Scope scope = Scope.open()) {
             adapter.parameters().forEach(parameter -> parameter.value()

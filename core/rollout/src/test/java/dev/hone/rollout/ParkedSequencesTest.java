@@ -13,15 +13,24 @@ import dev.hone.tensor.kernel.DecodeCache.Parked;
 import org.junit.jupiter.api.Test;
 
 class ParkedSequencesTest {
-    private static final BatchKey BATCH = new BatchKey(Optional.empty(), Optional.empty(), Optional.empty());
+    private static final CacheKey KEY = new CacheKey(BatchKey.PLAIN, "");
 
     /** Each entry holds its request, so a server would otherwise grow with every short answer. */
     @Test
     void onlyTheLatestRequestsStayEvenIfMemoryIsLeft() {
         ParkedSequences parked = new ParkedSequences(Long.MAX_VALUE, true);
-        for (int i = 0; i < 1000; i++) { parked.keep(BATCH, new Object(), new int[]{i, i}, List.of()); }
-        assertThat(IntStream.range(0, 1000).filter(i -> parked.known(BATCH, this, new int[]{i, i, 0}, true) > 0))
+        for (int i = 0; i < 1000; i++) { parked.keep(KEY, new Object(), new int[]{i, i}, List.of()); }
+        assertThat(IntStream.range(0, 1000).filter(i -> parked.known(KEY, this, new int[]{i, i, 0}, true) > 0))
                 .hasSize(256).startsWith(744).endsWith(999);
+    }
+
+    @Test
+    void requestsWithDifferentSaltsShareNoSequence() {
+        ParkedSequences parked = new ParkedSequences(Long.MAX_VALUE, true);
+        parked.keep(new CacheKey(BatchKey.PLAIN, "one"), new Object(), new int[]{1, 2}, List.of());
+        assertThat(Stream.of("", "one", "two")
+                .map(salt -> parked.known(new CacheKey(BatchKey.PLAIN, salt), this, new int[]{1, 2, 3}, true)))
+                .containsExactly(0, 2, 0);
     }
 
     @Test
@@ -31,9 +40,9 @@ class ParkedSequencesTest {
                 .mapToObj(i -> IntStream.range(i, i + (i == 0 ? 500 : 80)).toArray()).toList();
         for (int[] ids : sequences) {
             Tensor state = Scope.owned(() -> Tensors.empty(DType.UINT8, Device.CPU, 40L << 20));
-            parked.keep(BATCH, new Object(), ids, List.of(new Parked(ids.length, 1, List.of(state))));
+            parked.keep(KEY, new Object(), ids, List.of(new Parked(ids.length, 1, List.of(state))));
         }
-        assertThat(IntStream.range(0, 10).filter(i -> parked.known(BATCH, this, sequences.get(i), true) > 0))
+        assertThat(IntStream.range(0, 10).filter(i -> parked.known(KEY, this, sequences.get(i), true) > 0))
                 .containsExactly(0, 7, 8, 9);
         parked.clear();
     }

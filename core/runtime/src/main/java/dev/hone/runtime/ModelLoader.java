@@ -9,11 +9,13 @@ import dev.hone.model.ModelException;
 import dev.hone.model.hub.DTypeChoice;
 import dev.hone.model.hub.Models;
 import dev.hone.model.hub.WeightFormat;
+import dev.hone.rollout.ModelText;
 import dev.hone.rollout.chat.LocalModel;
 import dev.hone.runtime.classify.TextClassifier;
 import dev.hone.tensor.ComputeDType;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.Engine;
+import dev.hone.tensor.EngineStart;
 
 /**
  * Opens a language model or a classifier in this process.
@@ -31,9 +33,11 @@ public final class ModelLoader {
     private int threads;
     private WeightFormat quantisation = WeightFormat.AUTO;
     private int maxWaiting = Integer.MAX_VALUE;
+    private boolean drafts = true;
 
     private ModelLoader(Supplier<Path> folder) {
         LibraryCheck.require();
+        EngineStart.begin();
         this.folder = folder;
     }
 
@@ -85,21 +89,30 @@ public final class ModelLoader {
     }
 
     /**
+     * Whether a language model proposes tokens from the prompt and from earlier answers, and checks them in one pass.
+     * It changes only the speed. Default: true.
+     */
+    public ModelLoader drafts(boolean value) {
+        drafts = value;
+        return this;
+    }
+
+    /**
      * Opens a model that writes text. It is thread-safe; close it after use.
      *
      * @throws dev.hone.config.HoneException if the model is missing or damaged, or if it is a classifier
      */
     public LocalModel languageModel() {
-        Path model = prepare();
+        Path model = folder.get();
         if (!TextClassifier.classes(model).isEmpty()) {
             throw new ModelException("the model in " + model
                     + " scores texts, expected one that writes text: open it with Hone.classifier, with"
                     + " ModelLoader.classifier, or in Spring Boot below hone.classifiers");
         }
-        Device place = Device.here(device);
-        return LocalModel.open(model,
-                () -> Models.decoder(model, DTypeChoice.type(dtype, model, place), place, quantisation), "",
-                maxWaiting);
+        return LocalModel.open(model, () -> {
+            Device place = place();
+            return Models.decoder(model, DTypeChoice.type(dtype, model, place), place, quantisation);
+        }, each -> ModelText.open(each, ""), maxWaiting, drafts);
     }
 
     /**
@@ -111,16 +124,19 @@ public final class ModelLoader {
 
     @Internal
     public TextClassifier textClassifier() {
-        new Checks().require(quantisation == WeightFormat.AUTO, "quantisation", quantisation, "auto",
-                "A classifier opens with the weights of its training.").done();
-        Path model = prepare();
-        Device place = Device.here(device);
-        return new TextClassifier(model, DTypeChoice.type(dtype, model, place), place);
+        new Checks().require(quantisation == WeightFormat.AUTO || quantisation == WeightFormat.INT8, "quantisation",
+                quantisation, "auto or int8",
+                "A classifier opens with the weights of its training, or rounds them to 8 bits.").done();
+        Path model = folder.get();
+        return new TextClassifier(model, () -> {
+            Device place = place();
+            return Models.reward(model, DTypeChoice.type(dtype, model, place), place, quantisation);
+        });
     }
 
-    private Path prepare() {
-        Path model = folder.get();
+    /** Starts libtorch. */
+    private Device place() {
         if (threads > 0) { Engine.threads(threads); }
-        return model;
+        return Device.here(device);
     }
 }

@@ -30,7 +30,7 @@ final class OpenModels implements AutoCloseable {
 
     private LocalModel open(String prefix, HoneProperties.Model properties) {
         ModelLoader loader = loader(prefix, properties.location(), properties.device(), properties.dtype())
-                .quantisation(properties.quantisation());
+                .quantisation(properties.quantisation()).drafts(properties.drafts());
         use(prefix + ".max-waiting", properties.maxWaiting(), loader::maxWaiting);
         LocalModel model = use(prefix + ".location", properties.location(), _ -> loader.languageModel());
         if (model.template().isEmpty()) {
@@ -41,7 +41,8 @@ final class OpenModels implements AutoCloseable {
     }
 
     private LocalClassifier open(String prefix, HoneProperties.Classifier properties) {
-        ModelLoader loader = loader(prefix, properties.location(), properties.device(), properties.dtype());
+        ModelLoader loader = loader(prefix, properties.location(), properties.device(), properties.dtype())
+                .quantisation(properties.quantisation());
         return use(prefix + ".location", properties.location(), _ -> loader.classifier());
     }
 

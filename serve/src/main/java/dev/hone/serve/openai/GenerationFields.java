@@ -17,7 +17,7 @@ final class GenerationFields {
     private static final Set<String> READ = Set.of("model", "stream", "stream_options", "temperature", "top_k", "top_p",
             "min_p", "repetition_penalty", "frequency_penalty", "presence_penalty", "logit_bias", "seed", "stop",
             "stop_token_ids", "ignore_eos", "min_tokens");
-    /** Fields that cannot change an answer: labels for billing and logs, and hints for caches and queues. */
+    /** Fields that cannot change an answer: labels for billing and logs, and settings of caches and queues. */
     static final Set<String> HARMLESS = Set.of("user", "metadata", "store", "service_tier", "safety_identifier",
             "prompt_cache_key", "prompt_cache_retention", "prompt_cache_options", "prediction", "cache_prompt",
             "cache_salt", "priority", "request_id");

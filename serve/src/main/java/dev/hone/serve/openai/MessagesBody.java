@@ -7,7 +7,8 @@ import tools.jackson.databind.JsonNode;
 
 /** Translates a request of Anthropic's Messages API to the body of a chat request. */
 final class MessagesBody {
-    private static final Set<String> SAME = Set.of("model", "max_tokens", "temperature", "top_k", "top_p", "stream");
+    private static final Set<String> SAME = Set.of("model", "max_tokens", "temperature", "top_k", "top_p", "stream",
+            "cache_salt");
     private static final Set<String> TRANSLATED = Set.of("messages", "system", "stop_sequences", "tools", "tool_choice",
             "thinking",
             "output_config");

@@ -1,7 +1,7 @@
 package dev.hone.serve.openai;
 
 import module java.base;
-import dev.hone.rollout.EngineLoad;
+import dev.hone.rollout.chat.LocalModel;
 import dev.hone.serve.Fields;
 import dev.hone.serve.Json;
 import dev.hone.serve.Metrics;
@@ -15,11 +15,13 @@ public final class OpenAiRoutes {
     /** All routes of {@code hone serve} without those of fine-tuning. */
     public static List<Route> of(ServedModels models, Metrics metrics) {
         metrics.gauge("hone_requests_running", "Requests that are being processed.",
-                () -> sum(models, EngineLoad::running));
+                () -> sum(models, model -> model.load().running()));
         metrics.gauge("hone_requests_waiting", "Requests that wait for a model.",
-                () -> sum(models, EngineLoad::waiting));
+                () -> sum(models, model -> model.load().waiting()));
         metrics.gauge("hone_tokens_per_second", "Tokens generated per second, over the last few seconds.",
-                () -> sum(models, EngineLoad::tokensPerSecond));
+                () -> sum(models, model -> model.load().tokensPerSecond()));
+        metrics.gauge("hone_drafted_tokens", "Tokens of the open models that came from drafts.",
+                () -> sum(models, LocalModel::draftedTokens));
         TokenRoutes tokens = new TokenRoutes(models);
         MessagesRoute messages = new MessagesRoute(metrics);
         List<Route> others = List.of(
@@ -70,15 +72,16 @@ public final class OpenAiRoutes {
             // the Agents SDK sends one of OpenAI's names if an agent names no model
             boolean unnamed = body.text("model").filter(name -> name.startsWith("gpt-"))
                     .filter(name -> !models.names().contains(name)).isPresent();
-            return responses.answer(body, ChatRoute.Answerer.of(unnamed ? models.first() : models.requested(body)),
+            return responses.answer(body,
+                    ChatRoute.Answerer.of(unnamed ? models.first().saltedBy(body) : models.requested(body)),
                     store);
         });
         return Stream.concat(Stream.of(answer), ResponsesRoute.stored("/v1", _ -> store).stream()).toList();
     }
 
-    private static double sum(ServedModels models, ToDoubleFunction<EngineLoad> value) {
+    private static double sum(ServedModels models, ToDoubleFunction<LocalModel> value) {
         return models.open().stream().map(ServedModels.Served::model).distinct()
-                .mapToDouble(model -> value.applyAsDouble(model.load()))
+                .mapToDouble(value)
                 .sum();
     }
 

@@ -36,7 +36,14 @@ public final class ServedModels implements AutoCloseable {
      * @param adapter adapter to apply
      * @param created unix seconds
      */
-    public record Served(String name, LocalModel model, Optional<String> adapter, Path folder, long created) {}
+    public record Served(String name, LocalModel model, Optional<String> adapter, Path folder, long created) {
+        /** The model with the {@code cache_salt} of a request. */
+        Served saltedBy(Fields body) {
+            return body.text("cache_salt")
+                    .map(salt -> new Served(name, model.withCacheSalt(salt), adapter, folder, created))
+                    .orElse(this);
+        }
+    }
 
     /** A source of models that can change while the server runs. */
     public interface Offer {
@@ -126,7 +133,8 @@ public final class ServedModels implements AutoCloseable {
      * @throws ApiException with status 400 or 404 if there is no such model
      */
     Served requested(Fields body) {
-        return body.has("model") || names().size() - scoring.size() > 1 ? require(body.requiredText("model")) : first();
+        boolean named = body.has("model") || names().size() - scoring.size() > 1;
+        return (named ? require(body.requiredText("model")) : first()).saltedBy(body);
     }
 
     /** The first model that writes text. */

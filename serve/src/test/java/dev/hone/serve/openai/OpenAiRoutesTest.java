@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -75,6 +76,26 @@ class OpenAiRoutesTest {
         assertThat(chunks.getLast().get("choices")).isEmpty();
         assertThat(chunks.getLast().get("usage")).isEqualTo(whole.get("usage"));
         assertThat(chunks.stream().filter(chunk -> chunk.has("usage"))).hasSize(1);
+    }
+
+    /** At this temperature, only the same answer to an earlier request gives right drafts. */
+    @ParameterizedTest
+    @ValueSource(strings = {"/v1/chat/completions", "/v1/completions"})
+    void requestsWithDifferentSaltsShareNoDrafts(String route) throws IOException {
+        String body = "{" + (route.contains("chat") ? HI : "'prompt':'Hi'")
+                + ",'max_tokens':30,'temperature':90,'top_k':0,'seed':3,'ignore_eos':true,'cache_salt':'%s" + route
+                + "'}";
+        double before = draftedTokens();
+        for (String salt : List.of("a", "b", "c")) { server.json(route, body.formatted(salt)); }
+        assertThat(draftedTokens()).isLessThan(before + 5);
+        for (int i = 0; i < 200 && draftedTokens() < before + 15; i++) { server.json(route, body.formatted("a")); }
+        assertThat(draftedTokens()).isGreaterThanOrEqualTo(before + 15);
+    }
+
+    private static double draftedTokens() throws IOException {
+        return new RawClient(server.server()).send("GET", "/metrics", "").body().lines()
+                .filter(line -> line.startsWith("hone_drafted_tokens "))
+                .mapToDouble(line -> Double.parseDouble(line.substring(line.indexOf(' ')))).findFirst().orElseThrow();
     }
 
     @Test

@@ -28,7 +28,6 @@ final class EngineThread implements AutoCloseable {
     static EngineThread start(Supplier<Decoder> weights, Function<Decoder, RolloutEngine> engine) {
         EngineThread started = new EngineThread(weights, engine);
         started.thread.start();
-        started.engine();
         return started;
     }
 
@@ -97,12 +96,12 @@ final class EngineThread implements AutoCloseable {
         });
     }
 
-    CompletableFuture<Rollout> submit(Request request, TokenListener listener) {
+    CompletableFuture<Rollout> submit(Request request, String salt, TokenListener listener) {
         requireOpen();
         long start = System.nanoTime();
         CompletableFuture<Rollout> future;
         try {
-            future = engine().submit(request, listener);
+            future = engine().submit(request, salt, listener);
         } catch (RuntimeException refused) {
             events.failed(start, refused);
             throw refused;

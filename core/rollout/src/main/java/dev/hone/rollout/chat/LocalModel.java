@@ -58,6 +58,7 @@ public class LocalModel implements AutoCloseable {
     private final NavigableMap<Integer, String> labels;
     private final EngineThread engine;
     private final AtomicReference<TrainedAnswers> trained;
+    private final String salt;
 
     /** An adapter with the chat template, end tokens and defaults of its training. */
     private record Added(Adapter weights, ChatProtocol protocol, TrainedAnswers trained) {}
@@ -71,11 +72,15 @@ public class LocalModel implements AutoCloseable {
         this.trained = new AtomicReference<>(TrainedAnswers.of(folder));
         this.adapters = new ConcurrentHashMap<>();
         this.labels = new ConcurrentSkipListMap<>(Map.of(0, "default"));
+        this.salt = "";
     }
 
     /** Another reference to an open model. */
     @Internal
-    protected LocalModel(LocalModel model) {
+    protected LocalModel(LocalModel model) { this(model, model.salt); }
+
+    private LocalModel(LocalModel model, String salt) {
+        this.salt = salt;
         this.texts = model.texts;
         this.folder = model.folder;
         this.defaults = model.defaults;
@@ -99,17 +104,40 @@ public class LocalModel implements AutoCloseable {
     /** @param texts opens the text side of the model and of each adapter that is added */
     public static LocalModel open(Path folder, Supplier<Decoder> weights, Function<Path, ModelText> texts,
             int waiting) {
-        ModelText text = texts.apply(folder);
-        EngineThread engine = EngineThread.start(weights, decoder -> new RolloutEngine(decoder,
-                RolloutEngine.EngineLimits.of(decoder.device()).serving(waiting),
-                Optional.of(text.tokenizer()::decodeWithoutSpecialTokens)));
+        return open(folder, weights, texts, waiting, true);
+    }
+
+    /**
+     * The calling thread reads the text side while the background thread reads the weights.
+     *
+     * @param drafts as in {@link RolloutEngine.Builder#drafts(boolean)}
+     */
+    @Internal
+    public static LocalModel open(Path folder, Supplier<Decoder> weights, Function<Path, ModelText> texts, int waiting,
+            boolean drafts) {
+        CompletableFuture<ModelText> text = new CompletableFuture<>();
+        EngineThread engine = EngineThread.start(weights,
+                decoder -> RolloutEngine.builder(decoder)
+                        .limits(RolloutEngine.EngineLimits.of(decoder.device()).serving(waiting))
+                        .text(text.join().tokenizer()::decodeWithoutSpecialTokens).drafts(drafts).build());
         try {
-            return new LocalModel(folder, text, texts, engine);
-        } catch (RuntimeException refused) {
+            text.complete(texts.apply(folder));
+            return new LocalModel(folder, text.join(), texts, engine);
+        } catch (RuntimeException | Error refused) {
+            text.cancel(false);
             engine.close();
             throw refused;
         }
     }
+
+    /**
+     * The same open model for the requests of one user or customer. Requests with different salts share neither cached
+     * prompts nor drafts, so the time of an answer does not reveal the texts of others. Close only one of the two objects.
+     */
+    public LocalModel withCacheSalt(String cacheSalt) { return new LocalModel(this, cacheSalt); }
+
+    /** The number of tokens so far that came from drafts, and needed no pass of their own. */
+    public long draftedTokens() { return engine.engine().draftedTokens(); }
 
     /** The bytes of a token, which can be a part of a character. For special tokens, the bytes of their name. */
     public byte[] bytes(int token) { return protocol.bytes(token); }
@@ -382,9 +410,9 @@ public class LocalModel implements AutoCloseable {
     }
 
     private CompletableFuture<Rollout> submit(Request request, Optional<String> adapter, TokenListener listener) {
-        if (adapter.isEmpty()) { return engine.submit(request, listener); }
+        if (adapter.isEmpty()) { return engine.submit(request, salt, listener); }
         synchronized (adapters) { // removeAdapter must find every request
-            return engine.submit(request.with(added(adapter.get()).weights), listener);
+            return engine.submit(request.with(added(adapter.get()).weights), salt, listener);
         }
     }
 

@@ -61,6 +61,15 @@ public final class GrammarConstraint implements LogitsProcessor {
             return state;
         }
 
+        private synchronized OptionalInt forced(Automaton.State from, int[] proposed) {
+            Automaton.State state = from;
+            for (int token : proposed) {
+                state = vocabulary.after(state, token);
+                if (state == null) { return OptionalInt.empty(); }
+            }
+            return vocabulary.forced(automaton.tokens(state, vocabulary));
+        }
+
         private synchronized TokenSet tokens(Automaton.State state) {
             TokenSet tokens = automaton.tokens(state, vocabulary);
             if (!state.mayEnd()) { return tokens; }
@@ -74,6 +83,9 @@ public final class GrammarConstraint implements LogitsProcessor {
     public GrammarConstraint(Compiled compiled) { this.compiled = compiled; }
 
     @Override public TokenSet allowed(Written written) { return compiled.tokens(state(written)); }
+
+    @Override
+    public OptionalInt forced(Written written, int[] proposed) { return compiled.forced(state(written), proposed); }
 
     @Override public boolean complete(Written written) {
         Automaton.State state = state(written);

@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
  * have no bytes. Create it once per tokenizer.
  */
 public final class TokenTexts {
+    /** If more tokens are allowed, no text is forced. Most of this number is for tokens of white space. */
+    private static final int MOST_FORCED = 256;
+
     private static final String ANCHOR = "a";
     private static final int PROBES = 64;
     private static final Pattern BYTE = Pattern.compile("<0x([0-9A-Fa-f]{2})>");
@@ -161,5 +164,24 @@ public final class TokenTexts {
             if (failed == Integer.MAX_VALUE) { fitting.set(ids[i]); }
         }
         return TokenSet.of(fitting);
+    }
+
+    /**
+     * The longest of a few allowed tokens, if the others are its beginnings. They are ways to write one text, and a
+     * model usually takes the longest. Optional white space is ignored.
+     */
+    OptionalInt forced(TokenSet allowed) {
+        if (allowed.size(Integer.MAX_VALUE) > MOST_FORCED) { return OptionalInt.empty(); }
+        int[] ids = allowed.ids();
+        int[] visible = IntStream.of(ids).filter(id -> bytes(id).length > 0 && (bytes(id)[0] & 0xff) > ' ').toArray();
+        int[] candidates = visible.length > 0 ? visible : ids;
+        OptionalInt longest = IntStream.of(candidates).reduce((a, b) -> bytes(b).length > bytes(a).length ? b : a);
+        for (int id : candidates) {
+            byte[] beginning = bytes(id);
+            if (!Arrays.equals(beginning, 0, beginning.length, bytes(longest.getAsInt()), 0, beginning.length)) {
+                return OptionalInt.empty();
+            }
+        }
+        return longest;
     }
 }

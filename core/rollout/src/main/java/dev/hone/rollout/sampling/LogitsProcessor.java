@@ -41,6 +41,13 @@ public interface LogitsProcessor {
     default float[] biased(float[] scores, Written written) { return scores; }
 
     /**
+     * The likely next token where this constraint leaves hardly any choice. The engine only uses it as a draft.
+     *
+     * @param proposed tokens that may follow the written ones, and need not be allowed
+     */
+    default OptionalInt forced(Written written, int[] proposed) { return OptionalInt.empty(); }
+
+    /**
      * A second model that reads the same tokens as the policy. Its scores are in {@link Written#guideScores}. It must
      * have the vocabulary of the policy, and it needs memory for a second cache.
      */

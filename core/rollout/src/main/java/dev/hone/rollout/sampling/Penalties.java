@@ -36,6 +36,9 @@ public record Penalties(double frequency, double presence, Map<Integer, Double> 
         @Override public boolean complete(Written written) { return constraint.complete(written); }
 
         @Override
+        public OptionalInt forced(Written written, int[] proposed) { return constraint.forced(written, proposed); }
+
+        @Override
         public float[] biased(float[] scores, Written written) { return penalties.apply(scores, written.ids()); }
     }
 

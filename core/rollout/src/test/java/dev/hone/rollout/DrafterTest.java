@@ -1,0 +1,195 @@
+package dev.hone.rollout;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
+
+import module java.base;
+import dev.hone.model.HubConfig;
+import dev.hone.model.adapter.Adapter;
+import dev.hone.model.adapter.LoraSpec;
+import dev.hone.model.adapter.PrefixSpec;
+import dev.hone.model.backbone.Decoder;
+import dev.hone.rollout.DecodingRules.BatchKey;
+import dev.hone.rollout.RolloutEngine.EngineLimits;
+import dev.hone.rollout.constraint.GrammarConstraint;
+import dev.hone.rollout.constraint.JsonSchema;
+import dev.hone.rollout.constraint.TokenTexts;
+import dev.hone.rollout.sampling.AllowedTokens;
+import dev.hone.rollout.sampling.Sampling;
+import dev.hone.tensor.DType;
+import dev.hone.tensor.Device;
+import dev.hone.testkit.Golden;
+import dev.hone.text.tokenizer.Tokenizer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Drafts without a draft model change no answer. The clock stands still, so that they always seem to pay. */
+class DrafterTest {
+    private static final int[] PROMPT = {3, 1, 4, 1, 5, 9, 2, 6};
+    private static final GenerationConfig GREEDY = new GenerationConfig(90, 1, Sampling.GREEDY, StoppingCriteria.NEVER);
+
+    private static RolloutEngine.Builder builder(Decoder model) {
+        return RolloutEngine.builder(model).limits(new EngineLimits(4, Long.MAX_VALUE, Long.MAX_VALUE).serving(9))
+                .text(Arrays::toString);
+    }
+
+    private static RolloutEngine drafting(Decoder model) { return builder(model).drafts(() -> 0).build(); }
+
+    /** @return the rollout, and the best log-probs at each token */
+    private static Map.Entry<Rollout, List<Token>> answer(RolloutEngine engine, Request request, String salt) {
+        List<Token> tokens = new ArrayList<>();
+        CompletableFuture<Rollout> future = engine.submit(request.reporting(new ReportedLogProbs(false, 2)), salt,
+                new TokenListener() {
+                    @Override
+                    public void onToken(Token token) { tokens.add(token); }
+                });
+        engine.drive(future::isDone);
+        return Map.entry(future.join(), tokens);
+    }
+
+    /** Asks each request twice, so that the second answer has drafts. Returns the share of drafted tokens. */
+    private static double requireSameAnswers(Decoder model, List<Request> requests) {
+        RolloutEngine plain = builder(model).build();
+        RolloutEngine drafting = drafting(model);
+        int tokens = 0;
+        for (Request request : Stream.concat(requests.stream(), requests.stream()).toList()) {
+            var expected = answer(plain, request, "");
+            var found = answer(drafting, request, "");
+            assertThat(found.getKey().completionIds()).containsExactly(expected.getKey().completionIds());
+            assertThat(found.getKey().logProbs()).containsExactly(expected.getKey().logProbs(), within(1e-4f));
+            assertThat(found.getKey().stop()).isEqualTo(expected.getKey().stop());
+            assertThat(found.getKey().text()).isEqualTo(expected.getKey().text());
+            assertThat(found.getValue()).zipSatisfy(expected.getValue(),
+                    (ours, theirs) -> assertThat(ours.topLogProbs()).containsExactly(theirs.topLogProbs(),
+                            within(1e-4f)));
+            tokens += found.getValue().size();
+        }
+        assertThat(plain.draftedTokens()).isZero();
+        return (double) drafting.draftedTokens() / tokens;
+    }
+
+    private static List<Request> requests(GenerationConfig config) {
+        return SmallModel.prompts(3).stream()
+                .map(prompt -> new Request(prompt.ids(), config, DrawKey.of(prompt.index())))
+                .toList();
+    }
+
+    static Stream<GenerationConfig> configs() {
+        return Stream.of(GREEDY, GREEDY.withSampling(Sampling.of(0.8, 5)),
+                GREEDY.withSampling(Sampling.of(1, 6).withTopP(0.8).withRepetitionPenalty(1.3)),
+                new GenerationConfig(90, 1, Sampling.of(1, 7),
+                        new StoppingCriteria(Set.of(2), List.of("7, 7", "11, 2")))
+                        .with(AllowedTokens.WHOLE.withMinNewTokens(10)));
+    }
+
+    @ParameterizedTest
+    @MethodSource("configs")
+    void answersAndLogProbsStayTheSame(GenerationConfig config) {
+        try (Decoder model = SmallModel.make(3)) {
+            assertThat(requireSameAnswers(model, requests(config))).isGreaterThan(0.15);
+        }
+    }
+
+    @Test
+    void adaptersKeepTheirAnswers() {
+        try (Decoder model = SmallModel.make(3);
+                Adapter lora = AdapterRequestsTest.adapter(model, LoraSpec.allLinear(2, 4), 1);
+                Adapter prefix = AdapterRequestsTest.adapter(model, new PrefixSpec(3, OptionalInt.empty()), 3)) {
+            prefix.off();
+            Request request = requests(GREEDY.withMaxNewTokens(30)).getFirst();
+            assertThat(requireSameAnswers(model, List.of(request, request.with(lora), request.with(prefix))))
+                    .isGreaterThan(0.15);
+        }
+    }
+
+    /** Recurrent layers cannot take back tokens, and dynamic rotary positions would see them. */
+    @ParameterizedTest
+    @CsvSource({"mistral_sliding, true", "gpt2, true", "bloom, true", "qwen3_moe, true", "deepseek_v3, true",
+            "rwkv7, false", "llama_rope_dynamic, false"})
+    void onlyModelsThatCanTakeBackTokensUseDrafts(String family, boolean drafts) {
+        try (Decoder model = Decoder.load(Golden.path("models", family), DType.FLOAT32, Device.CPU)) {
+            Request request = new Request(PROMPT, GREEDY.withMaxNewTokens(20), DrawKey.of(0));
+            assertThat(requireSameAnswers(model, List.of(request)) > 0).isEqualTo(drafts);
+        }
+    }
+
+    @Test
+    void aSchemaProposesItsKeysInTheFirstAnswer() {
+        Tokenizer tokenizer = Tokenizer.load(Golden.path("tokenizers", "gpt2_bytelevel"));
+        GrammarConstraint.Compiled grammar = new GrammarConstraint.Compiled(
+                JsonSchema.grammar(JsonMapper.shared().readTree(
+                        """
+                                {"type": "object", "required": ["department", "urgently"],
+                                 "properties": {"department": {"enum": ["billing", "shipping"]}, "urgently": {"type": "boolean"}}}""")),
+                TokenTexts.of(tokenizer), Set.of(0));
+        Supplier<Request> request = () -> new Request(PROMPT,
+                GREEDY.with(AllowedTokens.WHOLE.withConstraint(new GrammarConstraint(grammar))), DrawKey.of(0));
+        try (Decoder small = SmallModel.make(3);
+                Decoder model = Decoder.random(
+                        HubConfig.parse(
+                                small.config().json().put("vocab_size", tokenizer.vocabulary().size()).toString()),
+                        1,
+                        DType.FLOAT32, Device.CPU)) {
+            RolloutEngine engine = drafting(model);
+            int[] ids = answer(engine, request.get(), "").getKey().completionIds();
+            assertThat(tokenizer.decode(ids)).contains("\"department\"", "\"urgently\"");
+            assertThat(engine.draftedTokens()).isGreaterThan(3);
+            requireSameAnswers(model, List.of(request.get()));
+        }
+    }
+
+    @Test
+    void requestsWithDifferentSaltsShareNoDrafts() {
+        try (Decoder model = SmallModel.make(3)) {
+            Request request = new Request(PROMPT, GREEDY.withSampling(Sampling.of(50, 1)).withMaxNewTokens(40),
+                    DrawKey.of(0));
+            RolloutEngine engine = drafting(model);
+            for (String salt : List.of("", "one", "two")) { answer(engine, request, salt); }
+            assertThat(engine.draftedTokens()).as("by chance").isLessThan(10);
+            answer(engine, request, "one");
+            assertThat(engine.draftedTokens()).isGreaterThan(20);
+        }
+    }
+
+    @Test
+    void earlierAnswersTakeBoundedMemoryAndKeepTheLatest() {
+        EarlierAnswers answers = new EarlierAnswers();
+        CacheKey key = new CacheKey(BatchKey.PLAIN, "");
+        Random random = new Random(1);
+        List<int[]> sequences = Stream.generate(() -> random.ints(500, 0, 1 << 20).toArray()).limit(40).toList();
+        sequences.forEach(sequence -> answers.add(key, sequence, 10));
+        assertThat(answers.size()).isEqualTo(EarlierAnswers.MOST_CONTEXTS);
+        assertThat(answers.after(key, sequences.getFirst(), 100, 3)).isEmpty();
+        assertThat(answers.after(key, sequences.getLast(), 100, 3).orElseThrow().token())
+                .isEqualTo(sequences.getLast()[100]);
+        assertThat(answers.after(key, sequences.getLast(), 9, 3)).as("the prompt").isEmpty();
+    }
+
+    /** The share of passes with proposals, on a machine with these costs. Its speed changes by a factor of four. */
+    private static double draftingShare(double fixed, double perRow, double chance) {
+        PassCosts costs = new PassCosts(15);
+        Random random = new Random(2);
+        double[] chances = DoubleStream.iterate(chance, each -> each * chance).limit(15).toArray();
+        int drafting = 0;
+        for (int pass = 0; pass < 3000; pass++) {
+            int proposals = pass % 8 == 0 ? 0 : costs.best(chances);
+            double cost = proposals == 0 ? 1 : 1 + fixed + perRow * proposals;
+            int tokens = 1;
+            while (tokens <= proposals && random.nextDouble() < chance) { tokens++; }
+            costs.add(proposals, Math.round(1e7 * cost * (pass < 50 ? 4 : 1) * (1 + 0.2 * random.nextDouble())),
+                    tokens);
+            drafting += pass >= 1000 && proposals > 0 ? 1 : 0;
+        }
+        return drafting / 2000.0;
+    }
+
+    @Test
+    void draftsPauseWhereTheyDoNotPay() {
+        assertThat(draftingShare(0, 0.1, 0.7)).isGreaterThan(0.8);
+        assertThat(draftingShare(0, 0.2, 0.05)).as("rarely right").isLessThan(0.05);
+        assertThat(draftingShare(3, 0.1, 0.5)).as("slow passes").isLessThan(0.1);
+    }
+}
