@@ -11,6 +11,7 @@ import org.bytedeco.javacpp.Loader;
 public final class ParallelFor {
     /** The most rows of a pass whose loops are {@link #brief}. */
     public static final int FEW_ROWS = 16;
+    private static final ScopedValue<Boolean> BRIEF_PASS = ScopedValue.newInstance();
     private static final Map<Long, Runnable> RUNNING = new ConcurrentHashMap<>();
     private static final AtomicLong NEXT = new AtomicLong(1);
     private static final Optional<OpenMp> OPEN_MP = openMp();
@@ -70,12 +71,17 @@ public final class ParallelFor {
      * ops use one thread, so the loop is {@link #brief}. Otherwise their threads would compete with a second pool.
      */
     public static void forRows(long rows, int count, IntConsumer body) {
-        if (rows <= FEW_ROWS) {
+        if (rows <= FEW_ROWS || isInBriefPass()) {
             brief(count, body);
         } else {
             each(count, body);
         }
     }
+
+    /** Runs a pass in which no op of libtorch uses several threads. All its loops {@link #forRows} are {@link #brief}. */
+    public static <T> T briefPass(Supplier<T> pass) { return ScopedValue.where(BRIEF_PASS, true).call(pass::get); }
+
+    public static boolean isInBriefPass() { return BRIEF_PASS.isBound(); }
 
     /** The number of threads that a loop would get now: 1 inside another loop. */
     public static int threads() { return SharedLoop.inside() ? 1 : Engine.threads(); }

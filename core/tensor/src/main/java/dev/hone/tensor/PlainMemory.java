@@ -11,15 +11,16 @@ final class PlainMemory {
     final long[] shape;
     final long count;
     final MemorySegment memory;
-    final boolean requiresGrad;
+    /** Whether it requires a gradient. */
+    final boolean grad;
 
-    PlainMemory(org.bytedeco.pytorch.Tensor raw, DType dtype, long[] shape, boolean requiresGrad) {
+    PlainMemory(org.bytedeco.pytorch.Tensor raw, DType dtype, long[] shape, boolean grad) {
         long elements = 1;
         for (long size : shape) { elements *= size; }
         this.dtype = dtype;
         this.shape = shape;
         this.count = elements;
-        this.requiresGrad = requiresGrad;
+        this.grad = grad;
         this.memory = elements == 0
                 ? MemorySegment.NULL
                 : MemorySegment.ofAddress(raw.data_ptr().address()).reinterpret(elements * dtype.bytes());

@@ -589,9 +589,7 @@ public final class Tensor implements AutoCloseable {
     }
 
     /** Whether libtorch records the ops that read this tensor. */
-    public boolean requiresGrad() {
-        return plain instanceof PlainMemory known ? known.requiresGrad : handle().requires_grad();
-    }
+    public boolean requiresGrad() { return plain instanceof PlainMemory own ? own.grad : handle().requires_grad(); }
 
     public boolean isPlain() { return plain != null || raw().is_cpu() && raw().is_contiguous(); }
 

@@ -9,12 +9,14 @@ import dev.hone.model.family.TensorNames;
 import dev.hone.model.layer.ParameterSource;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
+import dev.hone.tensor.ParallelFor;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
 import dev.hone.tensor.autograd.Ops;
 import dev.hone.tensor.autograd.Tape;
 import dev.hone.tensor.kernel.Attention;
 import dev.hone.tensor.kernel.Kernels;
+import dev.hone.tensor.natives.NativeKernels;
 
 /**
  * A bidirectional encoder such as BERT (arXiv 1810.04805). It embeds tokens, positions and token types, and its layers
@@ -22,6 +24,8 @@ import dev.hone.tensor.kernel.Kernels;
  * normalises before each half of a layer.
  */
 public final class Encoder extends Backbone {
+    private static final int BRIEF_TOKENS = 80;
+
     private final List<ResidualLayer> layers;
     private final RopeTables ropes;
 
@@ -52,7 +56,14 @@ public final class Encoder extends Backbone {
      * @throws ModelException if a sequence is longer than the position table, or the model lacks a token type
      */
     public Tensor hidden(Tape tape, TokenBatch rows, ForwardOptions options, int[] tokenTypes) {
-        return hidden(tape, rows, options, tokenTypes, (x, layer) -> {});
+        Supplier<Tensor> pass = () -> hidden(tape, rows, options, tokenTypes, (x, layer) -> {});
+        return !tape.isRecording() && isBrief(rows) ? ParallelFor.briefPass(pass) : pass.get();
+    }
+
+    /** Whether the C kernels compute the layers of a short pass without libtorch. They have no rotary positions. */
+    private boolean isBrief(TokenBatch rows) {
+        return rows.tokens() <= BRIEF_TOKENS && dtype == DType.FLOAT32 && spec.embedding().learnedPositions()
+                && NativeKernels.isLoaded();
     }
 
     /**

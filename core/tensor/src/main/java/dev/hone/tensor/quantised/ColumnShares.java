@@ -21,10 +21,11 @@ final class ColumnShares {
     static List<Share> of(long[] widths, long most, int threads) {
         long left = 0;
         for (long width : widths) { left += width; }
+        long pieces = ParallelFor.isInBriefPass() ? threads : 2L * threads; // each share begins with cache misses
         List<Share> shares = new ArrayList<>();
         for (int part = 0; part < widths.length; part++) {
             for (long from = 0, end; from < widths[part]; left -= end - from, from = end) {
-                long wanted = Math.clamp(threads == 1 ? left : left / (2L * threads), 1, most);
+                long wanted = Math.clamp(threads == 1 ? left : left / pieces, 1, most);
                 end = Math.min(widths[part], from + Math.ceilDiv(wanted, MatrixKernels.WIDTH) * MatrixKernels.WIDTH);
                 shares.add(new Share(part, from, end));
             }
