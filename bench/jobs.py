@@ -8,6 +8,8 @@ from processes import read_rows
 
 PUBLISHER = "HuggingFaceTB/"
 SMALL, REAL, LARGE = "SmolLM2-135M-Instruct", "SmolLM2-1.7B-Instruct", "random-qwen3-8b"
+CLASSIFIER = "sentence-transformers/all-MiniLM-L6-v2"
+TRAINED = "trained models"  # the name of their table
 WORDS = ["river", "stone", "window", "paper", "garden", "silver", "winter", "morning", "bridge", "candle", "forest"]
 
 
@@ -43,6 +45,44 @@ class Training:
     peer_rows: str = ""  # if given, the peer is Hone on these rows
 
 
+@dataclass
+class Answering:
+    """A model learns some rows of a folder in DATA, and answers the test rows one at a time."""
+
+    title: str
+    model: str
+    data: str
+    rows: int
+    settings: dict[str, Any] = field(default_factory=dict)
+    earlier: int = 40  # requests before the measurement
+    requests: int = 30  # of a round
+    tokens: int = 90
+    peer_drafts: tuple[tuple[int, int], ...] = ((0, 0), (2, 3), (4, 3), (4, 7))  # as in peers.drafting
+    peer: str = "llama.cpp with its best drafts"
+
+
+@dataclass
+class Sampling:
+    loads: list[tuple[int, int]]  # clients, and requests of a round
+    tokens: int = 64
+    peer: str = "Hone without drafts"
+
+
+@dataclass
+class Classifying:
+    loads: dict[str, list[int]]  # numbers of threads, by quantisation
+    texts: int = 1000
+    peer: str = "ONNX Runtime"
+
+
+@dataclass
+class Starting:
+    peer: str = "Hone at `681f359d`"
+
+
+Job = Serving | Training | Answering | Sampling | Classifying | Starting
+
+
 def answers(tokens: int) -> dict[str, Any]:
     return {"max_completion_length": tokens, "min_new_tokens": tokens, "learning_rate": 1e-6}
 
@@ -56,7 +96,9 @@ CRITIC = {"critic": "separate", "kl_coef": 0.05, "num_iterations": 1}
 HALVES = {"per_device_train_batch_size": 2, "gradient_accumulation_steps": 2}  # TRL in fp32 then fits into 24 GB
 SMALL_LOADS = [Load("1 client", 1, 40, 128), Load("16 clients", 16, 40, 64), Load("64 clients", 64, 40, 64)]
 
-JOBS: dict[str, Serving | Training] = {
+BRIEF = {"num_train_epochs": 1, "eval_split": 0, "verdict": False, "samples": 0}
+
+JOBS: dict[str, Job] = {
     "serve-q8": Serving(
         REAL, "q8_0", [ONE_CLIENT, Load("16 clients", 16, 40, 32), Load("a prompt of 400 words", 1, 400, 1)]
     ),
@@ -78,6 +120,12 @@ JOBS: dict[str, Serving | Training] = {
         peer_rows="different-400",
     ),
     "large-serve": Serving(LARGE, "q4_k_m", [Load("1 client", 1, 10, 24)]),
+    "classify": Classifying({"auto": [1, 16], "int8": [16]}),
+    "snips": Answering("135 M, Snips", SMALL, "snips", 200),
+    "geoquery": Answering("135 M, GeoQuery", SMALL, "geoquery", 574),
+    "real-snips": Answering("1.7 B, Snips", REAL, "snips", 64, BRIEF, 12, 4, peer_drafts=((0, 0), (2, 3))),
+    "free-text": Sampling([(1, 1), (16, 16)]),
+    "start": Starting(),
 }
 
 

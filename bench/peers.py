@@ -1,5 +1,6 @@
 """Sets up the programs that Hone is compared with. Each is installed once, into a folder that the caller names."""
 
+import argparse
 import os
 import sys
 import tarfile
@@ -48,3 +49,20 @@ def llama(folder: Path) -> Path:
         run("cmake", "-S", next(source.glob("*/vendor/llama.cpp")), "-B", build, *options)
         run("cmake", "--build", build, "--parallel", os.cpu_count() or 1, "--target", *LLAMA_PROGRAMS)
     return build / "bin"
+
+
+def interpreter(options: argparse.Namespace) -> Path:
+    """The user's Python, or else a new one."""
+    return Path(options.python or python(options.work))
+
+
+def llama_program(name: str, options: argparse.Namespace) -> Path:
+    """A program of the user's llama.cpp, or else of a new build."""
+    return Path(options.llama or llama(options.work), name)
+
+
+def drafting(options: argparse.Namespace, match: int, most: int) -> list[object]:
+    """llama.cpp's server for one client. After `match` known tokens, it drafts up to `most`; with 0, it drafts none."""
+    server: list[object] = [llama_program("llama-server", options), "--parallel", 1, "--ctx-size", 4096]
+    drafts = ["--spec-ngram-mod-n-match", match, "--spec-ngram-mod-n-min", 1, "--spec-ngram-mod-n-max", most]
+    return [*server, "--spec-type", "ngram-mod", *drafts] if most else server

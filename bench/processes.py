@@ -13,7 +13,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Any
+from typing import IO, Any
 
 
 @dataclass
@@ -48,6 +48,34 @@ def run(*command: object) -> Finished:
     if status != 0:
         sys.exit(f"{shlex.join(words)} ended with {os.waitstatus_to_exitcode(status)}:\n{output[-3000:]}")
     return Finished(output, time.perf_counter() - begun, usage.ru_maxrss * 1024 / 1e9)
+
+
+@dataclass
+class Dialogue:
+    """A running program that answers each line of its input with one line."""
+
+    requests: IO[str]
+    answers: IO[str]
+    begun: float
+
+    def ask(self, line: str) -> str:
+        print(line, file=self.requests, flush=True)
+        return self.answers.readline().rstrip("\n") or sys.exit(f"a program ended instead of answering {line}")
+
+
+@contextmanager
+def converse(*command: object) -> Iterator[Dialogue]:
+    """Starts a program, and waits for its first line."""
+    words = [str(word) for word in command]
+    begun = time.perf_counter()
+    with (
+        tempfile.TemporaryFile("w+", errors="replace") as log,
+        subprocess.Popen(words, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=log, text=True) as process,
+    ):
+        if not (process.stdin and process.stdout and process.stdout.readline()):
+            log.seek(0)
+            sys.exit(f"{shlex.join(words)} ended with {process.wait()}:\n{log.read()[-3000:]}")
+        yield Dialogue(process.stdin, process.stdout, begun)
 
 
 @dataclass
@@ -90,7 +118,7 @@ def serve(*command: object) -> Iterator[Server]:
                     with urllib.request.urlopen(f"{address}/v1/models", timeout=5) as response:
                         model = json.load(response)["data"][0]["id"]
                     break
-                time.sleep(0.1)
+                time.sleep(0.05)
             else:
                 log.seek(0)
                 sys.exit(f"{shlex.join(words)} ended with {process.returncode}:\n{log.read()[-3000:]}")

@@ -1,4 +1,4 @@
-"""Measures Hone in turn with llama.cpp or TRL, and writes the tables of docs/performance.md.
+"""Measures Hone in turn with its peers, and writes the tables of docs/performance.md.
 
 Run it on an idle machine. It installs missing peers into WORK. WORK/speed.jsonl keeps the measurements, so a later
 call can repeat some jobs. With --jobs and no job, it only writes the tables.
@@ -21,7 +21,25 @@ from statistics import median
 from typing import Any
 
 import peers
-from jobs import JOBS, LARGE, PUBLISHER, REAL, SMALL, Load, Serving, Training, rows, words
+import trained
+from jobs import (
+    JOBS,
+    LARGE,
+    PUBLISHER,
+    REAL,
+    SMALL,
+    TRAINED,
+    Answering,
+    Classifying,
+    Job,
+    Load,
+    Sampling,
+    Serving,
+    Starting,
+    Training,
+    rows,
+    words,
+)
 from processes import Server, flags, read_rows, run, serve, write_rows
 
 Row = dict[str, Any]
@@ -30,24 +48,16 @@ PAGE = BENCH.parent / "docs/performance.md"
 TOKEN_TOLERANCE = 0.03  # the sides may differ in an end token or a line break for each row
 
 
-def python(options: argparse.Namespace) -> Path:
-    return Path(options.python or peers.python(options.work))
-
-
-def llama(program: str, options: argparse.Namespace) -> Path:
-    return Path(options.llama or peers.llama(options.work), program)
-
-
 def gguf_file(model: str, kind: str, options: argparse.Namespace) -> Path:
     file = Path(options.work, f"{model}-{kind}.gguf")
     if file.exists():
         return file
     if model == LARGE:
-        run(python(options), BENCH / "random_gguf.py", gguf_file(SMALL, "f16", options), file)
+        run(peers.interpreter(options), BENCH / "random_gguf.py", gguf_file(SMALL, "f16", options), file)
     elif kind == "f16":
         run(options.hone, "export", *flags(model=PUBLISHER + model, out=file, type=kind))
     else:
-        run(llama("llama-quantize", options), gguf_file(model, "f16", options), file, kind)
+        run(peers.llama_program("llama-quantize", options), gguf_file(model, "f16", options), file, kind)
     return file
 
 
@@ -76,7 +86,13 @@ def serving(job: Serving, options: argparse.Namespace) -> Iterator[Row]:
         servers = {}
         for side in options.sides:
             if side == "peer":
-                command = [llama("llama-server", options), "--parallel", job.slots, "--ctx-size", job.context]
+                command = [
+                    peers.llama_program("llama-server", options),
+                    "--parallel",
+                    job.slots,
+                    "--ctx-size",
+                    job.context,
+                ]
             else:
                 command = [getattr(options, side), "serve", *flags(**job.settings)]
             server = servers[side] = stack.enter_context(serve(*command, *flags(model=file, threads=options.threads)))
@@ -107,10 +123,14 @@ def train(job: Training, side: str, options: argparse.Namespace) -> Row:
     if job.method == "ppo":
         scorer = options.work / "reward-model"
         if not scorer.exists():
-            run(python(options), BENCH / "peer.py", "scorer", json.dumps(settings | {"out": str(scorer)}))
+            run(peers.interpreter(options), BENCH / "peer.py", "scorer", json.dumps(settings | {"out": str(scorer)}))
         settings.update(reward_model=str(scorer), value_model=str(scorer))
     if side == "peer" and not job.peer_rows:
-        trl = peers.ppo_python(options.work, python(options)) if job.method == "ppo" else [python(options)]
+        trl = (
+            peers.ppo_python(options.work, peers.interpreter(options))
+            if job.method == "ppo"
+            else [peers.interpreter(options)]
+        )
         finished = run(*trl, BENCH / "peer.py", job.method, json.dumps(settings | job.peer_settings))
     else:
         hone = options.earlier if side == "earlier" else options.hone
@@ -141,6 +161,22 @@ def training(job: Training, options: argparse.Namespace) -> Iterator[Row]:
             sys.exit(f"{job.title}: the sides did not do the same work. Their tokens: {tokens}")
 
 
+def measure(job: Job, options: argparse.Namespace) -> Iterator[Row]:
+    match job:
+        case Serving():
+            yield from serving(job, options)
+        case Training():
+            yield from training(job, options)
+        case Answering():
+            yield from trained.answering(job, options)
+        case Classifying():
+            yield from trained.classifying(job, options)
+        case Sampling():
+            yield from trained.sampling(job, gguf_file(SMALL, "q8_0", options), options)
+        case Starting():
+            yield from trained.starting(job, gguf_file(SMALL, "q8_0", options), options)
+
+
 def recipe(name: str, options: argparse.Namespace) -> Iterator[Row]:
     """The verdict and the scores of each build. They are comparable only if both builds have the same task."""
     script = [sys.executable, BENCH / "recipes/run.py"]
@@ -156,18 +192,29 @@ def cells(ours: list[Row], theirs: list[Row]) -> list[str]:
         return [median(row[key] for row in side) for side in (ours, theirs)]
 
     memory = "{:.1f} and {:.1f} GB".format(*medians("gigabytes")) if "gigabytes" in ours[0] else ""
-    if "seconds" in ours[0]:
-        hone, peer = medians("seconds")
-        return [f"{hone:.1f} s", f"{peer:.1f} s", f"{peer / hone:.2f}×", memory]
-    hone, peer = medians("tokens_per_s")
-    return [f"{hone:.1f} tokens/s", f"{peer:.1f}", f"{hone / peer:.2f}×", memory]
+    for key, form in ("seconds", "{:.1f} s"), ("milliseconds", "{:,.0f} ms"):
+        if key in ours[0]:
+            hone, peer = medians(key)
+            return [form.format(hone), form.format(peer), f"{peer / hone:.2f}×", memory]
+    unit = "texts" if "texts_per_s" in ours[0] else "tokens"
+    hone, peer = medians(f"{unit}_per_s")
+    return [f"{hone:.1f} {unit}/s", f"{peer:.1f}", f"{hone / peer:.2f}×", memory]
+
+
+def section(job: Job) -> tuple[str, str]:
+    """The name of a job's table, and that of its peer."""
+    if isinstance(job, Serving):
+        return job.model, "llama.cpp"
+    if isinstance(job, Training):
+        return job.model, "Hone, different prompts" if job.peer_rows else "TRL"
+    return TRAINED, job.peer
 
 
 def table(measurements: list[Row], model: str, against: str) -> str:
     lines = []
     for name, job in JOBS.items():
-        found = [row for row in measurements if row["job"] == name and job.model == model]
-        peer = "llama.cpp" if isinstance(job, Serving) else "Hone, different prompts" if job.peer_rows else "TRL"
+        place, peer = section(job)
+        found = [row for row in measurements if row["job"] == name and place == model]
         for title in dict.fromkeys(row["title"] for row in found):
             sides = [
                 [row for row in found if (row["title"], row["side"]) == (title, side)] for side in ("hone", against)
@@ -175,12 +222,13 @@ def table(measurements: list[Row], model: str, against: str) -> str:
             if all(sides):
                 lines.append([title, peer if against == "peer" else against, *cells(*sides), str(len(sides[0]))])
     head = [["job", "against", "Hone", "peer", "speed", "peak memory", "rounds"], ["---"] * 7]
-    return "".join(f"| {' | '.join(line)} |\n" for line in head + lines) if lines else ""
+    shown = [line[:5] + line[6:] if model == TRAINED else line for line in head + lines]  # these jobs measure no memory
+    return "".join(f"| {' | '.join(line)} |\n" for line in shown) if lines else ""
 
 
 def arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("data", type=Path, help="a folder with gsm8k/train.jsonl and snips/train.jsonl")
+    parser.add_argument("data", type=Path, help="a folder with the data that README.md lists")
     parser.add_argument("work", type=Path)
     parser.add_argument("--llama", type=Path, help="a folder with llama.cpp's programs, built for this processor")
     parser.add_argument("--python", type=Path, help="a Python with the packages of requirements.txt")
@@ -192,7 +240,7 @@ def arguments() -> argparse.Namespace:
     parser.add_argument("--dtype", choices=("fp32", "bf16"), default="fp32", help="of both sides in training")
     parser.add_argument("--hone", default=BENCH.parent / "hone")
     parser.add_argument("--earlier", help="the launcher of another build, as a further side; its table is only printed")
-    parser.add_argument("--no-peer", action="store_true", help="leaves out llama.cpp and TRL, and stores nothing")
+    parser.add_argument("--no-peer", action="store_true", help="leaves out the other programs, and stores nothing")
     options = parser.parse_args()
     if options.steps < 2 or options.rounds < 1:
         parser.error("expected at least 2 steps and 1 round")
@@ -208,9 +256,8 @@ def main() -> None:
     file = options.work / "speed.jsonl"
     measurements = read_rows(file) if file.exists() and not options.no_peer else []
     for name in options.jobs:
-        job = JOBS[name]
         measurements = [row for row in measurements if row["job"] != name]
-        for row in serving(job, options) if isinstance(job, Serving) else training(job, options):
+        for row in measure(JOBS[name], options):
             measurements.append({"job": name, **row})
             print(json.dumps(measurements[-1]), flush=True)
         if not options.no_peer:
@@ -219,7 +266,7 @@ def main() -> None:
         for row in recipe(name, options):
             print(json.dumps(row), flush=True)
     page = PAGE.read_text(encoding="utf-8")
-    for model in (REAL, SMALL, LARGE):
+    for model in (TRAINED, REAL, SMALL, LARGE):
         if text := table(measurements, model, "peer"):
             page = re.sub(rf"(?s)(?<=<!-- {re.escape(model)} -->\n).*?(?=<!-- end -->)", text, page, count=1)
         print(text + table(measurements, model, "earlier"))
