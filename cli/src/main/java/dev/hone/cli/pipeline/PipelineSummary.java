@@ -142,7 +142,7 @@ final class PipelineSummary implements Pipeline.Listener {
             reports.put(out.toAbsolutePath().relativize(report.toAbsolutePath()),
                     stage.name() + RunVerdict.read(stage.folder()).map(each -> " · " + each.headline()).orElse(""));
         }
-        ReportPage page = verdict.addTo(new ReportPage("Pipeline", verdict.headline()).subtitle("The stages of " + out))
+        ReportPage page = verdict.page("Pipeline").subtitle("The stages of " + out)
                 .links("Reports", reports).table("Stages", rows);
         Map<String, Map<String, Curve>> curves = new LinkedHashMap<>();
         for (PipelineStage stage : stages) {

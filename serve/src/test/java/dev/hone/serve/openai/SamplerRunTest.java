@@ -232,7 +232,7 @@ class SamplerRunTest {
         run("run", GRPO + on(start("hone", MODEL, DType.BFLOAT16, 0)));
         for (String metric : List.of("samplers/logp_difference", "sampling/sampling_logp_difference/mean")) {
             assertThat(Arrays.stream(curve("run", metric))).hasSize(3).allMatch(gap -> gap > 1e-4 && gap < 0.05);
-            assertThat(folder.resolve("run/report.html")).content().contains("<figcaption>" + metric);
+            assertThat(folder.resolve("run/report.html")).content().contains("<code>" + metric);
         }
         assertThat(curve("run", "sampling/importance_sampling_ratio/max")[0]).isGreaterThan(1.0001);
     }

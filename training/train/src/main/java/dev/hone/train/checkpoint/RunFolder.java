@@ -72,6 +72,9 @@ public record RunFolder(Path root) {
 
     public Path verdict() { return root.resolve("verdict.json"); }
 
+    /** The answers of the verdict's check that became worse. */
+    public Path worseAnswers() { return root.resolve("worse-answers.json"); }
+
     public Path warnings() { return root.resolve("warnings.jsonl"); }
 
     public Path rollouts() { return root.resolve("rollouts.jsonl"); }
@@ -91,7 +94,8 @@ public record RunFolder(Path root) {
     public Path episodes() { return root.resolve("episodes"); }
 
     private List<Path> files() {
-        return List.of(metrics(), report(), verdict(), rollouts(), warnings(), root.resolve(CheckpointFolder.BEST),
+        return List.of(metrics(), report(), verdict(), worseAnswers(), rollouts(), warnings(),
+                root.resolve(CheckpointFolder.BEST),
                 manifest());
     }
 

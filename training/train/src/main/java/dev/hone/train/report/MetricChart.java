@@ -111,10 +111,13 @@ record MetricChart(String title, String across, boolean logarithmic, List<Line> 
                 values -> values.length > 0).map(
                         values -> Numbers.value(values[0]) + " to " + Numbers.value(values[values.length - 1]))
                 .collect(Collectors.joining(", "));
+        String name = ReportPage.escape(title);
+        String caption = Optional.ofNullable(MetricTitle.ALL.get(title))
+                .map(plain -> "<figcaption>%s</figcaption><p class=\"meaning\">%s <code>%s</code></p>"
+                        .formatted(ReportPage.escape(plain.title()), ReportPage.escape(plain.meaning()), name))
+                .orElse("<figcaption>" + name + "</figcaption>");
         return """
-                <figure class="card"><figcaption>%s</figcaption><div role="img" aria-label="%s" data-chart="%s"></div></figure>
-                """
-                .formatted(ReportPage.escape(title), ReportPage.escape(altText),
-                        ReportPage.escape(JSON.writeValueAsString(this)));
+                <figure class="card">%s<div role="img" aria-label="%s" data-chart="%s"></div></figure>
+                """.formatted(caption, ReportPage.escape(altText), ReportPage.escape(JSON.writeValueAsString(this)));
     }
 }

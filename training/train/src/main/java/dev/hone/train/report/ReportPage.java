@@ -31,6 +31,8 @@ public final class ReportPage {
     private final String headline;
     private final StringBuilder body = new StringBuilder();
     private String subtitle = "";
+    private String outcome = "";
+    private String advice = "";
     private boolean folded;
     private boolean drawn;
 
@@ -46,6 +48,13 @@ public final class ReportPage {
     /** Sets the line below the headline, such as model, data and date. */
     public ReportPage subtitle(String line) {
         subtitle = line;
+        return this;
+    }
+
+    /** Gives the header the colour of a verdict's outcome, and adds the advice, which can be empty. */
+    ReportPage verdict(String name, String next) {
+        outcome = name;
+        advice = next.isEmpty() ? "" : "<p class=\"advice\"><b>Next</b> " + escape(next) + "</p>";
         return this;
     }
 
@@ -86,14 +95,18 @@ public final class ReportPage {
     /**
      * Adds a bar chart, with bars from top to bottom. Two successive charts share a row if the window is wide enough.
      */
-    public ReportPage bars(String heading, List<Bar> bars) {
+    public ReportPage bars(String heading, List<Bar> bars) { return bars(heading, "", "", bars); }
+
+    /** @param measure the text above the bars; can be empty */
+    ReportPage bars(String heading, String style, String measure, List<Bar> bars) {
         String rows = join(bars, bar -> String.format(Locale.ROOT, """
                 <tr><th scope="row">%s</th><td class="track"><span style="width: %.1f%%"></span></td><td>%s</td></tr>
                 """, escape(bar.name()), 100 * Math.clamp(Double.isNaN(bar.share()) ? 0 : bar.share(), 0.0, 1.0),
                 escape(bar.value())));
         return section("half", heading, bars.isEmpty()
                 ? ""
-                : "<div class=\"card\"><table class=\"bars\"><tbody>\n" + rows + "</tbody></table></div>\n");
+                : "<div class=\"card " + style + "\">" + (measure.isEmpty() ? "" : "<h3>" + escape(measure) + "</h3>")
+                        + "<table class=\"bars\"><tbody>\n" + rows + "</tbody></table></div>\n");
     }
 
     /** Adds line charts, several per row if the window is wide enough. */
@@ -191,7 +204,7 @@ public final class ReportPage {
     /** Adds a section with HTML content. */
     ReportPage section(String heading, String markup) { return section("", heading, markup); }
 
-    private ReportPage section(String style, String heading, String markup) {
+    ReportPage section(String style, String heading, String markup) {
         if (!markup.isEmpty()) {
             body.append(folded ? "<details><summary>" : "<section class=\"" + style + "\"><h2>")
                     .append(escape(heading)).append(folded ? "</summary>\n" : "</h2>\n").append(markup)
@@ -235,7 +248,7 @@ public final class ReportPage {
                 </head>
                 <body>
                 <main>
-                <header><p class="kind">%s</p><h1>%s</h1><p class="subtitle">%s</p></header>
+                <header class="card %s"><p class="kind">%s</p><h1>%s</h1><p class="subtitle">%s</p>%s</header>
                 %s</main>
                 %s</body>
                 </html>
@@ -243,12 +256,12 @@ public final class ReportPage {
                 ? "; script-src 'sha256-" + Base64.getEncoder().encodeToString(
                         FileDigest.newSha256().digest(script.getBytes(StandardCharsets.UTF_8))) + "'"
                 : ""), escape(title),
-                drawn ? resource(UPLOT + "dist/uPlot.min.css") : "", resource("report.css"), escape(title),
-                escape(headline.replace(" %", "\u00a0%")), escape(subtitle), body,
+                drawn ? resource(UPLOT + "dist/uPlot.min.css") : "", resource("report.css"), outcome, escape(title),
+                escape(headline.replace(" %", "\u00a0%")), escape(subtitle), advice, body,
                 drawn ? "<script>" + script + "</script>\n" : "");
     }
 
-    private static String resource(String name) {
+    static String resource(String name) {
         try (InputStream in = Objects.requireNonNull(ReportPage.class.getResourceAsStream(name), name)) {
             return new String(in.readAllBytes(), StandardCharsets.UTF_8);
         } catch (IOException failure) {

@@ -10,7 +10,7 @@ import dev.hone.train.checkpoint.CheckpointJson;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Creates {@code report.html}. It begins with the changes, completions before and after training, and the key metrics.
+ * Creates {@code report.html}. It begins with the verdict, completions before and after training, and the key metrics.
  * All other details are in collapsed sections below.
  *
  * @param warnings problems that affect the results, such as skipped rows or steps without a finite loss
@@ -39,12 +39,12 @@ public record RunReport(RunHistory history, RunManifest manifest, List<String> w
 
     /** A page with a verdict as its headline, and with the answers of the verdict. */
     public ReportPage page(String title, String subtitle, RunVerdict verdict) {
-        return page(title, subtitle, verdict, Map.of());
+        return page(title, subtitle, verdict, WorseAnswers.NONE, Map.of());
     }
 
     /** @param tables of the method, by heading */
     @Internal
-    public ReportPage page(String title, String subtitle, RunVerdict verdict,
+    public ReportPage page(String title, String subtitle, RunVerdict verdict, WorseAnswers worse,
             Map<String, List<Map<String, String>>> tables) {
         List<String> allWarnings = new ArrayList<>(warnings.stream().map(Hub::withNames).toList());
         if (history.unreadableLines() > 0) {
@@ -56,9 +56,10 @@ public record RunReport(RunHistory history, RunManifest manifest, List<String> w
         Map<String, String> settings = new LinkedHashMap<>();
         flatten("", CheckpointJson.MAPPER.valueToTree(manifest.configuration()), settings);
         settings.replaceAll((key, value) -> Hub.withNames(value));
-        ReportPage page = verdict
-                .addTo(new ReportPage(title, verdict.headline()).subtitle(Hub.withNames(subtitle) + size())
-                        .warnings(allWarnings));
+        ReportPage page = verdict.page(title).subtitle(Hub.withNames(subtitle) + size()).warnings(allWarnings)
+                .answers("Answers that got worse", cards(worse.task()))
+                .answers("General answers that were lost", cards(worse.general()))
+                .answers("Before and after", cards(verdict.answers()));
         tables.forEach(page::table);
         return page.charts("Training curves", MetricChart.key(history))
                 .folded()
@@ -72,6 +73,16 @@ public record RunReport(RunHistory history, RunManifest manifest, List<String> w
                         Numbers.bytes(file.bytes()), "SHA-256", file.sha256())).toList())
                 .facts("Machine and versions", machine())
                 .facts("Settings", settings);
+    }
+
+    private static List<ReportPage.Answers> cards(List<RunVerdict.Answer> answers) {
+        List<ReportPage.Answers> cards = new ArrayList<>();
+        for (RunVerdict.Answer answer : answers) {
+            Map<String, String> texts = answer.expected().isEmpty() ? row() : row("Expected", answer.expected());
+            texts.putAll(row("Before", answer.before(), "After", answer.after()));
+            cards.add(new ReportPage.Answers(answer.prompt(), texts));
+        }
+        return cards;
     }
 
     private Map<String, String> machine() {

@@ -13,10 +13,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import tools.jackson.core.JacksonException;
@@ -165,14 +163,19 @@ public record RunVerdict(Outcome verdict, String headline, List<String> findings
         }
     }
 
+    /** The checks without those alternatives that are neither the strongest one nor a finding. */
+    List<Check> mainChecks() {
+        Optional<Alternative> strongest = alternatives().stream().findFirst();
+        return checks.stream().filter(
+                check -> check.failed() || check.alternative().isEmpty() || check.alternative().equals(strongest))
+                .toList();
+    }
+
     /** The checks with the strongest alternative, the headline and the advice, for a terminal. */
     public List<String> lines() {
         List<String> lines = new ArrayList<>();
-        Optional<Alternative> strongest = alternatives().stream().findFirst();
-        for (Check check : checks) {
-            if (check.failed() || check.alternative().isEmpty() || check.alternative().equals(strongest)) {
-                lines.add("  " + check.kind() + (check.failed() ? " (failed): " : ": ") + check.text());
-            }
+        for (Check check : mainChecks()) {
+            lines.add("  " + check.kind() + (check.failed() ? " (failed): " : ": ") + check.text());
         }
         lines.add("verdict: " + verdict + ": " + reason());
         checkpoint.ifPresent(folder -> lines.add("last healthy checkpoint: " + folder));
@@ -180,23 +183,15 @@ public record RunVerdict(Outcome verdict, String headline, List<String> findings
         return lines;
     }
 
-    /** Adds the checks, the advice and the answers to a page. */
+    /** A page that begins with the headline, the advice, the checks and the alternatives. */
     @Internal
-    public ReportPage addTo(ReportPage page) {
-        Map<String, String> facts = new LinkedHashMap<>();
-        for (Check check : checks) {
-            facts.merge(check.kind() + (check.failed() ? " (failed)" : ""), check.text(), (a, b) -> a + "; " + b);
-        }
-        checkpoint.ifPresent(folder -> facts.put("last healthy checkpoint", folder));
-        if (!advice.isEmpty()) { facts.put("next", advice); }
-        List<ReportPage.Answers> cards = new ArrayList<>();
-        for (Answer answer : answers) {
-            Map<String, String> texts = new LinkedHashMap<>();
-            if (!answer.expected().isEmpty()) { texts.put("Expected", answer.expected()); }
-            texts.put("Before", answer.before());
-            texts.put("After", answer.after());
-            cards.add(new ReportPage.Answers(answer.prompt(), texts));
-        }
-        return page.facts("Verdict", facts).answers("Before and after", cards);
+    public ReportPage page(String title) {
+        VerdictView view = VerdictView.of(this);
+        return new ReportPage(title, headline)
+                .verdict(verdict.toString(), (advice
+                        + checkpoint.map(folder -> " The last healthy checkpoint is " + folder + ".").orElse(""))
+                        .strip())
+                .section("half", "Checks", view.checksMarkup())
+                .bars("The model beside its alternatives", "rivals", view.measure(), view.bars());
     }
 }

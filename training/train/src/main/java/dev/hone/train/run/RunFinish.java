@@ -13,6 +13,7 @@ import dev.hone.train.report.Phases;
 import dev.hone.train.report.RunHistory;
 import dev.hone.train.report.RunReport;
 import dev.hone.train.report.RunVerdict;
+import dev.hone.train.report.WorseAnswers;
 import dev.hone.train.settings.JobSettings;
 
 /** The last phase of a run: it saves the model, gets the verdict and writes the report. */
@@ -97,9 +98,11 @@ record RunFinish(PreparedRun run, TrainedRun trained, RunHost host) {
                 results);
         String subtitle = settings.model().model() + " on " + String.join(", ", settings.data().data());
         boolean checked = trained.saves() && settings.run().hasVerdict();
+        WorseAnswers worse = run.check().worseAnswers();
+        if (checked) { worse.write(folder.root()); }
         if (trained.saves()) { verdict.write(folder.root()); }
         if (checked) { verdict.lines().forEach(host.notices()); }
-        report.page(recipe.title(), subtitle, checked ? verdict : report.unchecked(changed), measured.tables())
+        report.page(recipe.title(), subtitle, checked ? verdict : report.unchecked(changed), worse, measured.tables())
                 .write(folder.report());
         host.listener().ended(results);
         return new RunSummary(trained.end(), trained.done(), changed, model(), folder.report(), results, samples,

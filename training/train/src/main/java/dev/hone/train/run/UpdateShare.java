@@ -114,6 +114,10 @@ final class UpdateShare implements AutoCloseable {
         if (!(whole < general.before() - TOLERANCE)) { return 1; }
         double gain = task.now().getAsDouble() - task.before();
         if (!(gain > 0)) { return 1; }
+        notes.accept(String.format(Locale.ROOT,
+                "right general answers fell from %.0f %% to %.0f %%. To forget less, Hone tries to save only a part of"
+                        + " the change in the weights (update_share)",
+                100 * general.before(), 100 * whole));
         double best = 1;
         double bestScore = whole;
         for (double share : SHARES) {
@@ -121,10 +125,9 @@ final class UpdateShare implements AutoCloseable {
             double kept = (task.now().getAsDouble() - task.before()) / gain;
             double score = general.now().getAsDouble();
             notes.accept(String.format(Locale.ROOT,
-                    "update_share %s keeps %.0f %% of the gain; general answers: %.0f %%"
-                            + " (before training %.0f %%, whole update %.0f %%)",
-                    share, 100 * kept, 100 * score,
-                    100 * general.before(), 100 * whole));
+                    "with %.0f %% of the change, the model keeps %.0f %% of its gain on the task, and %.0f %% of its"
+                            + " general answers are right",
+                    100 * share, 100 * kept, 100 * score));
             if (!(kept >= KEPT_GAIN)) { break; }
             if (score > whole && score >= bestScore - TOLERANCE) {
                 best = share;

@@ -44,6 +44,8 @@ final class GeneralQuestions {
     /** @param answers alternatives */
     record Question(String text, List<String> answers) {}
 
+    record Reply(String question, String expected, String text, boolean right) {}
+
     /** Takes the first questions that fit into a number of tokens. */
     GeneralQuestions(ReplyWriter writer, List<Question> all, double tokens) {
         this.writer = writer;
@@ -102,19 +104,28 @@ final class GeneralQuestions {
     }
 
     /** 1 for each question that a model answers, otherwise 0. */
-    double[] score(Decoder model) {
+    double[] score(Decoder model) { return scores(ask(model)); }
+
+    static double[] scores(List<Reply> replies) {
+        return replies.stream().mapToDouble(reply -> reply.right() ? 1 : 0).toArray();
+    }
+
+    List<Reply> ask(Decoder model) {
         ReplyWriter asked = new ReplyWriter(model, writer.text(), writer.guard());
         List<Rollout> replies = new ArrayList<>(asked.replies(prompts, limits, Sampling.GREEDY));
         // A model without a chat template never ends a reply: it continues with other questions.
         List<Integer> cut = IntStream.range(0, size()).filter(i -> writer.text().template().isPresent()
-                && replies.get(i).stop() == StopReason.LENGTH && !isRight(i, replies.get(i))).boxed().toList();
+                && replies.get(i).stop() == StopReason.LENGTH && !read(i, replies.get(i)).right()).boxed().toList();
         List<Rollout> longer = asked.replies(cut.stream().map(prompts::get).toList(),
                 cut.stream().map(i -> limits.get(i) + MORE_TOKENS).toList(), Sampling.GREEDY);
         for (int k = 0; k < cut.size(); k++) { replies.set(cut.get(k), longer.get(k)); }
-        return IntStream.range(0, size()).mapToDouble(i -> isRight(i, replies.get(i)) ? 1 : 0).toArray();
+        return IntStream.range(0, size()).mapToObj(i -> read(i, replies.get(i))).toList();
     }
 
-    private boolean isRight(int question, Rollout reply) {
-        return AnswerMatch.contains(writer.text().replies().read(reply).answer(), questions.get(question).answers());
+    private Reply read(int index, Rollout reply) {
+        Question question = questions.get(index);
+        String text = writer.text().replies().read(reply).answer();
+        return new Reply(question.text(), question.answers().getFirst(), text.strip(),
+                AnswerMatch.contains(text, question.answers()));
     }
 }

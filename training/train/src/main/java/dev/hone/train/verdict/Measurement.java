@@ -11,9 +11,10 @@ import dev.hone.reward.RewardInput;
  * @param replies greedy completions, or sampled ones for {@link Metric#REWARD}
  * @param samples further completions at temperature 1
  * @param scored texts with their scores, if the model generates no text
+ * @param general replies to the general questions
  */
 public record Measurement(Metric task, Map<Metric, double[]> values, List<Reply> replies, List<Reply> samples,
-        List<Scored> scored) {
+        List<Scored> scored, List<GeneralQuestions.Reply> general) {
     /** A number for each row. */
     public enum Metric {
         EXACT("right answers", true),
@@ -77,13 +78,23 @@ public record Measurement(Metric task, Map<Metric, double[]> values, List<Reply>
         this(task, values, replies, List.of(), List.of());
     }
 
+    public Measurement(Metric task, Map<Metric, double[]> values, List<Reply> replies, List<Reply> samples,
+            List<Scored> scored) {
+        this(task, values, replies, samples, scored, List.of());
+    }
+
     /** Empty if the metric was not measured. */
     public double[] of(Metric metric) { return values.getOrDefault(metric, new double[0]); }
 
     public Measurement with(Metric metric, double[] rows) {
         Map<Metric, double[]> all = new HashMap<>(values);
         all.put(metric, rows);
-        return new Measurement(task, all, replies, samples, scored);
+        return new Measurement(task, all, replies, samples, scored, general);
+    }
+
+    Measurement withGeneral(List<GeneralQuestions.Reply> answered) {
+        return new Measurement(task, values, replies, samples, scored, answered).with(Metric.GENERAL,
+                GeneralQuestions.scores(answered));
     }
 
     /** The mean of a metric; 0 if it was not measured. */

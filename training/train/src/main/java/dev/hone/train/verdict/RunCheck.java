@@ -25,6 +25,7 @@ import dev.hone.train.loop.Recipe;
 import dev.hone.train.loop.Subject;
 import dev.hone.train.report.RunHistory;
 import dev.hone.train.report.RunVerdict;
+import dev.hone.train.report.WorseAnswers;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.RewardSettings;
 import dev.hone.train.settings.RolloutSettings;
@@ -55,6 +56,7 @@ public final class RunCheck {
     /** The general questions that choose {@code update_share}, with the initial model's results. */
     private Optional<Asked> tuning = Optional.empty();
     private String reason = "the verdict is switched off";
+    private WorseAnswers worse = WorseAnswers.NONE;
     private BooleanSupplier stop = () -> false;
     private double allowedSeconds;
     private long begun;
@@ -147,8 +149,8 @@ public final class RunCheck {
     }
 
     private static Measurement measure(TaskProbe probe, Optional<GeneralQuestions> general, Model model) {
-        return probe.measure(model).with(Metric.GENERAL,
-                general.map(questions -> questions.score((Decoder) model.backbone())).orElse(new double[0]));
+        return probe.measure(model)
+                .withGeneral(general.map(questions -> questions.ask((Decoder) model.backbone())).orElse(List.of()));
     }
 
     private static Map<Alternative, Measurement> alternatives(TaskProbe probe, Model initial, Measurement measured) {
@@ -277,11 +279,15 @@ public final class RunCheck {
         Optional<Evidence> baseline = settings.run().verdictBaseline().flatMap(folder -> against(folder, begin, after));
         baseline.ifPresent(evidence -> verdict(evidence, history, changes).writeOfBaseline(settings.run().out()));
         Optional<Evidence> original = isRounded() ? against(settings.model().model(), begin, after) : Optional.empty();
-        return verdict(original.orElseGet(() -> evidence(begin, withTuning(begin.measured(), Asked::before),
+        Evidence evidence = original.orElseGet(() -> evidence(begin, withTuning(begin.measured(), Asked::before),
                 withTuning(after, asked -> asked.questions().score((Decoder) policy.backbone())),
-                begin.alternatives())),
-                history, changes);
+                begin.alternatives()));
+        worse = Regressions.of(evidence.before(), evidence.after());
+        return verdict(evidence, history, changes);
     }
+
+    /** The answers that {@link #end} has found to be worse than before. */
+    public WorseAnswers worseAnswers() { return worse; }
 
     /** Whether the run has quantised the user's model, so that its initial weights are no longer the user's. */
     private boolean isRounded() {

@@ -77,6 +77,37 @@ class RunReportTest {
         assertThat(texts(page, "p")).contains("models/base · 40 steps · 40,000 tokens");
     }
 
+    @Test
+    void beginsWithTheVerdictItsMarksItsAlternativesAndTheAnswersThatGotWorse() {
+        RunVerdict verdict = RunVerdict.of(RunVerdict.Outcome.MIXED, "it rose", List.of(
+                check("task", false, 40, 0.1, 0.3), check("alternative/few_shot", false, 20, 0.45, -0.1),
+                check("alternative/nearest_row", true, 40, 0.9, -0.6), check("alternative/coin", false, 40, 0.2, 0.1),
+                new RunVerdict.Check("collapse", false, "no sign in 40 answers"),
+                new RunVerdict.Check("forgetting", false, "not checked: " + EVIL),
+                new RunVerdict.Check("answers", false, "9 words")), EVIL);
+        WorseAnswers worse = new WorseAnswers(List.of(new RunVerdict.Answer("When?", "At nine.", "Nine.", EVIL)),
+                List.of(new RunVerdict.Answer("2+2?", "4", "4", "Three.")));
+        worse.write(folder);
+        String html = new RunReport(history(4), manifest(Map.of(), ""), List.of(), List.of(), folder.resolve("none"),
+                Map.of(), Map.of()).page("x", "", verdict, WorseAnswers.read(folder), Map.of()).html();
+
+        Document page = Markup.parse(html);
+        assertThat(texts(page, "h2")).containsExactly("Checks", "The model beside its alternatives",
+                "Answers that got worse", "General answers that were lost", "Training curves");
+        assertThat(Markup.elements(page, "li")).map(line -> line.getAttribute("class")).containsExactly("passed",
+                "failed", "passed", "doubtful", "remark");
+        assertThat(texts(page, "th")).startsWith("trained model", "nearest training row",
+                "examples in the prompt (20 rows)", "coin");
+        assertThat(texts(page, "td")).containsSubsequence("50 %", "90 %", "45 %", "20 %");
+        assertThat(texts(page, "pre")).contains("When?", "Nine.", "Three.");
+        assertThat(html).containsOnlyOnce("<script").doesNotContain("<img");
+    }
+
+    private static RunVerdict.Check check(String name, boolean failed, int rows, double before, double low) {
+        return new RunVerdict.Check(name, failed, name,
+                Optional.of(new RunVerdict.Change("exact", rows, before, 0.5, low, low + 0.2, 0.01)));
+    }
+
     private static String policy(Document page) {
         return Markup.elements(page, "meta").stream()
                 .filter(meta -> meta.getAttribute("http-equiv").equals("Content-Security-Policy"))
@@ -181,7 +212,9 @@ class RunReportTest {
         assertThat(groups.get("rewards")).containsExactly("rewards/chosen", "rewards/rejected");
         Document page = Markup.parse(html(history(40)));
         // What a run with margins is about comes first.
-        assertThat(texts(page, "figcaption")).containsExactly("rewards/margins", "loss", "learning_rate", "rewards");
+        assertThat(texts(page, "figcaption")).containsExactly("Lead of the chosen answer", "Loss", "Learning rate",
+                "Implicit rewards");
+        assertThat(texts(page, "code")).containsExactly("rewards/margins", "loss", "learning_rate", "rewards");
         assertThat(charts(page)).extracting(chart -> chart.path("lines").findValuesAsString("name"))
                 .containsExactly(List.of("train"), List.of("train", "held-out"), List.of("train"),
                         List.of("chosen", "rejected"));

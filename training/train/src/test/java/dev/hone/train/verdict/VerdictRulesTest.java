@@ -10,6 +10,7 @@ import dev.hone.text.data.file.JsonText;
 import dev.hone.train.report.RunHistory;
 import dev.hone.train.report.RunVerdict;
 import dev.hone.train.report.RunVerdict.Outcome;
+import dev.hone.train.report.WorseAnswers;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.Methods;
 import dev.hone.train.verdict.Measurement.Metric;
@@ -162,6 +163,23 @@ class VerdictRulesTest {
                 Map.of(Metric.REWARD, IntStream.range(0, 20).mapToDouble(i -> reward + i / 100.0).toArray()),
                 IntStream.range(0, 20).mapToObj(i -> new Measurement.Reply(i, "Say " + i, "", truncated,
                         RewardInput.text("Say " + i, "No " + i, Map.of()))).toList());
+    }
+
+    @Test
+    void findsTheAnswersThatGotWorse() {
+        Measurement before = completions(1, false)
+                .withGeneral(List.of(new GeneralQuestions.Reply("2+2?", "4", "4", true),
+                        new GeneralQuestions.Reply("3+3?", "6", "5", false)));
+        double[] rewards = before.of(Metric.REWARD).clone();
+        rewards[3] -= 1;
+        rewards[5] += 1;
+        rewards[7] -= 2;
+        Measurement after = before.with(Metric.REWARD, rewards).withGeneral(List.of(
+                new GeneralQuestions.Reply("2+2?", "4", "Three.", false),
+                new GeneralQuestions.Reply("3+3?", "6", "6", true)));
+        WorseAnswers worse = Regressions.of(before, after);
+        assertThat(worse.task()).map(RunVerdict.Answer::prompt).containsExactly("Say 7", "Say 3");
+        assertThat(worse.general()).containsExactly(new RunVerdict.Answer("2+2?", "4", "4", "Three."));
     }
 
     @Test

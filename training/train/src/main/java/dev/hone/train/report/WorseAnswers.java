@@ -1,0 +1,37 @@
+package dev.hone.train.report;
+
+import module java.base;
+import dev.hone.train.checkpoint.CheckpointJson;
+import dev.hone.train.checkpoint.RunFiles;
+import dev.hone.train.checkpoint.RunFolder;
+import tools.jackson.core.JacksonException;
+
+/**
+ * The answers of a check that became worse through the training, the largest fall first. They are stored beside the
+ * verdict.
+ *
+ * @param task answers to the rows of the task
+ * @param general answers to general questions that were right before
+ */
+public record WorseAnswers(List<RunVerdict.Answer> task, List<RunVerdict.Answer> general) {
+    public static final WorseAnswers NONE = new WorseAnswers(List.of(), List.of());
+
+    public WorseAnswers {
+        task = List.copyOf(task);
+        general = List.copyOf(general);
+    }
+
+    /** Returns {@link #NONE} if the folder of a run has no readable file. */
+    public static WorseAnswers read(Path folder) {
+        try {
+            return Objects.requireNonNullElse(CheckpointJson.MAPPER
+                    .readValue(Files.readAllBytes(new RunFolder(folder).worseAnswers()), WorseAnswers.class), NONE);
+        } catch (IOException | JacksonException unreadable) {
+            return NONE;
+        }
+    }
+
+    public void write(Path folder) {
+        RunFiles.replace(new RunFolder(folder).worseAnswers(), CheckpointJson.bytes(this));
+    }
+}
