@@ -5,6 +5,8 @@ import dev.hone.cli.Command;
 import dev.hone.cli.Commands;
 import dev.hone.cli.Terminal;
 import dev.hone.config.Checks;
+import dev.hone.config.Internal;
+import dev.hone.config.io.Notice;
 import dev.hone.model.hub.ParameterCount;
 import dev.hone.objective.registry.Objectives;
 import dev.hone.tensor.Machine;
@@ -24,6 +26,10 @@ public final class PlanCommand extends Command {
     @Override public Command meant(List<String> words, Commands commands, Consumer<String> notes) {
         return RunPlanCommand.applies(words) ? new RunPlanCommand() : this;
     }
+
+    /** The plan of a training command on this machine. It fetches no weights. */
+    @Internal
+    public static List<Notice> notices(List<String> words) { return RunPlanCommand.notices(words); }
 
     /** {@code --devices 8…1024} is {@code --devices 8 --max_devices 1024}. */
     @Override public List<String> arguments(List<String> words) {

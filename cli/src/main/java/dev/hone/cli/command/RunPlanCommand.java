@@ -7,6 +7,7 @@ import dev.hone.cli.Terminal;
 import dev.hone.config.Checks;
 import dev.hone.config.Config;
 import dev.hone.config.ConfigException;
+import dev.hone.config.ConfigReader;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
 import dev.hone.config.io.Notice;
@@ -87,8 +88,28 @@ final class RunPlanCommand extends Command {
     @Override public List<String> arguments(List<String> words) { return Words.of(words).flags(); }
 
     @Override public int run(Call call, Terminal terminal) {
-        Settings settings = call.get(Settings.class);
-        Words words = Words.of(call.words().subList(1, call.words().size()));
+        Planned plan = plan(call.get(Settings.class), Words.of(call.words().subList(1, call.words().size())),
+                terminal::note);
+        plan.choice().ifPresent(each -> InferredCommand.announce(each.supervision(), "hone", plan.invocation(),
+                terminal::result));
+        plan.notices().forEach(notice -> notice.sendTo(notice.isWarning() ? terminal::note : terminal::result));
+        PlanCommand.memory(plan.estimate().memory(), plan.hardware().devices(), terminal);
+        terminal.result("times from " + plan.hardware().speed().get().text());
+        return 0;
+    }
+
+    /** The plan of a command line on this machine. It begins with the method, if Hone chooses that. */
+    static List<Notice> notices(List<String> words) {
+        Planned plan = plan(ConfigReader.record(Settings.class, Map.of()), Words.of(words), _ -> {});
+        return Stream.concat(plan.choice().stream().map(
+                each -> Notice.info("training on " + each.supervision().title() + ", by the method " + each.method())),
+                plan.notices().stream()).toList();
+    }
+
+    private record Planned(Optional<TrainingChoice> choice, Invocation invocation, List<Notice> notices,
+            RunEstimate estimate, Hardware hardware) {}
+
+    private static Planned plan(Settings settings, Words words, Consumer<String> notes) {
         String method = words.command().or(settings::objective).orElse(TRAIN);
         new Checks().require(method.equals(TRAIN) || Objectives.find(method).isPresent(), "objective", method,
                 "train or the name of a training command")
@@ -98,7 +119,7 @@ final class RunPlanCommand extends Command {
         List<String> arguments = new ArrayList<>(words.arguments());
         if (!words.keys().contains("out")) { arguments.addAll(List.of("--out", "runs/new")); }
         TrainingChoice.Site site = new TrainingChoice.Site(
-                config -> ModelNames.withData(config, Models.names(terminal::note)),
+                config -> ModelNames.withData(config, Models.names(notes)),
                 model -> settings.device().map(kind -> Hardware.of(kind, model, settings.devices()))
                         .orElseGet(() -> Hardware.local(model, settings.devices())));
         Optional<TrainingChoice> choice = method.equals(TRAIN)
@@ -108,7 +129,7 @@ final class RunPlanCommand extends Command {
                 .orElseGet(() -> Objectives.find(method).orElseThrow());
         Command command = choice.map(TrainCommand::new).orElseGet(() -> new TrainCommand(entry));
         Config config = site.files().apply(command.reader().parse(arguments, words.bare()));
-        config.notes().forEach(terminal::note);
+        config.notes().forEach(notes);
         RunPlan plan = RunPlan.of(JobSettings.of(config, Methods.settings(entry)));
         plan.require();
 
@@ -116,13 +137,10 @@ final class RunPlanCommand extends Command {
         List<Notice> notices = new ArrayList<>(choice.map(TrainingChoice::notices).orElse(List.of()));
         RunEstimate estimate = choice.flatMap(TrainingChoice::estimate)
                 .orElseGet(() -> TimeBudget.applied(RunEstimate.of(plan, hardware), plan.settings(), notices::add));
-        choice.ifPresent(each -> InferredCommand.announce(each.supervision(), "hone",
-                new Invocation(command, arguments, each.flags()), terminal::result));
         MainSettings.loraRate(plan.settings()).ifPresent(notices::add);
         notices.addAll(estimate.notices());
-        notices.forEach(notice -> notice.sendTo(notice.isWarning() ? terminal::note : terminal::result));
-        PlanCommand.memory(estimate.memory(), settings.devices(), terminal);
-        terminal.result("times from " + hardware.speed().get().text());
-        return 0;
+        return new Planned(choice,
+                new Invocation(command, arguments, choice.map(TrainingChoice::flags).orElse(List.of())), notices,
+                estimate, hardware);
     }
 }

@@ -7,6 +7,7 @@ import dev.hone.cli.LoadedModel;
 import dev.hone.cli.StageCommand;
 import dev.hone.cli.Terminal;
 import dev.hone.cli.WeightSettings;
+import dev.hone.cli.command.PlanCommand;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
@@ -58,7 +59,8 @@ public final class BoardCommand extends Command {
         FormCommand stages = new FormCommand(rlhf.name(), rlhf.manual().summary(), rlhf::reader, _ -> {});
         Board board = new Board(folder,
                 Optional.of(
-                        new RunStarter(folder, settings.files(), main, Commands::typed, List.of(stages, evaluation))));
+                        new RunStarter(folder, settings.files(), main, Commands::typed, List.of(stages, evaluation))
+                                .planning(PlanCommand::notices)));
         try (ServedModels models = new ServedModels(model -> open(model, board, call, terminal), board::models)) {
             List<Route> routes = Stream.of(Pages.board(), board.routes(), OpenAiRoutes.chat(models, new Metrics()))
                     .flatMap(List::stream).toList();

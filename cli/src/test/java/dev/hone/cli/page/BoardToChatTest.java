@@ -10,6 +10,7 @@ import com.microsoft.playwright.options.AriaRole;
 import com.microsoft.playwright.options.ColorScheme;
 import dev.hone.serve.openai.SmallServer;
 import dev.hone.serve.pages.TestBrowser;
+import dev.hone.text.template.ChatTemplate;
 import dev.hone.train.report.RunVerdict;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -21,11 +22,17 @@ class BoardToChatTest {
     private static final String ROW = """
             {"messages": [{"role": "user", "content": "Hi"}, {"role": "assistant", "content": "Hello"}]}""";
 
+    private static final String MARKUP = "<img src=x onerror=f()> ";
+
     @TempDir
     private Path folder;
 
     private static Locator button(Page page, String name) {
         return page.getByRole(AriaRole.BUTTON, new Page.GetByRoleOptions().setName(name).setExact(true));
+    }
+
+    private static Locator list(Page page, String name) {
+        return page.getByRole(AriaRole.COMBOBOX, new Page.GetByRoleOptions().setName(name).setExact(true));
     }
 
     private static void set(Page page, String key, String value) {
@@ -68,6 +75,7 @@ class BoardToChatTest {
 
             button(page, "Chat beside its base").click();
             assertThat(page.locator(".welcome b")).hasText(new String[]{"greeter", base.toString()});
+            assertThat(page.locator("#attach")).isHidden();
             page.getByText("Settings").click();
             page.locator("#tokens").fill("12");
             page.getByText("Settings").click();
@@ -111,8 +119,10 @@ class BoardToChatTest {
     @Test
     void aUserWithAPhoneGetsFromACsvToAVerdictAndAGgufFile() throws IOException {
         Path base = SmallServer.folder(Files.createDirectory(folder.resolve("base")));
-        Path data = Files.writeString(folder.resolve("our faq.csv"), "Customer asks,Our reply\n"
-                + IntStream.range(0, 12).mapToObj(i -> "Hi " + i + ",Hello\n").collect(Collectors.joining()));
+        Files.writeString(base.resolve("chat_template.jinja"), ChatTemplate.named("chatml").source());
+        Path data = Files.writeString(folder.resolve("our faq.csv"), "No.;Customer asks;Our reply\n"
+                + IntStream.range(0, 12).mapToObj(i -> i + ";" + MARKUP + i + ";Hello\n")
+                        .collect(Collectors.joining()));
         Path questions = Files.writeString(folder.resolve("test.csv"), "question,answer\nHi 20,Hello\nHi 21,Hello\n");
         try (TestBrowser browser = TestBrowser.open();
                 RunningCommand board = RunningCommand.start("board", folder.resolve("runs").toString(), "--files",
@@ -125,17 +135,22 @@ class BoardToChatTest {
             page.getByLabel("Name").fill("faq");
             page.getByLabel("Choose model").selectOption(base.toString());
             page.getByLabel("Upload a file").setInputFiles(data);
-            assertThat(page.locator("[data-key=data] .mistake")).containsText("--prompt_field");
+            assertThat(list(page, "Question")).hasValue("Customer asks");
+            assertThat(list(page, "Answer")).hasValue("Our reply");
+            assertThat(page.getByLabel("First rows").locator("td").nth(1)).hasText(MARKUP + "0");
+            assertThat(page.getByLabel("Plan")).containsText("expected time");
+            assertThat(page.getByLabel("Plan")).containsText("12 rows to train");
+            assertThat(page.getByLabel("Command line")).containsText("--prompt_field 'Customer asks'");
+            assertThat(page.locator("#form").innerText()).doesNotContain("--");
             browser.requireFaultless(page);
-            page.locator("[data-key=prompt_field] input").fill("Customer asks");
-            page.locator("[data-key=completion_field] input").fill("Our reply");
-            Map.of("chat_template", "chatml", "max_steps", "30", "threads", "1")
-                    .forEach((key, value) -> set(page, key, value));
-            assertThat(page.getByLabel("Command line")).containsText("hone train ");
             button(page, "Start").click();
             assertThat(page.locator(".state")).hasText("finished");
             assertThat(page.locator(".verdict h2"))
                     .hasText(RunVerdict.read(folder.resolve("runs/faq")).orElseThrow().headline());
+            assertThat(page.locator(".checks .mark").first()).isVisible();
+            browser.requireFaultless(page);
+            page.getByRole(AriaRole.TAB, new Page.GetByRoleOptions().setName("Completions")).click();
+            assertThat(page.locator(".answer .prompt").first()).containsText(MARKUP);
             button(page, "Export as GGUF").click();
             Locator link = page.locator("a[download='model.gguf']");
             assertThat(link).isVisible();

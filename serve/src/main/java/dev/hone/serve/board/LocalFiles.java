@@ -2,13 +2,19 @@ package dev.hone.serve.board;
 
 import module java.base;
 import dev.hone.config.Config;
+import dev.hone.config.ConfigException;
+import dev.hone.config.ConfigReader;
 import dev.hone.hub.Hub;
 import dev.hone.model.AdapterFolder;
 import dev.hone.model.ModelException;
 import dev.hone.serve.ApiException;
+import dev.hone.serve.Json;
 import dev.hone.text.DataException;
+import dev.hone.text.data.DataPreview;
 import dev.hone.text.data.file.DataFiles;
+import dev.hone.text.data.file.DataFolder;
 import dev.hone.train.settings.DataPart;
+import dev.hone.train.settings.DataSettings;
 import dev.hone.train.task.DataCheck;
 
 /** The models and data files that the form of the board offers. Their names are as a command line needs them. */
@@ -20,7 +26,8 @@ record LocalFiles(SortedSet<String> models, SortedSet<String> data) {
     private static final int MOST_NAMES = 500;
     private static final Pattern DATA = Pattern.compile("(?i).+\\.(jsonl|json|csv|tsv|xls[xm]|parquet)(\\.gz|\\.zst)?");
     private static final Pattern SKIPPED = Pattern
-            .compile("\\..*|~\\$.*|target|build|src|node_modules|venv|checkpoint-\\d+");
+            .compile("\\..*|~\\$.*|target|build|src|node_modules|venv|checkpoint-\\d+"
+                    + "|(package|package-lock|composer|[jt]sconfig.*|renovate)\\.json");
     private static final List<String> DATA_KEYS = List.of("data", "eval_data", "preferences", "demonstrations",
             "prompts");
 
@@ -127,8 +134,35 @@ record LocalFiles(SortedSet<String> models, SortedSet<String> data) {
         } catch (ModelException unusable) {
             throw ApiException.badField("model", String.valueOf(unusable.getMessage()));
         } catch (DataException unusable) {
-            throw ApiException.badField("data", String.valueOf(unusable.getMessage()).lines().findFirst().orElse(""));
+            throw badData(unusable);
         }
+    }
+
+    /** The form has lists for the columns, so the message leaves out the flags for them. */
+    static ApiException badData(DataException problem) {
+        return ApiException.badField("data", String.valueOf(problem.getMessage()).lines().findFirst().orElse("")
+                .replaceFirst("\\. (Say what they mean|Correct the name in ).*",
+                        ". Choose the columns from the lists."));
+    }
+
+    /** The beginning of the local files in the value of a data setting; null as JSON for other data. */
+    static Map<String, Object> preview(String data) {
+        try {
+            List<String> inputs = inputs(data);
+            return Json.object("preview", Json.orNull(Optional.of(inputs).filter(files -> !files.isEmpty())
+                    .map(files -> DataPreview.of(DataFolder.forTraining(files)))));
+        } catch (DataException unreadable) {
+            throw badData(unreadable);
+        } catch (ConfigException mistake) {
+            throw ApiException.badField("data", String.valueOf(mistake.getMessage()));
+        }
+    }
+
+    /** The local files and folders in the value of a data setting. */
+    static List<String> inputs(String data) {
+        return ConfigReader.of(List.of(DataSettings.class)).parse(List.of("--data=" + data)).get(DataSettings.class)
+                .parts().stream().filter(part -> !isOnHub(part.path()) && !part.isStream()).map(DataPart::input)
+                .toList();
     }
 
     private static void requireData(String key, List<String> entries) {

@@ -5,9 +5,11 @@ import dev.hone.config.Config;
 import dev.hone.config.ConfigException;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.Descriptions;
+import dev.hone.config.Internal;
 import dev.hone.config.Problem;
 import dev.hone.config.io.AtomicFiles;
 import dev.hone.config.io.JsonNodes;
+import dev.hone.config.io.Notice;
 import dev.hone.serve.ApiException;
 import dev.hone.serve.Fields;
 import dev.hone.serve.JavaProcess;
@@ -36,6 +38,7 @@ public final class RunStarter {
     private final RunExports exports;
     private final Map<Path, Process> started = new ConcurrentHashMap<>();
     private final Set<ProcessHandle> stopping = ConcurrentHashMap.newKeySet();
+    private volatile FormPlan plan = new FormPlan(_ -> List.of());
 
     /**
      * @param folder in which the runs get their folders, as the user has written it
@@ -62,6 +65,13 @@ public final class RunStarter {
         this.quoted = quoted;
     }
 
+    /** @param planner gives the plan of a training command, which the form then shows before the start */
+    @Internal
+    public RunStarter planning(Function<List<String>, List<Notice>> planner) {
+        plan = new FormPlan(planner);
+        return this;
+    }
+
     List<Route> routes(Function<String, ListedRun> runs, Runnable refresh) {
         return List.of(
                 Route.get("/board/methods", "Lists the training methods.", _ -> Response.json(commands.stream().map(
@@ -79,6 +89,10 @@ public final class RunStarter {
                         request -> Response.json(exports.start(runs.apply(request.json().requiredText("run"))))),
                 Route.post("/board/command", "Checks a form and returns its command line.",
                         request -> Response.json(command(request.json()))),
+                Route.post("/board/preview", "Returns the first rows of `data`, with a guess of their columns.",
+                        request -> Response.json(LocalFiles.preview(request.json().requiredText("data")))),
+                Route.post("/board/plan", "Checks a form and returns the rows, steps, memory and time of its run.",
+                        request -> Response.json(plan.of(words(request.json())))),
                 Route.post("/board/start", "Starts a run.", request -> {
                     Map<String, Object> run = start(request.json());
                     refresh.run();

@@ -89,6 +89,6 @@ public final class OpenAiRoutes {
         long created = models.open().stream().filter(served -> served.name().equals(name)).findFirst()
                 .map(ServedModels.Served::created).orElse(0L);
         return Json.object("id", name, "object", "model", "created", created, "owned_by", "hone", "task",
-                models.scores(name) ? "score" : "generate");
+                models.scores(name) ? "score" : "generate", "images", models.seesImages(name));
     }
 }

@@ -3,13 +3,17 @@ package dev.hone.serve.openai;
 import module java.base;
 import dev.hone.config.Checks;
 import dev.hone.model.AdapterFolder;
+import dev.hone.model.HubConfig;
+import dev.hone.model.ModelException;
 import dev.hone.model.adapter.Adapter;
 import dev.hone.model.adapter.LoraSpec;
 import dev.hone.model.hub.WeightFormat;
+import dev.hone.model.vision.VisionFamilies;
 import dev.hone.rollout.chat.LocalModel;
 import dev.hone.serve.ApiException;
 import dev.hone.serve.Fields;
 import dev.hone.tensor.Device;
+import dev.hone.text.image.ImageTokenizer;
 
 /**
  * The models that clients can select by name. Adapters with the same base share its weights. Models from other sources,
@@ -146,6 +150,18 @@ public final class ServedModels implements AutoCloseable {
 
     /** Whether a model scores texts instead of writing them. */
     boolean scores(String name) { return scoring.containsKey(name); }
+
+    /** Whether a model is known to take images. It opens no model. */
+    boolean seesImages(String name) {
+        Served open = models.get(name);
+        if (open != null) { return ImageTokenizer.of(open.model().tokenizer()).isPresent(); }
+        Path folder = offered.models().get(name);
+        try {
+            return folder != null && VisionFamilies.sees(HubConfig.read(AdapterFolder.weights(folder)));
+        } catch (ModelException unknown) {
+            return false;
+        }
+    }
 
     /** A model that scores texts, with its name. A request without a name gets the only one. */
     Map.Entry<String, ScoringModel> scoring(Optional<String> name) {

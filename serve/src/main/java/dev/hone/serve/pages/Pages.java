@@ -13,7 +13,7 @@ public final class Pages {
     private static final List<String> SHARED = List.of("hone.css", "dom.js");
     private static final List<String> CHAT = List.of("chat.css", "chat.js", "markdown.js", "markdown-it.js",
             "board.css",
-            "board.js", "curves.js", "uplot.js", "uplot.css");
+            "board.js", "verdict.js", "curves.js", "uplot.js", "uplot.css");
     private static final Map<String, String> TYPES = Map.of("html", "text/html", "css", "text/css", "js",
             "text/javascript");
 
@@ -25,7 +25,7 @@ public final class Pages {
     /** The page of {@link dev.hone.serve.board.Board}, and a chat page for the trained models. */
     public static List<Route> board() {
         return pages(Map.of("/", "board.html", "/chat", "chat.html"),
-                Stream.concat(CHAT.stream(), Stream.of("board-page.js", "start.js")).toList());
+                Stream.concat(CHAT.stream(), Stream.of("board-page.js", "start.js", "columns.js")).toList());
     }
 
     /** The page of {@link dev.hone.serve.annotate.Annotation}. */

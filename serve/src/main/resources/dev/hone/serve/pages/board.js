@@ -1,6 +1,7 @@
 // The list of runs with their curves, completions, settings and logs. It is the whole of the board, and the jobs of the chat page.
 import { Chart, groups } from '/pages/curves.js';
 import { ask, make, short } from '/pages/dom.js';
+import { comparedAnswers, verdictParts } from '/pages/verdict.js';
 
 const PAUSE = 2000;
 const COLOURS = 8;
@@ -80,8 +81,8 @@ export class Board {
     this.rest = make('details', { className: 'rest', open: true }, make('summary', { textContent: 'All other curves' }), this.others);
     this.curves = make('div', {}, this.key, this.rest);
     this.panel = make('div', { id: 'panel', role: 'tabpanel', tabIndex: 0 });
-    this.main = make('section', { className: 'view', 'aria-label': 'Chosen runs' }, this.note, this.gone, this.verdict, this.actions, this.files,
-      this.failure, this.warnings, make('div', { className: 'bar' }, this.tabs, this.controls), this.panel);
+    this.main = make('section', { className: 'view', 'aria-label': 'Chosen runs' }, this.note, this.gone,
+      make('div', { className: 'bar title' }, this.actions, this.files), this.verdict, this.failure, this.warnings, make('div', { className: 'bar' }, this.tabs, this.controls), this.panel);
     root.classList.add('board');
     root.replaceChildren(this.side, this.main);
     this.open('curves');
@@ -221,23 +222,16 @@ export class Board {
     if (exported?.state === 'failed') { this.files.append(make('pre', { className: 'failure', textContent: 'The export failed.\n' + exported.log })); }
   }
 
-  /** The headline of a finished run, with its failed checks and the advice. The other checks and the answers are folded. */
   showVerdict(run) {
     const found = this.runs.get(run?.id)?.state === 'finished' ? run.data?.verdict : undefined;
     this.verdict.hidden = !found?.headline;
     if (this.verdict.hidden || this.verdict.shown === found) { return; }
     this.verdict.shown = found;
-    const { verdict = '', headline, checks = [], answers = [], advice } = found;
-    const lines = failed => checks.filter(check => check.failed === failed && !headline.includes(check.text))
-      .map(check => make('p', { textContent: check.text }));
-    const part = ([name, textContent]) => make('div', {}, make('div', { className: 'who', textContent: name }),
-      make('div', { className: 'text', dir: 'auto', textContent }));
-    const cards = answers.map(({ prompt, expected, before, after }) => make('article', { className: 'card answer' },
-      ...Object.entries({ prompt, expected, before, after }).filter(([name, text]) => text || name === 'after').map(part)));
-    this.verdict.className = 'card verdict ' + verdict;
-    this.verdict.replaceChildren(make('h2', { textContent: headline }), ...lines(true), advice ? make('p', { textContent: advice }) : '',
-      make('details', { hidden: !cards.length && !lines(false).length }, make('summary', { textContent: 'Checks and answers' }),
-        ...lines(false), make('div', { className: 'answers' }, ...cards)));
+    this.verdict.className = 'card verdict ' + (found.verdict ?? '');
+    this.verdict.replaceChildren(...verdictParts(run.data, () => {
+      this.open('answers');
+      this.panel.focus();
+    }));
   }
 
   /** Shows why an action was refused, until the next one or another run is chosen. */
@@ -317,7 +311,7 @@ export class Board {
 
   draw() {
     const runs = this.chosen.filter(run => run.data).map(run => ({ ...run, id: this.name(run.id) }));
-    const wanted = groups(runs).filter(chart => chart.title.toLowerCase().includes(this.view.find));
+    const wanted = groups(runs).filter(chart => `${chart.title} ${chart.plain?.title ?? ''}`.toLowerCase().includes(this.view.find));
     const titles = new Set(wanted.map(chart => chart.title));
     for (const [title, chart] of this.charts) {
       if (!titles.has(title)) {
@@ -329,7 +323,7 @@ export class Board {
     }
     for (const [key, place] of [[true, this.key], [false, this.others]]) {
       const own = wanted.filter(chart => chart.key === key).map(each => {
-        const chart = this.charts.get(each.title) ?? new Chart(each.title);
+        const chart = this.charts.get(each.title) ?? new Chart(each.title, each.plain);
         if (!this.charts.has(each.title)) { this.charts.set(each.title, chart); }
         return [each, chart];
       });
@@ -362,8 +356,10 @@ export class Board {
   }
 
   answers(rows, run) {
+    const compared = comparedAnswers(run.data);
+    if (!rows.length && compared.length) { return compared; }
     if (!rows.length) {
-      return [make('p', { className: 'empty', textContent: `${this.name(run.id)} has no completions. Methods that learn from rewards write them with every step.` })];
+      return [make('p', { className: 'empty', textContent: `${this.name(run.id)} has no completions. The verdict adds some at the end, and runs on rewards with every step.` })];
     }
     const order = make('select', { 'aria-label': 'Order', onchange: () => fill() }, ...['newest', 'best', 'worst']
       .map(textContent => make('option', { textContent })));
@@ -376,7 +372,8 @@ export class Board {
       list.replaceChildren(...sorted.map(row => this.answer(row)));
     };
     fill();
-    return [make('div', { className: 'bar' }, make('label', {}, `Latest completions${this.chosen.length > 1 ? ' of ' + this.name(run.id) : ''}, `, order, ' first')), list];
+    return [...compared,
+      make('div', { className: 'bar' }, make('label', {}, `Latest completions${this.chosen.length > 1 ? ' of ' + this.name(run.id) : ''}, `, order, ' first')), list];
   }
 
   answer(row) {

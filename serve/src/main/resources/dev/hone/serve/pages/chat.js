@@ -14,6 +14,8 @@ const LARGE = { bytes: 2e6, side: 2048 };
 let chatId;
 let attached = [];
 let models = [];
+/** The models that take pictures. */
+let seeing = [];
 let columns = [];
 let running = [];
 let rows = JSON.parse(localStorage.getItem(KEPT) ?? '[]');
@@ -24,7 +26,7 @@ function status(text) { $('status').textContent = text; }
 class Column {
   constructor(model, turns = []) {
     this.turns = turns;
-    this.choice = make('select', { 'aria-label': 'Model', onchange: () => { this.show(); keep(); } },
+    this.choice = make('select', { 'aria-label': 'Model', onchange: () => { this.show(); show(); } },
       ...models.map(name => make('option', { textContent: name, value: name })));
     this.choice.value = model;
     this.list = make('div', { className: 'turns', role: 'group', 'aria-label': 'Conversation', tabIndex: 0 });
@@ -252,6 +254,7 @@ function show() {
   const busy = running.length > 0;
   $('send').hidden = busy;
   $('stop').hidden = !busy;
+  $('attach').hidden = !columns.some(column => seeing.includes(column.choice.value));
   $('download').disabled = !rows.length;
   $('download').textContent = rows.length ? `Download data (${rows.length})` : 'Download data';
   const replies = columns.map(column => column.turns.at(-1));
@@ -402,7 +405,9 @@ $('left').onclick = () => prefer(0);
 $('right').onclick = () => prefer(1);
 
 try {
-  models = (await ask('/v1/models')).data.filter(model => model.task !== 'score').map(model => model.id);
+  const { data } = await ask('/v1/models');
+  models = data.filter(model => model.task !== 'score').map(model => model.id);
+  seeing = data.filter(model => model.images).map(model => model.id);
 } catch (failure) {
   status(`The server does not say which models it has: ${failure.message}. Reload this page to try again.`);
   throw failure;

@@ -33,7 +33,7 @@ export function groups(runs) {
     }
   }
   return [...charts].filter(([, metrics]) => metrics.size).map(([title, metrics]) =>
-    ({ title, metrics: [...metrics].sort(), key: key.has(title) }));
+    ({ title, plain: new Map(Object.entries(runs[0].data.titles)).get(title), metrics: [...metrics].sort(), key: key.has(title) }));
 }
 
 /** Exponential moving average without the bias of its start. */
@@ -90,13 +90,14 @@ function lines(chart, runs, view) {
 
 /** One chart with a legend that shows the values under the pointer, else the last ones. */
 export class Chart {
-  constructor(title) {
+  /** named has the plain title of the metric and its meaning, if there are any. */
+  constructor(title, named) {
     this.title = title;
     this.across = make('span');
     this.place = make('div', { className: 'plot', role: 'img', 'aria-label': title });
     this.legend = make('ul', { className: 'legend' });
-    this.element = make('figure', { className: 'card' }, make('figcaption', {}, make('b', { textContent: title }), this.across),
-      this.place, this.legend);
+    this.element = make('figure', { className: 'card' }, make('figcaption', {}, make('b', { textContent: named?.title ?? title }), this.across),
+      named ? make('p', { className: 'meaning' }, named.meaning + ' ', make('code', { textContent: title })) : '', this.place, this.legend);
     this.element.chart = this;
     this.visible = false;
     this.watcher = new ResizeObserver(() => this.plot && this.plot.setSize(this.size()));

@@ -33,6 +33,9 @@ export async function ask(path, body) {
   return answer;
 }
 
+/** A message for a page, where settings are fields and no flags. */
+export const withoutFlags = text => text.replace(/(?<=^|\s)--(?=[a-z])/g, '');
+
 /** A number with about four digits. */
 export function short(value) {
   if (typeof value !== 'number') { return value ?? ''; }

@@ -1,5 +1,6 @@
-// The form that starts a run. The server checks each change and returns the equivalent command line.
-import { ask, make } from '/pages/dom.js';
+// The form that starts a run. The server checks each change and returns the equivalent command line and the plan.
+import { COLUMN_KEYS, ColumnChoice } from '/pages/columns.js';
+import { ask, make, withoutFlags } from '/pages/dom.js';
 
 /** Settings that most runs of a method have, in this order; all others can be added. */
 const USUAL = ['model', 'data', 'reward', 'teacher_model', 'learning_rate', 'num_train_epochs', 'train_mode'];
@@ -11,6 +12,10 @@ const OWN = new Set(['out', 'output_dir', 'resume', 'resume_from_checkpoint', 'o
 /** The list of the server from which a setting can be picked. */
 const PICKED = { model: 'models', teacher_model: 'models', ref_model: 'models', before: 'models', reward_base: 'models',
   data: 'data', eval_data: 'data', preferences: 'data', demonstrations: 'data', prompts: 'data' };
+/** The fields that nearly every run has, with their titles and explanations. Other fields have the names of their settings. */
+const TITLES = { model: ['Model', 'A folder, or a name on the hub such as HuggingFaceTB/SmolLM2-135M-Instruct.'],
+  data: ['Data', 'A table (CSV or Excel), JSON Lines or Parquet, or a name on the hub.'] };
+const EVERYDAY = ['train', 'rlhf', 'evaluate'];
 const PAUSE = 300;
 
 export class StartForm {
@@ -40,12 +45,15 @@ export class StartForm {
   }
 
   build(method) {
-    this.method = make('select', { onchange: () => this.fields() }, ...this.methods.map(each =>
-      make('option', { value: each.name, textContent: `${each.name}: ${each.summary}` })));
+    const group = (label, everyday) => make('optgroup', { label }, ...this.methods.filter(each => EVERYDAY.includes(each.name) === everyday)
+      .map(each => make('option', { value: each.name, textContent: `${each.name}: ${each.summary}` })));
+    this.method = make('select', { onchange: () => this.fields() }, group('Usual', true), group('Single methods, with fixed defaults', false));
     this.method.value = method;
     this.name = make('input', { type: 'text', required: true, value: `${method}-${new Date().toISOString().slice(0, 19).replace(/[:T]/g, '-')}`,
       oninput: () => this.check() });
     this.settings = make('div', { className: 'pair' });
+    this.columns = new ColumnChoice(() => this.check());
+    this.plan = make('section', { className: 'plan', 'aria-label': 'Plan', 'aria-live': 'polite', hidden: true });
     this.known = make('datalist', { id: 'known-settings' });
     this.more = make('input', { type: 'search', placeholder: 'Add a setting', 'aria-label': 'Add a setting', list: 'known-settings', onchange: () => {
       const key = this.more.value.trim();
@@ -61,9 +69,9 @@ export class StartForm {
     this.go = make('button', { className: 'main', textContent: 'Start' });
     this.dialog.replaceChildren(make('form', { onsubmit: event => { event.preventDefault(); this.start(); } },
       make('h2', { id: 'form-title', textContent: 'Start a run' }),
-      make('label', {}, 'Method', this.method), make('label', {}, 'Name', this.name, make('small', { textContent: 'The folder of the run on this board.' })),
-      this.settings, this.more, this.known,
-      make('div', {}, make('small', { className: 'faint', textContent: 'The same in a terminal:' }), this.command),
+      make('div', { className: 'pair' }, make('label', {}, 'Method', this.method), make('label', {}, 'Name', this.name)),
+      this.settings, this.columns.element, this.plan, this.more, this.known,
+      make('details', {}, make('summary', { className: 'faint', textContent: 'The same in a terminal' }), this.command),
       this.mistake, make('div', { className: 'end' }, make('div', { className: 'actions' }, this.needed, make('span', { className: 'space' }),
         make('button', { type: 'button', textContent: 'Cancel', onclick: () => this.dialog.close() }), this.go))));
     this.fields();
@@ -94,8 +102,9 @@ export class StartForm {
     input.value = this.values[key] ?? '';
     input.setAttribute('aria-label', key);
     input.setAttribute('aria-describedby', 'about-' + key);
-    const label = make('label', { 'data-key': key }, key, ...this.picker(key, input), input, UPLOADED.includes(key) ? this.upload(key, input) : '',
-      make('small', { id: 'about-' + key, textContent: description }));
+    const [title, about] = TITLES[key] ?? [key, description];
+    const label = make('label', { 'data-key': key }, title, ...this.picker(key, input), input, UPLOADED.includes(key) ? this.upload(key, input) : '',
+      make('small', { id: 'about-' + key, textContent: about }));
     this.settings.append(label);
     return label;
   }
@@ -113,15 +122,14 @@ export class StartForm {
     return file;
   }
 
-  /** Shows a mistake below its field, and adds the fields that it suggests. Without a mistake, removes the last one. */
+  /** Shows a mistake below its field. Without a mistake, removes the last one. */
   report({ message = '', param } = {}) {
-    for (const [, key] of message.matchAll(/--(\w+_field|columns) /g)) { if (this.schema.properties[key]) { this.field(key); } }
     const input = param === 'name' ? this.name
       : this.schema.properties[param] && !OWN.has(param) && this.field(param).querySelector('[aria-describedby]');
     this.dialog.querySelector('[aria-invalid]')?.removeAttribute('aria-invalid');
     if (input) { input.setAttribute('aria-invalid', 'true'); }
-    (input || this.command).after(this.mistake);
-    this.mistake.textContent = message.replace(`${input?.value}, `, '');
+    (input || this.plan).after(this.mistake);
+    this.mistake.textContent = withoutFlags(message.replace(`${input?.value}, `, ''));
     this.needed.textContent = message ? `Check ${input ? param : 'the settings'}` : '';
   }
 
@@ -139,32 +147,50 @@ export class StartForm {
     return [list];
   }
 
-  form() {
-    const fields = [...this.settings.children].map(label => label.dataset.key);
-    return { method: this.method.value, name: this.name.value,
-      settings: Object.fromEntries(fields.filter(key => this.values[key]).map(key => [key, this.values[key]])) };
+  /** The fields that have a value. */
+  filled() {
+    return Object.fromEntries([...this.settings.children].map(label => label.dataset.key).filter(key => this.values[key]).map(key => [key, this.values[key]]));
   }
 
-  /** Shows the command line, or what is wrong, after a short pause in typing. */
+  form() { return { method: this.method.value, name: this.name.value, settings: { ...this.filled(), ...this.columns.settings() } }; }
+
+  /** Shows the rows, and then the plan or what is wrong, after a short pause in typing. */
   check() {
     clearTimeout(this.timer);
     const missing = [...this.settings.querySelectorAll(':invalid')].map(input => input.closest('label').dataset.key);
-    this.timer = undefined;
+    this.go.disabled = true;
+    this.plan.classList.add('stale');
     if (missing.length) {
       this.report();
       this.needed.textContent = `Still needed: ${missing.join(' and ')}`;
       this.command.textContent = '';
-      this.go.disabled = true;
-      return;
+      this.showPlan([]);
     }
     const timer = setTimeout(async () => {
+      const current = () => timer === this.timer; // the form may change while the server answers
+      const filled = this.filled();
+      await this.columns.load(filled.data ?? filled.preferences, this.method.value, this.schema.properties, COLUMN_KEYS.some(key => filled[key]));
+      if (missing.length || !current()) { return; }
       const { command = '', failure } = await ask('/board/command', this.form()).catch(failure => ({ failure }));
-      if (timer !== this.timer) { return; } // the form has changed meanwhile
+      if (!current()) { return; }
       this.command.textContent = command;
       this.go.disabled = Boolean(failure);
       this.report(failure);
+      this.showPlan(failure ? [] : [{ text: 'planning the run …' }]);
+      if (failure) { return; }
+      const { plan } = await ask('/board/plan', this.form()).catch(({ message }) => ({ plan: [{ text: message, warning: true }] }));
+      if (current()) { this.showPlan(plan); }
     }, PAUSE);
     this.timer = timer;
+  }
+
+  showPlan(lines) {
+    const time = lines.find(line => line.text.startsWith('expected time'));
+    const item = ({ text, warning }) => make('li', { className: warning ? 'warning' : '', textContent: withoutFlags(text) });
+    this.plan.classList.remove('stale');
+    this.plan.hidden = !lines.length;
+    if (time) { this.needed.textContent = time.text.replace(/^expected time (.*?)( if| \().*/, 'About $1'); }
+    this.plan.replaceChildren(make('h3', { textContent: 'Plan' }), make('ul', {}, ...lines.toSorted((a, b) => (b === time) - (a === time)).map(item)));
   }
 
   async start() {

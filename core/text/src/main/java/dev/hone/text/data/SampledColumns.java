@@ -29,6 +29,13 @@ final class SampledColumns {
                 && !value.isMissingNode() && !(value.isString() && value.stringValue().isBlank()));
     }
 
+    /** The columns with texts that have letters. */
+    List<String> withWords() {
+        return all().stream().filter(column -> fits(column, SampledColumns::isText)
+                && values(column).anyMatch(value -> value.stringValue().chars().anyMatch(Character::isLetter)))
+                .toList();
+    }
+
     /** Whether all values of a column satisfy a condition. */
     boolean fits(String column, Predicate<JsonNode> kind) { return values(column).allMatch(kind); }
 

@@ -55,10 +55,7 @@ public final class SchemaDetector {
      */
     public static List<String> requireUsable(List<String> inputs, ReadOptions options) {
         List<Row> rows = firstRows(inputs, options);
-        if (rows.isEmpty()) {
-            throw new DataException(
-                    inputs + " has no readable rows: expected at least one row" + DataFiles.adviceForNoRows(inputs));
-        }
+        if (rows.isEmpty()) { throw noRows(inputs); }
         SchemaDetector detector = new SchemaDetector(rows);
         detector.any(options.columns());
         return detector.sampled.all();
@@ -113,6 +110,11 @@ public final class SchemaDetector {
     private static boolean isUnordered(Schema schema) {
         return schema.shape() == Shape.RANKED && !schema.prompt().isEmpty()
                 && Stream.of("ranks", "best").noneMatch(schema.fields()::containsKey);
+    }
+
+    static DataException noRows(List<String> inputs) {
+        return new DataException(
+                inputs + " has no readable rows: expected at least one row" + DataFiles.adviceForNoRows(inputs));
     }
 
     static List<Row> firstRows(List<String> inputs, ReadOptions options) {
@@ -173,10 +175,7 @@ public final class SchemaDetector {
 
     /** The columns with words, quoted for a shell. */
     private List<String> textColumns() {
-        return sampled.all().stream()
-                .filter(column -> sampled.fits(column, SampledColumns::isText)
-                        && sampled.values(column)
-                                .anyMatch(value -> value.stringValue().chars().anyMatch(Character::isLetter)))
+        return sampled.withWords().stream()
                 .map(column -> column.matches("[\\w.-]+") ? column : quoted(column)).toList();
     }
 
