@@ -41,6 +41,9 @@ public abstract class Command {
     /** A reader for the settings, with the command's defaults. */
     public ConfigReader reader() { return Methods.reader(settings()); }
 
+    /** The keys whose values the command chooses if the user leaves them open. */
+    protected List<String> choosableKeys() { return List.of(); }
+
     public Manual manual() { return Manual.of(name, name, Optional.empty()); }
 
     /**

@@ -41,7 +41,10 @@ public record Commands(List<Command> all) {
                 .collect(Collectors.joining(" "));
     }
 
-    /** The text of {@code hone help}: all commands by section, then general rules. */
+    /** The text of {@code hone help}: the everyday commands. */
+    public String shortHelp() { return Manual.overview(); }
+
+    /** The text of {@code hone help --all}: all commands by section, then general rules. */
     public String help() {
         Map<String, String> summaries = new LinkedHashMap<>();
         all.forEach(command -> summaries.put(command.name(), command.manual().markedSummary()));
@@ -60,13 +63,25 @@ public record Commands(List<Command> all) {
                 .collect(Collectors.joining("\n")));
     }
 
-    /** The text of {@code hone help NAME}: purpose, examples, and settings with their defaults. */
-    public String help(String name, int width) {
+    /** The text of {@code hone help NAME}. For a command that chooses its settings, it has only the main ones. */
+    public String shortHelp(String name, int width) {
+        Map<String, List<String>> selection = Manual.mainSettings(name);
+        return help(name, width, selection)
+                + (selection.isEmpty()
+                        ? ""
+                        : "\nhone help " + name
+                                + " --all lists the other settings, and marks those that Hone chooses.\n");
+    }
+
+    /** The text of {@code hone help NAME --all}: purpose, examples, and settings with their defaults. */
+    public String help(String name, int width) { return help(name, width, Map.of()); }
+
+    private String help(String name, int width, Map<String, List<String>> selection) {
         Command command = require(name);
         Manual manual = command.manual();
         return "hone " + name + ": " + manual.summary() + "\n\n" + (manual.experimental() ? EXPERIMENTAL : "")
                 + manual.purpose().strip() + "\n\nUsage: hone " + name + " " + manual.usage() + "\n\nExamples:\n"
                 + manual.examples().stream().map(example -> "  " + example + "\n").collect(Collectors.joining()) + "\n"
-                + Descriptions.help(width, command.reader());
+                + Descriptions.help(width, command.reader(), selection, command.choosableKeys());
     }
 }

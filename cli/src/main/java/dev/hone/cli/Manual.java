@@ -34,12 +34,23 @@ public record Manual(String name, String summary, String usage, String purpose, 
     public String markedSummary() { return summary + (experimental() ? " (experimental)" : ""); }
 
     /** Names of commands by section of the command list. */
-    static Map<String, List<String>> sections() {
-        Map<String, List<String>> sections = new LinkedHashMap<>();
-        ((Map<?, ?>) Objects.requireNonNull(section("help").get("sections")))
-                .forEach((title, names) -> sections.put(String.valueOf(title),
-                        ((List<?>) names).stream().map(String::valueOf).toList()));
-        return sections;
+    static Map<String, List<String>> sections() { return lists("help", "sections"); }
+
+    /** The settings of a command's short help by heading; empty if its help always has all settings. */
+    static Map<String, List<String>> mainSettings(String command) {
+        return PAGES.containsKey(command) ? lists(command, "main_settings") : Map.of();
+    }
+
+    /** The text of {@code hone help}, which fits one screen. */
+    static String overview() { return String.valueOf(section("help").get("overview")); }
+
+    private static Map<String, List<String>> lists(String page, String key) {
+        Map<String, List<String>> lists = new LinkedHashMap<>();
+        if (section(page).get(key) instanceof Map<?, ?> found) {
+            found.forEach((title, names) -> lists.put(String.valueOf(title),
+                    ((List<?>) names).stream().map(String::valueOf).toList()));
+        }
+        return lists;
     }
 
     /** @param page entry in {@code manuals.yaml}; several commands can share one, with {@code {name}} for their name */

@@ -2,7 +2,30 @@
 
 help:
   summary: this page; hone help COMMAND describes a command and its settings
-  usage: '[COMMAND]'
+  usage: '[COMMAND] [--all]'
+  # hone help prints the overview, which fits a terminal of 80 by 24. With --all, it prints the purpose.
+  overview: |
+    hone: fine-tuning and reinforcement learning of language models on the JVM
+
+    Usage: hone COMMAND [config.yaml] [--key value …]
+
+      quickstart  train a toy model in two minutes and chat with it
+      data        check a data file and show how Hone reads it
+      train       train on your data; Hone chooses the method and the settings
+      rlhf        learn from people's ratings: SFT, reward model, then RL
+      board       start and watch runs in the browser
+      evaluate    measure a model on questions, or compare two models
+      chat        talk to a model in the terminal
+      score       classify or score the texts of a file
+      serve       offer a model over OpenAI's HTTP interface
+      export      write a GGUF file for llama.cpp and Ollama
+      doctor      check this machine
+
+    Example: hone train --model sentence-transformers/all-MiniLM-L6-v2 \
+                 --data examples/faq.csv --out runs/faq
+
+    hone help COMMAND explains a command. hone help --all lists all commands,
+    including single methods such as sft, dpo, ppo and grpo.
   purpose: |
     hone: fine-tuning and reinforcement learning of language models on the JVM
 
@@ -32,13 +55,13 @@ help:
   # Sections of the command list; other commands follow under "Other".
   sections:
     Start: [quickstart, train, rlhf, data]
+    Models: [chat, generate, serve, score, evaluate, benchmark, compare, merge, export, push, new]
+    Runs: [board, launch, pipeline, recipe, sweep, plan]
     Fine-tuning and distillation: [sft, gkd, sdft, opd, minillm, gold]
     Preference optimisation: [dpo, cpo, simpo, cpo-simpo, orpo, kto, bco, tpo]
     Reinforcement learning: [ppo, ppo-lag, nlpo, grpo, sdpo, target-po, flowrl, a2po, gmpo, rloo, reinforce, reinforce++,
                              a2c, trpo, raft, rft, online-dpo, xpo, nash-md, ilql]
     Reward models: [reward, reward-tokens, reward-ranked, reward-regression, reward-bins, cost, prm, gate, label, annotate]
-    Runs: [board, launch, pipeline, recipe, sweep, plan]
-    Models: [generate, chat, evaluate, score, merge, export, push, new]
 
 quickstart:
   summary: train a small model in a few minutes and chat with it
@@ -182,15 +205,22 @@ train:
   summary: choose the training method from the data and settings, and train
   usage: '[config.yaml] --model DIR --data FILE --out DIR [--reward NAMES] [--teacher_model DIR] [--key value …]'
   purpose: |
-    Chooses the method: grpo for a reward, gkd for a teacher (gold if it has a different tokenizer), sdft for
-    hints, dpo for pairs, kto for completions labelled good or bad, ilql for scored completions, reward-bins for
-    texts with classes, and sft for demonstrations. If the data fits several methods, the error message lists
-    them. docs/choosing.md compares the methods.
+    Give a model, a data file and a new folder. The columns of the data decide the method:
 
-    Rate, batch size, epochs and adapter follow from the model and the data, unless you set them. The first line
-    of the output has the equivalent command. You can use all settings of that method; the list below has the
-    common ones. Rows, steps, memory and the expected time are printed before the model is loaded.
-    --time_budget 30m shortens the run to fit.
+      questions with answers, or plain texts    sft
+      texts with classes; a FAQ for an encoder  a classifier (reward-bins)
+      a better and a worse answer               dpo
+      answers labelled good or bad, or scored   kto, ilql
+      prompts, with --reward or --reward_model  grpo
+      prompts, with --teacher_model or hints    gkd, gold, sdft
+
+    Hone prints the equivalent command and the expected time before it loads the model. You can also give every
+    setting of that method. The run ends with a verdict and with report.html. docs/choosing.md has the rules.
+  main_settings:
+    Required: [model, data, out]
+    Often needed: [eval_data, prompt_field, completion_field, reward, time_budget, resume, overwrite]
+    Hone chooses these from the model and the data, unless you set them:
+      [learning_rate, num_train_epochs, per_device_train_batch_size, max_length, eval_split]
   examples:
     - hone train --model models/base --data train.jsonl --out runs/first
     - hone train --model models/chat --data pairs.jsonl --out runs/liked --eval_split 0.1

@@ -15,6 +15,8 @@ import dev.hone.train.settings.Methods;
 public final class InferredCommand extends Command {
     public InferredCommand() { super("train", TrainingChoice.TYPES); }
 
+    @Override protected List<String> choosableKeys() { return TrainingChoice.choosableKeys(); }
+
     @Override public Command meant(List<String> words, Commands commands, Consumer<String> notes) {
         return meant(words, commands, "hone", notes);
     }

@@ -72,6 +72,7 @@ public final class Main {
                     new DoctorCommand(), new ConfigCommand(), new CompletionCommand()))
             .<Command>flatMap(commands -> commands).toList());
 
+    private static final String ALL = "--all";
     private static final String LOG_FORMAT = "java.util.logging.SimpleFormatter.format";
 
     /** Commands that may be silent: they wait for requests or other processes, or a shell reads their output. */
@@ -121,15 +122,20 @@ public final class Main {
         }
     }
 
+    /** @param words the name of a command or none, and perhaps {@code --all} */
+    private static String help(Commands commands, List<String> words, Terminal terminal) {
+        boolean all = words.contains(ALL);
+        Optional<String> name = words.stream().filter(word -> !word.equals(ALL)).findFirst();
+        if (name.isEmpty()) { return (all ? commands.help() : commands.shortHelp()) + PluginCommands.help(COMMANDS); }
+        return all ? commands.help(name.get(), terminal.width()) : commands.shortHelp(name.get(), terminal.width());
+    }
+
     private static int dispatch(List<String> args, Terminal terminal) {
         String first = args.isEmpty() ? "help" : args.getFirst();
         List<String> rest = args.stream().skip(1).toList();
         Commands commands = PluginCommands.addedTo(COMMANDS);
         switch (first) {
-            case "help", "--help", "-h" -> terminal.out().print(
-                    rest.isEmpty()
-                            ? commands.help() + PluginCommands.help(COMMANDS)
-                            : commands.help(rest.getFirst(), terminal.width()));
+            case "help", "--help", "-h" -> terminal.out().print(help(commands, rest, terminal));
             case "version", "--version", "-V" -> terminal.result("hone " + RunManifest.version()
                     + RunManifest.commit().map(commit -> " (" + commit + ")").orElse(""));
             default -> {
@@ -147,7 +153,7 @@ public final class Main {
                     config.later().forEach(terminal::note);
                     return code;
                 }
-                terminal.out().print(commands.help(first, terminal.width()));
+                terminal.out().print(help(commands, args, terminal));
             }
         }
         return 0;

@@ -171,6 +171,7 @@ class DocCommandsTest {
 
     private static String unknownFlags(String line) {
         List<String> words = words(line);
+        if (words.getFirst().equals("help")) { return ""; }
         Set<String> known = Set.copyOf(Main.COMMANDS.find(words.getFirst()).stream()
                 .flatMap(command -> ConfigReader.of(command.settings()).keys().stream()).toList());
         return String.join(", ", words.stream().filter(word -> word.startsWith("--"))
@@ -187,7 +188,7 @@ class DocCommandsTest {
         };
         List<String> given = all.subList(before, all.size());
         if (given.getFirst().equals("help")) {
-            return result(List.of("help", MEANT.getOrDefault(given.getLast(), given.getLast())));
+            return result(given.stream().map(word -> MEANT.getOrDefault(word, word)).toList());
         }
         Command named = Main.COMMANDS.find(given.getFirst()).orElseThrow();
         Command command = named.name().equals("plan") ? named.meant(rest, Main.COMMANDS, _ -> {}) : named;

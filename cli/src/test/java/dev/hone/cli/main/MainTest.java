@@ -20,9 +20,29 @@ class MainTest {
         assertThat(plain.err()).isEmpty();
         assertThat(Cli.run("--help")).isEqualTo(plain);
         assertThat(Cli.run("help")).isEqualTo(plain);
-        commands().forEach(command -> assertThat(plain.out()).contains("  " + command.manual().name() + " ",
+        String all = Cli.run("help", "--all").out();
+        commands().forEach(command -> assertThat(all).contains("  " + command.manual().name() + " ",
                 command.manual().summary()));
-        assertThat(plain.out()).contains("Exit codes", "HONE_JAVA_HOME");
+        assertThat(all).contains("Exit codes", "HONE_JAVA_HOME");
+    }
+
+    @Test
+    void helpFitsOneScreen() {
+        List<String> lines = Cli.run("help").lines();
+        assertThat(lines).hasSizeLessThan(24).allMatch(line -> line.length() <= 80);
+        assertThat(lines.stream().filter(line -> line.matches("  \\w+  +.*")).map(line -> line.strip().split(" ")[0]))
+                .contains("train", "chat", "serve").allMatch(name -> Main.COMMANDS.find(name).isPresent());
+    }
+
+    @Test
+    void helpOfTrainHasTheMainSettingsAndMarksTheChosenOnes() {
+        Cli help = Cli.run("help", "train");
+        assertThat(help.lines()).hasSizeLessThan(70);
+        assertThat(help.out()).contains("--model", "--time_budget", "--all").doesNotContain("--adam_beta1");
+        for (Cli each : List.of(help, Cli.run("train", "--help", "--all"))) {
+            assertThat(each.out().replaceAll("\\s+", " ").split(" --num_train_epochs ")[1].split(" --")[0])
+                    .endsWith("(chosen by Hone)");
+        }
     }
 
     @ParameterizedTest
@@ -35,7 +55,8 @@ class MainTest {
         assertThat(Cli.run("help", name)).isEqualTo(help);
         assertThat(Cli.run(name, "some", "words", "-h")).isEqualTo(help);
         assertThat(help.out()).contains(command.manual().summary(), "Usage: hone " + name, "Examples:");
-        ConfigReader.of(command.settings()).keys().forEach(key -> assertThat(help.out()).contains("  --" + key));
+        String all = Cli.run("help", name, "--all").out();
+        ConfigReader.of(command.settings()).keys().forEach(key -> assertThat(all).contains("  --" + key));
         assertThat(help.out().lines()).allSatisfy(line -> assertThat(line.length()).isLessThan(140));
     }
 

@@ -18,18 +18,36 @@ public final class Descriptions {
     }
 
     /** Help for the settings of a reader, with its defaults. */
-    public static String help(int width, ConfigReader reader) {
+    public static String help(int width, ConfigReader reader) { return help(width, reader, Map.of(), List.of()); }
+
+    /**
+     * Help for some settings of a reader.
+     *
+     * @param selection keys by heading; empty for all settings
+     * @param chosen keys whose values the command chooses, so that their defaults do not apply
+     */
+    @Internal
+    public static String help(int width, ConfigReader reader, Map<String, List<String>> selection,
+            Collection<String> chosen) {
         Keys keys = reader.described();
+        Map<String, KeySpec> named = keys.all().stream().collect(Collectors.toMap(KeySpec::name, key -> key));
+        List<Map.Entry<String, List<KeySpec>>> groups = selection.isEmpty()
+                ? keys.groups().stream().map(group -> Map.entry(group.heading(), group.keys())).toList()
+                : selection.entrySet().stream()
+                        .map(group -> Map.entry(group.getKey(), group.getValue().stream().map(named::get).toList()))
+                        .toList();
         int total = Math.max(width, NARROWEST);
-        int widest = keys.all().stream().mapToInt(key -> flag(key).length()).filter(length -> length <= WIDEST_FLAG)
+        int widest = groups.stream().flatMap(group -> group.getValue().stream()).mapToInt(key -> flag(key).length())
+                .filter(length -> length <= WIDEST_FLAG)
                 .max().orElse(0);
         int indent = Math.min(widest + 2, total / 2);
         StringBuilder text = new StringBuilder();
-        for (Keys.Group group : keys.groups()) {
-            text.append(text.isEmpty() ? "" : "\n").append(group.heading()).append(":\n");
-            for (KeySpec key : group.keys()) {
+        for (Map.Entry<String, List<KeySpec>> group : groups) {
+            text.append(text.isEmpty() ? "" : "\n").append(group.getKey()).append(":\n");
+            for (KeySpec key : group.getValue()) {
                 String flag = flag(key);
-                String lines = String.join("\n" + " ".repeat(indent), wrap(description(key), total - indent));
+                String meaning = chosen.contains(key.name()) ? key.sentence() + " (chosen by Hone)" : description(key);
+                String lines = String.join("\n" + " ".repeat(indent), wrap(meaning, total - indent));
                 text.append(flag).append(flag.length() + 2 <= indent
                         ? " ".repeat(indent - flag.length())
                         : "\n" + " ".repeat(indent)).append(lines).append('\n');

@@ -123,7 +123,7 @@ final class SettingRules {
     private static final String SPOILED = "spoiled_pairs";
     private static final String SIMILAR = "similar_prompt_pairs";
     /** All keys that {@code hone train} can choose. */
-    private static final List<String> KEYS = List.of(HEAD, LAYERS, MODE, MERGE, SHARDING, "lora_r", "lora_dropout",
+    static final List<String> KEYS = List.of(HEAD, LAYERS, MODE, MERGE, SHARDING, "lora_r", "lora_dropout",
             RATE, BATCH,
             EPOCHS, STEPS, "warmup_ratio", GROUP, "num_iterations", "temperature", "critic", "critic_learning_rate",
             "lam", "center_rewards", "beta", OUTLIERS, STOP, IMITATION, SPOILED, SIMILAR, HYBRID, SPLIT, "eval_steps",

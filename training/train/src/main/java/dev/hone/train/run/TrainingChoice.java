@@ -4,6 +4,7 @@ import module java.base;
 import dev.hone.config.Config;
 import dev.hone.config.ConfigException;
 import dev.hone.config.ConfigReader;
+import dev.hone.config.Internal;
 import dev.hone.config.io.Notice;
 import dev.hone.model.ModelException;
 import dev.hone.model.hub.Models;
@@ -57,6 +58,10 @@ public record TrainingChoice(Objectives.Entry entry, Task task, Map<String, Obje
                     model -> Hardware.local(model, ranks));
         }
     }
+
+    /** The keys whose values {@code hone train} can choose. */
+    @Internal
+    public static List<String> choosableKeys() { return SettingRules.KEYS; }
 
     /** A reader of {@link #TYPES}. */
     public static ConfigReader reader() { return Methods.reader(TYPES); }
