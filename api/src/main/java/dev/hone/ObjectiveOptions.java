@@ -327,6 +327,9 @@ public final class ObjectiveOptions {
         default B whitenRewards(boolean value) { return with("whiten_rewards", value); }
         /** Normalise advantages to mean 0 and standard deviation 1. Default: true. Key: {@code whiten_advantages}. */
         default B whitenAdvantages(boolean value) { return with("whiten_advantages", value); }
+        /** Subtract the mean reward of the prompt's completions, or of the generation if the prompt has only one.
+            The critic then need not learn the level of the rewards. Default: false. Key: {@code center_rewards}. */
+        default B centerRewards(boolean value) { return with("center_rewards", value); }
     }
 
     /** The settings of {@link dev.hone.objective.advantage.ValueBins}. */

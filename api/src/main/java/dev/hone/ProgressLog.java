@@ -11,7 +11,11 @@ import dev.hone.train.report.RunManifest;
 final class ProgressLog implements RunListener {
     private static final String EVAL = "eval_";
 
+    private final UnaryOperator<String> names;
     private volatile Progress progress = new Progress(0, 0, Map.of());
+
+    /** @param builder whose methods replace the flags in messages */
+    ProgressLog(Class<?> builder) { this.names = BuilderNames.advice(builder); }
 
     Progress progress() { return progress; }
 
@@ -34,12 +38,14 @@ final class ProgressLog implements RunListener {
     @Override public void metrics(long step, Map<String, Double> values) {
         step(step, values);
         String prefix = values.keySet().stream().allMatch(name -> name.startsWith(EVAL)) ? EVAL : "";
-        List<String> names = values.keySet().stream().map(name -> name.substring(prefix.length())).toList();
-        String figures = KeyMetrics.of(names).names().stream().map(prefix::concat)
+        List<String> metrics = values.keySet().stream().map(name -> name.substring(prefix.length())).toList();
+        String figures = KeyMetrics.of(metrics).names().stream().map(prefix::concat)
                 .map(name -> String.format(Locale.ROOT, "%s %.4g", name, values.get(name)))
                 .collect(Collectors.joining(", "));
         if (!figures.isEmpty()) { Log.message("step " + step + "/" + progress.totalSteps() + ": " + figures); }
     }
 
-    @Override public void notice(Notice notice) { Log.notice(notice); }
+    @Override public void notice(Notice notice) {
+        Log.notice(new Notice(notice.level(), notice.code(), names.apply(notice.text())));
+    }
 }

@@ -114,7 +114,7 @@ public final class RlhfBuilder implements Configurable<RlhfBuilder> {
         values.keySet().removeIf(READER::knows);
         Rlhf rlhf = new Rlhf(config, TrainingChoice.flags(values), Main.COMMANDS, Log.NOTICES);
 
-        ProgressLog log = new ProgressLog();
+        ProgressLog log = new ProgressLog(getClass());
         List<RunListener> listeners = new ArrayList<>(List.of(log));
         observers.forEach(observer -> listeners.add(log.notifying(observer)));
         PrintStream silent = new PrintStream(OutputStream.nullOutputStream());
@@ -122,7 +122,7 @@ public final class RlhfBuilder implements Configurable<RlhfBuilder> {
             RunSummary summary = BuilderNames.in(getClass(),
                     () -> rlhf.write().run(Terminal.of(InputStream.nullInputStream(), silent, silent), stop,
                             listeners));
-            return new Trained(checked.out(), summary);
+            return new Trained(checked.out(), summary, BuilderNames.reword(summary.verdict(), getClass()));
         });
     }
 

@@ -37,7 +37,7 @@ public final class TaskBuilder extends OfflineBuilder<TaskBuilder, Record> {
         }
         Log.message("training on " + choice.supervision().title() + " by " + choice.method() + "; chosen settings: "
                 + choice.settings());
-        choice.report(Log.NOTICES);
+        choice.report(new ProgressLog(getClass()).notices());
         return new Choice(choice.entry(), values, Optional.of(choice));
     }
 

@@ -11,6 +11,7 @@ import dev.hone.train.run.RunSummary;
 public final class Trained {
     private final Path folder;
     private final RunSummary summary;
+    private final RunVerdict verdict;
 
     /** Why a run ended. */
     public enum End {
@@ -24,7 +25,8 @@ public final class Trained {
         ROLLED_BACK
     }
 
-    Trained(Path folder, RunSummary summary) {
+    Trained(Path folder, RunSummary summary, RunVerdict verdict) {
+        this.verdict = verdict;
         this.folder = folder;
         this.summary = summary;
     }
@@ -83,8 +85,8 @@ public final class Trained {
         return value;
     }
 
-    /** Whether the model became better, with the checks behind this verdict. */
-    public RunVerdict verdict() { return summary.verdict(); }
+    /** Whether the model became better, with the checks behind this verdict. Its advice has Java's names. */
+    public RunVerdict verdict() { return verdict; }
 
     /** A few prompts with their completions before and after training. */
     public List<BeforeAfter> samples() { return summary.samples(); }

@@ -207,7 +207,7 @@ public abstract class TrainingBuilder<B extends TrainingBuilder<B>>
 
         config.notes().forEach(Log.NOTICES);
         Jobs jobs = jobs(files);
-        ProgressLog log = new ProgressLog();
+        ProgressLog log = new ProgressLog(getClass());
         List<RunListener> all = new ArrayList<>(List.of(log));
         observers.forEach(observer -> all.add(log.notifying(observer)));
         all.addAll(listeners);
@@ -221,7 +221,7 @@ public abstract class TrainingBuilder<B extends TrainingBuilder<B>>
                         return (choice.chosen().isPresent() ? job.on(choice.chosen().get().task()) : job).run();
                     });
             files.removeEarlier();
-            return new Trained(out, summary);
+            return new Trained(out, summary, BuilderNames.reword(summary.verdict(), getClass()));
         });
     }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import module java.base;
 import dev.hone.config.HoneException;
 import dev.hone.train.checkpoint.CheckpointException;
+import dev.hone.train.report.RunVerdict;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,6 +42,20 @@ class FirstUseTest {
         assertThat(BuilderNames.reword("Set --seed 3 for a/--out. Or: hone merge --model m --out DIR.",
                 Set.of("seed", "model", "out")))
                 .isEqualTo("Set seed(3) for a/--out. Or: hone merge --model m --out DIR.");
+    }
+
+    @Test
+    void adviceNamesTheMethodsOfTheBuilder() {
+        UnaryOperator<String> advice = BuilderNames.advice(Builders.Sft.class);
+        assertThat(advice.apply("Repeat the command with: --resume true --learning_rate 2e-4 --spoiled_pairs 0.5"))
+                .isEqualTo("Repeat the run with: resume(true).learningRate(2e-4).with(\"spoiled_pairs\", 0.5)");
+        assertThat(advice.apply("Compare them with hone evaluate --before, or give rows as --eval_data."))
+                .isEqualTo("Compare them with Hone.evaluate(…).against(…), or give rows as evalData(…).");
+        assertThat(advice.apply("Run hone merge --model m")).isEqualTo("Run hone merge --model m");
+
+        Trained run = Tiny.steps(2, Hone.sft(Tiny.MODEL), folder).data(Tiny.demonstrations(2)).verdict(true).run();
+        assertThat(RunVerdict.read(run.folder()).orElseThrow().advice()).contains("hone evaluate --before");
+        assertThat(run.verdict().advice()).contains("Hone.evaluate").doesNotContain("--");
     }
 
     @Test

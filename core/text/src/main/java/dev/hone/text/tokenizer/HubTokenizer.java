@@ -15,6 +15,10 @@ public final class HubTokenizer implements Tokenizer {
         // read when the binding's classes load: no telemetry, and no download of a native library for GPUs
         System.setProperty("OPT_OUT_TRACKING", "true");
         System.setProperty("ai.djl.offline", "true");
+        // The binding logs through SLF4J, which warns about a missing provider although the program may never log.
+        if (HubTokenizer.class.getResource("/META-INF/services/org.slf4j.spi.SLF4JServiceProvider") == null) {
+            System.getProperties().putIfAbsent("slf4j.internal.verbosity", "ERROR");
+        }
     }
 
     private final HuggingFaceTokenizer nativeTokenizer;
