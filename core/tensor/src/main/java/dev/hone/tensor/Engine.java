@@ -99,9 +99,14 @@ public final class Engine {
         CLibrary.setDefault("OPENBLAS_THREAD_TIMEOUT", "16"); // its threads spin for 2^16 cycles instead of 2^28
         if (!BUILD.gpu() && Gpu.shipped()) { System.setProperty("org.bytedeco.javacpp.platform.extension", ""); }
         if (BUILD.gpu()) { WindowsDriver.limitAllocator(); }
-        directSearch();
+        Map<String, URL[]> found = foundLibraries();
+        Optional<LibraryPlaces> places = BUILD.gpu() ? Optional.empty() : places();
+        Map<String, URL[]> known = places.map(LibraryPlaces::read).orElse(Map.of());
+        known.forEach(found::putIfAbsent);
+        directSearch(found);
         try {
             Loader.load(torch.class);
+            if (known.isEmpty()) { places.ifPresent(each -> each.write(found)); }
             if (BUILD.gpu()) { CudaLibraries.openLinearAlgebra(); }
         } catch (LinkageError failure) {
             Path cache = cache();
@@ -121,12 +126,8 @@ public final class Engine {
      * because JavaCPP would search every JAR for each of them under dozens of names, which takes longer than loading
      * libtorch. The GPU build's files get no CPU file as a fallback, because a mix of both builds aborts the JVM.
      */
-    private static void directSearch() {
+    private static void directSearch(Map<String, URL[]> found) {
         try {
-            Field field = Loader.class.getDeclaredField("foundLibraries");
-            field.setAccessible(true);
-            @SuppressWarnings("unchecked")
-            Map<String, URL[]> found = (Map<String, URL[]>) field.get(null);
             ClassProperties properties = Loader.loadProperties(torch.class, Loader.loadProperties(), true);
             Pattern skipped = BUILD.gpu() ? CUDA : CUDA_AND_TORCH;
             properties.get("platform.preload").stream()
@@ -137,8 +138,33 @@ public final class Engine {
                 found.putIfAbsent(name, Stream.of(Loader.findLibrary(torch.class, properties, name))
                         .filter(file -> file.getPath().contains("-gpu/")).toArray(URL[]::new));
             }
-        } catch (ReflectiveOperationException | RuntimeException changed) {
+        } catch (RuntimeException changed) {
             // another version of JavaCPP searches by itself
+        }
+    }
+
+    /** JavaCPP's table of the places of libraries. Another version of JavaCPP may have none, and searches by itself. */
+    @SuppressWarnings("unchecked")
+    private static Map<String, URL[]> foundLibraries() {
+        try {
+            Field field = Loader.class.getDeclaredField("foundLibraries");
+            field.setAccessible(true);
+            return (Map<String, URL[]>) field.get(null);
+        } catch (ReflectiveOperationException | RuntimeException changed) {
+            return new HashMap<>();
+        }
+    }
+
+    /** Empty without a cache folder. The class path does not have the jars of another class loader, so libtorch's counts too. */
+    private static Optional<LibraryPlaces> places() {
+        Stream<String> options = System.getProperties().stringPropertyNames().stream()
+                .filter(name -> name.startsWith("org.bytedeco.") || name.equals("java.class.path")).sorted()
+                .map(name -> name + "=" + System.getProperty(name));
+        String setup = options.toList() + " " + version() + " " + torch.class.getResource("torch.class");
+        try {
+            return Optional.of(new LibraryPlaces(cache(), setup));
+        } catch (UncheckedIOException noFolder) {
+            return Optional.empty();
         }
     }
 
