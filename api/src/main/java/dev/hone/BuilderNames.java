@@ -13,9 +13,9 @@ final class BuilderNames {
                             + "|(?<![\\w/\"'-])--([a-z][a-z0-9_]*)(?: (true|false|\\d+(?:\\.\\d+)?(?:e-?\\d+)?)\\b)?");
     private static final Pattern KEY = Pattern.compile("(?<![\\w/\"'-])[a-z][a-z0-9]*(?:_[a-z0-9]+)+\\b");
 
-    /** A flag whose value can also be a word that Hone's advice uses. */
+    /** A flag whose value can also be a word that Hone's advice uses, and the blank before a further flag. */
     private static final Pattern ADVISED = Pattern.compile("(?<![\\w/\"'-])--([a-z][a-z0-9_]*)"
-            + "(?: (true|false|-?\\d+(?:\\.\\d+)?(?:e-?\\d+)?|auto|full|q?lora|facts|examples)\\b)?");
+            + "(?: (true|false|-?\\d+(?:\\.\\d+)?(?:e-?\\d+)?|auto|full|q?lora|facts|examples)\\b)?( (?=--))?");
     /** Words about commands, with their counterparts in Java. The longer ones come first. */
     private static final List<Map.Entry<String, String>> COMMANDS = List.of(
             Map.entry("hone evaluate --before", "Hone.evaluate(…).against(…)"),
@@ -39,8 +39,7 @@ final class BuilderNames {
             for (Map.Entry<String, String> command : COMMANDS) {
                 text = text.replace(command.getKey(), command.getValue());
             }
-            return ADVISED.matcher(text).replaceAll(flag -> Matcher.quoteReplacement(advisedCall(flag, methods)))
-                    .replaceAll("(?<=\\w\\([^()]{1,60}\\)) (?=\\w+\\()", ".");
+            return ADVISED.matcher(text).replaceAll(flag -> Matcher.quoteReplacement(advisedCall(flag, methods)));
         };
     }
 
@@ -48,9 +47,8 @@ final class BuilderNames {
         String key = flag.group(1);
         String value = Objects.requireNonNullElse(flag.group(2), "…");
         String literal = value.matches("(?!true|false)[a-z]+") ? '"' + value + '"' : value;
-        return methods.contains(camel(key))
-                ? camel(key) + "(" + literal + ")"
-                : "with(\"" + key + "\", " + literal + ")";
+        String call = methods.contains(camel(key)) ? camel(key) + "(" : "with(\"" + key + "\", ";
+        return call + literal + (flag.group(3) == null ? ")" : ").");
     }
 
     /** Gives a verdict's advice the names of a builder. */

@@ -65,8 +65,7 @@ public final class OpenBuilder implements CommonOptions.Model<OpenBuilder> {
         EngineStart.begin();
         return BuilderNames.in(getClass(), () -> {
             Config config = ConfigReader.of(List.of(ModelSettings.class, Weights.class, Waiting.class, Drafts.class))
-                    .bind(values,
-                            "Java program");
+                    .bind(values, "Java program");
             ModelSettings files = config.get(ModelSettings.class);
             return opener.apply(ModelLoader.of(files.model()).dtype(files.dtype()).device(files.device())
                     .threads(files.threads()).quantisation(config.get(Weights.class).quantisation())

@@ -30,7 +30,7 @@ public record Commands(List<Command> all) {
             return new UnknownCommandException("there is no command '" + name.replaceAll("\\p{Cntrl}", " ")
                     + "', expected one of " + String.join(", ", known) + "."
                     + Nearest.of(name, known).map(each -> " Did you mean " + each + "?").orElse("")
-                    + " Run hone help for a description of each command.");
+                    + " Run hone help --all for a description of each command.");
         });
     }
 
@@ -66,11 +66,8 @@ public record Commands(List<Command> all) {
     /** The text of {@code hone help NAME}. For a command that chooses its settings, it has only the main ones. */
     public String shortHelp(String name, int width) {
         Map<String, List<String>> selection = Manual.mainSettings(name);
-        return help(name, width, selection)
-                + (selection.isEmpty()
-                        ? ""
-                        : "\nhone help " + name
-                                + " --all lists the other settings, and marks those that Hone chooses.\n");
+        String more = "\nhone help " + name + " --all lists all settings, and marks each one that Hone chooses.\n";
+        return help(name, width, selection) + (selection.isEmpty() ? "" : more);
     }
 
     /** The text of {@code hone help NAME --all}: purpose, examples, and settings with their defaults. */

@@ -9,7 +9,7 @@ import dev.hone.train.report.RunVerdict.Check;
 /**
  * The checks and the alternatives of a verdict, as the report and the board show them.
  *
- * @param measure what the bars compare, and on how many rows
+ * @param measure the metric of the bars, and the number of its rows
  * @param bars the trained model, and then its alternatives; empty if nothing was compared
  */
 public record VerdictView(List<Line> checks, String measure, List<ReportPage.Bar> bars) {
