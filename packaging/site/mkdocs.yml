@@ -21,6 +21,8 @@ nav:
   - All pages: contents.md
   - Start:
       - Install: install.md
+      - Should you train?: guide-start.md
+      - Glossary: glossary.md
       - Java: java.md
       - Spring Boot: spring.md
       - Teach facts or a format: guide-facts.md

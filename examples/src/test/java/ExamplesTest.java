@@ -123,7 +123,7 @@ class ExamplesTest {
 
     @Test
     void eachFitsOnAPageAndTellsWhatItLeavesOut() throws IOException {
-        for (String name : Stream.concat(WHOLE.stream(), Stream.of("Compiler")).toList()) {
+        for (String name : Stream.concat(WHOLE.stream(), Stream.of("Compiler", "Tickets")).toList()) {
             String source = Files.readString(Clone.path("examples/" + name + ".java"));
             assertThat(source.lines()).as(name).hasSizeLessThanOrEqualTo(name.endsWith("Loop") ? 170 : 40);
             assertThat(source).contains("Leaves out", "docs/java.md").doesNotContain("args");

@@ -23,7 +23,7 @@ class PagesTest {
     private static final Pattern SETTING = Pattern.compile("(?<![\\w-])--([a-z][a-z0-9_]+)(?![\\w-]|\\.[a-z])");
     /** Settings of all commands, flags that are no settings, and flags of spark-submit, docker and the linters. */
     private static final Set<String> SETTINGS = Stream
-            .concat(Stream.of("version", "help", "private", "jars", "class", "rm", "network", "memory", "fix"),
+            .concat(Stream.of("version", "help", "all", "private", "jars", "class", "rm", "network", "memory", "fix"),
                     Main.COMMANDS.all().stream()
                             .flatMap(command -> ConfigReader.of(command.settings()).keys().stream()))
             .collect(Collectors.toSet());

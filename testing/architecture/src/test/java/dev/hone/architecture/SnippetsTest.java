@@ -25,7 +25,7 @@ class SnippetsTest {
 
     static Stream<String> snippets() { return snippetsOf("(?!spark).*"); } // the module spark runs its page
 
-    static Stream<String> guideSnippets() { return snippetsOf("(README|guide-).*").distinct(); }
+    static Stream<String> guideSnippets() { return snippetsOf("guide-.*").distinct(); } // ReadmeTest runs the README
 
     private static Stream<String> snippetsOf(String pages) {
         return PagesTest.pages().filter(page -> page.getFileName().toString().matches(pages))
@@ -42,7 +42,8 @@ class SnippetsTest {
                 .list(Project.root().resolve("cli/src/main/resources/dev/hone/cli/quickstart/base"))) {
             for (Path file : files.toList()) { Files.copy(file, model.resolve(file.getFileName())); }
         }
-        Files.writeString(folder.resolve("faq.csv"), "Question,Answer\nWhen?,At nine.\nWhere?,Here.\n");
+        Files.writeString(Files.createDirectory(folder.resolve("examples")).resolve("faq.csv"),
+                "Question,Answer\nWhen?,At nine.\nWhere?,Here.\n");
         Files.write(folder.resolve("questions.jsonl"),
                 IntStream.range(0, 8).mapToObj("{\"prompt\": \"Sort 3 %d 5\"}"::formatted).toList());
         compiles(snippet.replace("HuggingFaceTB/SmolLM2-135M-Instruct", model.toString())
