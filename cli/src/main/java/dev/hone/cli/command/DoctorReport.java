@@ -27,7 +27,7 @@ record DoctorReport(String model, Part<MachinePart> machine, Part<SelfCheckPart>
         Map<ReportTrial, Part<ReportTrial.Result>> trials, Map<ReportTrial, List<Double>> expected) {
     static final String MAIN = "dev.hone.cli.main.Main";
     /** The end of a failed part's output that the report keeps. */
-    static final int LOG_BYTES = 1200;
+    private static final int LOG_BYTES = 1200;
     private static final String MODEL = "HuggingFaceTB/SmolLM2-135M";
     private static final String MACHINE = "machine";
     private static final String SELF_CHECK = "self-check";
@@ -129,12 +129,6 @@ record DoctorReport(String model, Part<MachinePart> machine, Part<SelfCheckPart>
             }
         }
 
-        /** Whole lines only, because a part of a path or a key would not be recognised as private. */
-        private static String lastLines(Path log) throws IOException {
-            String tail = FileTail.read(log, LOG_BYTES);
-            return (Files.size(log) > LOG_BYTES ? tail.substring(tail.indexOf('\n') + 1) : tail).strip();
-        }
-
         private static String await(Process process) {
             try {
                 return process.waitFor(LIMIT)
@@ -166,5 +160,11 @@ record DoctorReport(String model, Part<MachinePart> machine, Part<SelfCheckPart>
             System.exit(new Failure(failure).report(System.err, Map.of()));
         }
         System.exit(0);
+    }
+
+    /** Whole lines only, because a part of a path or a key would not be recognised as private. */
+    static String lastLines(Path log) throws IOException {
+        String tail = FileTail.read(log, LOG_BYTES);
+        return (Files.size(log) > LOG_BYTES ? tail.substring(tail.indexOf('\n') + 1) : tail).strip();
     }
 }

@@ -13,7 +13,6 @@ import dev.hone.rollout.PromptTokens;
 import dev.hone.rollout.RolloutEngine;
 import dev.hone.rollout.StoppingCriteria;
 import dev.hone.rollout.sampling.Sampling;
-import dev.hone.serve.FileTail;
 import dev.hone.serve.JavaProcess;
 import dev.hone.tensor.ComputeDType;
 import dev.hone.tensor.Device;
@@ -141,7 +140,7 @@ enum ReportTrial {
         try {
             Path log = Files.createTempFile("hone-ranks", ".log");
             int code = JavaProcess.start(DoctorReport.MAIN, command, log).onExit().join().exitValue();
-            String output = FileTail.read(log, DoctorReport.LOG_BYTES);
+            String output = DoctorReport.lastLines(log);
             Files.delete(log);
             if (code != 0) { throw new ModelException("hone launch ended with exit code " + code + ":\n" + output); }
         } catch (IOException e) {
