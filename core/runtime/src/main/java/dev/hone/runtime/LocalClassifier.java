@@ -12,7 +12,8 @@ import dev.hone.runtime.classify.TextClassifier;
 import dev.hone.tensor.HelperThreads;
 
 /**
- * A model with one output for each named class. It is thread-safe, and computes calls that wait at the same time together. Close it after use.
+ * A model with one output for each named class. It is thread-safe, and computes calls that wait at the same time
+ * together. Close it after use.
  *
  * <p>A text that is longer than the training texts loses its end. {@link Prediction#truncated} reports that, and
  * {@link #requireFits} throws a {@link PromptTooLongException} for such a text. After {@link #close}, all methods that

@@ -76,8 +76,9 @@ class PagePicturesTest {
                 WebServer server = WebServer.start(ServerSettings.local(), Optional.empty(), Stream.concat(
                         Pages.board().stream(), board.routes().stream()).toList(), System.err::println)) {
             Page page = browser.page(server, 1200, ColorScheme.LIGHT);
-            page.getByRole(AriaRole.BUTTON, new Page.GetByRoleOptions().setName("grpo")).first().click();
-            page.getByRole(AriaRole.CHECKBOX, new Page.GetByRoleOptions().setName("Compare rlhf")).check();
+            page.getByRole(AriaRole.BUTTON, new Page.GetByRoleOptions().setName("grpo")).last().click();
+            page.getByRole(AriaRole.CHECKBOX, new Page.GetByRoleOptions().setName("Compare rlhf").setExact(true))
+                    .check();
             assertThat(page.locator(".legend").first()).containsText("rlhf");
             shoot(page, "board");
         }
