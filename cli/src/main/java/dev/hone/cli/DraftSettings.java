@@ -17,16 +17,14 @@ import dev.hone.train.settings.ModelSettings;
 /** Settings of speculative decoding. */
 @SettingGroup("Speculative decoding")
 public record DraftSettings(
-        @Setting(value = "true", doc = DraftSettings.DRAFTS)
+        @Setting(value = "true", doc = "Propose tokens from the prompt and from earlier answers, and check them in one pass."
+                + " It changes only the speed.")
         boolean drafts,
         @Setting(names = Setting.Names.MODEL, aliases = "assistant_model", doc = "Small model with the same tokenizer"
                 + " that proposes tokens. The distribution of the completions does not change.")
         Optional<Path> draftModel,
         @Setting(min = 1, max = 64, doc = "Tokens that draft_model proposes for each pass of the model. Default: 4.")
         Optional<Integer> numAssistantTokens) {
-    /** The help of the setting {@code drafts}. */
-    public static final String DRAFTS = "Propose tokens from the prompt and from earlier answers, and check them in one pass."
-            + " It changes only the speed.";
     private static final int USUAL_TOKENS = 4;
 
     public DraftSettings {

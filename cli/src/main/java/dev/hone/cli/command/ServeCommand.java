@@ -2,7 +2,6 @@ package dev.hone.cli.command;
 
 import module java.base;
 import dev.hone.cli.Command;
-import dev.hone.cli.DraftSettings;
 import dev.hone.cli.LoadedModel;
 import dev.hone.cli.Terminal;
 import dev.hone.cli.WeightSettings;
@@ -54,7 +53,8 @@ public final class ServeCommand extends Command {
             @Setting(value = "256", min = 1, doc = "Maximum number of replies in the queue; further requests get"
                     + " status 429.")
             int maxQueue,
-            @Setting(value = "true", doc = DraftSettings.DRAFTS)
+            @Setting(value = "true", doc = "Propose tokens from the prompt and from earlier answers, and check them in one pass."
+                    + " It changes only the speed.")
             boolean drafts,
             @Setting(doc = "Makes the server a sampler for training runs: clients with the key can load adapters and"
                     + " new weights from folders below this one. Default: clients cannot load weights.")
