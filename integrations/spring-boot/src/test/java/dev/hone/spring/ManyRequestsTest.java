@@ -1,6 +1,7 @@
 package dev.hone.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 import static org.awaitility.Awaitility.await;
 
 import module java.base;
@@ -101,7 +102,9 @@ class ManyRequestsTest {
             assertThat(text(response)).isEqualTo(replies.get(text));
             assertThat(recorder.contains(response.getMetadata().getId())).isTrue();
         }
-        if (index % 10 == 1) { assertThat(router.probabilities(text).get("c0")).isEqualTo(probabilities.get(text)); }
+        if (index % 10 == 1) { // calls that are computed together are rounded differently
+            assertThat(router.probabilities(text).get("c0")).isCloseTo(probabilities.get(text), within(1e-5));
+        }
     }
 
     private static String text(ChatResponse response) { return response.getResult().getOutput().getText(); }
