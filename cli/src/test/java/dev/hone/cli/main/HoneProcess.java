@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
 import dev.hone.tensor.WithReferenceKernels;
+import dev.hone.tensor.natives.NativeKernels;
 import dev.hone.testkit.ChildJvm;
 import org.awaitility.Awaitility;
 
@@ -35,7 +36,8 @@ public final class HoneProcess implements AutoCloseable {
             throws IOException {
         List<String> command = new ArrayList<>(before);
         String kernels = WithReferenceKernels.PROPERTY;
-        command.addAll(ChildJvm.command(program, "-D" + kernels + "=" + System.getProperty(kernels, ""),
+        String same = System.getProperty(kernels, NativeKernels.isLoaded() ? "native" : "java"); // kernels round differently
+        command.addAll(ChildJvm.command(program, "-D" + kernels + "=" + same,
                 "--sun-misc-unsafe-memory-access=allow", "--add-modules=jdk.incubator.vector",
                 "-Djava.awt.headless=true", "-Dhone.threads=1"));
         command.addAll(args);

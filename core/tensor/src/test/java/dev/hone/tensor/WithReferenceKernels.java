@@ -1,5 +1,6 @@
 package dev.hone.tensor;
 
+import dev.hone.tensor.natives.NativeKernels;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -11,7 +12,10 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 public final class WithReferenceKernels implements BeforeEachCallback, AfterEachCallback {
     public static final String PROPERTY = "hone.kernels";
 
-    public static void select() { System.setProperty(PROPERTY, "reference"); }
+    public static void select() {
+        NativeKernels.choice(); // the library is chosen once, and later tests need it
+        System.setProperty(PROPERTY, "reference");
+    }
 
     public static void reset() { System.clearProperty(PROPERTY); }
 
