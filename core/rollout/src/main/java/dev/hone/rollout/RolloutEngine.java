@@ -62,7 +62,8 @@ public final class RolloutEngine {
         this.onDevice = builder.onDevice && remote.isEmpty();
         this.int8 = builder.int8 && model.device().isCpu();
         this.parked = new ParkedSequences(limits.cacheBytes() / 2, !limits.readsAlone());
-        this.drafter = builder.drafts.map(Drafter::new);
+        // On a GPU, a pass with proposals cannot replay a CUDA graph.
+        this.drafter = builder.drafts.filter(_ -> model.device().isCpu()).map(Drafter::new);
     }
 
     /** Starts to describe an engine. The constructors and the other factories are short forms of this. */

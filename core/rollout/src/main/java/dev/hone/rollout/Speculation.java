@@ -47,7 +47,6 @@ record Speculation(ActiveRow row, SlotModels models, TokenChooser chooser, int r
         Drafter.Proposal proposal = drafter.propose(row, room);
         int[] tokens = IntStream.concat(IntStream.of(row.lastToken()), IntStream.of(proposal.tokens())).toArray();
         Tensor scores = tokens.length == 1 ? models.decode(tokens).policy() : models.extendPolicy(tokens);
-        if (!scores.device().isCpu()) { scores.narrow(0, 0, 1).narrow(1, 0, 1).item(); } // waits for the device
         proposal.computed();
         int chosen = check(tokens, scores, _ -> Optional.empty());
         proposal.checked();
