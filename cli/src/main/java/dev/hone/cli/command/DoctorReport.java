@@ -24,14 +24,14 @@ import tools.jackson.databind.json.JsonMapper;
  * @param expected the values of the trials on a CPU in float32
  */
 record DoctorReport(String model, Part<MachinePart> machine, Part<SelfCheckPart> selfCheck,
-        Map<ReportTrial, Part<ReportTrial.Result>> trials, Map<ReportTrial, List<Double>> expected) {
+        Map<ReportTrial, Part<ReportTrial.Result>> trials, Part<Expected> expected) {
     static final String MAIN = "dev.hone.cli.main.Main";
     /** The end of a failed part's output that the report keeps. */
     private static final int LOG_BYTES = 1200;
     private static final String MODEL = "HuggingFaceTB/SmolLM2-135M";
     private static final String MACHINE = "machine";
     private static final String SELF_CHECK = "self-check";
-    private static final String EXPECTED = "values on the CPU";
+    static final String EXPECTED = "values on the CPU";
     private static final String RESULT = "result.json";
     private static final Duration LIMIT = Duration.ofMinutes(15);
 
@@ -45,7 +45,7 @@ record DoctorReport(String model, Part<MachinePart> machine, Part<SelfCheckPart>
     record SelfCheckPart(String device, List<SelfCheckErrors> trials) {}
 
     /** The values of the trials on a CPU in float32. */
-    private record Expected(Map<ReportTrial, List<Double>> values) {
+    record Expected(Map<ReportTrial, List<Double>> values) {
         static Expected compute(Path model, Path folder) {
             Map<ReportTrial, List<Double>> values = new EnumMap<>(ReportTrial.class);
             for (ReportTrial trial : ReportTrial.values()) {
@@ -79,18 +79,16 @@ record DoctorReport(String model, Part<MachinePart> machine, Part<SelfCheckPart>
             Part<SelfCheckPart> selfCheck = parts.run(SELF_CHECK, SelfCheckPart.class, SELF_CHECK);
             Part<Path> model = other.isPresent() ? new Part<>(other, "") : download(progress);
             Map<ReportTrial, Part<ReportTrial.Result>> trials = new EnumMap<>(ReportTrial.class);
-            Expected expected = other.isEmpty()
-                    ? Expected.stored()
-                    : parts.run(EXPECTED, Expected.class, EXPECTED, other.get().toString()).result()
-                            .orElse(new Expected(Map.of()));
+            Part<Expected> expected = other.isEmpty()
+                    ? new Part<>(Optional.of(Expected.stored()), "")
+                    : parts.run(EXPECTED, Expected.class, EXPECTED, other.get().toString());
             for (ReportTrial trial : ReportTrial.values()) {
                 if (trial == ReportTrial.RANKS && machine.result().map(MachinePart::gpus).orElse(0) < 2) { continue; }
                 trials.put(trial, model.result()
                         .map(path -> parts.run(trial.label(), ReportTrial.Result.class, trial.name(), path.toString()))
                         .orElseGet(() -> Part.failed(model.failure())));
             }
-            return new DoctorReport(other.isEmpty() ? MODEL : "your model", machine, selfCheck, trials,
-                    expected.values());
+            return new DoctorReport(other.isEmpty() ? MODEL : "your model", machine, selfCheck, trials, expected);
         } finally {
             FileStore.remove(folder);
         }

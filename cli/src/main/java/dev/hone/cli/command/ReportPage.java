@@ -105,8 +105,10 @@ final class ReportPage {
     private void trials() {
         table("Runs", "Short runs of " + report.model() + ". The expected values come from a CPU in fp32.",
                 List.of("run", "result", "device", "values", "expected", "tokens/s", "planned GB", "used GB"));
+        Map<ReportTrial, List<Double>> onCpu = result(DoctorReport.EXPECTED, report.expected())
+                .map(DoctorReport.Expected::values).orElse(Map.of());
         report.trials().forEach((trial, part) -> {
-            List<Double> expected = report.expected().getOrDefault(trial.reference(), List.of());
+            List<Double> expected = onCpu.getOrDefault(trial.reference(), List.of());
             row(result(trial.label(), part)
                     .map(found -> List.of(trial.label(), judge(trial, found, expected),
                             found.device() + ", " + found.dtype(), trial.metric() + " " + some(found.values()),

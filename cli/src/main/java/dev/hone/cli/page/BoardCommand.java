@@ -59,8 +59,8 @@ public final class BoardCommand extends Command {
         FormCommand stages = new FormCommand(rlhf.name(), rlhf.manual().summary(), rlhf::reader, _ -> {});
         Board board = new Board(folder,
                 Optional.of(
-                        new RunStarter(folder, settings.files(), main, Commands::typed, List.of(stages, evaluation))
-                                .planning(PlanCommand::notices)));
+                        new RunStarter(folder, settings.files(), main, Commands::typed, List.of(stages, evaluation),
+                                PlanCommand::notices)));
         try (ServedModels models = new ServedModels(model -> open(model, board, call, terminal), board::models)) {
             List<Route> routes = Stream.of(Pages.board(), board.routes(), OpenAiRoutes.chat(models, new Metrics()))
                     .flatMap(List::stream).toList();
@@ -71,13 +71,15 @@ public final class BoardCommand extends Command {
     /** Opens a model for the chat page. A base without a chat template gets the one of its run. */
     private static LocalModel open(Path named, Board board, Call call, Terminal terminal) {
         Path folder = GgufFolder.of(Hub.model(named.toString()));
+        LoadedModel.requireFolder(folder);
         Function<Path, ModelText> texts = each -> {
             ModelText modelText = ModelText.open(each, "");
             return modelText.template().isPresent()
                     ? modelText
                     : board.trainedTemplate(named).map(file -> ModelText.open(each, file.toString())).orElse(modelText);
         };
-        return LocalModel.open(folder, () -> LoadedModel.open(call.get(ComputeSettings.class).of(folder),
-                call.get(WeightSettings.class), "", terminal::note).model(), texts, QUEUE);
+        return LocalModel.open(folder, () -> LoadedModel.weights(call.get(ComputeSettings.class).of(folder),
+                call.get(WeightSettings.class), terminal::note),
+                texts.andThen(text -> LoadedModel.fitting(folder, text, terminal::note)), QUEUE);
     }
 }

@@ -15,6 +15,7 @@ import dev.hone.train.report.KeyMetrics;
 import dev.hone.train.report.ReportPage;
 import dev.hone.train.report.RunHistory;
 import dev.hone.train.report.RunVerdict;
+import dev.hone.train.report.WorseAnswers;
 import dev.hone.train.run.RunSummary;
 import tools.jackson.databind.JsonNode;
 
@@ -144,6 +145,7 @@ final class PipelineSummary implements Pipeline.Listener {
         }
         ReportPage page = verdict.page("Pipeline").subtitle("The stages of " + out)
                 .links("Reports", reports).table("Stages", rows);
+        stages.forEach(stage -> WorseAnswers.read(stage.folder()).addTo(page, " in " + stage.name()));
         Map<String, Map<String, Curve>> curves = new LinkedHashMap<>();
         for (PipelineStage stage : stages) {
             page.answers("Answers in " + stage.name(), Results.rows(stage.folder().resolve("answers.jsonl"), ANSWERS)

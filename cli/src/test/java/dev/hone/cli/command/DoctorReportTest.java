@@ -73,6 +73,11 @@ class DoctorReportTest {
     }
 
     private static ReportPage page(String dtype, double... losses) {
+        return page(new Part<>(Optional.of(new DoctorReport.Expected(Map.of(ReportTrial.LORA, List.of(3.0, 1.0)))), ""),
+                dtype, losses);
+    }
+
+    private static ReportPage page(Part<DoctorReport.Expected> expected, String dtype, double... losses) {
         ReportTrial.Result found = new ReportTrial.Result("cuda:0", dtype, DoubleStream.of(losses).boxed().toList(),
                 900,
                 2e9, 1.9e9);
@@ -80,7 +85,14 @@ class DoctorReportTest {
                 new Part<>(Optional.of(new DoctorReport.MachinePart(List.of(), 1)), ""),
                 new Part<>(Optional.of(new DoctorReport.SelfCheckPart("cuda:0", List.of())), ""),
                 Map.of(ReportTrial.LORA, new Part<>(Optional.of(found), "")),
-                Map.of(ReportTrial.LORA, List.of(3.0, 1.0))));
+                expected));
+    }
+
+    @Test
+    void showsWhyTheExpectedValuesAreMissing() {
+        ReportPage page = page(Part.failed("exit code 137"), "bf16", 3, 1);
+        assertThat(page.passes()).isFalse();
+        assertThat(page.text()).contains("**not compared**", "## Failed: values on the CPU", "exit code 137");
     }
 
     @Test

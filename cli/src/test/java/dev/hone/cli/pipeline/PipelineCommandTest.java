@@ -7,6 +7,7 @@ import dev.hone.cli.Runs;
 import dev.hone.cli.main.Cli;
 import dev.hone.cli.main.Main;
 import dev.hone.train.report.RunVerdict;
+import dev.hone.train.report.WorseAnswers;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -92,6 +93,22 @@ class PipelineCommandTest {
         assertThat(stage.before()).isEqualTo(stage.after()).isEqualTo(whole.after()).isPositive();
         assertThat(whole.before()).isZero();
         assertThat(RunVerdict.readOfBaseline(out.resolve("learn"))).isEmpty();
+    }
+
+    @Test
+    void theReportHasTheWorseAnswersOfAStageUntilItTrainsAgain() throws IOException {
+        Path file = file(stage("sft", "rows.jsonl", "max_steps: 1"));
+        ended(run(file));
+        Path stage = folder.resolve("out/sft");
+        new WorseAnswers(List.of(new RunVerdict.Answer("When?", "At nine.", "Nine.", "Never.")), List.of())
+                .write(stage);
+        ended(run(file, "--resume"));
+        assertThat(folder.resolve("out/pipeline.html")).content().contains("Answers that got worse in sft", "Never.");
+        ended(Cli.run("sft", "--model", Cli.MODEL.toString(), "--data", folder.resolve("rows.jsonl").toString(),
+                "--out",
+                stage.toString(), "--dtype", "fp32", "--chat_template", "none", "--seed", "3", "--max_steps", "1",
+                "--verdict", "false", "--resume"));
+        assertThat(WorseAnswers.read(stage)).isEqualTo(WorseAnswers.NONE);
     }
 
     @Test

@@ -63,7 +63,9 @@ public final class RolloutEngine {
         this.int8 = builder.int8 && model.device().isCpu();
         this.parked = new ParkedSequences(limits.cacheBytes() / 2, !limits.readsAlone());
         // On a GPU, a pass with proposals cannot replay a CUDA graph.
-        this.drafter = builder.drafts.filter(_ -> model.device().isCpu()).map(Drafter::new);
+        this.drafter = builder.drafts && model.device().isCpu()
+                ? Optional.of(new Drafter(builder.clock))
+                : Optional.empty();
     }
 
     /** Starts to describe an engine. The constructors and the other factories are short forms of this. */
@@ -77,8 +79,8 @@ public final class RolloutEngine {
         private Optional<Collective> ranks = Optional.empty();
         private Optional<RemoteSampler> remote = Optional.empty();
         private DecodingStrategy decoding = DecodingStrategy.STANDARD;
-        /** The clock that measures whether drafts pay. */
-        private Optional<LongSupplier> drafts = Optional.empty();
+        private LongSupplier clock = System::nanoTime;
+        private boolean drafts;
         private boolean int8;
         private boolean onDevice;
 
@@ -149,13 +151,13 @@ public final class RolloutEngine {
          * encoder, several ranks, and requests with a guide or a draft model get no such proposals. Default: false.
          */
         public Builder drafts(boolean value) {
-            drafts = value ? Optional.of(System::nanoTime) : Optional.empty();
+            drafts = value;
             return this;
         }
 
-        /** Uses drafts, and measures the passes with this clock. */
-        Builder drafts(LongSupplier clock) {
-            drafts = Optional.of(clock);
+        /** The clock that measures whether drafts pay, in nanoseconds. */
+        Builder clock(LongSupplier value) {
+            clock = value;
             return this;
         }
 

@@ -36,7 +36,7 @@ class DrafterTest {
                 .text(Arrays::toString);
     }
 
-    private static RolloutEngine drafting(Decoder model) { return builder(model).drafts(() -> 0).build(); }
+    private static RolloutEngine drafting(Decoder model) { return builder(model).drafts(true).clock(() -> 0).build(); }
 
     /** @return the rollout, and the best log-probs at each token */
     private static Map.Entry<Rollout, List<Token>> answer(RolloutEngine engine, Request request, String salt) {

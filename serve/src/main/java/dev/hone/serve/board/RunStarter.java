@@ -38,7 +38,7 @@ public final class RunStarter {
     private final RunExports exports;
     private final Map<Path, Process> started = new ConcurrentHashMap<>();
     private final Set<ProcessHandle> stopping = ConcurrentHashMap.newKeySet();
-    private volatile FormPlan plan = new FormPlan(_ -> List.of());
+    private final FormPlan plan;
 
     /**
      * @param folder in which the runs get their folders, as the user has written it
@@ -57,19 +57,20 @@ public final class RunStarter {
     /** @param others commands that the form offers after the training methods */
     public RunStarter(Path folder, Path files, String main, Function<List<String>, String> quoted,
             List<FormCommand> others) {
+        this(folder, files, main, quoted, others, _ -> List.of());
+    }
+
+    /** @param planner gives the plan of a training command, which the form then shows before the start */
+    @Internal
+    public RunStarter(Path folder, Path files, String main, Function<List<String>, String> quoted,
+            List<FormCommand> others, Function<List<String>, List<Notice>> planner) {
+        this.plan = new FormPlan(planner);
         this.commands = Stream.concat(FormCommand.training().stream(), others.stream()).toList();
         this.exports = new RunExports(main);
         this.folder = folder;
         this.files = files;
         this.main = main;
         this.quoted = quoted;
-    }
-
-    /** @param planner gives the plan of a training command, which the form then shows before the start */
-    @Internal
-    public RunStarter planning(Function<List<String>, List<Notice>> planner) {
-        plan = new FormPlan(planner);
-        return this;
     }
 
     List<Route> routes(Function<String, ListedRun> runs, Runnable refresh) {

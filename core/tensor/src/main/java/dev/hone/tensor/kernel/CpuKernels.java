@@ -30,7 +30,7 @@ final class CpuKernels extends ReferenceKernels {
         return true;
     }
 
-    private static Tensor plain(Tensor x) { return x.isPlain() ? x : x.contiguous(); }
+    static Tensor plain(Tensor x) { return x.isPlain() ? x : x.contiguous(); }
 
     private static boolean inLanes(Tensor... tensors) { return Lines.VECTORS && reads(tensors); }
 

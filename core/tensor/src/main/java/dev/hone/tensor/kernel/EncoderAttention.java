@@ -37,7 +37,7 @@ record EncoderAttention(Attention.Plan plan) implements Attention {
         long room = LayerKernels.scratch(IntStream.range(0, plan.sequences()).map(plan::length).max().orElse(0),
                 shape.size());
         long scratch = Tensors.empty(DType.FLOAT32, rows.device(), parts, room).memory().address();
-        long qkv = (rows.isPlain() ? rows : rows.contiguous()).memory().address();
+        long qkv = CpuKernels.plain(rows).memory().address();
         long result = out.memory().address();
         ParallelFor.forRows(plan.tokens(), parts, part -> {
             for (int head = part; head < heads; head += parts) {

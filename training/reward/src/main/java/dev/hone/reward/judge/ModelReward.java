@@ -309,7 +309,7 @@ public final class ModelReward implements BatchReward, AutoCloseable {
             ComputeDType dtype,
             @Setting(value = "auto", doc = "Device: auto, cpu, cuda or cuda:N.")
             String device,
-            @Setting(value = "auto", doc = "Format of the layers' weights; int8 is faster on a CPU, and changes the scores slightly.")
+            @Setting(value = "auto", doc = "Format of the layers' weights; int8 needs less memory, and changes the scores slightly.")
             WeightFormat quantisation) implements RewardSpec {
         /** How the scores of the labels are converted to a reward. */
         public enum Output {

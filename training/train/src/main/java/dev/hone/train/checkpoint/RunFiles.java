@@ -1,6 +1,7 @@
 package dev.hone.train.checkpoint;
 
 import module java.base;
+import dev.hone.config.Internal;
 import dev.hone.config.io.AtomicFiles;
 import dev.hone.model.hub.ModelFolder;
 
@@ -53,6 +54,16 @@ public final class RunFiles {
 
     /** Replaces a file atomically: readers see either the old or the new content. */
     public static void replace(Path path, byte[] content) { AtomicFiles.replace(path, content); }
+
+    /** Deletes a file if it exists. */
+    @Internal
+    public static void remove(Path file) {
+        try {
+            Files.deleteIfExists(file);
+        } catch (IOException failure) {
+            throw unwritable(file, failure);
+        }
+    }
 
     /** Syncs a complete temporary file and renames it to the target. */
     public static void install(Path aside, Path target) throws IOException { AtomicFiles.install(aside, target); }

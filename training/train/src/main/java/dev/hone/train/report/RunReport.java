@@ -56,10 +56,8 @@ public record RunReport(RunHistory history, RunManifest manifest, List<String> w
         Map<String, String> settings = new LinkedHashMap<>();
         flatten("", CheckpointJson.MAPPER.valueToTree(manifest.configuration()), settings);
         settings.replaceAll((key, value) -> Hub.withNames(value));
-        ReportPage page = verdict.page(title).subtitle(Hub.withNames(subtitle) + size()).warnings(allWarnings)
-                .answers("Answers that got worse", cards(worse.task()))
-                .answers("General answers that were lost", cards(worse.general()))
-                .answers("Before and after", cards(verdict.answers()));
+        ReportPage page = verdict.page(title).subtitle(Hub.withNames(subtitle) + size()).warnings(allWarnings);
+        worse.addTo(page, "").answers("Before and after", cards(verdict.answers()));
         tables.forEach(page::table);
         return page.charts("Training curves", MetricChart.key(history))
                 .folded()
@@ -75,7 +73,7 @@ public record RunReport(RunHistory history, RunManifest manifest, List<String> w
                 .facts("Settings", settings);
     }
 
-    private static List<ReportPage.Answers> cards(List<RunVerdict.Answer> answers) {
+    static List<ReportPage.Answers> cards(List<RunVerdict.Answer> answers) {
         List<ReportPage.Answers> cards = new ArrayList<>();
         for (RunVerdict.Answer answer : answers) {
             Map<String, String> texts = answer.expected().isEmpty() ? row() : row("Expected", answer.expected());

@@ -4,12 +4,9 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonValue;
 import dev.hone.config.Internal;
-import dev.hone.config.io.AtomicFiles;
 import dev.hone.train.checkpoint.CheckpointJson;
 import dev.hone.train.checkpoint.RunFiles;
 import dev.hone.train.checkpoint.RunFolder;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -17,7 +14,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
-import tools.jackson.core.JacksonException;
 
 /**
  * Whether a trained model is better on new rows than its alternatives without training. It is stored as
@@ -138,12 +134,7 @@ public record RunVerdict(Outcome verdict, String headline, List<String> findings
     public static Optional<RunVerdict> readOfBaseline(Path folder) { return readFile(folder.resolve(OF_BASELINE)); }
 
     private static Optional<RunVerdict> readFile(Path file) {
-        try {
-            return Optional.ofNullable(CheckpointJson.MAPPER
-                    .readValue(Files.readAllBytes(file), RunVerdict.class));
-        } catch (IOException | JacksonException unreadable) {
-            return Optional.empty();
-        }
+        return CheckpointJson.readIfValid(file, RunVerdict.class);
     }
 
     @Internal
@@ -155,13 +146,7 @@ public record RunVerdict(Outcome verdict, String headline, List<String> findings
     }
 
     @Internal
-    public static void removeOfBaseline(Path folder) {
-        try {
-            Files.deleteIfExists(folder.resolve(OF_BASELINE));
-        } catch (IOException failure) {
-            throw AtomicFiles.unwritable(folder.resolve(OF_BASELINE), failure);
-        }
-    }
+    public static void removeOfBaseline(Path folder) { RunFiles.remove(folder.resolve(OF_BASELINE)); }
 
     /** The checks without those alternatives that are neither the strongest one nor a finding. */
     List<Check> mainChecks() {

@@ -4,7 +4,6 @@ import module java.base;
 import dev.hone.train.checkpoint.CheckpointJson;
 import dev.hone.train.checkpoint.RunFiles;
 import dev.hone.train.checkpoint.RunFolder;
-import tools.jackson.core.JacksonException;
 
 /**
  * The answers of a check that became worse through the training, the largest fall first. They are stored beside the
@@ -23,12 +22,17 @@ public record WorseAnswers(List<RunVerdict.Answer> task, List<RunVerdict.Answer>
 
     /** Returns {@link #NONE} if the folder of a run has no readable file. */
     public static WorseAnswers read(Path folder) {
-        try {
-            return Objects.requireNonNullElse(CheckpointJson.MAPPER
-                    .readValue(Files.readAllBytes(new RunFolder(folder).worseAnswers()), WorseAnswers.class), NONE);
-        } catch (IOException | JacksonException unreadable) {
-            return NONE;
-        }
+        return CheckpointJson.readIfValid(new RunFolder(folder).worseAnswers(), WorseAnswers.class).orElse(NONE);
+    }
+
+    /**
+     * Adds a section for each kind of answers that there is.
+     *
+     * @param place ends the headings, such as {@code " in sft"}; can be empty
+     */
+    public ReportPage addTo(ReportPage page, String place) {
+        return page.answers("Answers that got worse" + place, RunReport.cards(task))
+                .answers("General answers that were lost" + place, RunReport.cards(general));
     }
 
     public void write(Path folder) {

@@ -10,6 +10,7 @@ import dev.hone.tensor.Device;
 import dev.hone.tensor.Machine;
 import dev.hone.tensor.autograd.Parameter;
 import dev.hone.train.checkpoint.CheckpointState;
+import dev.hone.train.checkpoint.RunFiles;
 import dev.hone.train.checkpoint.RunFolder;
 import dev.hone.train.data.BatchSource;
 import dev.hone.train.loop.Checkpointing;
@@ -151,6 +152,7 @@ final class RunPreparation<M extends Model> {
         if (settings.run().overwrite()) { folder.clear(); }
         manifest.write(folder.manifest());
         RunVerdict.removeOfBaseline(folder.root());
+        RunFiles.remove(folder.worseAnswers());
         host.listener().logWarnings(folder, settings.run().resume());
         if (Files.exists(folder.verdict())) {
             RunVerdict.unchecked("the resumed run has not ended").write(folder.root());

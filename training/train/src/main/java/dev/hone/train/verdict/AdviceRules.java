@@ -45,12 +45,8 @@ record AdviceRules(VerdictRules.Result result, Evidence evidence, JobSettings se
             return Advice
                     .of("Read the answers in the report, and correct the reward or the pairs before you train more.");
         }
-        Optional<Alternative> ahead = result.checks().stream()
-                .filter(check -> check.failed() && check.difference().filter(Difference::worsened).isPresent())
-                .filter(check -> check.alternative().isPresent())
-                .min(Comparator.comparingDouble(check -> check.difference().orElseThrow().gain()))
-                .flatMap(CheckResult::alternative);
-        if (ahead.isPresent()) { return Advice.of(ahead.get().recommendation()); }
+        Optional<Advice> simpler = alternativeAhead(CheckResult::failed);
+        if (simpler.isPresent()) { return simpler.get(); }
         if (result.failed(CheckName.CHANCE)) {
             return Advice.of("Check the labels of the data. If they are right, train on more rows or for more steps.");
         }
@@ -65,6 +61,15 @@ record AdviceRules(VerdictRules.Result result, Evidence evidence, JobSettings se
             default -> Advice.of("Confirm it on new data with hone "
                     + (evidence.after().scored().isEmpty() ? "evaluate." : "score."));
         };
+    }
+
+    /** Recommends the alternative that is furthest ahead of the model, among some checks. */
+    private Optional<Advice> alternativeAhead(Predicate<CheckResult> counted) {
+        return result.checks().stream().filter(counted)
+                .filter(check -> check.alternative().isPresent()
+                        && check.difference().filter(Difference::worsened).isPresent())
+                .min(Comparator.comparingDouble(check -> check.difference().orElseThrow().gain()))
+                .flatMap(CheckResult::alternative).map(alternative -> Advice.of(alternative.recommendation()));
     }
 
     /** A model whose loss on demonstrations has fallen, and which still gives one answer to all, has only begun to learn. */
@@ -126,6 +131,8 @@ record AdviceRules(VerdictRules.Result result, Evidence evidence, JobSettings se
         }
         Difference task = result.task().get();
         if (!task.improved() && task.excludesUsualGain()) { return stronger(); }
+        Optional<Advice> simpler = alternativeAhead(_ -> true);
+        if (simpler.isPresent()) { return simpler.get(); }
         return Advice.of(switch (evidence.rows()) {
             case FACTS -> "Ask for the facts in other words: write such questions into a file, and give it to hone"
                     + " evaluate or as --eval_data.";
@@ -148,7 +155,7 @@ record AdviceRules(VerdictRules.Result result, Evidence evidence, JobSettings se
             }
             return asChosen().orElseGet(this::moreSteps);
         }
-        return asChosen().orElseGet(() -> evidence.rows() == RowKind.HELD_OUT
+        return asChosen().or(() -> alternativeAhead(_ -> true)).orElseGet(() -> evidence.rows() == RowKind.HELD_OUT
                 ? Advice.of("Train on more rows.")
                 : moreSteps());
     }

@@ -158,6 +158,19 @@ class VerdictRulesTest {
         assertThat(rules.advice().text()).contains("--outlier_penalty", "--stop_on_collapse");
     }
 
+    @ParameterizedTest
+    @CsvSource({"8, 28, Look up the most similar row", "12, 40, Look up the most similar row",
+            "8, 8, Train on more rows"})
+    void aModelWithoutAGainIsToldOfAnAlternativeThatIsAhead(int model, int nearest, String advice) {
+        JobSettings settings = Methods.settings("sft", Map.of("model", "m", "data", List.of("d"), "out", "o"));
+        Evidence evidence = new Evidence(answers(8, 100), answers(model, 100), RowKind.HELD_OUT,
+                Map.of(Alternative.NEAREST_ROW, answers(nearest, 100)), false, List.of());
+        VerdictRules.Result result = VerdictRules.ofRun(evidence, settings);
+        assertThat(result.outcome()).isIn(Outcome.SAME, Outcome.UNCHECKED);
+        assertThat(new AdviceRules(result, evidence, settings, new RunHistory(), Map::of).advice().text())
+                .startsWith(advice);
+    }
+
     private static Measurement completions(double reward, boolean truncated) {
         return new Measurement(Metric.REWARD,
                 Map.of(Metric.REWARD, IntStream.range(0, 20).mapToDouble(i -> reward + i / 100.0).toArray()),
