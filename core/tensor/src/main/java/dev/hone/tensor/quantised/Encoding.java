@@ -37,15 +37,20 @@ enum Encoding {
 
     static int upperShift(int column) { return (column & 1) * 16 + (column & 14); }
 
-    /** Whether words hold no NaN and no infinity. Adding 1 to an exponent of all ones carries into the sign. */
-    boolean areFinite(int[] words) {
-        int mask = switch (this) {
+    /** The bits of a word that are all set in a NaN or an infinity; 0 for codes. */
+    int exponents() {
+        return switch (this) {
             case FLOAT8 -> 0x7f7f7f7f;
             case FLOAT16 -> 0x7c007c00;
             case BFLOAT16 -> 0x7f807f80;
             case FLOAT32 -> 0x7f800000;
             default -> 0;
         };
+    }
+
+    /** Whether words hold no NaN and no infinity. Adding 1 to an exponent of all ones carries into the sign. */
+    boolean areFinite(int[] words) {
+        int mask = exponents();
         if (mask == 0) { return true; }
         int ones = mask & ~(mask << 1);
         int sums = 0;

@@ -94,8 +94,8 @@ record PackedLayout(Encoding encoding, int rows, int columns, int group, int zer
         return true;
     }
 
-    /** The structure {@code Matrix} of {@code products.c}. */
-    byte[] structure() {
+    /** The structure {@code Matrix} of {@code products.c}, in native memory. */
+    MemorySegment structure() {
         long[] numbers = {encoding.ordinal(), encoding.bits, rows, paddedColumns(), group, step(), zero,
                 scales.ordinal(), offsets.ordinal(), tileBytes(), scalesAt(), offsetsAt(), factorsAt()};
         float[] table = Arrays.copyOf(levels, 16);
@@ -107,6 +107,7 @@ record PackedLayout(Encoding encoding, int rows, int columns, int group, int zer
         for (int i = 0; i < 2 * 64; i++) {
             bytes.put((byte) (Math.round(table[i % 16] * factor) >> i / 64 * Byte.SIZE));
         }
-        return bytes.putFloat(1f / factor).array();
+        return Arena.ofAuto().allocate(bytes.capacity(), Long.BYTES)
+                .copyFrom(MemorySegment.ofArray(bytes.putFloat(1f / factor).array()));
     }
 }

@@ -20,7 +20,7 @@ public final class PackedMatrix implements QuantisedMatrix {
     final PackedLayout layout;
     /** The original index of each packed column; empty if the order is unchanged. */
     final int[] order;
-    /** {@link PackedLayout#structure} in native memory. */
+    /** As {@link PackedLayout#structure}. */
     final MemorySegment structure;
     /** uint8 [tiles, bytes of a tile]. */
     private final Tensor tiles;
@@ -31,8 +31,7 @@ public final class PackedMatrix implements QuantisedMatrix {
         this.tiles = tiles;
         this.order = order;
         this.finite = finite;
-        byte[] bytes = layout.structure();
-        this.structure = Arena.ofAuto().allocate(bytes.length, Long.BYTES).copyFrom(MemorySegment.ofArray(bytes));
+        this.structure = layout.structure();
     }
 
     /** Fails while the matrix is closed or on another rank. */

@@ -69,9 +69,13 @@ public final class Packing {
                 Math.toIntExact(matrix.rows()), Math.toIntExact(matrix.columns()), type.group(),
                 table.length > 0 || integers == Encoding.INT8 ? 0 : -type.lowest(), scales,
                 type.hasOffsets() ? Offsets.ADDED : Offsets.NONE, levels);
+        MemorySegment memory = matrix.codes().memory();
+        Optional<PackedMatrix> packed = type == GgmlType.Q8_0
+                ? TileWriter.packNatively(layout, memory)
+                : Optional.empty();
+        if (packed.isPresent()) { return packed.get(); }
         int size = Math.toIntExact(matrix.codes().size(1));
         ThreadLocal<byte[]> buffers = ThreadLocal.withInitial(() -> new byte[size]);
-        MemorySegment memory = matrix.codes().memory();
         return TileWriter.pack(layout, (index, row) -> {
             byte[] blocks = buffers.get();
             MemorySegment.copy(memory, ValueLayout.JAVA_BYTE, index * size, blocks, 0, size);
@@ -159,8 +163,9 @@ public final class Packing {
 
     private static PackedMatrix numbers(Encoding encoding, MemorySegment memory, long rows, long columns) {
         int size = Math.toIntExact(columns * encoding.bits / Byte.SIZE);
-        return TileWriter.pack(PackedLayout.symmetric(encoding, rows, columns, UNIT, Scales.NONE),
-                (index, row) -> MemorySegment.copy(memory, ValueLayout.JAVA_BYTE, index * size, row.codes(), 0, size));
+        PackedLayout layout = PackedLayout.symmetric(encoding, rows, columns, UNIT, Scales.NONE);
+        return TileWriter.packNatively(layout, memory).orElseGet(() -> TileWriter.pack(layout,
+                (index, row) -> MemorySegment.copy(memory, ValueLayout.JAVA_BYTE, index * size, row.codes(), 0, size)));
     }
 
     /** Packs a dense matrix on the CPU. It gets 16 bits for a weight if that changes no value, otherwise 32. */

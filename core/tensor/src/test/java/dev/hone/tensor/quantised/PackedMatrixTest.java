@@ -58,6 +58,29 @@ class PackedMatrixTest {
         }
     }
 
+    /** The last tile of 37 rows is short. The larger matrix is split among threads. */
+    @ParameterizedTest
+    @CsvSource({"Q8_0, 37", "Q8_0, 4100", "F16, 37", "BF16, 37", "F32, 37"})
+    void allKernelsPackTheSameBytesAndNoticeAnInfinity(GgmlType type, int rows) {
+        try (Scope scope = Scope.open(); BlockMatrix source = blocks(type, rows)) {
+            List<byte[]> packed = new ArrayList<>();
+            KernelSets.each(kernels -> {
+                try (PackedMatrix matrix = Packing.of(source).orElseThrow()) {
+                    packed.add(matrix.memory().toArray(ValueLayout.JAVA_BYTE));
+                    assertThat(Arrays.mismatch(packed.getLast(), packed.getFirst())).as(kernels).isEqualTo(-1);
+                    assertThat(matrix.isFinite()).as(kernels).isTrue();
+                }
+            });
+            long upperHalf = source.bytes() - (type == GgmlType.Q8_0 ? type.bytes() : Short.BYTES);
+            source.codes().memory().set(ValueLayout.JAVA_SHORT_UNALIGNED, upperHalf, (short) 0x7fff);
+            KernelSets.each(kernels -> {
+                try (PackedMatrix matrix = Packing.of(source).orElseThrow()) {
+                    assertThat(matrix.isFinite()).as(kernels).isFalse();
+                }
+            });
+        }
+    }
+
     /** Query, key and value of a file may be of different types. Many rows and outputs are split into chunks. */
     @ParameterizedTest
     @CsvSource({"gguf Q4_K, gguf Q6_K, 5, 71", "gguf Q8_0, gguf F16, 9, 3", "reordered UINT4, reordered UINT4, 9, 3",
