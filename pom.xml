@@ -265,6 +265,8 @@
             <!-- try: a Scope is opened for its effect and never named. varargs: it warns in methods with @SafeVarargs.
                  path: the manifests of the native jars name a jar that is not beside them. -->
             <arg>-Xlint:all,-processing,-serial,-restricted,-options,-classfile,-this-escape,-try,-varargs,-path</arg>
+            <!-- Otherwise the JVM generates code for each concatenation at its first use, which delays every start. -->
+            <arg>-XDstringConcat=inline</arg>
             <!-- A javac in its own process lives for seconds, too short for the optimising compiler. -->
             <arg>-J-XX:TieredStopAtLevel=1</arg>
             <arg>-J-XX:+UseSerialGC</arg>

@@ -114,13 +114,9 @@ built() {
         ! grep -qF "$ROOT/core/config/target/classes" "$CLASSPATH_FILE"; then
         return 1
     fi
-    sources="$ROOT/pom.xml"
-    for module in $MODULES; do sources="$sources
-$ROOT/$module/pom.xml
-$ROOT/$module/src/main"; done
-    newer=$(printf '%s\n' "$sources" | while IFS= read -r source; do
-        find "$source" -type f -newer "$CLASSPATH_FILE" 2>/dev/null | head -n 1
-    done)
+    set -- "$ROOT/pom.xml"
+    for module in $MODULES; do set -- "$@" "$ROOT/$module/pom.xml" "$ROOT/$module/src/main"; done
+    newer=$(find "$@" -type f -newer "$CLASSPATH_FILE" 2>/dev/null | head -n 1)
     [ -z "$newer" ]
 }
 

@@ -22,6 +22,7 @@ import org.snakeyaml.engine.v2.schema.CoreSchema;
  */
 public final class Dialect {
     private static final Pattern NAMES = Pattern.compile("^([a-zA-Z][^:]*):", Pattern.MULTILINE);
+    private static final Pattern BLANKS = Pattern.compile("\\s+");
     private static final String NOTHING = "null";
     private static final String NOTE = "note";
     private static final String LATER = "later";
@@ -40,7 +41,7 @@ public final class Dialect {
     private Dialect(String yaml, List<ForeignTool> relatives) {
         this.yaml = yaml;
         this.relatives = relatives;
-        this.order = NAMES.matcher(yaml).results().flatMap(names -> Arrays.stream(names.group(1).split("\\s+")))
+        this.order = NAMES.matcher(yaml).results().flatMap(names -> BLANKS.splitAsStream(names.group(1)))
                 .toList();
     }
 
@@ -71,7 +72,7 @@ public final class Dialect {
             if (values instanceof Map<?, ?> listed) {
                 listed.forEach((value, meaning) -> meanings.put(String.valueOf(value), meaning));
             }
-            for (String name : names.toString().split("\\s+")) {
+            for (String name : BLANKS.splitAsStream(names.toString()).toList()) {
                 words.put(name, SAME.equals(values) ? Map.of(ELSE, Map.of(name, "{}")) : meanings);
             }
         });

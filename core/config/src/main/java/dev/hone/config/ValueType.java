@@ -29,6 +29,7 @@ record ValueType(String label, String expected, String accepted, boolean many, M
     private static final Pattern NUMBER = Pattern
             .compile("[-+]?(?:(?:0|[1-9]\\d*)(?:\\.\\d*)?|\\.\\d+)(?:[eE][-+]?\\d{1,4})?");
     private static final int LONGEST_NUMBER = 400;
+    private static final Pattern SHORT_NUMBER = Pattern.compile("-?[0-9]{1,9}");
     /** A comma outside parentheses: {@code a.jsonl(share=0.2, size=10)} is one entry. */
     private static final Pattern OUTER_COMMA = Pattern.compile(",(?![^()]*\\))");
     /** The limit of commas in one path of a list. */
@@ -202,6 +203,10 @@ record ValueType(String label, String expected, String accepted, boolean many, M
     }
 
     private static Number whole(Value value, String text, Class<? extends Number> type, String expected) {
+        if (SHORT_NUMBER.matcher(text).matches()) { // BigDecimal needs 50 ms to initialise
+            int small = Integer.parseInt(text);
+            return type == Integer.class ? (Number) small : (Number) (long) small;
+        }
         BigDecimal number = new BigDecimal(text);
         try {
             long exact = number.longValueExact();

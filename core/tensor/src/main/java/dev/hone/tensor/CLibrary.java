@@ -15,20 +15,26 @@ public final class CLibrary {
     private static final SymbolLookup SYSTEM = Linker.nativeLinker().defaultLookup();
     private static final int STANDARD_OUTPUT = 1;
     private static final ReentrantLock MUTED = new ReentrantLock();
+    /** Linking takes far longer than a call, and a model that loads makes hundreds of calls. */
+    private static final Map<FunctionDescriptor, MethodHandle> CALLERS = new ConcurrentHashMap<>();
 
     private CLibrary() {}
 
     /** Calls a native function with addresses, ints and longs as arguments and an int as result. */
     static int call(SymbolLookup library, String name, Object... arguments) {
-        MemoryLayout[] layouts = Stream.of(arguments).map(argument -> switch (argument) {
-            case Integer any -> ValueLayout.JAVA_INT;
-            case Long any -> ValueLayout.JAVA_LONG;
-            default -> ValueLayout.ADDRESS;
-        }).toArray(MemoryLayout[]::new);
-        MethodHandle function = Linker.nativeLinker().downcallHandle(library.findOrThrow(name),
-                FunctionDescriptor.of(ValueLayout.JAVA_INT, layouts));
+        MemoryLayout[] layouts = new MemoryLayout[arguments.length];
+        for (int i = 0; i < layouts.length; i++) {
+            Object argument = arguments[i];
+            layouts[i] = argument instanceof Integer
+                    ? ValueLayout.JAVA_INT
+                    : argument instanceof Long ? ValueLayout.JAVA_LONG : ValueLayout.ADDRESS;
+        }
+        MethodHandle caller = CALLERS.computeIfAbsent(FunctionDescriptor.of(ValueLayout.JAVA_INT, layouts),
+                signature -> Linker.nativeLinker().downcallHandle(signature).asSpreader(Object[].class,
+                        layouts.length));
+        MemorySegment function = library.findOrThrow(name);
         try {
-            return (int) function.invokeWithArguments(arguments);
+            return (int) caller.invokeExact(function, arguments);
         } catch (Throwable e) {
             throw new IllegalStateException(name + " could not be called", e);
         }

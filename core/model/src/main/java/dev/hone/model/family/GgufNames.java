@@ -12,6 +12,7 @@ import dev.hone.model.HubConfig;
 public final class GgufNames {
     /** Stands for the index of a layer or of an expert in a name. */
     private static final String INDEX = "%d";
+    private static final Pattern PLACE = Pattern.compile(INDEX);
     private static final String BLOCK = "blk.%d.";
     private static final String WEIGHT = ".weight";
     private static final Pattern NUMBER = Pattern.compile("(?<=\\.)\\d+(?=\\.)");
@@ -132,7 +133,8 @@ public final class GgufNames {
     private static Optional<String> translated(Map<String, String> names, String name) {
         Matcher number = NUMBER.matcher(name);
         String layer = number.find() ? number.group() : "";
-        return Optional.ofNullable(names.get(number.replaceAll(INDEX))).map(found -> found.replaceFirst(INDEX, layer));
+        return Optional.ofNullable(names.get(number.replaceAll(INDEX)))
+                .map(found -> PLACE.matcher(found).replaceFirst(layer));
     }
 
     /** Serves the deprecated methods of {@link GgufArchitecture}, which use the names of stacked experts. */

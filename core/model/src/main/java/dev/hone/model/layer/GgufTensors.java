@@ -24,7 +24,7 @@ final class GgufTensors implements StoredTensors {
         GgufNames names = new GgufNames(config);
         this.config = config;
         this.architecture = GgufArchitecture.of(config);
-        this.file = GgufFile.open(path);
+        this.file = GgufFile.openWeights(path);
         for (GgufFile.Entry entry : file.tensors()) {
             if (architecture.isOfPredictionLayer(file, entry.name())) { continue; }
             if (names.isStacked(entry.name()) && entry.shape().length > 1) {

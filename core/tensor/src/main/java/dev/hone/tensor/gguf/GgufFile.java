@@ -3,6 +3,7 @@ package dev.hone.tensor.gguf;
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 
 import module java.base;
+import dev.hone.config.Internal;
 import dev.hone.tensor.CLibrary;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
@@ -34,6 +35,12 @@ public final class GgufFile implements AutoCloseable {
     private static final int PIECE = 1 << 16;
     private static final Pattern PART = Pattern.compile("(.*)-(\\d{5})-of-(\\d{5})\\.gguf");
 
+    private static final Pattern UNPRINTABLE = Pattern.compile("[\\p{Cntrl}\\p{Cf}]");
+    private static final String TOKENIZER = "tokenizer.";
+    private static final int TEXT = 8;
+    private static final int LIST = 9;
+    /** The bytes of a value by its type; 0 for texts and lists. */
+    private static final int[] VALUE_BYTES = {1, 1, 2, 2, 4, 4, 4, 1, 0, 0, 8, 8, 8};
     private static final String AGAIN = ". The file is damaged or truncated: download it again";
     private static final ValueLayout.OfShort SHORT = little(ValueLayout.JAVA_SHORT_UNALIGNED);
     private static final ValueLayout.OfInt INT = little(ValueLayout.JAVA_INT_UNALIGNED);
@@ -120,18 +127,24 @@ public final class GgufFile implements AutoCloseable {
      * @param path of a whole file, or of any part of a split one
      * @throws GgufException if the file or a part is missing or invalid, or contains a tensor of an unsupported type
      */
-    public static GgufFile open(Path path) {
-        GgufFile named = openPart(path);
+    public static GgufFile open(Path path) { return open(path, true); }
+
+    /** As {@link #open(Path)}, without the lists of the tokenizer, which are most of the header. */
+    @Internal
+    public static GgufFile openWeights(Path path) { return open(path, false); }
+
+    private static GgufFile open(Path path, boolean withTokens) {
+        GgufFile named = openPart(path, withTokens);
         if (named.partCount() <= 1) { return named; }
         try (named) {
-            return joined(named.requireParts());
+            return joined(named.requireParts(), withTokens);
         }
     }
 
-    private static GgufFile openPart(Path path) {
+    private static GgufFile openPart(Path path, boolean withTokens) {
         GgufFile file = new GgufFile(path);
         try {
-            file.read();
+            file.read(withTokens);
             return file;
         } catch (RuntimeException | Error e) {
             file.close();
@@ -159,13 +172,13 @@ public final class GgufFile implements AutoCloseable {
                 + ": download all parts into this folder, and keep their names");
     }
 
-    private static GgufFile joined(List<Path> parts) {
-        GgufFile whole = openPart(parts.getFirst());
+    private static GgufFile joined(List<Path> parts, boolean withTokens) {
+        GgufFile whole = openPart(parts.getFirst(), withTokens);
         try {
             whole.requireNumber(1, parts.size());
             long offset = whole.all.byteSize();
             for (int number = 2; number <= parts.size(); number++) {
-                GgufFile part = openPart(parts.get(number - 1));
+                GgufFile part = openPart(parts.get(number - 1), false);
                 whole.laterParts.put(offset, part);
                 part.requireNumber(number, parts.size());
                 for (Entry entry : part.tensors()) {
@@ -196,7 +209,7 @@ public final class GgufFile implements AutoCloseable {
         }
     }
 
-    private void read() {
+    private void read(boolean withTokens) {
         require(all.byteSize() >= 24 && int32() == MAGIC, "no GGUF signature at the start", "the four letters GGUF");
         int version = int32();
         require(version == 2 || version == 3, "version " + Integer.toUnsignedString(version),
@@ -206,7 +219,12 @@ public final class GgufFile implements AutoCloseable {
         for (int i = 0; i < keys; i++) {
             String key = text();
             require(!metadata.has(key), "the key " + printable(key) + " twice", "every key once");
-            metadata.set(key, value(int32(), 0));
+            int type = int32();
+            if (withTokens || type != LIST || !key.startsWith(TOKENIZER)) {
+                metadata.set(key, value(type, 0));
+            } else {
+                skipList(int32());
+            }
         }
         long alignment = metadata.path(ALIGNMENT).asLong(DEFAULT_ALIGNMENT);
         require(alignment >= 8 && alignment <= 1 << 20 && alignment % 8 == 0, ALIGNMENT + " " + alignment,
@@ -269,8 +287,8 @@ public final class GgufFile implements AutoCloseable {
             case 5 -> json.numberNode(int32());
             case 6 -> json.numberNode(Float.intBitsToFloat(int32()));
             case 7 -> json.booleanNode(all.get(JAVA_BYTE, take(1)) != 0);
-            case 8 -> json.stringNode(text());
-            case 9 -> array(int32(), depth);
+            case TEXT -> json.stringNode(text());
+            case LIST -> array(int32(), depth);
             case 10 -> json.numberNode(new BigInteger(Long.toUnsignedString(int64())));
             case 11 -> json.numberNode(int64());
             case 12 -> json.numberNode(Double.longBitsToDouble(int64()));
@@ -284,6 +302,18 @@ public final class GgufFile implements AutoCloseable {
         ArrayNode array = JsonNodeFactory.instance.arrayNode();
         for (int i = 0; i < length; i++) { array.add(value(type, depth + 1)); }
         return array;
+    }
+
+    private void skipList(int type) {
+        if (type == TEXT) {
+            for (int left = count(MOST_ENTRIES, "values"); left > 0; left--) {
+                take(count(LONGEST_TEXT, "bytes of text"));
+            }
+        } else if (type >= 0 && type < VALUE_BYTES.length && VALUE_BYTES[type] > 0) {
+            take(count(MOST_ENTRIES, "values") * VALUE_BYTES[type]);
+        } else {
+            array(type, 0);
+        }
     }
 
     /** Reads a count. It cannot exceed the remaining bytes, because each entry takes at least one. */
@@ -321,7 +351,7 @@ public final class GgufFile implements AutoCloseable {
     }
 
     private static String printable(String name) {
-        return "'" + name.substring(0, Math.min(80, name.length())).replaceAll("[\\p{Cntrl}\\p{Cf}]", "?") + "'";
+        return "'" + UNPRINTABLE.matcher(name.substring(0, Math.min(80, name.length()))).replaceAll("?") + "'";
     }
 
     public Path path() { return path; }

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Files that lie about themselves are refused before memory is taken for what they say. */
 class GgufFileTest {
@@ -84,6 +85,24 @@ class GgufFileTest {
             }
         }
         assertThat(opened).isBetween(100, 2900);
+    }
+
+    @Test
+    void theWeightsOpenWithoutTheListsOfTheTokenizer() throws IOException {
+        GgufWriter.write(file, (ObjectNode) new JsonMapper().readTree("""
+                {"tokenizer.ggml.tokens": ["a", "bc"], "tokenizer.ggml.token_type": [1, 3],
+                 "tokenizer.ggml.scores": [0.5, 1.5], "tokenizer.ggml.model": "gpt2", "heads": [4, 2]}"""),
+                List.of(entry("a", 2, 8)));
+        try (GgufFile whole = GgufFile.open(file); GgufFile weights = GgufFile.openWeights(file)) {
+            assertThat(whole.metadata().path("tokenizer.ggml.tokens")).hasSize(2);
+            assertThat(weights.metadata().propertyNames()).containsExactly("tokenizer.ggml.model", "heads");
+            assertThat(weights.tensors()).usingRecursiveComparison().isEqualTo(whole.tensors());
+        }
+        byte[] bytes = Files.readAllBytes(file);
+        for (int length = 24; length < bytes.length; length++) {
+            Files.write(file, Arrays.copyOf(bytes, length));
+            assertThatThrownBy(() -> GgufFile.openWeights(file)).isInstanceOf(GgufException.class);
+        }
     }
 
     @Test

@@ -10,26 +10,33 @@ final class Marks {
     /** A tag such as {@code <tool_call>} or {@code [ARGS]}. */
     static final String TAG = "<[^<>\\n]+>|\\[/?[A-Z_]+]";
     private static final String ANY = "\\E[\\p{L}\\p{N}_.:/-]*+\\Q";
+    private static final Pattern TOKEN = Pattern.compile(TAG + "|<[^<>\\s]*|\\w+|\\S");
 
     private final List<String> tokens;
     private final List<Pattern> patterns;
 
-    private Marks(List<String> tokens) {
+    private Marks(List<String> tokens, List<Pattern> patterns) {
         this.tokens = tokens;
-        this.patterns = tokens.stream().map(token -> Pattern.compile("\\s*+"
-                + Pattern.quote(token).replace(CallFormats.NAME, ANY).replace(CallFormats.ID, ANY))).toList();
+        this.patterns = patterns;
     }
 
     static Marks of(String text) {
-        return new Marks(Pattern.compile(TAG + "|<[^<>\\s]*|\\w+|\\S").matcher(text).results().map(MatchResult::group)
-                .toList());
+        List<String> tokens = TOKEN.matcher(text).results().map(MatchResult::group).toList();
+        Map<String, Pattern> compiled = new HashMap<>();
+        return new Marks(tokens,
+                tokens.stream().map(token -> compiled.computeIfAbsent(token, Marks::pattern)).toList());
+    }
+
+    private static Pattern pattern(String token) {
+        return Pattern
+                .compile("\\s*+" + Pattern.quote(token).replace(CallFormats.NAME, ANY).replace(CallFormats.ID, ANY));
     }
 
     List<String> tokens() { return tokens; }
 
     boolean isEmpty() { return tokens.isEmpty(); }
 
-    Marks slice(int from, int to) { return new Marks(tokens.subList(from, to)); }
+    Marks slice(int from, int to) { return new Marks(tokens.subList(from, to), patterns.subList(from, to)); }
 
     /** The position after these marks if they stand at a position; otherwise -1. */
     int skip(String text, int from) { return skip(text, from, tokens.size()); }

@@ -22,7 +22,7 @@ final class PatternCheck {
     private static final Part EMPTY = new Part(true, new BitSet(), new BitSet());
 
     private final String pattern;
-    private final int[] samples;
+    private final String[] samples;
     private final Map<String, BitSet> known = new HashMap<>();
     private final List<BitSet> characters = new ArrayList<>();
     private final List<BitSet> follow = new ArrayList<>();
@@ -36,7 +36,8 @@ final class PatternCheck {
     private PatternCheck(String pattern) {
         this.pattern = pattern;
         this.samples = IntStream.concat(pattern.codePoints(),
-                IntStream.range(0, 0x3000).filter(point -> point < 0x250 || point % 16 == 0)).toArray();
+                IntStream.range(0, 0x3000).filter(point -> point < 0x250 || point % 16 == 0))
+                .mapToObj(Character::toString).toArray(String[]::new);
     }
 
     /** @throws DataException with the problem, but without the place of the pattern */
@@ -207,10 +208,8 @@ final class PatternCheck {
     private BitSet matched(String one) {
         BitSet matched = new BitSet();
         try {
-            Pattern compiled = Pattern.compile(one, FLAGS);
-            for (int i = 0; i < samples.length; i++) {
-                matched.set(i, compiled.matcher(Character.toString(samples[i])).matches());
-            }
+            Matcher matcher = Pattern.compile(one, FLAGS).matcher("");
+            for (int i = 0; i < samples.length; i++) { matched.set(i, matcher.reset(samples[i]).matches()); }
         } catch (PatternSyntaxException writtenDifferently) { // it may match anything
             matched.set(0, samples.length);
         }
