@@ -24,7 +24,10 @@ import dev.hone.tensor.natives.NativeKernels;
  * normalises before each half of a layer.
  */
 public final class Encoder extends Backbone {
+    /** The tokens of a brief pass, even if libtorch computes some of its products. */
     private static final int BRIEF_TOKENS = 80;
+    /** The tokens of a brief pass in which libtorch computes no product. */
+    private static final int BRIEF_PACKED_TOKENS = 512;
 
     private final List<ResidualLayer> layers;
     private final RopeTables ropes;
@@ -62,8 +65,13 @@ public final class Encoder extends Backbone {
 
     /** Whether the C kernels compute the layers of a short pass without libtorch. They have no rotary positions. */
     private boolean isBrief(TokenBatch rows) {
-        return rows.tokens() <= BRIEF_TOKENS && dtype == DType.FLOAT32 && spec.embedding().learnedPositions()
-                && NativeKernels.isLoaded();
+        return dtype == DType.FLOAT32 && spec.embedding().learnedPositions() && NativeKernels.isLoaded()
+                && (rows.tokens() <= BRIEF_TOKENS || rows.tokens() <= BRIEF_PACKED_TOKENS && isPacked());
+    }
+
+    private boolean isPacked() {
+        return layers.stream().flatMap(ResidualLayer::linears)
+                .allMatch(linear -> linear.adapter().isEmpty() && linear.isPacked());
     }
 
     /**

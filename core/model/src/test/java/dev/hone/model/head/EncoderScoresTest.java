@@ -57,6 +57,9 @@ class EncoderScoresTest {
                 double[] exact = flat(new RewardScorer(model, 4096).score(ROWS));
                 assertThat(flat(new RewardScorer(rounded, 4096).score(ROWS))).isNotEqualTo(exact).containsExactly(exact,
                         within(0.05));
+                RewardScorer scorer = new RewardScorer(rounded, 4096);
+                assertThat(flat(ROWS.stream().map(row -> scorer.score(List.of(row)).getFirst()).toList()))
+                        .containsExactly(flat(scorer.score(ROWS)), within(1e-4));
                 assertThat(rounded.backbone().body().linears()).allMatch(Linear::widens);
             }
         }
