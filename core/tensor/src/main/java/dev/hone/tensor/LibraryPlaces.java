@@ -1,6 +1,7 @@
 package dev.hone.tensor;
 
 import module java.base;
+import dev.hone.config.io.AtomicFiles;
 
 /**
  * Remembers between processes in which jars JavaCPP has found its libraries. Its search asks every jar for dozens of
@@ -42,7 +43,7 @@ final class LibraryPlaces {
         }
     }
 
-    /** Leaves out the libraries of the system, which can change at any time. */
+    /** Leaves out the libraries of the system, which can change at any time. The caller holds the lock of the cache. */
     void write(Map<String, URL[]> places) {
         Properties stored = new Properties();
         stored.setProperty(SETUP, setup);
@@ -51,14 +52,12 @@ final class LibraryPlaces {
                 stored.setProperty(name, Stream.of(urls).map(URL::toString).collect(Collectors.joining("\n")));
             }
         });
-        Path partial = file.resolveSibling(file.getFileName() + "-" + ProcessHandle.current().pid());
         try {
-            try (OutputStream out = Files.newOutputStream(partial)) {
-                stored.store(out, null);
-            }
-            Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
-        } catch (IOException readOnly) {
-            partial.toFile().deleteOnExit();
+            ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+            stored.store(bytes, null);
+            AtomicFiles.replace(file, bytes.toByteArray());
+        } catch (IOException | UncheckedIOException readOnly) {
+            // the next process searches again
         }
     }
 }

@@ -151,11 +151,16 @@ public final class ServedModels implements AutoCloseable {
     /** Whether a model scores texts instead of writing them. */
     boolean scores(String name) { return scoring.containsKey(name); }
 
-    /** Whether a model is known to take images. It opens no model. */
-    boolean seesImages(String name) {
+    /** Tells of each model whether it is known to take images. It lists the offered models once, and opens none. */
+    Predicate<String> seesImages() {
+        Map<String, Path> folders = offered.models();
+        return name -> seesImages(name, folders);
+    }
+
+    private boolean seesImages(String name, Map<String, Path> folders) {
         Served open = models.get(name);
         if (open != null) { return ImageTokenizer.of(open.model().tokenizer()).isPresent(); }
-        Path folder = offered.models().get(name);
+        Path folder = folders.get(name);
         try {
             return folder != null && VisionFamilies.sees(HubConfig.read(AdapterFolder.weights(folder)));
         } catch (ModelException unknown) {
