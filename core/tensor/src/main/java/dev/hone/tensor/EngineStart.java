@@ -4,6 +4,8 @@ import module java.base;
 
 /** Loads libtorch in the background, while the caller reads settings and a tokenizer. The first op waits for it. */
 public final class EngineStart {
+    private static final String BINDING = "org/bytedeco/pytorch/";
+    private static final String CLASS = ".class";
     private static final AtomicBoolean BEGUN = new AtomicBoolean();
 
     private EngineStart() {}
@@ -28,6 +30,27 @@ public final class EngineStart {
                 remove(hook);
             }
         });
+        Thread.ofPlatform().name("hone-engine-classes").daemon().start(EngineStart::loadBinding);
+    }
+
+    /**
+     * Loads the classes of the binding while the system still loads libtorch. The binding's library asks for nearly all
+     * of them afterwards, which would take as long again. This only saves time, so a failure does not matter.
+     */
+    private static void loadBinding() {
+        try {
+            URL binding = EngineStart.class.getResource("/" + BINDING + "Tensor" + CLASS);
+            if (binding == null || !(binding.openConnection() instanceof JarURLConnection jar)) { return; }
+            for (JarEntry entry : Collections.list(jar.getJarFile().entries())) {
+                String name = entry.getName();
+                if (name.startsWith(BINDING) && name.endsWith(CLASS) && name.indexOf('/', BINDING.length()) < 0) {
+                    Class.forName(name.substring(0, name.length() - CLASS.length()).replace('/', '.'), false,
+                            EngineStart.class.getClassLoader());
+                }
+            }
+        } catch (IOException | ClassNotFoundException | LinkageError | RuntimeException ignored) {
+            // the library loads the remaining classes itself
+        }
     }
 
     private static void remove(Thread hook) {
