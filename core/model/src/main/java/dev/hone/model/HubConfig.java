@@ -2,10 +2,12 @@ package dev.hone.model;
 
 import module java.base;
 import dev.hone.config.Internal;
+import dev.hone.config.io.JsonNodes;
 import tools.jackson.core.JacksonException;
+import tools.jackson.core.json.JsonFactory;
 import tools.jackson.core.json.JsonReadFeature;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
@@ -14,7 +16,7 @@ import tools.jackson.databind.node.ObjectNode;
  */
 public final class HubConfig {
     /** Python writes an infinite number as {@code Infinity}. */
-    private static final JsonMapper JSON = JsonMapper.builder().enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS)
+    private static final JsonFactory JSON = JsonFactory.builder().enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS)
             .build();
     private static final String ROPE = "rope_parameters.";
     /** The keys of rotary positions that Hone reads, and those that change nothing for text. */
@@ -59,7 +61,7 @@ public final class HubConfig {
     /** Reads another configuration file, such as {@code generation_config.json}. */
     public static HubConfig readFile(Path file) {
         try {
-            return of(JSON.readTree(file.toFile()), file.toString(),
+            return of(JsonNodes.read(JSON, file), file.toString(),
                     Optional.ofNullable(file.toAbsolutePath().getParent()));
         } catch (JacksonException e) {
             throw new ModelException(file + " is not JSON: " + e.getOriginalMessage(), e);
@@ -67,7 +69,8 @@ public final class HubConfig {
     }
 
     public static HubConfig parse(String json) {
-        return of(JSON.readTree(json), "the given configuration", Optional.empty());
+        return of(JsonNodes.parse(JSON, json), "the given configuration",
+                Optional.empty());
     }
 
     /** @param where the source of the values, for messages */
@@ -102,7 +105,9 @@ public final class HubConfig {
 
     /** The object under a key, such as {@code vision_config}. It has no values if the key is missing. */
     public HubConfig section(String key) {
-        ObjectNode inner = value(key).orElse(null) instanceof ObjectNode object ? object : JSON.createObjectNode();
+        ObjectNode inner = value(key).orElse(null) instanceof ObjectNode object
+                ? object
+                : JsonNodeFactory.instance.objectNode();
         return new HubConfig(inner, Optional.empty(), key + " of " + where, folder);
     }
 
@@ -228,7 +233,7 @@ public final class HubConfig {
     public List<Integer> tokenIds(String key) {
         List<Integer> ids = new ArrayList<>();
         value(key).ifPresent(node -> {
-            for (JsonNode id : node.isArray() ? node : JSON.createArrayNode().add(node)) {
+            for (JsonNode id : node.isArray() ? node : JsonNodeFactory.instance.arrayNode().add(node)) {
                 if (!id.isIntegralNumber() || !id.canConvertToInt() || id.intValue() < 0) {
                     throw wrong(key, node, "a token id, 0 or more, or a list of them; null for none");
                 }
@@ -256,7 +261,8 @@ public final class HubConfig {
     public Optional<List<HubConfig>> perLayer(int layers, String... keys) {
         Optional<JsonNode> given = value("per_layer_config");
         if (given.isEmpty()) { return Optional.empty(); }
-        List<HubConfig> all = new ArrayList<>(Collections.nCopies(layers, of(JSON.createObjectNode(), where, folder)));
+        List<HubConfig> all = new ArrayList<>(
+                Collections.nCopies(layers, of(JsonNodeFactory.instance.objectNode(), where, folder)));
         for (Map.Entry<String, JsonNode> layer : given.get().properties()) {
             int index = layer.getKey().matches("\\d{1,6}") ? Integer.parseInt(layer.getKey()) : layers;
             if (index >= layers || !List.of(keys).containsAll(layer.getValue().propertyNames())) {
@@ -278,7 +284,8 @@ public final class HubConfig {
      * @param share default for the share of a head's columns that are rotated
      */
     public RopeSpec rope(String layers, int headSize, int positions, double share) {
-        JsonNode all = value("rope_parameters").or(() -> value("rope_scaling")).orElse(JSON.createObjectNode());
+        JsonNode all = value("rope_parameters").or(() -> value("rope_scaling"))
+                .orElse(JsonNodeFactory.instance.objectNode());
         JsonNode given = all.path(layers).isObject() ? all.path(layers) : all;
         double base = ropeNumber(given, "rope_theta", "rotary_emb_base", 10000);
         double turned = ropeNumber(given, "partial_rotary_factor", "rotary_pct", share);
@@ -309,7 +316,8 @@ public final class HubConfig {
     /** A number in {@code rope_parameters} that only some families have. Ask for it before {@link #rope}. */
     public double ropeParameter(String key, double otherwise) {
         asked.add(ROPE + key);
-        JsonNode given = value("rope_parameters").or(() -> value("rope_scaling")).orElse(JSON.createObjectNode());
+        JsonNode given = value("rope_parameters").or(() -> value("rope_scaling"))
+                .orElse(JsonNodeFactory.instance.objectNode());
         return given.hasNonNull(key) ? number(key, given.get(key)) : otherwise;
     }
 
@@ -341,7 +349,8 @@ public final class HubConfig {
 
     /** YaRN's additional factor on attention scores ({@code mscale_all_dim}), which some families use. */
     public double softmaxFactor() {
-        JsonNode given = value("rope_parameters").or(() -> value("rope_scaling")).orElse(JSON.createObjectNode());
+        JsonNode given = value("rope_parameters").or(() -> value("rope_scaling"))
+                .orElse(JsonNodeFactory.instance.objectNode());
         double all = numberOf(given, "mscale_all_dim", 0);
         return all == 0 ? 1 : Math.pow(length(required(given, "factor"), all), 2);
     }

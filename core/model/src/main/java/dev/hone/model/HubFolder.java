@@ -18,8 +18,6 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Copies and writes the files of a model folder other than the weights. */
 public final class HubFolder {
-    private static final JsonMapper JSON = JsonMapper.builder().enable(SerializationFeature.INDENT_OUTPUT)
-            .disable(JsonWriteFeature.WRITE_NAN_AS_STRINGS).build();
     private static final List<String> PROCESSOR = List.of("processor_config.json", "preprocessor_config.json",
             "video_preprocessor_config.json");
     private static final List<String> COMPANIONS = Stream.concat(Stream.of("tokenizer.json", "tokenizer_config.json",
@@ -153,9 +151,15 @@ public final class HubFolder {
         return values;
     }
 
+    /** A separate class, because a mapper takes long to build and opening a model needs none. */
+    private static final class Writer {
+        static final JsonMapper JSON = JsonMapper.builder().enable(SerializationFeature.INDENT_OUTPUT)
+                .disable(JsonWriteFeature.WRITE_NAN_AS_STRINGS).build();
+    }
+
     /** The configuration as indented JSON in UTF-8. */
     public static byte[] json(ObjectNode json) {
-        return (JSON.writeValueAsString(json) + "\n").getBytes(StandardCharsets.UTF_8);
+        return (Writer.JSON.writeValueAsString(json) + "\n").getBytes(StandardCharsets.UTF_8);
     }
 
     public static void write(Path file, ObjectNode json) {

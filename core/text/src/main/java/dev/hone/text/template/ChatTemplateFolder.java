@@ -5,9 +5,11 @@ import dev.hone.config.io.AtomicFiles;
 import dev.hone.config.io.JsonNodes;
 import dev.hone.text.TemplateException;
 import tools.jackson.core.JacksonException;
+import tools.jackson.core.json.JsonFactory;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
@@ -18,7 +20,7 @@ import tools.jackson.databind.node.ObjectNode;
  * used, if there is one.
  */
 record ChatTemplateFolder(Path folder) {
-    private static final JsonMapper JSON = new JsonMapper();
+    private static final JsonFactory JSON = new JsonFactory();
     private static final String CONFIG = "tokenizer_config.json";
     private static final String TOKENS = "special_tokens_map.json";
     private static final String OTHERS = "additional_chat_templates/";
@@ -96,7 +98,8 @@ record ChatTemplateFolder(Path folder) {
     }
 
     private void writeConfig(ObjectNode config) {
-        AtomicFiles.replace(folder.resolve(CONFIG), JSON.writerWithDefaultPrettyPrinter().writeValueAsBytes(config));
+        AtomicFiles.replace(folder.resolve(CONFIG),
+                JsonMapper.shared().writerWithDefaultPrettyPrinter().writeValueAsBytes(config));
     }
 
     private Optional<String> file(String name) {
@@ -145,9 +148,9 @@ record ChatTemplateFolder(Path folder) {
 
     private JsonNode object(String file) {
         Path path = folder.resolve(file);
-        if (!Files.isRegularFile(path)) { return JSON.createObjectNode(); }
+        if (!Files.isRegularFile(path)) { return JsonNodeFactory.instance.objectNode(); }
         try {
-            JsonNode node = JSON.readTree(text(path));
+            JsonNode node = JsonNodes.parse(JSON, text(path));
             if (!node.isObject()) { throw new TemplateException(path + " is not a JSON object"); }
             return node;
         } catch (JacksonException e) {

@@ -7,15 +7,17 @@ import static tools.jackson.core.JsonToken.START_OBJECT;
 import static tools.jackson.core.JsonToken.VALUE_STRING;
 
 import module java.base;
+import dev.hone.config.io.JsonNodes;
 import dev.hone.text.DataException;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.TokenStreamFactory;
 import tools.jackson.core.json.JsonFactory;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.JsonNodeFactory;
 
 /** Reads a {@link Vocabulary}. The merges, which are the largest part of tokenizer.json, are skipped. */
 final class VocabularyReader {
@@ -26,9 +28,8 @@ final class VocabularyReader {
     private static final List<String> ROLES = List.of("bos_token", "eos_token", "pad_token", "unk_token", "cls_token",
             "sep_token", "mask_token");
     // interning a quarter of a million distinct field names would only fill Jackson's symbol table
-    private static final JsonMapper JSON = JsonMapper
-            .builder(JsonFactory.builder().disable(TokenStreamFactory.Feature.CANONICALIZE_PROPERTY_NAMES).build())
-            .build();
+    private static final JsonFactory JSON = JsonFactory.builder()
+            .disable(TokenStreamFactory.Feature.CANONICALIZE_PROPERTY_NAMES).build();
 
     private final Path folder;
     private final Path file;
@@ -125,20 +126,22 @@ final class VocabularyReader {
 
     private void list(int id, String text, boolean special) {
         add(text, id);
-        added.add(JSON.createObjectNode().put("id", id).put("content", text).put("special", special));
+        added.add(JsonNodeFactory.instance.objectNode().put("id", id).put("content", text).put("special", special));
     }
 
     private void readJson() {
-        try (JsonParser parser = isListed() ? JSON.createParser(file) : JSON.createParser(SlowTokenizer.read(file))) {
+        try (JsonParser parser = isListed()
+                ? JSON.createParser(ObjectReadContext.empty(), file)
+                : JSON.createParser(ObjectReadContext.empty(), SlowTokenizer.read(file))) {
             if (parser.nextToken() != START_OBJECT) { throw broken("expected a JSON object"); }
             while (parser.nextToken() != END_OBJECT) {
                 String name = parser.currentName();
                 parser.nextToken();
                 switch (name) {
                     case "model" -> readModel(parser);
-                    case "added_tokens" -> parser.<JsonNode>readValueAsTree().forEach(added::add);
-                    case "normalizer", "pre_tokenizer", "decoder" -> requirePatterns(name, parser.readValueAsTree());
-                    case "post_processor" -> readAround(parser.readValueAsTree());
+                    case "added_tokens" -> JsonNodes.value(parser).forEach(added::add);
+                    case "normalizer", "pre_tokenizer", "decoder" -> requirePatterns(name, JsonNodes.value(parser));
+                    case "post_processor" -> readAround(JsonNodes.value(parser));
                     default -> parser.skipChildren();
                 }
             }
@@ -261,7 +264,9 @@ final class VocabularyReader {
     private JsonNode optional(String name) {
         Path config = folder.resolve(name);
         try {
-            return Files.isRegularFile(config) ? JSON.readTree(config.toFile()) : JSON.createObjectNode();
+            return Files.isRegularFile(config)
+                    ? JsonNodes.read(JSON, config)
+                    : JsonNodeFactory.instance.objectNode();
         } catch (JacksonException e) {
             throw new DataException(config + " cannot be read as JSON (" + e.getOriginalMessage()
                     + "): the file is damaged; copy it again", e);
