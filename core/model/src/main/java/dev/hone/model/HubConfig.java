@@ -69,8 +69,7 @@ public final class HubConfig {
     }
 
     public static HubConfig parse(String json) {
-        return of(JsonNodes.parse(JSON, json), "the given configuration",
-                Optional.empty());
+        return of(JsonNodes.parse(JSON, json), "the given configuration", Optional.empty());
     }
 
     /** @param where the source of the values, for messages */

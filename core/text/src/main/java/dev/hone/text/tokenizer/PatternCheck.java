@@ -36,7 +36,7 @@ final class PatternCheck {
     private PatternCheck(String pattern) {
         this.pattern = pattern;
         this.samples = IntStream.concat(pattern.codePoints(),
-                IntStream.range(0, 0x3000).filter(point -> point < 0x250 || point % 16 == 0))
+                IntStream.range(0, 0x3000).filter(point -> point < 0x250 || point % 16 == 0)).distinct()
                 .mapToObj(Character::toString).toArray(String[]::new);
     }
 
