@@ -94,7 +94,10 @@ def serving(job: Serving, options: argparse.Namespace) -> Iterator[Row]:
                     job.context,
                 ]
             else:
-                command = [getattr(options, side), "serve", *flags(**job.settings)]
+                hone = getattr(options, side)
+                # Drafts would copy the repeated words of these prompts, which says little about real requests.
+                drafts = {"drafts": False} if "drafts" in run(hone, "config", "serve").output else {}
+                command = [hone, "serve", *flags(**job.settings, **drafts)]
             server = servers[side] = stack.enter_context(serve(*command, *flags(model=file, threads=options.threads)))
             tokens_per_second(server, Load("", 1, 5, 1), "first")
             yield {"side": side, "title": f"{name}, first answer", "seconds": time.perf_counter() - server.begun}
