@@ -181,7 +181,7 @@ final class SlotModels implements AutoCloseable {
     /** Reads tokens into the only slot of the policy and returns its scores after each of them, [tokens, V]. */
     Tensor extendPolicy(int[] tokens) {
         Part policy = parts.getFirst();
-        return policy.model.head().logits(policy.model.extend(0, Prompt.of(tokens, List.of()), policy.cache));
+        return policy.model.extendLogits(0, Prompt.of(tokens, List.of()), policy.cache);
     }
 
     /** Keeps only the first tokens of a slot. */

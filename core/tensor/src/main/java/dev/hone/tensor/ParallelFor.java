@@ -9,7 +9,7 @@ import org.bytedeco.javacpp.Loader;
  * is spread over the cores without synchronising after every op.
  */
 public final class ParallelFor {
-    /** The most rows of a pass whose loops are {@link #brief}. */
+    /** The most rows of a decoder's {@link #briefPass}. */
     public static final int FEW_ROWS = 16;
     private static final ScopedValue<Boolean> BRIEF_PASS = ScopedValue.newInstance();
     private static final Map<Long, Runnable> RUNNING = new ConcurrentHashMap<>();
@@ -67,11 +67,11 @@ public final class ParallelFor {
     }
 
     /**
-     * A loop of a pass over this number of rows, whose body calls no ops of libtorch. In a pass with few rows, these
-     * ops use one thread, so the loop is {@link #brief}. Otherwise their threads would compete with a second pool.
+     * A loop of a pass over this number of rows, whose body calls no ops of libtorch. It is {@link #brief} for a single
+     * row and in a {@link #briefPass}. Otherwise the threads of libtorch's ops would compete with a second pool.
      */
     public static void forRows(long rows, int count, IntConsumer body) {
-        if (rows <= FEW_ROWS || isInBriefPass()) {
+        if (rows == 1 || isInBriefPass()) {
             brief(count, body);
         } else {
             each(count, body);

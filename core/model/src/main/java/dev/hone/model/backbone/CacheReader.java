@@ -2,7 +2,9 @@ package dev.hone.model.backbone;
 
 import module java.base;
 import dev.hone.model.ModelException;
+import dev.hone.model.ModelSpec;
 import dev.hone.model.TokenBatch;
+import dev.hone.model.layer.Linear;
 import dev.hone.model.layer.ModuleTree;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Engine;
@@ -10,11 +12,13 @@ import dev.hone.tensor.ParallelFor;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
+import dev.hone.tensor.autograd.Activation;
 import dev.hone.tensor.autograd.Tape;
 import dev.hone.tensor.collective.Collective;
 import dev.hone.tensor.kernel.DecodeCache;
 import dev.hone.tensor.kernel.Kernels;
 import dev.hone.tensor.kernel.KvCache;
+import dev.hone.tensor.natives.NativeKernels;
 import dev.hone.text.encode.Packed;
 import dev.hone.text.image.Prompt;
 
@@ -126,10 +130,14 @@ record CacheReader(Decoder model) {
         return normed(x.indexSelect(0, Tensors.indices(last).to(model.device())));
     }
 
-    /** Reads several more tokens into one live slot and returns their hidden states, [tokens, D]. */
-    Tensor extend(int slot, Prompt tokens, DecodeCache cache) {
+    /**
+     * Reads several more tokens into one live slot.
+     *
+     * @return [tokens, D] or [tokens, V]
+     */
+    Tensor extend(int slot, Prompt tokens, DecodeCache cache, Output output) {
         requireSame(cache);
-        return Scope.tidy(() -> {
+        return pass(tokens.length(), cache, () -> {
             int past = cache.before() + cache.length(slot);
             TokenBatch rows = TokenBatch.of(tokens, false, model.vocabulary(), model.device()).after(past);
             model.layerStack().reserve(past + tokens.length());
@@ -137,9 +145,27 @@ record CacheReader(Decoder model) {
             ImageRows images = new ImageRows(tape, model, rows, cache.shift(slot));
             cache.extend(slot, tokens.length());
             noteShifts(images, 0, cache, slot);
-            return normed(layers(model.embed(tape, images), images,
-                    model.layerStack().extend(tape, images.rows(), cache, slot, past)));
+            return finish(layers(model.embed(tape, images), images,
+                    model.layerStack().extend(tape, images.rows(), cache, slot, past)), output);
         });
+    }
+
+    private Tensor pass(int rows, DecodeCache cache, Supplier<Tensor> pass) {
+        return Scope.tidy(() -> rows > 1 && isBrief(rows, cache) ? ParallelFor.briefPass(pass) : pass.get());
+    }
+
+    /**
+     * Whether Hone's kernels compute the layers of a short pass. If libtorch's threads ran between them, as for an
+     * adapter, two pools would compete, and the pass could take four times as long.
+     */
+    boolean isBrief(int rows, DecodeCache cache) {
+        ModelSpec spec = model.spec();
+        ModelSpec.FeedForward inner = spec.feedForward();
+        boolean plainLayers = spec.architecture() instanceof ModelSpec.Architecture.Transformer
+                && spec.attention().latent().isEmpty() && inner.experts().isEmpty() && inner.gated()
+                && inner.activation() == Activation.SILU;
+        return rows <= ParallelFor.FEW_ROWS && plainLayers && model.dtype() == DType.FLOAT32 && cache.separate()
+                && NativeKernels.isLoaded() && model.linears().allMatch(Linear::multipliesPacked);
     }
 
     private static void noteShifts(ImageRows images, int sequence, DecodeCache cache, int slot) {
@@ -157,7 +183,7 @@ record CacheReader(Decoder model) {
 
     private Tensor normed(Tensor x) { return model.finish(Tape.inference(), x); }
 
-    /** The result of a decode step. */
+    /** The result of a pass. */
     enum Output {
         HIDDEN, LOGITS
     }
@@ -171,7 +197,7 @@ record CacheReader(Decoder model) {
         requireTokens(tokens, cache);
         requireSame(cache);
         cache.advance();
-        return Scope.tidy(() -> step(tokens, cache, output).narrow(0, 0, tokens.length));
+        return pass(cache.batch(), cache, () -> step(tokens, cache, output).narrow(0, 0, tokens.length));
     }
 
     private Tensor step(int[] tokens, DecodeCache cache, Output output) {

@@ -398,7 +398,13 @@ public sealed class Decoder extends Backbone implements Model permits CriticBran
     /** As {@link #extend(int, int[], DecodeCache)}, with given images. */
     @Internal
     public Tensor extend(int slot, Prompt tokens, DecodeCache cache) {
-        return new CacheReader(this).extend(slot, tokens, cache);
+        return new CacheReader(this).extend(slot, tokens, cache, CacheReader.Output.HIDDEN);
+    }
+
+    /** As {@link #extend(int, Prompt, DecodeCache)}, followed by the head. Returns the scores, [tokens, V]. */
+    @Internal
+    public Tensor extendLogits(int slot, Prompt tokens, DecodeCache cache) {
+        return new CacheReader(this).extend(slot, tokens, cache, CacheReader.Output.LOGITS);
     }
 
     /** Reads one more token for every live slot and returns the hidden states, [live, D]. */

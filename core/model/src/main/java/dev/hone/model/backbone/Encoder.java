@@ -6,12 +6,14 @@ import dev.hone.model.ModelException;
 import dev.hone.model.TokenBatch;
 import dev.hone.model.family.Families;
 import dev.hone.model.family.TensorNames;
+import dev.hone.model.layer.Linear;
 import dev.hone.model.layer.ParameterSource;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.ParallelFor;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
+import dev.hone.tensor.autograd.Activation;
 import dev.hone.tensor.autograd.Ops;
 import dev.hone.tensor.autograd.Tape;
 import dev.hone.tensor.kernel.Attention;
@@ -24,10 +26,8 @@ import dev.hone.tensor.natives.NativeKernels;
  * normalises before each half of a layer.
  */
 public final class Encoder extends Backbone {
-    /** The tokens of a brief pass, even if libtorch computes some of its products. */
-    private static final int BRIEF_TOKENS = 80;
-    /** The tokens of a brief pass in which libtorch computes no product. */
-    private static final int BRIEF_PACKED_TOKENS = 512;
+    /** The most tokens of a {@link ParallelFor#briefPass}. */
+    private static final int BRIEF_TOKENS = 512;
 
     private final List<ResidualLayer> layers;
     private final RopeTables ropes;
@@ -60,18 +60,14 @@ public final class Encoder extends Backbone {
      */
     public Tensor hidden(Tape tape, TokenBatch rows, ForwardOptions options, int[] tokenTypes) {
         Supplier<Tensor> pass = () -> hidden(tape, rows, options, tokenTypes, (x, layer) -> {});
-        return !tape.isRecording() && isBrief(rows) ? ParallelFor.briefPass(pass) : pass.get();
+        return !tape.isRecording() && isBrief(rows.tokens()) ? ParallelFor.briefPass(pass) : pass.get();
     }
 
-    /** Whether the C kernels compute the layers of a short pass without libtorch. They have no rotary positions. */
-    private boolean isBrief(TokenBatch rows) {
-        return dtype == DType.FLOAT32 && spec.embedding().learnedPositions() && NativeKernels.isLoaded()
-                && (rows.tokens() <= BRIEF_TOKENS || rows.tokens() <= BRIEF_PACKED_TOKENS && isPacked());
-    }
-
-    private boolean isPacked() {
-        return layers.stream().flatMap(ResidualLayer::linears)
-                .allMatch(linear -> linear.adapter().isEmpty() && linear.isPacked());
+    /** As {@link CacheReader#isBrief}. The kernels of an encoder have no rotary positions. */
+    boolean isBrief(int tokens) {
+        boolean plainLayers = spec.embedding().learnedPositions() && spec.feedForward().activation() == Activation.GELU;
+        return tokens <= BRIEF_TOKENS && plainLayers && dtype == DType.FLOAT32 && NativeKernels.isLoaded()
+                && layers.stream().flatMap(ResidualLayer::linears).allMatch(Linear::multipliesPacked);
     }
 
     /**

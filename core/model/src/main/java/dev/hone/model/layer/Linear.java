@@ -135,6 +135,12 @@ public final class Linear {
     @Internal
     public boolean isPacked() { return withPacked(packed -> packed).isPresent(); }
 
+    /** Whether a product with a few rows needs no op of libtorch. An adapter's products need some. */
+    @Internal
+    public boolean multipliesPacked() {
+        return adapter.isEmpty() && prepacked.map(PrepackedMatrix::isPacked).orElseGet(this::isPacked);
+    }
+
     /** Reads the matrix in use if it is packed. */
     private <T> Optional<T> withPacked(Function<PackedWeight, T> reader) {
         Optional<QuantisedWeight> codes = weight.codes();

@@ -4,6 +4,7 @@ import module java.base;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Engine;
 import dev.hone.tensor.Tensor;
+import dev.hone.tensor.kernel.Kernels;
 import dev.hone.tensor.quantised.PackedMatrix;
 import dev.hone.tensor.quantised.PackedWeight;
 
@@ -20,13 +21,15 @@ record PackedCopy(PackedWeight weight) implements PrepackedMatrix {
 
     @Override public boolean holdsCodes() { return weight.holdsCodes(); }
 
+    @Override public boolean isPacked() { return true; }
+
     @Override public boolean suitsThreadsWith(int rows) {
         return weight.suitsThreadsWith(rows) || !holdsCodes() && (rows + 1L) * Engine.threads() > MOST_ROWS;
     }
 
     @Override public Tensor product(Tensor x, Optional<Tensor> bias) {
         Tensor y = weight.product(x, true);
-        bias.ifPresent(y::addInPlace);
+        bias.ifPresent(shift -> Kernels.of(y.device()).addBias(y, shift));
         return y;
     }
 
