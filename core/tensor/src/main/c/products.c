@@ -505,8 +505,10 @@ INLINE void integer_sums(const int encoding, const int held, const int more, con
     if (held == 1) sums[0] = totals[0], sums[1] = totals[1];
 }
 
+/* Tables and six bits need more registers for widening, so fewer rows are held. */
 INLINE void integers_as(const int encoding, const Matrix *m, const char *data, long column, const word *x, long rows, floats *sums) {
     if (rows == 1) integer_sums(encoding, 1, 0, m, data, column, x, 1, sums);
+    else if (encoding == TABLE4 || (encoding == INT6 && rows > 4)) integer_sums(encoding, 0, 1, m, data, column, x, rows, sums);
     else if (rows == 2) integer_sums(encoding, 2, 0, m, data, column, x, 2, sums);
     else if (rows == 3) integer_sums(encoding, 3, 0, m, data, column, x, 3, sums);
     else if (rows == 4) integer_sums(encoding, 4, 0, m, data, column, x, 4, sums);
