@@ -47,6 +47,8 @@ public final class GgufFile implements AutoCloseable {
     private static final ValueLayout.OfLong LONG = little(ValueLayout.JAVA_LONG_UNALIGNED);
 
     private final Path path;
+    /** Whether the metadata has the lists of the tokenizer. */
+    private final boolean withTokens;
     private final Arena arena = Arena.ofShared();
     private final MemorySegment all;
     private final ObjectNode metadata = JsonNodeFactory.instance.objectNode();
@@ -86,8 +88,9 @@ public final class GgufFile implements AutoCloseable {
         return ordered;
     }
 
-    private GgufFile(Path path) {
+    private GgufFile(Path path, boolean withTokens) {
         this.path = path;
+        this.withTokens = withTokens;
         try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
             all = channel.map(FileChannel.MapMode.READ_ONLY, 0, channel.size(), arena);
         } catch (IOException e) {
@@ -137,14 +140,14 @@ public final class GgufFile implements AutoCloseable {
         GgufFile named = openPart(path, withTokens);
         if (named.partCount() <= 1) { return named; }
         try (named) {
-            return joined(named.requireParts(), withTokens);
+            return named.joined();
         }
     }
 
     private static GgufFile openPart(Path path, boolean withTokens) {
-        GgufFile file = new GgufFile(path);
+        GgufFile file = new GgufFile(path, withTokens);
         try {
-            file.read(withTokens);
+            file.read();
             return file;
         } catch (RuntimeException | Error e) {
             file.close();
@@ -172,7 +175,9 @@ public final class GgufFile implements AutoCloseable {
                 + ": download all parts into this folder, and keep their names");
     }
 
-    private static GgufFile joined(List<Path> parts, boolean withTokens) {
+    /** Opens all parts of the model to which this part belongs. */
+    private GgufFile joined() {
+        List<Path> parts = requireParts();
         GgufFile whole = openPart(parts.getFirst(), withTokens);
         try {
             whole.requireNumber(1, parts.size());
@@ -209,16 +214,17 @@ public final class GgufFile implements AutoCloseable {
         }
     }
 
-    private void read(boolean withTokens) {
+    private void read() {
         require(all.byteSize() >= 24 && int32() == MAGIC, "no GGUF signature at the start", "the four letters GGUF");
         int version = int32();
         require(version == 2 || version == 3, "version " + Integer.toUnsignedString(version),
                 "2 or 3, little-endian");
         int count = count(MOST_TENSORS, "tensors");
         int keys = count(MOST_TENSORS, "keys");
+        Set<String> seen = new HashSet<>();
         for (int i = 0; i < keys; i++) {
             String key = text();
-            require(!metadata.has(key), "the key " + printable(key) + " twice", "every key once");
+            require(seen.add(key), "the key " + printable(key) + " twice", "every key once");
             int type = int32();
             if (withTokens || type != LIST || !key.startsWith(TOKENIZER)) {
                 metadata.set(key, value(type, 0));

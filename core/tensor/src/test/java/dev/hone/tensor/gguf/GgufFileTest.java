@@ -106,6 +106,15 @@ class GgufFileTest {
     }
 
     @Test
+    void aSkippedListMayNotRepeatItsKey() throws IOException {
+        GgufWriter.write(file, (ObjectNode) new JsonMapper().readTree("""
+                {"tokenizer.ggml.first": [1], "tokenizer.ggml.other": [2]}"""), List.of(entry("a", 2, 8)));
+        Files.writeString(file, Files.readString(file, StandardCharsets.ISO_8859_1).replace("other", "first"),
+                StandardCharsets.ISO_8859_1);
+        assertThatThrownBy(() -> GgufFile.openWeights(file)).hasMessageContaining("'tokenizer.ggml.first' twice");
+    }
+
+    @Test
     void otherFiles() {
         assertThat(GgufFile.isOne(file)).isTrue();
         assertThat(GgufFile.isOne(folder)).isFalse();
