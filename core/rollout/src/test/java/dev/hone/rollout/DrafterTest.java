@@ -9,6 +9,7 @@ import dev.hone.model.adapter.Adapter;
 import dev.hone.model.adapter.LoraSpec;
 import dev.hone.model.adapter.PrefixSpec;
 import dev.hone.model.backbone.Decoder;
+import dev.hone.model.hub.ModelFolder;
 import dev.hone.rollout.DecodingRules.BatchKey;
 import dev.hone.rollout.RolloutEngine.EngineLimits;
 import dev.hone.rollout.constraint.GrammarConstraint;
@@ -21,6 +22,7 @@ import dev.hone.tensor.Device;
 import dev.hone.testkit.Golden;
 import dev.hone.text.tokenizer.Tokenizer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -152,6 +154,34 @@ class DrafterTest {
             answer(engine, request, "one");
             assertThat(engine.draftedTokens()).isGreaterThan(20);
         }
+    }
+
+    @Test
+    void earlierAnswersAreNeverWritten(@TempDir Path folder) throws IOException {
+        try (Decoder made = SmallModel.make(3)) {
+            ModelFolder.save(made, folder, ModelFolder.Format.of(DType.FLOAT32));
+        }
+        Map<Path, FileTime> before = changeTimes(folder);
+        Request request = new Request(PROMPT, GREEDY.withSampling(Sampling.of(50, 1)).withMaxNewTokens(40),
+                DrawKey.of(0));
+        for (int start = 0; start < 2; start++) {
+            try (Decoder model = Decoder.load(folder, DType.FLOAT32, Device.CPU)) {
+                RolloutEngine engine = drafting(model);
+                answer(engine, request, "");
+                assertThat(engine.draftedTokens()).as("a new engine knows no answer").isLessThan(10);
+                answer(engine, request, "");
+                assertThat(engine.draftedTokens()).isGreaterThan(20);
+            }
+        }
+        assertThat(changeTimes(folder)).isEqualTo(before);
+    }
+
+    private static Map<Path, FileTime> changeTimes(Path folder) throws IOException {
+        Map<Path, FileTime> times = new HashMap<>();
+        try (Stream<Path> files = Files.walk(folder)) {
+            for (Path file : files.toList()) { times.put(file, Files.getLastModifiedTime(file)); }
+        }
+        return times;
     }
 
     @Test
