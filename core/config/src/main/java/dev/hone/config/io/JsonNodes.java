@@ -15,7 +15,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Reads and casts JSON nodes. Jackson has checked casts only since 3.1, and Spring Boot 4.0 can select Jackson 3.0. Its
- * mapper loads 400 classes, so the code that opens a model reads its files without one.
+ * mapper loads 400 classes, so the files of a classifier are read without one.
  */
 public final class JsonNodes {
     private JsonNodes() {}
