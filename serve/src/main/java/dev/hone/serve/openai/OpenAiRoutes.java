@@ -37,7 +37,7 @@ public final class OpenAiRoutes {
                         new CompletionRoute(models, new Answering(metrics))::answer),
                 Route.get("/v1/models/{name...}", "Describes a model.", request -> {
                     if (!models.names().contains(request.part("name"))) { models.require(request.part("name")); }
-                    return Response.json(model(request.part("name"), models, models.seesImages()));
+                    return Response.json(models.describe(List.of(request.part("name"))).getFirst());
                 }),
                 Route.delete("/v1/models/{name...}", "Deletes a model that a fine-tuning job trained.", request -> {
                     models.delete(request.part("name"));
@@ -85,15 +85,6 @@ public final class OpenAiRoutes {
     }
 
     private static Map<String, Object> list(ServedModels models) {
-        Predicate<String> seesImages = models.seesImages();
-        return Json.object("object", "list", "data",
-                models.names().stream().map(name -> model(name, models, seesImages)).toList());
-    }
-
-    private static Map<String, Object> model(String name, ServedModels models, Predicate<String> seesImages) {
-        long created = models.open().stream().filter(served -> served.name().equals(name)).findFirst()
-                .map(ServedModels.Served::created).orElse(0L);
-        return Json.object("id", name, "object", "model", "created", created, "owned_by", "hone", "task",
-                models.scores(name) ? "score" : "generate", "images", seesImages.test(name));
+        return Json.object("object", "list", "data", models.describe(models.names()));
     }
 }

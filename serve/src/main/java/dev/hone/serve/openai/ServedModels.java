@@ -12,6 +12,7 @@ import dev.hone.model.vision.VisionFamilies;
 import dev.hone.rollout.chat.LocalModel;
 import dev.hone.serve.ApiException;
 import dev.hone.serve.Fields;
+import dev.hone.serve.Json;
 import dev.hone.tensor.Device;
 import dev.hone.text.image.ImageTokenizer;
 
@@ -151,10 +152,17 @@ public final class ServedModels implements AutoCloseable {
     /** Whether a model scores texts instead of writing them. */
     boolean scores(String name) { return scoring.containsKey(name); }
 
-    /** Tells of each model whether it is known to take images. It lists the offered models once, and opens none. */
-    Predicate<String> seesImages() {
+    /** Describes models as {@code /v1/models} does, without opening them. */
+    List<Map<String, Object>> describe(Collection<String> names) {
         Map<String, Path> folders = offered.models();
-        return name -> seesImages(name, folders);
+        List<Map<String, Object>> all = new ArrayList<>();
+        for (String name : names) {
+            long created = open().stream().filter(served -> served.name().equals(name)).findFirst()
+                    .map(Served::created).orElse(0L);
+            all.add(Json.object("id", name, "object", "model", "created", created, "owned_by", "hone", "task",
+                    scores(name) ? "score" : "generate", "images", seesImages(name, folders)));
+        }
+        return all;
     }
 
     private boolean seesImages(String name, Map<String, Path> folders) {
