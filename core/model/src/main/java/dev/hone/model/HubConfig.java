@@ -283,8 +283,7 @@ public final class HubConfig {
      * @param share default for the share of a head's columns that are rotated
      */
     public RopeSpec rope(String layers, int headSize, int positions, double share) {
-        JsonNode all = value("rope_parameters").or(() -> value("rope_scaling"))
-                .orElse(JsonNodeFactory.instance.objectNode());
+        JsonNode all = ropeParameters();
         JsonNode given = all.path(layers).isObject() ? all.path(layers) : all;
         double base = ropeNumber(given, "rope_theta", "rotary_emb_base", 10000);
         double turned = ropeNumber(given, "partial_rotary_factor", "rotary_pct", share);
@@ -312,11 +311,14 @@ public final class HubConfig {
         }
     }
 
+    private JsonNode ropeParameters() {
+        return value("rope_parameters").or(() -> value("rope_scaling")).orElse(JsonNodeFactory.instance.objectNode());
+    }
+
     /** A number in {@code rope_parameters} that only some families have. Ask for it before {@link #rope}. */
     public double ropeParameter(String key, double otherwise) {
         asked.add(ROPE + key);
-        JsonNode given = value("rope_parameters").or(() -> value("rope_scaling"))
-                .orElse(JsonNodeFactory.instance.objectNode());
+        JsonNode given = ropeParameters();
         return given.hasNonNull(key) ? number(key, given.get(key)) : otherwise;
     }
 
@@ -348,8 +350,7 @@ public final class HubConfig {
 
     /** YaRN's additional factor on attention scores ({@code mscale_all_dim}), which some families use. */
     public double softmaxFactor() {
-        JsonNode given = value("rope_parameters").or(() -> value("rope_scaling"))
-                .orElse(JsonNodeFactory.instance.objectNode());
+        JsonNode given = ropeParameters();
         double all = numberOf(given, "mscale_all_dim", 0);
         return all == 0 ? 1 : Math.pow(length(required(given, "factor"), all), 2);
     }

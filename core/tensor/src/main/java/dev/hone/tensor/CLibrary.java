@@ -24,10 +24,11 @@ public final class CLibrary {
     static int call(SymbolLookup library, String name, Object... arguments) {
         MemoryLayout[] layouts = new MemoryLayout[arguments.length];
         for (int i = 0; i < layouts.length; i++) {
-            Object argument = arguments[i];
-            layouts[i] = argument instanceof Integer
-                    ? ValueLayout.JAVA_INT
-                    : argument instanceof Long ? ValueLayout.JAVA_LONG : ValueLayout.ADDRESS;
+            layouts[i] = switch (arguments[i]) {
+                case Integer _ -> ValueLayout.JAVA_INT;
+                case Long _ -> ValueLayout.JAVA_LONG;
+                default -> ValueLayout.ADDRESS;
+            };
         }
         MethodHandle caller = CALLERS.computeIfAbsent(FunctionDescriptor.of(ValueLayout.JAVA_INT, layouts),
                 signature -> Linker.nativeLinker().downcallHandle(signature).asSpreader(Object[].class,
