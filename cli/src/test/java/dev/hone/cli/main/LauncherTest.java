@@ -450,5 +450,6 @@ class LauncherTest {
         assertThat(ran.out()).contains("<-XX:SharedArchiveFile=" + root + "/cli/target/model.jsa>",
                 "<" + root + "/cli/target/hone.jar:" + root + "/library.jar:" + root + "/library.jar>");
         assertThat(hone("help").out()).contains("/cli/target/words.jsa>");
+        assertThat(hone("serve").out()).contains("/cli/target/model-server.jsa>");
     }
 }
