@@ -203,7 +203,7 @@ record ValueType(String label, String expected, String accepted, boolean many, M
     }
 
     private static Number whole(Value value, String text, Class<? extends Number> type, String expected) {
-        if (SHORT_NUMBER.matcher(text).matches()) { // BigDecimal needs 50 ms to initialise
+        if (SHORT_NUMBER.matcher(text).matches()) { // BigDecimal needs about 30 ms to initialise
             int small = Integer.parseInt(text);
             return type == Integer.class ? (Number) small : (Number) (long) small;
         }
