@@ -6,11 +6,9 @@ import java.lang.classfile.ClassModel;
 import java.lang.classfile.ClassTransform;
 import java.lang.classfile.CodeModel;
 import java.lang.classfile.FieldModel;
-import java.lang.classfile.Interfaces;
 import java.lang.classfile.MethodModel;
 import java.lang.classfile.MethodTransform;
 import java.lang.classfile.attribute.SourceFileAttribute;
-import java.lang.classfile.constantpool.ClassEntry;
 import java.lang.reflect.AccessFlag;
 
 /**
@@ -29,12 +27,6 @@ final class Baseline {
     private static final ClassFile FORMAT = ClassFile.of(ClassFile.DebugElementsOption.DROP_DEBUG,
             ClassFile.ConstantPoolSharingOption.NEW_POOL);
     private static final FileTime TIME = FileTime.from(Instant.parse("2026-01-01T00:00:00Z"));
-
-    /**
-     * Internal interfaces that are gone, although a public type of the baseline implemented them. That type keeps their
-     * methods. Empty this set when the baseline moves to a later commit.
-     */
-    private static final Set<String> REMOVED = Set.of("dev/hone/train/loop/QuestionEvaluators");
 
     private Baseline() {}
 
@@ -72,13 +64,9 @@ final class Baseline {
     /** Adds a type with its supertypes, whose members it inherits. */
     private static void add(ClassModel type, Map<String, ClassModel> all, Map<String, ClassModel> api) {
         if (api.put(type.thisClass().asInternalName(), type) != null) { return; }
-        Stream.concat(type.superclass().stream(), kept(type.interfaces()).stream())
+        Stream.concat(type.superclass().stream(), type.interfaces().stream())
                 .map(it -> all.get(it.asInternalName()))
                 .filter(Objects::nonNull).forEach(parent -> add(parent, all, api));
-    }
-
-    private static List<ClassEntry> kept(List<ClassEntry> interfaces) {
-        return interfaces.stream().filter(it -> !REMOVED.contains(it.asInternalName())).toList();
     }
 
     /** A type in an interface is always public, but programs can name it only if they can name the interface. */
@@ -112,7 +100,6 @@ final class Baseline {
                 case FieldModel field -> {
                     if (isVisible(field.flags().flags())) { type.with(field); }
                 }
-                case Interfaces interfaces -> type.withInterfaces(kept(interfaces.interfaces()));
                 case SourceFileAttribute source -> {
                 }
                 default -> type.with(element);
