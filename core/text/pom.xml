@@ -20,6 +20,7 @@
 
   <dependencies>
     <dependency><groupId>dev.hone</groupId><artifactId>hone-config</artifactId></dependency>
+    <dependency><groupId>dev.hone</groupId><artifactId>hone-decision</artifactId></dependency>
     <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>ai.djl.huggingface</groupId><artifactId>tokenizers</artifactId></dependency>
     <dependency><groupId>org.duckdb</groupId><artifactId>duckdb_jdbc</artifactId><classifier>${natives.duckdb}</classifier></dependency>
