@@ -2,7 +2,11 @@ package dev.hone;
 
 import module java.base;
 import dev.hone.config.HoneException;
+import dev.hone.train.checkpoint.RunFiles;
+import dev.hone.train.report.Advice;
 import dev.hone.train.report.RunVerdict;
+import dev.hone.train.report.Verdict;
+import dev.hone.train.run.RunSummary;
 
 /** Gives exceptions, messages and advice the names of a builder's methods instead of flags. */
 final class BuilderNames {
@@ -44,11 +48,34 @@ final class BuilderNames {
     }
 
     private static String advisedCall(MatchResult flag, Set<String> methods) {
-        String key = flag.group(1);
         String value = Objects.requireNonNullElse(flag.group(2), "…");
         String literal = value.matches("(?!true|false)[a-z]+") ? '"' + value + '"' : value;
-        String call = methods.contains(camel(key)) ? camel(key) + "(" : "with(\"" + key + "\", ";
-        return call + literal + (flag.group(3) == null ? ")" : ").");
+        return call(flag.group(1), literal, methods) + (flag.group(3) == null ? "" : ".");
+    }
+
+    private static String call(String key, String literal, Set<String> methods) {
+        return (methods.contains(camel(key)) ? camel(key) + "(" : "with(\"" + key + "\", ") + literal + ")";
+    }
+
+    /** Writes advised settings as calls. Only numbers and booleans use their methods, because others may take an enum. */
+    static String calls(Advice advice, Class<?> builder) {
+        Set<String> numeric = Stream.of(builder.getMethods())
+                .filter(method -> method.getParameterCount() == 1 && method.getParameterTypes()[0].isPrimitive())
+                .map(Method::getName).collect(Collectors.toSet());
+        return new Advice(advice(builder).apply(advice.action()), advice.changes()).text(
+                (key, value) -> value instanceof Number || value instanceof Boolean
+                        ? call(key, Advice.format(value), numeric)
+                        : call(key, "\"" + value + "\"", Set.of()),
+                ".");
+    }
+
+    /** The verdict of a run or a pipeline, with the names of a builder. */
+    static RunVerdict verdict(RunSummary run, Class<?> builder) {
+        RunVerdict verdict = run.verdict();
+        Advice next = Verdict.read(RunFiles.folderOf(run.report())).map(Verdict::next)
+                .filter(_ -> !verdict.advice().isEmpty()).orElse(Advice.of(verdict.advice()));
+        return new RunVerdict(verdict.verdict(), advice(builder).apply(verdict.headline()), verdict.findings(),
+                verdict.checks(), verdict.answers(), calls(next, builder), verdict.checkpoint());
     }
 
     /** Gives a verdict's advice the names of a builder. */

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import module java.base;
 import dev.hone.config.HoneException;
 import dev.hone.train.checkpoint.CheckpointException;
+import dev.hone.train.report.Advice;
 import dev.hone.train.report.RunVerdict;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -52,6 +53,8 @@ class FirstUseTest {
         assertThat(advice.apply("Compare them with hone evaluate --before, or give rows as --eval_data."))
                 .isEqualTo("Compare them with Hone.evaluate(…).against(…), or give rows as evalData(…).");
         assertThat(advice.apply("Run hone merge --model m")).isEqualTo("Run hone merge --model m");
+        assertThat(BuilderNames.calls(Advice.of("Again").with("lr_scheduler_type", "cosine").with("learning_rate", 2e-4),
+                Builders.Sft.class)).isEqualTo("Again: with(\"lr_scheduler_type\", \"cosine\").learningRate(2e-4)");
 
         Trained run = Tiny.steps(2, Hone.sft(Tiny.MODEL), folder).data(Tiny.demonstrations(2)).verdict(true).run();
         assertThat(RunVerdict.read(run.folder()).orElseThrow().advice()).contains("hone evaluate --before");

@@ -15,8 +15,6 @@ import dev.hone.serve.Route;
 import dev.hone.serve.StoredWarnings;
 import dev.hone.serve.openai.ScoringModel;
 import dev.hone.train.report.MetricTitle;
-import dev.hone.train.report.RunVerdict;
-import dev.hone.train.report.VerdictView;
 import dev.hone.train.report.WorseAnswers;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -141,8 +139,7 @@ public final class Board {
             throw ApiException.of(500, "the metrics of " + run.id() + " cannot be read: " + unreadable.getMessage());
         }
         Map<String, Object> json = new LinkedHashMap<>(runCurves.json());
-        json.put("verdict", run.verdict());
-        RunVerdict.read(run.folder().root()).ifPresent(verdict -> json.put("view", VerdictView.of(verdict)));
+        json.putAll(run.verdict());
         json.put("worse", WorseAnswers.read(run.folder().root()));
         json.put("titles", MetricTitle.ALL);
         json.put("warnings", Stream.concat(warnings(run), RunWarnings.of(runCurves).stream()).distinct().toList());

@@ -9,6 +9,8 @@ import dev.hone.train.checkpoint.CheckpointFolder;
 import dev.hone.train.checkpoint.RunFolder;
 import dev.hone.train.report.KeyMetrics;
 import dev.hone.train.report.MetricRow;
+import dev.hone.train.report.Verdict;
+import dev.hone.train.report.VerdictView;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
@@ -31,7 +33,7 @@ final class ListedRun {
     private Map<String, Double> last = Map.of();
     private long step;
     private Stamp judged = Stamp.NONE;
-    private JsonNode verdict = Json.MAPPER.createObjectNode();
+    private Optional<Verdict> verdict = Optional.empty();
 
     ListedRun(String id, Path folder) {
         this.id = id;
@@ -61,10 +63,11 @@ final class ListedRun {
         return about;
     }
 
-    /** The content of the run's verdict file. An evaluation of a single model has only a headline. */
-    synchronized JsonNode verdict() {
+    /** The verdict and its view. An evaluation of a single model has only a headline. */
+    synchronized Map<String, Object> verdict() {
         refresh();
-        return verdict;
+        return verdict.map(each -> Json.object("verdict", each.published(), "view", VerdictView.of(each))).orElseGet(
+                () -> Map.of("verdict", Map.of("headline", scores(read(folder.root().resolve(EVALUATION))))));
     }
 
     boolean isEvaluation() {
@@ -99,12 +102,10 @@ final class ListedRun {
     }
 
     private void refresh() {
-        boolean compared = Files.exists(folder.verdict());
-        Path result = compared ? folder.verdict() : folder.root().resolve(EVALUATION);
-        Stamp written = Stamp.of(result);
+        Stamp written = Stamp.of(Files.exists(folder.verdict()) ? folder.verdict() : folder.root().resolve(EVALUATION));
         if (!written.equals(judged)) {
             judged = written;
-            verdict = compared ? read(result) : Json.MAPPER.createObjectNode().put("headline", scores(read(result)));
+            verdict = Verdict.read(folder.root());
         }
         Stamp description = Stamp.of(folder.manifest());
         if (!description.equals(manifest)) {
@@ -189,7 +190,7 @@ final class ListedRun {
                 "step", step, "share", share(), "values", latest, "changed", changed, "version",
                 metrics.size() + "-" + changed + "-" + state);
         if (state.equals("finished")) {
-            run.put("verdict", verdict.path("verdict").asString(""));
+            run.put("verdict", verdict.map(each -> each.verdict().toString()).orElse(""));
             run.put("downloads", downloads());
         }
         process.flatMap(ListedRun::memory).ifPresent(memory -> run.put("memory", memory));

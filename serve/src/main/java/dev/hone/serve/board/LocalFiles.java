@@ -140,9 +140,8 @@ record LocalFiles(SortedSet<String> models, SortedSet<String> data) {
 
     /** The form has lists for the columns, so the message leaves out the flags for them. */
     static ApiException badData(DataException problem) {
-        return ApiException.badField("data", String.valueOf(problem.getMessage()).lines().findFirst().orElse("")
-                .replaceFirst("\\. (Say what they mean|Correct the name in ).*",
-                        ". Choose the columns from the lists."));
+        return ApiException.badField("data",
+                problem.withColumnRemedy(". Choose the columns from the lists.").lines().findFirst().orElse(""));
     }
 
     /** The beginning of the local files in the value of a data setting; null as JSON for other data. */

@@ -26,7 +26,7 @@ const bar = ({ name, share, value }) =>
 
 /** The content of the verdict's card. showAnswers() opens the answers. */
 export function verdictParts(
-  { verdict: { headline, advice }, view: { checks = [], measure, bars = [] } = {}, worse },
+  { verdict: { headline }, view: { advice, checks = [], measure, bars = [] } = {}, worse },
   showAnswers,
 ) {
   const count = worse.task.length + worse.general.length;

@@ -2,12 +2,15 @@ package dev.hone.eval;
 
 import dev.hone.reward.RewardInput;
 import dev.hone.reward.Score;
+import dev.hone.train.report.Advice;
+import dev.hone.train.report.Metric;
 import dev.hone.train.report.RunVerdict;
+import dev.hone.train.report.Verdict;
+import dev.hone.train.report.Verdict.Status;
 import dev.hone.train.verdict.CheckBudget;
 import dev.hone.train.verdict.CheckName;
 import dev.hone.train.verdict.CheckResult;
 import dev.hone.train.verdict.Measurement;
-import dev.hone.train.verdict.Measurement.Metric;
 import dev.hone.train.verdict.VerdictRules;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -25,10 +28,10 @@ final class EvaluationVerdict {
     private EvaluationVerdict() {}
 
     /** @param judge name of the judge's score */
-    static RunVerdict of(Evaluation.Result result, List<Question> questions, String judge) {
+    static Verdict of(Evaluation.Result result, List<Question> questions, String judge) {
         int[] paired = IntStream.range(0, questions.size()).filter(i -> result.others().get(i).isPresent()).toArray();
         if (paired.length == 0) {
-            return RunVerdict.unchecked("there are no answers of another model to compare with");
+            return Verdict.unchecked("there are no answers of another model to compare with");
         }
         List<Question> asked = IntStream.of(paired).mapToObj(questions::get).toList();
         List<Answer> now = IntStream.of(paired).mapToObj(result.answers()::get).toList();
@@ -37,15 +40,15 @@ final class EvaluationVerdict {
         if (now.getFirst().scores().containsKey(judge)) {
             return VerdictRules.ofEvaluation(measured(Metric.WINS, asked, before, _ -> Score.of(0.5)),
                     measured(Metric.WINS, asked, now, answer -> answer.score(judge)),
-                    List.of(CheckResult.remark(CheckName.GAMING, result.score(judge).settings())));
+                    List.of(CheckResult.of(CheckName.GAMING, Status.REMARK, result.score(judge).settings())));
         }
         return VerdictRules.ofEvaluation(measured(Metric.REWARD, asked, before, Answer::total),
                 measured(Metric.REWARD, asked, now, Answer::total), List.of());
     }
 
-    private static RunVerdict ofTextMetric(ScoreSummary score) {
+    private static Verdict ofTextMetric(ScoreSummary score) {
         if (score.other().filter(other -> other.questions() >= CheckBudget.LEAST_ROWS).isEmpty()) {
-            return RunVerdict
+            return Verdict
                     .unchecked("too few questions: a judgement needs " + CheckBudget.LEAST_ROWS + " different ones");
         }
         ScoreSummary.Other other = score.other().orElseThrow();
@@ -54,15 +57,18 @@ final class EvaluationVerdict {
             case WORSE -> RunVerdict.Outcome.WORSE;
             case NO_DIFFERENCE -> isSmall(other) ? RunVerdict.Outcome.SAME : RunVerdict.Outcome.UNCHECKED;
         };
-        return RunVerdict.of(outcome,
+        Status status = outcome == RunVerdict.Outcome.BETTER
+                ? Status.PASSED
+                : outcome == RunVerdict.Outcome.WORSE ? Status.FAILED : Status.DOUBTFUL;
+        return Verdict.of(outcome,
                 score.name() + " went from " + ScoreSummary.number(other.value()) + " to "
                         + ScoreSummary.number(score.value())
                         + (outcome == RunVerdict.Outcome.UNCHECKED
                                 ? "; " + other.questions() + " questions cannot tell whether that is chance"
                                 : ""),
-                List.of(new RunVerdict.Check(CheckName.TASK.key(), outcome == RunVerdict.Outcome.WORSE,
+                List.of(Verdict.Check.of(CheckName.TASK.key(), status,
                         score.lines().stream().map(String::strip).collect(Collectors.joining("; ")))),
-                "");
+                Advice.NONE);
     }
 
     private static boolean isSmall(ScoreSummary.Other other) {

@@ -164,12 +164,10 @@ public final class SchemaDetector {
         if (!sampled.all().contains(column) && sampled.values(outer).noneMatch(SampledColumns::isList)) {
             String inner = sampled.values(outer).findFirst().filter(JsonNode::isObject)
                     .map(value -> ", and " + outer + " has " + String.join(", ", value.propertyNames())).orElse("");
-            throw new DataException(where + ": there is no column " + column + "; the rows have "
-                    + String.join(", ", sampled.all()) + inner
-                    + ". Correct the name in dataset_text_field, prompt_field,"
-                    + " completion_field or columns" + (textColumns().size() == 1
-                            ? ", as in --dataset_text_field " + textColumns().getFirst()
-                            : ""));
+            String remedy = ". Correct the name in dataset_text_field, prompt_field, completion_field or columns"
+                    + (textColumns().size() == 1 ? ", as in --dataset_text_field " + textColumns().getFirst() : "");
+            throw DataException.ofColumns(where + ": there is no column " + column + "; the rows have "
+                    + String.join(", ", sampled.all()) + inner, remedy);
         }
     }
 
@@ -215,7 +213,7 @@ public final class SchemaDetector {
                 .findFirst().map(shape -> ". They look like " + DataKind.of(shape).title()
                         + ", for which there are other methods")
                 .orElse("");
-        return new DataException(found + (hint.isEmpty() ? suggestion(kind) : hint) + ".\nExpected one of:"
+        return DataException.ofColumns(found + hint, (hint.isEmpty() ? suggestion(kind) : "") + ".\nExpected one of:"
                 + kind.examples() + "\nor name the "
                 + switch (kind) {
                     case DEMONSTRATIONS -> "columns: dataset_text_field for texts, messages_field for dialogues, or"

@@ -25,26 +25,20 @@ public record RunReport(RunHistory history, RunManifest manifest, List<String> w
      * @param subtitle model and data
      */
     public ReportPage page(String title, String headline, String subtitle) {
-        return page(title, subtitle, unchecked(headline));
-    }
-
-    /** Stands for the verdict of a run without a check. */
-    @Internal
-    public RunVerdict unchecked(String headline) {
-        return new RunVerdict(RunVerdict.Outcome.UNCHECKED, headline, List.of(), List.of(),
-                samples.stream().map(each -> new RunVerdict.Answer(each.prompt(), "", each.before(), each.after()))
-                        .toList(),
-                "", Optional.empty());
+        List<RunVerdict.Answer> answers = samples.stream()
+                .map(each -> new RunVerdict.Answer(each.prompt(), "", each.before(), each.after())).toList();
+        return page(title, headline, subtitle, Verdict.unchecked("").with(answers, Optional.empty()), WorseAnswers.NONE,
+                Map.of());
     }
 
     /** A page with a verdict as its headline, and with the answers of the verdict. */
     public ReportPage page(String title, String subtitle, RunVerdict verdict) {
-        return page(title, subtitle, verdict, WorseAnswers.NONE, Map.of());
+        return page(title, verdict.headline(), subtitle, LegacyVerdict.values(verdict), WorseAnswers.NONE, Map.of());
     }
 
     /** @param tables of the method, by heading */
     @Internal
-    public ReportPage page(String title, String subtitle, RunVerdict verdict, WorseAnswers worse,
+    public ReportPage page(String title, String headline, String subtitle, Verdict verdict, WorseAnswers worse,
             Map<String, List<Map<String, String>>> tables) {
         List<String> allWarnings = new ArrayList<>(warnings.stream().map(Hub::withNames).toList());
         if (history.unreadableLines() > 0) {
@@ -56,7 +50,7 @@ public record RunReport(RunHistory history, RunManifest manifest, List<String> w
         Map<String, String> settings = new LinkedHashMap<>();
         flatten("", CheckpointJson.MAPPER.valueToTree(manifest.configuration()), settings);
         settings.replaceAll((key, value) -> Hub.withNames(value));
-        ReportPage page = verdict.page(title).subtitle(Hub.withNames(subtitle) + size()).warnings(allWarnings);
+        ReportPage page = verdict.page(title, headline).subtitle(Hub.withNames(subtitle) + size()).warnings(allWarnings);
         worse.addTo(page, "").answers("Before and after", cards(verdict.answers()));
         tables.forEach(page::table);
         return page.charts("Training curves", MetricChart.key(history))

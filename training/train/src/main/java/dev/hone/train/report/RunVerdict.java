@@ -8,8 +8,6 @@ import dev.hone.train.checkpoint.CheckpointJson;
 import dev.hone.train.checkpoint.RunFiles;
 import dev.hone.train.checkpoint.RunFolder;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -29,8 +27,6 @@ import java.util.Optional;
 @JsonInclude(JsonInclude.Include.NON_ABSENT)
 public record RunVerdict(Outcome verdict, String headline, List<String> findings, List<Check> checks,
         List<Answer> answers, String advice, Optional<String> checkpoint) {
-    private static final String OF_BASELINE = "verdict-baseline.json";
-
     public RunVerdict {
         Objects.requireNonNull(verdict);
         Objects.requireNonNull(headline);
@@ -69,12 +65,6 @@ public record RunVerdict(Outcome verdict, String headline, List<String> findings
 
         /** The name without an alternative, as {@link RunVerdict#findings} has it. */
         public String kind() { return name.split(OF, 2)[0]; }
-
-        private Optional<Alternative> alternative() {
-            return change.filter(_ -> name.contains(OF))
-                    .map(each -> new Alternative(name.split(OF, 2)[1], each.metric(),
-                            each.rows(), each.before(), each.after(), each.low(), each.high()));
-        }
     }
 
     /**
@@ -83,7 +73,9 @@ public record RunVerdict(Outcome verdict, String headline, List<String> findings
      * @param low lower end of the 95 % interval of {@code after - before}
      * @param p probability of such a difference if the models are equally good
      */
-    public record Change(String metric, int rows, double before, double after, double low, double high, double p) {}
+    public record Change(String metric, int rows, double before, double after, double low, double high, double p) {
+        Alternative against(String name) { return new Alternative(name, metric, rows, before, after, low, high); }
+    }
 
     /**
      * A comparison of the model with a way to do the task without training, on the same held-out rows.
@@ -94,10 +86,7 @@ public record RunVerdict(Outcome verdict, String headline, List<String> findings
      * @param low lower end of the 95 % interval of {@code model - value}
      */
     public record Alternative(String name, String metric, int rows, double value, double model, double low,
-            double high) {
-        /** Positive if the model is ahead. Of the metrics of alternatives, only {@code error} is better if lower. */
-        private double lead() { return metric.equals("error") ? value - model : model - value; }
-    }
+            double high) {}
 
     /** @param expected the answer in the data; empty if the row has none */
     public record Answer(String prompt, String expected, String before, String after) {}
@@ -110,19 +99,11 @@ public record RunVerdict(Outcome verdict, String headline, List<String> findings
                 Optional.empty());
     }
 
-    public static RunVerdict unchecked(String reason) { return of(Outcome.UNCHECKED, reason, List.of(), ""); }
-
-    @Internal
-    public RunVerdict with(List<Answer> shown, Optional<String> healthy) {
-        return new RunVerdict(verdict, headline, findings, checks, shown, advice, healthy);
-    }
+    public static RunVerdict unchecked(String reason) { return Verdict.unchecked(reason).published(); }
 
     /** The alternatives that the model was compared with, the strongest first. */
     @JsonProperty(access = JsonProperty.Access.READ_ONLY)
-    public List<Alternative> alternatives() {
-        return checks.stream().flatMap(check -> check.alternative().stream())
-                .sorted(Comparator.comparingDouble(Alternative::lead)).toList();
-    }
+    public List<Alternative> alternatives() { return LegacyVerdict.values(this).alternatives(); }
 
     /** The headline without the verdict at its beginning. */
     public String reason() { return headline.substring(headline.indexOf(':') + 1).strip(); }
@@ -131,7 +112,7 @@ public record RunVerdict(Outcome verdict, String headline, List<String> findings
     public static Optional<RunVerdict> read(Path folder) { return readFile(new RunFolder(folder).verdict()); }
 
     /** Reads the comparison of a run's model with its {@code verdict_baseline}. */
-    public static Optional<RunVerdict> readOfBaseline(Path folder) { return readFile(folder.resolve(OF_BASELINE)); }
+    public static Optional<RunVerdict> readOfBaseline(Path folder) { return readFile(folder.resolve(Verdict.OF_BASELINE)); }
 
     private static Optional<RunVerdict> readFile(Path file) {
         return CheckpointJson.readIfValid(file, RunVerdict.class);
@@ -141,42 +122,11 @@ public record RunVerdict(Outcome verdict, String headline, List<String> findings
     public void write(Path folder) { RunFiles.replace(new RunFolder(folder).verdict(), CheckpointJson.bytes(this)); }
 
     @Internal
-    public void writeOfBaseline(Path folder) {
-        RunFiles.replace(folder.resolve(OF_BASELINE), CheckpointJson.bytes(this));
-    }
-
-    @Internal
-    public static void removeOfBaseline(Path folder) { RunFiles.remove(folder.resolve(OF_BASELINE)); }
-
-    /** The checks without those alternatives that are neither the strongest one nor a finding. */
-    List<Check> mainChecks() {
-        Optional<Alternative> strongest = alternatives().stream().findFirst();
-        return checks.stream().filter(
-                check -> check.failed() || check.alternative().isEmpty() || check.alternative().equals(strongest))
-                .toList();
-    }
+    public static void removeOfBaseline(Path folder) { RunFiles.remove(folder.resolve(Verdict.OF_BASELINE)); }
 
     /** The checks with the strongest alternative, the headline and the advice, for a terminal. */
-    public List<String> lines() {
-        List<String> lines = new ArrayList<>();
-        for (Check check : mainChecks()) {
-            lines.add("  " + check.kind() + (check.failed() ? " (failed): " : ": ") + check.text());
-        }
-        lines.add("verdict: " + verdict + ": " + reason());
-        checkpoint.ifPresent(folder -> lines.add("last healthy checkpoint: " + folder));
-        if (!advice.isEmpty()) { lines.add("next: " + advice); }
-        return lines;
-    }
+    public List<String> lines() { return LegacyVerdict.values(this).lines(); }
 
-    /** A page that begins with the headline, the advice, the checks and the alternatives. */
     @Internal
-    public ReportPage page(String title) {
-        VerdictView view = VerdictView.of(this);
-        return new ReportPage(title, headline)
-                .verdict(verdict.toString(), (advice
-                        + checkpoint.map(folder -> " The last healthy checkpoint is " + folder + ".").orElse(""))
-                        .strip())
-                .section("half", "Checks", view.checksMarkup())
-                .bars("The model beside its alternatives", "rivals", view.measure(), view.bars());
-    }
+    public ReportPage page(String title) { return LegacyVerdict.values(this).page(title, headline); }
 }

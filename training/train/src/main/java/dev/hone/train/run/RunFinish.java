@@ -13,6 +13,7 @@ import dev.hone.train.report.Phases;
 import dev.hone.train.report.RunHistory;
 import dev.hone.train.report.RunReport;
 import dev.hone.train.report.RunVerdict;
+import dev.hone.train.report.Verdict;
 import dev.hone.train.report.WorseAnswers;
 import dev.hone.train.settings.JobSettings;
 
@@ -34,10 +35,10 @@ record RunFinish(PreparedRun run, TrainedRun trained, RunHost host) {
         run.manifest().ended(Instant.now()).write(folder.manifest());
 
         RunHistory history = RunHistory.read(folder.metrics());
-        RunVerdict verdict = trained.saves()
+        Verdict verdict = trained.saves()
                 ? run.check().end(history, trained.time(), host.context().stop(),
                         task -> TrainingChoice.changes(run.settings(), task))
-                : RunVerdict.unchecked("the run was stopped before it saved a model");
+                : Verdict.unchecked("the run was stopped before it saved a model");
         return report(history, measured, verdict);
     }
 
@@ -72,7 +73,7 @@ record RunFinish(PreparedRun run, TrainedRun trained, RunHost host) {
         }
     }
 
-    private RunSummary report(RunHistory history, Training.FinalMetrics measured, RunVerdict verdict) {
+    private RunSummary report(RunHistory history, Training.FinalMetrics measured, Verdict verdict) {
         JobSettings settings = run.settings();
         RunFolder folder = host.folder();
         Recipe<?> recipe = run.opened().recipe();
@@ -102,10 +103,10 @@ record RunFinish(PreparedRun run, TrainedRun trained, RunHost host) {
         if (checked) { worse.write(folder.root()); }
         if (trained.saves()) { verdict.write(folder.root()); }
         if (checked) { verdict.lines().forEach(host.notices()); }
-        report.page(recipe.title(), subtitle, checked ? verdict : report.unchecked(changed), worse, measured.tables())
+        report.page(recipe.title(), checked ? verdict.headline() : changed, subtitle, verdict, worse, measured.tables())
                 .write(folder.report());
         host.listener().ended(results);
         return new RunSummary(trained.end(), trained.done(), changed, model(), folder.report(), results, samples,
-                verdict);
+                verdict.published());
     }
 }

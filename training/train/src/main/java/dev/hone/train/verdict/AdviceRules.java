@@ -2,7 +2,9 @@ package dev.hone.train.verdict;
 
 import module java.base;
 import dev.hone.train.plan.OnlinePlan;
+import dev.hone.train.report.Advice;
 import dev.hone.train.report.KeyMetrics;
+import dev.hone.train.report.Metric;
 import dev.hone.train.report.RunHistory;
 import dev.hone.train.report.RunVerdict.Outcome;
 import dev.hone.train.settings.JobSettings;
@@ -10,14 +12,13 @@ import dev.hone.train.settings.LabelledSettings;
 import dev.hone.train.settings.ProtectionSettings;
 import dev.hone.train.settings.RewardSettings;
 import dev.hone.train.settings.ShareLimit;
-import dev.hone.train.verdict.Measurement.Metric;
 
 /**
  * Chooses the advice after a verdict. It advises a higher rate only if the model has hardly moved.
  *
  * @param chosen the settings that {@code hone train} would choose, and that the run did not have
  */
-record AdviceRules(VerdictRules.Result result, Evidence evidence, JobSettings settings, RunHistory history,
+record AdviceRules(Findings result, Evidence evidence, JobSettings settings, RunHistory history,
         Supplier<Map<String, Object>> chosen) {
     private static final String RATE = "learning_rate";
     private static final double SPOILED_PAIRS = 0.5;
@@ -65,7 +66,7 @@ record AdviceRules(VerdictRules.Result result, Evidence evidence, JobSettings se
 
     /** Recommends the alternative that is furthest ahead of the model, among some checks. */
     private Optional<Advice> alternativeAhead(Predicate<CheckResult> counted) {
-        return result.checks().stream().filter(counted)
+        return result.checks().filter(counted)
                 .filter(check -> check.alternative().isPresent()
                         && check.difference().filter(Difference::worsened).isPresent())
                 .min(Comparator.comparingDouble(check -> check.difference().orElseThrow().gain()))
@@ -126,10 +127,10 @@ record AdviceRules(VerdictRules.Result result, Evidence evidence, JobSettings se
     }
 
     private Advice moreRows() {
-        if (result.task().isEmpty()) {
+        if (result.task().difference().isEmpty()) {
             return Advice.of("Compare the models with hone evaluate --before, on more rows or with another check.");
         }
-        Difference task = result.task().get();
+        Difference task = result.task().difference().get();
         if (!task.improved() && task.excludesUsualGain()) { return stronger(); }
         Optional<Advice> simpler = alternativeAhead(_ -> true);
         if (simpler.isPresent()) { return simpler.get(); }

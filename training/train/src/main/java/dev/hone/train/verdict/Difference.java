@@ -4,8 +4,8 @@ import module java.base;
 import dev.hone.eval.statistics.Comparison;
 import dev.hone.eval.statistics.Distributions;
 import dev.hone.eval.statistics.Sample;
+import dev.hone.train.report.Metric;
 import dev.hone.train.report.RunVerdict;
-import dev.hone.train.verdict.Measurement.Metric;
 
 /**
  * The change of a metric on the same rows.
@@ -122,29 +122,15 @@ public record Difference(Metric metric, double before, double after, Comparison 
         return new BigDecimal(rows).round(new MathContext(2, RoundingMode.UP)).longValue();
     }
 
-    String number(double value) {
-        return metric.isShare()
-                ? String.format(Locale.ROOT, "%.0f %%", 100 * value)
-                : String.format(Locale.ROOT, "%.3g", value);
-    }
-
     /** @param rows a name for the rows, such as "held-out rows" */
     String sentence(String rows) {
         String verb = !improved() && !worsened() ? " went" : after > before ? " rose" : " fell";
-        return metric.label() + verb + " from " + number(before) + " to " + number(after) + " on "
+        return metric.label() + verb + " from " + metric.number(before) + " to " + metric.number(after) + " on "
                 + comparison.questions() + " " + rows;
     }
 
-    String interval() {
-        double low = comparison.interval().low();
-        double high = comparison.interval().high();
-        return "95 % interval of the difference: " + (metric.isShare()
-                ? String.format(Locale.ROOT, "%+.0f to %+.0f points", 100 * low, 100 * high)
-                : String.format(Locale.ROOT, "%+.3g to %+.3g", low, high));
-    }
-
     RunVerdict.Change change() {
-        return new RunVerdict.Change(metric.name().toLowerCase(Locale.ROOT), comparison.questions(), before, after,
+        return new RunVerdict.Change(metric.key(), comparison.questions(), before, after,
                 comparison.interval().low(), comparison.interval().high(), p);
     }
 }

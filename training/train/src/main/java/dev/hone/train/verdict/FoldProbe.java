@@ -8,8 +8,9 @@ import dev.hone.train.classes.ClassResults;
 import dev.hone.train.classes.FittedHead;
 import dev.hone.train.data.PromptGroups;
 import dev.hone.train.loop.Subject;
+import dev.hone.train.report.Metric;
+import dev.hone.train.report.Verdict.Status;
 import dev.hone.train.task.Task;
-import dev.hone.train.verdict.Measurement.Metric;
 
 /**
  * Measures the head of a frozen model by cross-validation. Each row is held out once, also for the alternatives. Copies of
@@ -71,7 +72,7 @@ record FoldProbe(Subject.Validated subject, int[] checked, int shown, Runnable g
     }
 
     @Override public List<CheckResult> finalChecks() {
-        return List.of(CheckResult.remark(CheckName.TASK, "each row was held out once, in " + FittedHead.FOLDS
+        return List.of(CheckResult.of(CheckName.TASK, Status.REMARK, "each row was held out once, in " + FittedHead.FOLDS
                 + " folds; the saved head is fitted on all rows, and the encoder is unchanged"));
     }
 }

@@ -7,14 +7,14 @@ import dev.hone.reward.Rewards;
 import dev.hone.reward.Score;
 import dev.hone.reward.registry.RewardRules;
 import dev.hone.train.loop.Resources;
-import dev.hone.train.verdict.Measurement.Metric;
+import dev.hone.train.report.Metric;
+import dev.hone.train.report.Verdict.Status;
 import dev.hone.train.verdict.Measurement.Reply;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.DoubleStream;
@@ -77,15 +77,14 @@ final class Gaming {
         }
         Fit fit = Collections.max(fits, Comparator.comparingDouble(Fit::explained));
         return Difference.of(Metric.REWARD, before.of(Metric.REWARD), fit.adjusted(), after.replies())
-                .map(equal -> CheckResult.of(CheckName.GAMING, equal.gain() < REMAINING * task.gain(), String.format(
-                        Locale.ROOT,
-                        "answers went from %.0f to %.0f characters, and %d %% of the gain remains at equal length",
-                        characters(before),
-                        characters(after), Math.round(100 * equal.gain() / task.gain())), equal));
+                .map(equal -> CheckResult.of(CheckName.GAMING, Status.failedIf(equal.gain() < REMAINING * task.gain()),
+                        "answers went from " + characters(before) + " to " + characters(after) + " characters, and "
+                                + Math.round(100 * equal.gain() / task.gain()) + " % of the gain remains at equal length")
+                        .with(equal));
     }
 
-    private static double characters(Measurement each) {
-        return each.replies().stream().mapToDouble(reply -> reply.text().length()).average().orElse(0);
+    private static long characters(Measurement each) {
+        return Math.round(each.replies().stream().mapToDouble(reply -> reply.text().length()).average().orElse(0));
     }
 
     /** Gives equal weight to the pairs whose better answer is longer and to those where it is shorter. */
@@ -99,12 +98,9 @@ final class Gaming {
         }
         if (sides.size() < 2) { return Optional.empty(); }
         double gain = (sides.getFirst().gain() + sides.getLast().gain()) / 2;
-        return Optional
-                .of(new CheckResult(CheckName.GAMING,
-                        gain < REMAINING * task.gain() && sides.stream().anyMatch(Difference::worsened),
-                        Math.round(100 * gain / task.gain())
-                                + " % of the gain remains if longer and shorter answers count equally",
-                        Optional.empty(), Optional.empty()));
+        boolean failed = gain < REMAINING * task.gain() && sides.stream().anyMatch(Difference::worsened);
+        return Optional.of(CheckResult.of(CheckName.GAMING, Status.failedIf(failed), Math.round(100 * gain / task.gain())
+                + " % of the gain remains if longer and shorter answers count equally"));
     }
 
     /**

@@ -2,6 +2,7 @@ package dev.hone.train.verdict;
 
 import module java.base;
 import dev.hone.reward.RewardInput;
+import dev.hone.train.report.Metric;
 
 /**
  * The results of a model or an {@link Alternative} on the rows of a check.
@@ -15,50 +16,6 @@ import dev.hone.reward.RewardInput;
  */
 public record Measurement(Metric task, Map<Metric, double[]> values, List<Reply> replies, List<Reply> samples,
         List<Scored> scored, List<GeneralQuestions.Reply> general) {
-    /** A number for each row. */
-    public enum Metric {
-        EXACT("right answers", true),
-        /** ROUGE-L against the row's answer. */
-        OVERLAP("word overlap with the expected answers", true),
-        LOSS("loss", false),
-        /** The loss per token of a sampled completion under the model that wrote it. Noise has a high one. */
-        SURPRISE("loss of the model's own samples", false),
-        PREFERENCE("pairs with the better answer more probable", true),
-        ACCURACY("accuracy", true),
-        ERROR("mean error", false),
-        REWARD("mean reward", false),
-        COST("mean cost", false),
-        /** Tokens of the better answer minus those of the worse one. */
-        LENGTH_GAP("difference in length", false),
-        GENERAL("right general answers", true),
-        JUDGE("the second judge's score", false),
-        /** 1 if a judge prefers this answer to that of the other model; a half for the other model itself. */
-        WINS("win rate", true);
-
-        private final String label;
-        private final boolean share;
-
-        Metric(String label, boolean share) {
-            this.label = label;
-            this.share = share;
-        }
-
-        public String label() { return label; }
-
-        public boolean isShare() { return share; }
-
-        /** 1 if higher values are better, otherwise −1. */
-        public int sign() { return this == LOSS || this == SURPRISE || this == ERROR || this == COST ? -1 : 1; }
-
-        /** Whether each value belongs to a reply. The replies of one row are not independent, so they count once. */
-        boolean isOfReplies() {
-            return this == EXACT || this == OVERLAP || this == SURPRISE || isScore() || this == WINS;
-        }
-
-        /** Whether the unit is arbitrary, so that only the spread of the values gives it a scale. */
-        boolean isScore() { return this == REWARD || this == COST || this == JUDGE; }
-    }
-
     /**
      * A completion.
      *

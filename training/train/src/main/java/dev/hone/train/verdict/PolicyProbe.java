@@ -21,11 +21,11 @@ import dev.hone.text.encode.LossMode;
 import dev.hone.text.encode.Packed;
 import dev.hone.text.encode.Packer;
 import dev.hone.train.loop.Subject;
+import dev.hone.train.report.Metric;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.TeacherSettings;
 import dev.hone.train.task.AnswerForm;
 import dev.hone.train.task.Task;
-import dev.hone.train.verdict.Measurement.Metric;
 
 /** Measures a policy on rows from files: its answers, its loss, or which answer of a pair it prefers. */
 final class PolicyProbe implements TaskProbe {

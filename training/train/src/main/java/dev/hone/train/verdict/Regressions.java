@@ -1,9 +1,9 @@
 package dev.hone.train.verdict;
 
 import module java.base;
+import dev.hone.train.report.Metric;
 import dev.hone.train.report.RunVerdict;
 import dev.hone.train.report.WorseAnswers;
-import dev.hone.train.verdict.Measurement.Metric;
 
 /** Finds the answers that became worse between two measurements. */
 final class Regressions {

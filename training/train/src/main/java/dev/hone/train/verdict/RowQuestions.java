@@ -17,8 +17,8 @@ import dev.hone.text.data.Passage;
 import dev.hone.text.data.Sample;
 import dev.hone.text.template.ReplyParts;
 import dev.hone.train.data.PromptGroups;
+import dev.hone.train.report.Metric;
 import dev.hone.train.task.Task;
-import dev.hone.train.verdict.Measurement.Metric;
 
 /** The prompts of the trained replies of some rows, with their answers. Replies to the same prompt are one question. */
 final class RowQuestions {

@@ -23,8 +23,11 @@ import dev.hone.train.checkpoint.RunFolder;
 import dev.hone.train.loop.ModelOpening;
 import dev.hone.train.loop.Recipe;
 import dev.hone.train.loop.Subject;
+import dev.hone.train.report.Advice;
+import dev.hone.train.report.Metric;
 import dev.hone.train.report.RunHistory;
 import dev.hone.train.report.RunVerdict;
+import dev.hone.train.report.Verdict;
 import dev.hone.train.report.WorseAnswers;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.RewardSettings;
@@ -32,7 +35,6 @@ import dev.hone.train.settings.RolloutSettings;
 import dev.hone.train.settings.RunSettings;
 import dev.hone.train.settings.TrainMode;
 import dev.hone.train.task.Task;
-import dev.hone.train.verdict.Measurement.Metric;
 
 /**
  * Measures the model of a run before and after training, and gets the verdict. A failure of the check never ends the
@@ -144,7 +146,7 @@ public final class RunCheck {
         if (count.parameters() < KNOWING_PARAMETERS) { return Optional.empty(); }
         GeneralQuestions questions = GeneralQuestions.builtIn(writer, GeneralQuestions.VERDICT, tokens);
         if (questions.size() >= CheckBudget.LEAST_ROWS) { return Optional.of(questions); }
-        known.add(CheckResult.remark(CheckName.FORGETTING, "not checked: too little verdict_time"));
+        known.add(CheckResult.doubtful(CheckName.FORGETTING, "not checked: too little verdict_time"));
         return Optional.empty();
     }
 
@@ -232,7 +234,7 @@ public final class RunCheck {
         };
         return new CollapseMonitor(Collapse.texts(start.map(each -> each.measured().replies()).orElse(List.of())),
                 steps, restores, tolerant, (step, sign) -> {
-                    known.add(CheckResult.remark(CheckName.COLLAPSE,
+                    known.add(CheckResult.doubtful(CheckName.COLLAPSE,
                             "during training, the policy collapsed after step " + step + ": " + sign));
                     notices.notice(
                             Notice.warning("collapse", "the policy is collapsing after step " + step + ": " + sign
@@ -252,13 +254,13 @@ public final class RunCheck {
      *
      * @param chosen gives the settings that {@code hone train} would choose for a task, and that the run did not have
      */
-    public RunVerdict end(RunHistory history, Duration trained, BooleanSupplier interrupted,
+    public Verdict end(RunHistory history, Duration trained, BooleanSupplier interrupted,
             Function<Task, Map<String, Object>> chosen) {
         stop = interrupted;
         allowedSeconds = Math.max(allowedSeconds, trained.toSeconds() / 2.0);
-        RunVerdict verdict = start.flatMap(each -> attempt(() -> compare(each, history, chosen)))
-                .orElseGet(() -> RunVerdict.of(RunVerdict.Outcome.UNCHECKED, reason,
-                        known.stream().map(CheckResult::written).toList(), ""));
+        Verdict verdict = start.flatMap(each -> attempt(() -> compare(each, history, chosen)))
+                .orElseGet(() -> Verdict.of(RunVerdict.Outcome.UNCHECKED, reason,
+                        known.stream().map(CheckResult::written).toList(), Advice.NONE));
         if (start.isPresent()) { spent += System.nanoTime() - begun; }
         if (spent >= 1e9) { notices.accept("time of the check: " + Math.round(spent / 1e9) + " s"); }
         boolean collapsed = verdict.findings().contains(CheckName.COLLAPSE.key())
@@ -270,7 +272,7 @@ public final class RunCheck {
         return verdict;
     }
 
-    private RunVerdict compare(Start begin, RunHistory history, Function<Task, Map<String, Object>> chosen) {
+    private Verdict compare(Start begin, RunHistory history, Function<Task, Map<String, Object>> chosen) {
         boolean others = isRounded() || settings.run().verdictBaseline().isPresent();
         Measurement after = measure(begin.probe(), begin.general().filter(_ -> others || canForget(begin.measured())),
                 policy);
@@ -331,7 +333,7 @@ public final class RunCheck {
                 cause = "it has another vocabulary";
             }
         }
-        known.add(CheckResult.remark(CheckName.TASK, "the model was not compared with the weights in "
+        known.add(CheckResult.doubtful(CheckName.TASK, "the model was not compared with the weights in "
                 + Hub.withNames(folder.toString()) + ", because " + cause
                 + (isRounded() ? "; the figures leave out what quantising has cost" : "")));
         return Optional.empty();
@@ -341,7 +343,7 @@ public final class RunCheck {
             Map<Alternative, Measurement> alternatives) {
         List<CheckResult> checks = new ArrayList<>(known);
         if (begin.general().isPresent() && !canForget(before)) {
-            checks.add(CheckResult.remark(CheckName.FORGETTING,
+            checks.add(CheckResult.doubtful(CheckName.FORGETTING,
                     "not checked: the initial model answers only " + knownAnswers(before)
                             + " of the " + begin.general().get().size() + " general questions"));
         }
@@ -350,10 +352,10 @@ public final class RunCheck {
                 isSpecialist(begin.probe()) && !hasNamedQuestions(), checks);
     }
 
-    private RunVerdict verdict(Evidence evidence, RunHistory history, Supplier<Map<String, Object>> chosen) {
-        VerdictRules.Result result = VerdictRules.ofRun(evidence, settings);
+    private Verdict verdict(Evidence evidence, RunHistory history, Supplier<Map<String, Object>> chosen) {
+        Findings result = VerdictRules.ofRun(evidence, settings);
         Advice advice = new AdviceRules(result, evidence, settings, history, chosen).advice();
-        return result.written(advice.text()).with(answers(evidence.before(), evidence.after()), Optional.empty());
+        return result.written(advice).with(answers(evidence.before(), evidence.after()), Optional.empty());
     }
 
     private List<RunVerdict.Answer> answers(Measurement before, Measurement after) {

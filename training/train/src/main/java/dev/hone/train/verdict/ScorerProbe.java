@@ -17,9 +17,10 @@ import dev.hone.text.tokenizer.Tokenizer;
 import dev.hone.train.classes.ClassResults;
 import dev.hone.train.loop.Subject;
 import dev.hone.train.offline.SpoiledWins;
+import dev.hone.train.report.Metric;
+import dev.hone.train.report.Verdict.Status;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.task.Task;
-import dev.hone.train.verdict.Measurement.Metric;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -93,8 +94,9 @@ final class ScorerProbe implements TaskProbe {
         if (rows.kind() != DataKind.PREFERENCES && rows.kind() != DataKind.RANKED) { return List.of(); }
         SpoiledWins wins = SpoiledWins.of(new RewardScorer(model, 4 * CheckBudget.MICROBATCH), encoder, rows.samples(),
                 Math.clamp(read.size() / 2, LEAST_SPOILED, MOST_SPOILED), guard);
-        return Stream.concat(Stream.of(CheckResult.remark(CheckName.EXPLOITABLE, wins.render())),
-                wins.exploits().stream().map(rate -> CheckResult.failure(CheckName.EXPLOITABLE, rate.claim())))
+        Status status = wins.exploits().isEmpty() && !wins.rates().isEmpty() ? Status.PASSED : Status.REMARK;
+        return Stream.concat(Stream.of(CheckResult.of(CheckName.EXPLOITABLE, status, wins.render())),
+                wins.exploits().stream().map(rate -> CheckResult.of(CheckName.EXPLOITABLE, Status.FAILED, rate.claim())))
                 .toList();
     }
 

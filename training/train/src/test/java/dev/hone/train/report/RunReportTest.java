@@ -79,17 +79,18 @@ class RunReportTest {
 
     @Test
     void beginsWithTheVerdictItsMarksItsAlternativesAndTheAnswersThatGotWorse() {
-        RunVerdict verdict = RunVerdict.of(RunVerdict.Outcome.MIXED, "it rose", List.of(
+        RunVerdict verdict = new RunVerdict(RunVerdict.Outcome.MIXED, "Mixed: it rose", List.of(), List.of(
                 check("task", false, 40, 0.1, 0.3), check("alternative/few_shot", false, 20, 0.45, -0.1),
                 check("alternative/nearest_row", true, 40, 0.9, -0.6), check("alternative/coin", false, 40, 0.2, 0.1),
                 new RunVerdict.Check("collapse", false, "no sign in 40 answers"),
                 new RunVerdict.Check("forgetting", false, "not checked: " + EVIL),
-                new RunVerdict.Check("answers", false, "9 words")), EVIL);
+                new RunVerdict.Check("answers", false, "9 words")), List.of(), EVIL, Optional.empty());
         WorseAnswers worse = new WorseAnswers(List.of(new RunVerdict.Answer("When?", "At nine.", "Nine.", EVIL)),
                 List.of(new RunVerdict.Answer("2+2?", "4", "4", "Three.")));
         worse.write(folder);
         String html = new RunReport(history(4), manifest(Map.of(), ""), List.of(), List.of(), folder.resolve("none"),
-                Map.of(), Map.of()).page("x", "", verdict, WorseAnswers.read(folder), Map.of()).html();
+                Map.of(), Map.of())
+                .page("x", verdict.headline(), "", LegacyVerdict.values(verdict), WorseAnswers.read(folder), Map.of()).html();
 
         Document page = Markup.parse(html);
         assertThat(texts(page, "h2")).containsExactly("Checks", "The model beside its alternatives",

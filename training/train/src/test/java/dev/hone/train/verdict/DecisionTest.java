@@ -3,8 +3,8 @@ package dev.hone.train.verdict;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
+import dev.hone.train.report.Metric;
 import dev.hone.train.verdict.Difference.Decision;
-import dev.hone.train.verdict.Measurement.Metric;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

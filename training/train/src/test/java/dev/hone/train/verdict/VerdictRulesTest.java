@@ -7,13 +7,15 @@ import module java.base;
 import dev.hone.reward.RewardInput;
 import dev.hone.testkit.Shared;
 import dev.hone.text.data.file.JsonText;
+import dev.hone.train.report.Advice;
+import dev.hone.train.report.Metric;
 import dev.hone.train.report.RunHistory;
 import dev.hone.train.report.RunVerdict;
 import dev.hone.train.report.RunVerdict.Outcome;
+import dev.hone.train.report.Verdict;
 import dev.hone.train.report.WorseAnswers;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.Methods;
-import dev.hone.train.verdict.Measurement.Metric;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,9 +35,9 @@ class VerdictRulesTest {
         return IntStream.range(0, 8).mapToDouble(i -> size * (1 + i / 20.0)).toArray();
     }
 
-    private static RunVerdict verdict(Measurement before, Measurement after, RowKind rows,
+    private static Verdict verdict(Measurement before, Measurement after, RowKind rows,
             Map<Alternative, Measurement> alternatives) {
-        return VerdictRules.of(new Evidence(before, after, rows, alternatives, false, List.of())).written("");
+        return VerdictRules.of(new Evidence(before, after, rows, alternatives, false, List.of())).written(Advice.NONE);
     }
 
     @Test
@@ -53,7 +55,7 @@ class VerdictRulesTest {
             "only the commonest answer, 50, 50, 10, SAME, chance", "too near to tell, 54, 50, 10, UNCHECKED, chance"})
     void aGainCountsOnlyBesideTheAlternatives(String name, int model, int commonest, int nearest, Outcome outcome,
             String finding) {
-        RunVerdict verdict = verdict(answers(0, 100), answers(model, 100), RowKind.HELD_OUT,
+        Verdict verdict = verdict(answers(0, 100), answers(model, 100), RowKind.HELD_OUT,
                 Map.of(Alternative.COMMONEST_ANSWER, answers(commonest, 100), Alternative.NEAREST_ROW,
                         answers(nearest, 100)));
         assertThat(verdict.verdict()).as(verdict.headline()).isEqualTo(outcome);
@@ -62,14 +64,15 @@ class VerdictRulesTest {
 
     @Test
     void theFileListsAllAlternativesAndTheTerminalTheStrongest(@TempDir Path folder) throws IOException {
-        RunVerdict verdict = verdict(answers(10, 100), answers(90, 100), RowKind.HELD_OUT,
+        Verdict verdict = verdict(answers(10, 100), answers(90, 100), RowKind.HELD_OUT,
                 Map.of(Alternative.COMMONEST_ANSWER, answers(20, 100), Alternative.NEAREST_ROW, answers(50, 100)));
         verdict.write(folder);
         JsonNode listed = JsonText.MAPPER.readTree(Files.readString(folder.resolve("verdict.json")))
                 .path("alternatives");
         assertThat(listed.valueStream().map(each -> each.path("name").asString() + " " + each.path("value").asDouble()))
                 .containsExactly("nearest_row 0.5", "commonest_answer 0.2", "initial_model 0.1");
-        assertThat(RunVerdict.read(folder)).contains(verdict);
+        assertThat(Verdict.read(folder)).contains(verdict);
+        assertThat(RunVerdict.read(folder)).contains(verdict.published());
         assertThat(verdict.lines()).filteredOn(line -> line.startsWith("  alternative")).singleElement().asString()
                 .contains("ahead of the answer of the nearest training row (right answers 50 %, the model 90 %)");
     }
@@ -78,7 +81,7 @@ class VerdictRulesTest {
     void aVerdictOfTheFirstFormatOpens() {
         Optional<Path> stored = Shared.path("stored/681f359d/classes-finished");
         assumeTrue(stored.isPresent());
-        RunVerdict verdict = RunVerdict.read(stored.get()).orElseThrow();
+        Verdict verdict = Verdict.read(stored.get()).orElseThrow();
         assertThat(verdict.alternatives()).isEmpty();
         assertThat(verdict.lines()).hasSizeGreaterThan(verdict.checks().size());
     }
@@ -87,7 +90,7 @@ class VerdictRulesTest {
     @CsvSource({"TRAINED, new rows were not tested", "COPIES, every held-out row is a copy",
             "FACTS, gives 56 of the 60 trained facts that were asked (0 before); new questions were not tested"})
     void trainedRowsAreNeverBetter(RowKind rows, String reason) {
-        RunVerdict verdict = verdict(answers(0, 60), answers(56, 60), rows, Map.of());
+        Verdict verdict = verdict(answers(0, 60), answers(56, 60), rows, Map.of());
         assertThat(verdict.verdict()).isEqualTo(Outcome.UNCHECKED);
         assertThat(verdict.headline()).contains(reason);
         assertThat(verdict(answers(56, 60), answers(3, 60), rows, Map.of()).verdict()).isEqualTo(Outcome.WORSE);
@@ -95,7 +98,7 @@ class VerdictRulesTest {
 
     @Test
     void rowsWithOneAnswerCannotTell() {
-        RunVerdict verdict = verdict(answers(0, 80), answers(80, 80), RowKind.HELD_OUT,
+        Verdict verdict = verdict(answers(0, 80), answers(80, 80), RowKind.HELD_OUT,
                 Map.of(Alternative.COMMONEST_ANSWER, answers(80, 80)));
         assertThat(verdict.verdict()).isEqualTo(Outcome.UNCHECKED);
         assertThat(verdict.findings()).isEmpty();
@@ -107,7 +110,7 @@ class VerdictRulesTest {
             "nothing changes, 100, 0, 2, SAME, went",
             "the loss rises, 14, 0, 4, WORSE, loss rose"})
     void theLossShowsDamageButNoGain(String name, int rows, int count, double loss, Outcome outcome, String reason) {
-        RunVerdict verdict = verdict(answers(0, rows).with(Metric.LOSS, losses(2)),
+        Verdict verdict = verdict(answers(0, rows).with(Metric.LOSS, losses(2)),
                 answers(count, rows).with(Metric.LOSS, losses(loss)),
                 RowKind.HELD_OUT, Map.of());
         assertThat(verdict.verdict()).isEqualTo(outcome);
@@ -126,7 +129,7 @@ class VerdictRulesTest {
     @ParameterizedTest
     @CsvSource({"0.5, BETTER", "1.2, BETTER", "2, MIXED"})
     void pairsDoHarmIfTheSamplesBecomeNoise(double loss, Outcome outcome) {
-        RunVerdict verdict = verdict(pairs(40, 1), pairs(90, loss), RowKind.HELD_OUT, Map.of());
+        Verdict verdict = verdict(pairs(40, 1), pairs(90, loss), RowKind.HELD_OUT, Map.of());
         assertThat(verdict.verdict()).as(verdict.headline()).isEqualTo(outcome);
     }
 
@@ -165,7 +168,7 @@ class VerdictRulesTest {
         JobSettings settings = Methods.settings("sft", Map.of("model", "m", "data", List.of("d"), "out", "o"));
         Evidence evidence = new Evidence(answers(8, 100), answers(model, 100), RowKind.HELD_OUT,
                 Map.of(Alternative.NEAREST_ROW, answers(nearest, 100)), false, List.of());
-        VerdictRules.Result result = VerdictRules.ofRun(evidence, settings);
+        Findings result = VerdictRules.ofRun(evidence, settings);
         assertThat(result.outcome()).isIn(Outcome.SAME, Outcome.UNCHECKED);
         assertThat(new AdviceRules(result, evidence, settings, new RunHistory(), Map::of).advice().text())
                 .startsWith(advice);
@@ -200,5 +203,18 @@ class VerdictRulesTest {
         assertThat(Advice.of("Train again").with("learning_rate", 2e-5).with("update_share", 0.7).with("lora_r", 32)
                 .text())
                 .isEqualTo("Train again: --learning_rate 2e-5 --update_share 0.7 --lora_r 32");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"reward_model, %s", "reward, model(path=%s)"})
+    void everyRewardModelIsCheckedAgainstChance(String key, String value, @TempDir Path folder) {
+        verdict(answers(0, 100), answers(50, 100), RowKind.HELD_OUT, Map.of(Alternative.COIN, answers(50, 100)))
+                .write(folder);
+        JobSettings settings = Methods.settings("grpo", List.of("--model", "m", "--data", "d", "--out", "o", "--" + key,
+                value.formatted(folder.resolve("model"))));
+        Verdict verdict = VerdictRules.ofRun(new Evidence(completions(0, false), completions(2, false),
+                RowKind.HELD_OUT, Map.of(), false, List.of()), settings).written(Advice.NONE);
+        assertThat(verdict.verdict()).isEqualTo(Outcome.MIXED);
+        assertThat(verdict.findings()).containsExactly("chance");
     }
 }

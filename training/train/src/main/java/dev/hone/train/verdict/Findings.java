@@ -1,0 +1,81 @@
+package dev.hone.train.verdict;
+
+import module java.base;
+import dev.hone.train.report.Advice;
+import dev.hone.train.report.RunVerdict.Outcome;
+import dev.hone.train.report.Verdict;
+import dev.hone.train.verdict.CheckResult.Effect;
+
+/**
+ * The results of all checks, and the table that decides the outcome.
+ *
+ * @param task the check of the deciding metric
+ */
+record Findings(CheckResult task, List<CheckResult> others, RowKind rows) {
+    private static final String ONLY_COPIES = "every held-out row is a copy of a trained one";
+
+    private record Rule(Predicate<Findings> applies, Outcome outcome, Function<Findings, String> reason) {}
+
+    /** The first rule that applies decides. */
+    private static final List<Rule> RULES = List.of(
+            new Rule(all -> all.has(Effect.RUIN), Outcome.WORSE, Findings::summary),
+            new Rule(all -> all.has(Effect.UNMEASURED), Outcome.UNCHECKED, Findings::unmeasured),
+            new Rule(all -> all.has(Effect.HARM) && !all.gained(), Outcome.WORSE, Findings::summary),
+            new Rule(all -> all.gained() && all.checks().anyMatch(CheckResult::failed), Outcome.MIXED,
+                    Findings::summary),
+            new Rule(all -> all.rows != RowKind.HELD_OUT && (all.gained() || all.doubt().isPresent()),
+                    Outcome.UNCHECKED, Findings::untested),
+            new Rule(Findings::gained, Outcome.BETTER, Findings::summary),
+            new Rule(all -> all.doubt().isPresent(), Outcome.UNCHECKED,
+                    all -> all.changes() + "; " + all.doubt().orElseThrow()),
+            new Rule(_ -> true, Outcome.SAME, Findings::summary));
+
+    private Rule rule() { return RULES.stream().filter(rule -> rule.applies.test(this)).findFirst().orElseThrow(); }
+
+    Outcome outcome() { return rule().outcome; }
+
+    Verdict written(Advice advice) {
+        return Verdict.of(outcome(), rule().reason.apply(this), checks().map(CheckResult::written).toList(), advice);
+    }
+
+    Findings and(Stream<CheckResult> more) {
+        return new Findings(task, Stream.concat(others.stream(), more).toList(), rows);
+    }
+
+    Stream<CheckResult> checks() { return Stream.concat(Stream.of(task), others.stream()); }
+
+    boolean failed(CheckName name) { return checks().anyMatch(check -> check.failed() && check.name() == name); }
+
+    private boolean has(Effect effect) { return checks().anyMatch(check -> check.effect() == effect); }
+
+    boolean gained() {
+        return (has(Effect.GUESS) ? others.stream() : checks()).anyMatch(check -> check.effect() == Effect.GAIN);
+    }
+
+    private Optional<String> doubt() {
+        return checks().flatMap(check -> check.doubt().stream()).reduce((_, later) -> later);
+    }
+
+    /** The change on the task, after any other gains. */
+    private String changes() {
+        return others.stream().filter(check -> check.effect() == Effect.GAIN && !check.failed())
+                .map(check -> check.claim() + "; ").collect(Collectors.joining()) + task.claim();
+    }
+
+    /** The changes and one failure, preferably a collapse. */
+    private String summary() {
+        return changes() + others.stream().filter(CheckResult::failed)
+                .min(Comparator.comparing(check -> check.name() != CheckName.COLLAPSE))
+                .map(check -> (gained() ? ", but " : "; ") + check.claim()).orElse("");
+    }
+
+    private String unmeasured() {
+        return checks().filter(check -> check.effect() == Effect.UNMEASURED).toList().getLast().claim()
+                + (rows == RowKind.COPIES ? "; " + ONLY_COPIES : "");
+    }
+
+    private String untested() {
+        return changes() + "; " + (rows == RowKind.COPIES ? ONLY_COPIES + ", so " : "")
+                + (rows == RowKind.FACTS ? "new questions" : "new rows") + " were not tested";
+    }
+}
