@@ -1,6 +1,7 @@
 package dev.hone.train.classes;
 
 import module java.base;
+import dev.hone.model.head.ClassifierSpec;
 import dev.hone.text.data.ClassColumns;
 import dev.hone.text.data.ClassNames;
 import dev.hone.text.data.Sample;
@@ -63,9 +64,9 @@ public final class ClassReport {
                 : labels.stream().map(classes.names()::get).map(ClassNames::excerpt).collect(Collectors.joining(", "));
     }
 
-    public static String percent(double share) { return String.format(Locale.ROOT, "%.1f %%", 100 * share); }
+    private static String percent(double share) { return String.format(Locale.ROOT, "%.1f %%", 100 * share); }
 
-    public static String number(double value) { return String.format(Locale.ROOT, "%.3f", value); }
+    private static String number(double value) { return String.format(Locale.ROOT, "%.3f", value); }
 
     /**
      * Adds the accuracy, its relation to the share of answered texts, and the confusions.
@@ -90,6 +91,36 @@ public final class ClassReport {
         lines.add("accuracy by the share of answered texts: " + rows.stream()
                 .map(row -> row.get("accuracy") + " for " + row.get("answered")).collect(Collectors.joining(", ")));
         confusions(results);
+    }
+
+    /** Adds the threshold, if the classifier has a useful one. */
+    public void threshold(ClassResults test) {
+        double least = test.spec().threshold();
+        if (least == 0 || least == ClassifierSpec.DECLINES_ALL) { return; }
+        lines.add("the classifier declines texts below the confidence " + number(least) + test.spec().promise()
+                .map(promise -> ", and answers " + percent(test.answered(least).size() / (double) test.size()) + " of "
+                        + test.size() + " rows that fitted nothing; it promises " + words(promise))
+                .orElse("; it promises no accuracy"));
+    }
+
+    /** Explains why the test rows do not support a promise. */
+    public static String unpromised(ClassifierSpec.Promise wanted, ClassResults test) {
+        int needed = DeclineRule.rowsNeeded(wanted);
+        if (test.spec().threshold() != ClassifierSpec.DECLINES_ALL) {
+            return "target_accuracy is not promised, because a FAQ has too few rows to test it: give at least " + needed
+                    + " questions in other words as eval_data";
+        }
+        return (test.size() < needed
+                ? "too few rows to promise " + words(wanted) + ": found " + test.size()
+                        + " that fitted nothing, expected at least " + needed
+                : "no threshold shows " + words(wanted) + " on " + test.size()
+                        + " rows that fitted nothing: the model is not good enough, or the rows are too few")
+                + ". So the classifier declines every text. Add rows or eval_data, lower target_accuracy, or set"
+                + " decline_below instead";
+    }
+
+    private static String words(ClassifierSpec.Promise promise) {
+        return percent(promise.accuracy()) + " accuracy with " + percent(promise.confidence()) + " confidence";
     }
 
     private void confusions(ClassResults results) {

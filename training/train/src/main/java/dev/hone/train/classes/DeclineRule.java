@@ -21,6 +21,21 @@ public final class DeclineRule {
 
     private DeclineRule() {}
 
+    /**
+     * Adds the threshold to the spec of some results. A classifier that cannot keep its promise declines every text.
+     *
+     * @param fixed the threshold if there is no promise, or no row to test it
+     */
+    public static ClassifierSpec applied(ClassResults test, Optional<ClassifierSpec.Promise> promise,
+            Optional<Double> fixed) {
+        if (promise.isEmpty() || test.size() == 0 && fixed.isPresent()) {
+            return test.spec().withThreshold(fixed.orElse(0.0), Optional.empty());
+        }
+        OptionalDouble found = threshold(test, promise.get());
+        return test.spec().withThreshold(found.orElse(ClassifierSpec.DECLINES_ALL),
+                promise.filter(_ -> found.isPresent()));
+    }
+
     /** The fewest rows that can support a promise. They must all be right. */
     public static int rowsNeeded(ClassifierSpec.Promise promise) {
         return rowsNeeded(promise.accuracy(), 1 - promise.confidence());

@@ -17,13 +17,13 @@ import dev.hone.text.encode.Example;
  */
 public record FittedHead(float[] weight, float[] bias, Optional<ClassResults> validated, ClassResults fitted) {
     public static final int FOLDS = 5;
-    /** The values of C that the cross-validation tries, as long as the loss falls. */
-    private static final double[] FREEDOMS = {1, 4, 16, 64, 256};
-    /** Smaller weights tell foreign texts better, so a larger C must lower the loss by this share. */
+    /** C is the inverse strength of the regularisation. These values are tried as long as the loss falls. */
+    private static final double[] TRIED_C = {1, 4, 16, 64, 256};
+    /** Smaller weights tell out-of-domain texts better, so a larger C must lower the loss by this share. */
     private static final double LEAST_GAIN = 0.03;
-    private static final double USUAL_FREEDOM = 30;
+    private static final double USUAL_C = 30;
     /** Each of several labels is rare, so its weights need more room. */
-    private static final double MULTI_LABEL_FREEDOM = 100;
+    private static final double MULTI_LABEL_C = 100;
     /** With more rows, one fold suffices to choose C. */
     private static final int MANY_ROWS = 3000;
 
@@ -65,13 +65,13 @@ public record FittedHead(float[] weight, float[] bias, Optional<ClassResults> va
         }
 
         /** Fits the heads of the first folds, and scores the rows of these folds in the order of all rows. */
-        private ClassResults validate(List<LinearHead> heads, double freedom) {
+        private ClassResults validate(List<LinearHead> heads, double c) {
             SortedMap<Integer, double[]> scores = new TreeMap<>();
             for (int fold = 0; fold < heads.size(); fold++) {
                 int held = fold;
                 int[] rows = where(each -> each == held);
                 try (Scope scope = Scope.open()) {
-                    List<double[]> found = heads.get(fold).fit(freedom).scores(tensor(rows));
+                    List<double[]> found = heads.get(fold).fit(c).scores(tensor(rows));
                     for (int i = 0; i < rows.length; i++) { scores.put(rows[i], found.get(i)); }
                 }
             }
@@ -85,18 +85,18 @@ public record FittedHead(float[] weight, float[] bias, Optional<ClassResults> va
      *     the layer stays cautious, so that the steps can still learn from all rows.
      */
     public static FittedHead of(Rows rows, boolean last) {
-        double freedom = rows.spec.multiLabel() ? MULTI_LABEL_FREEDOM : USUAL_FREEDOM;
+        double c = rows.spec.multiLabel() ? MULTI_LABEL_C : USUAL_C;
         Optional<ClassResults> validated = Optional.empty();
         if (rows.folds[0] >= 0) {
             try (Scope scope = Scope.open()) {
                 List<LinearHead> heads = IntStream.range(0, FOLDS).mapToObj(rows::without).toList();
-                if (last) { freedom = bestFreedom(rows, rows.folds.length > MANY_ROWS ? heads.subList(0, 1) : heads); }
-                validated = Optional.of(rows.validate(heads, freedom));
+                if (last) { c = bestRegularisation(rows, rows.folds.length > MANY_ROWS ? heads.subList(0, 1) : heads); }
+                validated = Optional.of(rows.validate(heads, c));
             }
         }
         double temperature = validated.map(ClassResults::temperature).orElse(1.0);
         try (Scope scope = Scope.open()) {
-            LinearHead.Layer layer = rows.without(FOLDS).fit(freedom);
+            LinearHead.Layer layer = rows.without(FOLDS).fit(c);
             float[] weight = layer.weight().div(last ? temperature : 1).toFloats();
             float[] bias = layer.bias().div(last ? temperature : 1).toFloats();
             return new FittedHead(weight, bias, validated.map(results -> results.scaled(temperature)),
@@ -104,13 +104,13 @@ public record FittedHead(float[] weight, float[] bias, Optional<ClassResults> va
         }
     }
 
-    private static double bestFreedom(Rows rows, List<LinearHead> heads) {
-        double best = FREEDOMS[0];
+    private static double bestRegularisation(Rows rows, List<LinearHead> heads) {
+        double best = TRIED_C[0];
         double least = Double.POSITIVE_INFINITY;
-        for (double freedom : FREEDOMS) {
-            double loss = rows.validate(heads, freedom).calibratedLoss();
+        for (double c : TRIED_C) {
+            double loss = rows.validate(heads, c).calibratedLoss();
             if (!(loss < (1 - LEAST_GAIN) * least)) { break; }
-            best = freedom;
+            best = c;
             least = loss;
         }
         return best;

@@ -94,12 +94,12 @@ final class LinearHead {
     }
 
     /**
-     * Minimises the sum of the cross-entropies plus |weights|² / (2·freedom). It starts from the last result.
+     * Minimises the sum of the cross-entropies plus |weights|² / (2·c). It starts from the last result.
      *
-     * @param freedom scikit-learn's C
+     * @param c the inverse strength of the regularisation, as in scikit-learn
      */
-    Layer fit(double freedom) {
-        weights = Lbfgs.minimum(point -> slope(point, freedom), weights);
+    Layer fit(double c) {
+        weights = Lbfgs.minimum(point -> slope(point, c), weights);
         long width = transform.size(0);
         Tensor all = Tensors.of(weights, width + 1, targets.size(1));
         Tensor weight = transform.matmul(all.narrow(0, 0, width));
@@ -107,10 +107,10 @@ final class LinearHead {
                 all.narrow(0, width, 1).mul(CONSTANT).sub(mean.matmul(weight)).view(-1));
     }
 
-    private Lbfgs.Slope slope(float[] point, double freedom) {
+    private Lbfgs.Slope slope(float[] point, double c) {
         try (Scope scope = Scope.open()) {
             Tensor all = Tensors.of(point, inputs.size(1), targets.size(1));
-            Tensor penalised = all.div(freedom);
+            Tensor penalised = all.div(c);
             penalised.narrow(0, inputs.size(1) - 1, 1).mulInPlace(BIAS_PENALTY);
             Tensor logits = inputs.matmul(all);
             Tensor logProbs = multiLabel ? logits.logSigmoid() : logits.logSoftmax(1);

@@ -49,7 +49,11 @@ public abstract class OfflineRecipe<M extends Model> implements Recipe<M> {
      * @param change converts examples to the form that the objective reads; packed rows are not converted
      */
     protected final TrainingRows rows(UnaryOperator<List<Example>> change) {
-        List<Example> held = data.evaluation().map(EncodedDataset::examples).map(change).orElse(List.of());
+        return rows(data.evaluation().map(EncodedDataset::examples).orElse(List.of()), change);
+    }
+
+    final TrainingRows rows(List<Example> evaluated, UnaryOperator<List<Example>> change) {
+        List<Example> held = evaluated.isEmpty() ? evaluated : change.apply(evaluated);
         if (settings.data().packing()) {
             List<Example> bins = data.units(settings.data());
             return new TrainingRows(settings, bins, SampleOrder.of(bins.size()), held);

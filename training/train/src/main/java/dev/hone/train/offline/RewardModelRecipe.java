@@ -3,10 +3,8 @@ package dev.hone.train.offline;
 import module java.base;
 import dev.hone.config.Checks;
 import dev.hone.config.io.RowList;
-import dev.hone.model.HubConfig;
 import dev.hone.model.TokenBatch;
 import dev.hone.model.backbone.ForwardOptions;
-import dev.hone.model.family.Families;
 import dev.hone.model.head.HeadOptions;
 import dev.hone.model.head.Pooling;
 import dev.hone.model.head.PrefixSharing;
@@ -47,73 +45,45 @@ import dev.hone.train.loop.Subject;
 import dev.hone.train.loop.TrainStep;
 import dev.hone.train.loop.Training;
 import dev.hone.train.loop.TrainingRows;
-import dev.hone.train.settings.ForecastSettings;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.LabelledSettings;
 import dev.hone.train.settings.ScoreSettings;
-import dev.hone.train.task.TaskReader;
 
 /** Trains a model that scores completions. */
-public final class RewardModelRecipe<S extends LossInputs> extends OfflineRecipe<RewardModel> {
+public class RewardModelRecipe<S extends LossInputs> extends OfflineRecipe<RewardModel> {
     private static final int SCORED_TOGETHER = 2048;
     private static final int MOST_SCORED = 2000;
 
     private final Objective<S> objective;
     private final ScoreKind<S> kind;
-    /** Empty unless the model is a classifier. */
-    private final Optional<NamedClasses> classes;
 
-    public RewardModelRecipe(JobSettings settings, Objective<S> given) {
-        Optional<NamedClasses> named = given instanceof ClassObjective counted && !counted.ofSteps()
-                ? NamedClasses.of(settings)
-                : Optional.empty();
-        Objective<S> objective = named.isEmpty() ? given : withClasses(given, named.get().names().size(), settings);
-        ScoreKind<S> scores = ScoreKind.of(objective);
-        new Checks().require(!(objective instanceof ClassObjective)
-                || !settings.own(ScoreSettings.class).normaliseScores(), "normalise_scores", true, "false, for classes",
-                "Normalising each class separately would change the class probabilities.").done();
-        requireClassSettings(settings, named.isPresent());
-        super(settings, named.isPresent()
-                ? TrainingData.classes(named.get(), settings.text(), settings.data(),
-                        settings.own(LabelledSettings.class))
-                : TrainingData.forScores(scores.data(), settings.text(), settings.data(),
-                        settings.own(LabelledSettings.class),
-                        scores.data() == DataKind.PREFERENCES
-                                ? SampleOrder.Reads.of(settings)
-                                : SampleOrder.Reads.ALL));
+    RewardModelRecipe(JobSettings settings, Objective<S> objective, TrainingData data) {
+        super(settings, data);
         this.objective = objective;
-        this.kind = scores;
-        this.classes = named;
-        if (objective instanceof ClassObjective && scores.data() == DataKind.GRADED) {
+        this.kind = ScoreKind.of(objective);
+        if (objective instanceof ClassObjective && kind.data() == DataKind.GRADED) {
             requireClasses(data.training());
             data.evaluation().ifPresent(this::requireClasses);
         }
     }
 
-    private static void requireClassSettings(JobSettings settings, boolean classifier) {
+    /** Reads the data. Rows with named classes get a {@link ClassifierRecipe}. */
+    public static RewardModelRecipe<?> of(JobSettings settings, Objective<?> objective) {
         ScoreSettings head = settings.own(ScoreSettings.class);
-        boolean fits = head.headFit() != ScoreSettings.HeadFit.NONE;
-        new Checks().require(classifier || !head.needsClasses(),
-                fits ? "head_fit" : head.targetAccuracy().isPresent() ? "target_accuracy" : "decline_below", "a value",
-                "none, except for a classifier", "hone train and hone reward-bins train one from texts with classes.")
-                .require(!fits || TaskReader.isEncoder(settings.model().model()), "head_fit", head.headFit(),
-                        "none, for a language model",
-                        "Remove the setting, or use an encoder such as sentence-transformers/all-MiniLM-L6-v2.")
-                .require(!fits || settings.training().sharding() != ForecastSettings.Sharding.ZERO3, "sharding",
-                        "zero3",
-                        "another value with head_fit", "Every rank fits the whole head.")
-                .done();
-    }
-
-    @SuppressWarnings("unchecked") // both objectives have the inputs of classes
-    private static <S extends LossInputs> Objective<S> withClasses(Objective<S> given, int count,
-            JobSettings settings) {
-        ClassObjective stated = (ClassObjective) given;
-        ClassObjective fitted = stated.withClasses(count);
-        boolean chosen = settings.origins().containsKey("reward_bins");
-        new Checks().require((chosen ? stated : fitted).classes() == count, "reward_bins", stated.classes(),
-                count + ", the number of classes in the data", "Remove the setting.").done();
-        return (Objective<S>) fitted;
+        if (objective instanceof ClassObjective counted) {
+            new Checks().require(!head.normaliseScores(), "normalise_scores", true, "false, for classes",
+                    "Normalising each class separately would change the class probabilities.").done();
+            Optional<NamedClasses> named = counted.ofSteps() ? Optional.empty() : NamedClasses.of(settings);
+            if (named.isPresent()) { return new ClassifierRecipe<>(settings, counted, named.get()); }
+        }
+        String declining = head.targetAccuracy().isPresent() ? "target_accuracy" : "decline_below";
+        new Checks().require(!head.needsClasses(), head.headFit() == ScoreSettings.HeadFit.NONE ? declining : "head_fit",
+                "a value", "none, except for a classifier",
+                "hone train and hone reward-bins train one from texts with classes.").done();
+        DataKind rows = ScoreKind.of(objective).data();
+        return new RewardModelRecipe<>(settings, objective,
+                TrainingData.forScores(rows, settings.text(), settings.data(), settings.own(LabelledSettings.class),
+                        rows == DataKind.PREFERENCES ? SampleOrder.Reads.of(settings) : SampleOrder.Reads.ALL));
     }
 
     private void requireClasses(EncodedDataset rows) {
@@ -127,9 +97,7 @@ public final class RewardModelRecipe<S extends LossInputs> extends OfflineRecipe
         }
     }
 
-    @Override public String title() {
-        return classes.isEmpty() ? "A model that scores answers" : "A model that classifies texts";
-    }
+    @Override public String title() { return "A model that scores answers"; }
 
     /** Only pairs and rankings show which answers are good. */
     @Override public Map<String, Object> recorded() {
@@ -139,33 +107,17 @@ public final class RewardModelRecipe<S extends LossInputs> extends OfflineRecipe
         return Map.of(AnswerRange.KEY, AnswerRange.of(preferred).toMap());
     }
 
-    @Override public Reading reading() {
-        Reading usual = super.reading();
-        return new Reading(usual.tokenizer(), usual.template(),
-                usual.schema() + classes.map(named -> "; classes in " + named.columns().label()).orElse(""),
-                usual.warnings(), usual.wholeTexts());
-    }
-
     @Override public RewardModel open(DType dtype, Device device) {
-        RewardModel model = ModelOpening.of(settings).scorer(options(), dtype, device);
-        classes.ifPresent(named -> model.classifier(
-                named.spec(data.tokenizer(), Families.window(settings.text(), settings.data().maxLength()))));
-        if (fitsHead()) { model.normaliseMean(); }
-        return model;
+        return open(settings.own(ScoreSettings.class).pooling(), meaning(), dtype, device);
     }
 
-    private boolean fitsHead() { return settings.headFit() != ScoreSettings.HeadFit.NONE; }
-
-    private HeadOptions options() {
-        return new HeadOptions(kind.labels(), settings.own(ScoreSettings.class).pooling()
-                .or(() -> Optional.of(settings.model().model()).filter(_ -> fitsHead()).map(HubConfig::read)
-                        .map(Pooling::pretrained)),
-                data.tokenizer().vocabulary().pad(), Optional.of(meaning()), settings.training().seed(),
-                settings.own(ScoreSettings.class).roleEmbeddings());
+    final RewardModel open(Optional<Pooling> pooling, ScoreMeaning meaning, DType dtype, Device device) {
+        HeadOptions head = new HeadOptions(kind.labels(), pooling, data.tokenizer().vocabulary().pad(),
+                Optional.of(meaning), settings.training().seed(), settings.own(ScoreSettings.class).roleEmbeddings());
+        return ModelOpening.of(settings).scorer(head, dtype, device);
     }
 
     private ScoreMeaning meaning() {
-        if (classes.isPresent()) { return ScoreMeaning.classes(classes.get().names()); }
         if (kind.data() == DataKind.STEPS) {
             return ScoreMeaning.steps(settings.own(LabelledSettings.class).separator());
         }
@@ -173,28 +125,26 @@ public final class RewardModelRecipe<S extends LossInputs> extends OfflineRecipe
     }
 
     @Override public Training prepare(Run run, RewardModel model) {
+        List<Example> heldOut = data.evaluation().map(EncodedDataset::examples).orElse(List.of());
+        return steps(run, model, heldOut, new Subject.Scorer(model, data)).training().endingWith(() -> quality(model));
+    }
+
+    /** @param rows the number of rows in all steps */
+    record Steps(Training training, long rows) {}
+
+    final Steps steps(Run run, RewardModel model, List<Example> evaluated, Subject subject) {
         boolean shared = sharesPrompt(model.sharesPrefixes(run.dropout()));
-        Optional<ClassTraining> classifier = classes
-                .map(named -> new ClassTraining(settings, named.classes(), data, model));
-        UnaryOperator<List<Example>> scored = examples -> RowList.map(examples, row -> kind.row(row, shared));
-        TrainingRows all = rows(scored);
-        TrainingRows rows = classifier.map(
-                each -> new TrainingRows(settings, all.training(), all.order(), scored.apply(each.evaluationRows())))
-                .orElse(all);
+        TrainingRows rows = rows(evaluated, examples -> RowList.map(examples, row -> kind.row(row, shared)));
         StepPlan plan = run.plan(rows.size(digestsSeparate(model.backbone())));
         PrefixSharing sharing = model.sharesAcrossRows(run.dropout())
                 ? sharing(plan, model.backbone())
                 : PrefixSharing.NONE;
         TrainStep step = new SequenceStep<>(new ScoreInputBuilder<>(model, plan.options(), kind, sharing), objective);
-        Training steps = rows.with(sharing).trainedBy(step, plan, RowColumns.NONE, new Subject.Scorer(model, data));
-        return classifier.map(each -> each.complete(steps, run, plan.to()))
-                .orElseGet(() -> steps.endingWith(() -> quality(model)));
+        return new Steps(rows.with(sharing).trainedBy(step, plan, RowColumns.NONE, subject),
+                plan.to() * settings.training().rowsPerStep());
     }
 
-    /**
-     * Computes the accuracy on held-out pairs or lists, if there are any, and fits the score normaliser if the settings request
-     * it.
-     */
+    /** Measures the held-out pairs or lists, and fits the normaliser if the settings ask for it. */
     private Training.FinalMetrics quality(RewardModel model) {
         RewardScorer scorer = new RewardScorer(model, SCORED_TOGETHER);
         Optional<RewardQuality> quality = data.evaluation().map(EncodedDataset::examples)

@@ -103,7 +103,7 @@ public final class Recipes {
             case DISTILLATION -> new DistillationRecipe(plan, objective);
             case PAIRS, LABELS -> new PreferenceRecipe(plan, objective);
             case OFFLINE_RL -> new OfflineRlRecipe(settings, (Objective<IlqlInputs>) objective);
-            case REWARD_MODEL -> new RewardModelRecipe<>(settings, objective);
+            case REWARD_MODEL -> RewardModelRecipe.of(settings, objective);
             case POLICY_GRADIENT -> new PolicyGradientRecipe(plan, (Objective<RolloutInputs>) objective);
             case SELECTION -> new SelectionRecipe(plan, (Objective<TokenInputs>) objective);
             case ONLINE_PAIRS -> new OnlinePreferenceRecipe(plan, objective);

@@ -62,15 +62,15 @@ class DeclineRuleTest {
     @Test
     void aTextThatResemblesNoClassIsUnsureAlthoughOneClassLeads() {
         double[] known = new double[100];
-        double[] foreign = new double[100];
+        double[] outOfDomain = new double[100];
         known[0] = 16;
         known[1] = 15;
-        foreign[0] = 6;
-        assertThat(ClassifierSpec.NONE.confidence(foreign)).isGreaterThan(ClassifierSpec.NONE.confidence(known));
+        outOfDomain[0] = 6;
+        assertThat(ClassifierSpec.NONE.confidence(outOfDomain)).isGreaterThan(ClassifierSpec.NONE.confidence(known));
         ClassifierSpec spec = ClassifierSpec.NONE.withSlope(1.5);
-        assertThat(spec.confidence(foreign)).isLessThan(spec.confidence(known) / 2);
-        assertThat(spec.probabilities(foreign)[0]).isCloseTo(spec.confidence(foreign), within(1e-6));
-        assertThat(Arrays.stream(spec.probabilities(foreign)).sum()).isCloseTo(1, within(1e-9));
+        assertThat(spec.confidence(outOfDomain)).isLessThan(spec.confidence(known) / 2);
+        assertThat(spec.probabilities(outOfDomain)[0]).isCloseTo(spec.confidence(outOfDomain), within(1e-6));
+        assertThat(Arrays.stream(spec.probabilities(outOfDomain)).sum()).isCloseTo(1, within(1e-9));
     }
 
     @Test
