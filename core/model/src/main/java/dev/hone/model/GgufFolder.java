@@ -32,13 +32,13 @@ public final class GgufFolder {
     /** The folder with the tokenizer of a model. For a GGUF file, a resumed run gets the one that it began with. */
     static Path text(Path folder) {
         TokenRules rules = TokenRules.current();
-        return rules == TokenRules.LATEST ? folder : weights(folder).map(file -> extracted(file, rules)).orElse(folder);
+        return rules.readsAllGgufKeys() ? folder : weights(folder).map(file -> extracted(file, rules)).orElse(folder);
     }
 
-    /** Each version of the rules has a separate folder in the cache. */
+    /** Each reading of the keys has a separate folder in the cache. */
     private static Path extracted(Path path, TokenRules rules) {
         return rules.during(
-                () -> HubFolder.derived(path, "gguf", String.valueOf(rules.ordinal() + 1), GgufFolder::extract));
+                () -> HubFolder.derived(path, "gguf", rules.readsAllGgufKeys() ? "2" : "1", GgufFolder::extract));
     }
 
     private static void extract(Path file, Path made) throws IOException {

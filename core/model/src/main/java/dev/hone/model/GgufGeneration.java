@@ -28,7 +28,7 @@ public final class GgufGeneration {
     static ObjectNode config(ObjectNode keys) {
         ObjectNode config = JsonMapper.shared().createObjectNode();
         ends(keys).forEach(config.putArray("eos_token_id")::add);
-        if (TokenRules.current() == TokenRules.FIRST) { return config; }
+        if (!TokenRules.current().readsAllGgufKeys()) { return config; }
         keys.path(TOKENIZER + SUPPRESSED).valueStream().filter(id -> id.asInt(-1) >= 0)
                 .forEach(id -> config.withArrayProperty(SUPPRESSED).add(id));
         Function<String, Optional<Float>> value = name -> keys.path(SAMPLING + name).asOptional()
@@ -59,7 +59,7 @@ public final class GgufGeneration {
     public static Set<Integer> endsByName(ObjectNode keys) {
         List<String> tokens = keys.path(TOKENIZER + "tokens").valueStream().map(token -> token.asString("")).toList();
         boolean channels = tokens.contains("<|return|>"); // there <|end|> closes a channel, and the reply continues
-        boolean complete = TokenRules.current() != TokenRules.FIRST;
+        boolean complete = TokenRules.current().readsAllGgufKeys();
         Set<Integer> ends = new TreeSet<>();
         for (int id = 0; id < tokens.size(); id++) {
             String token = tokens.get(id);

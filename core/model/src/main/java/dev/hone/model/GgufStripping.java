@@ -21,7 +21,7 @@ public final class GgufStripping {
 
     /** Whether an added token of a GGUF file removes the white space after it. */
     static boolean strips(JsonNode keys, String token) {
-        return TokenRules.current() != TokenRules.FIRST && PHI3.matcher(keys.path(NAME).asString("")).find()
+        return TokenRules.current().readsAllGgufKeys() && PHI3.matcher(keys.path(NAME).asString("")).find()
                 && !KEEPING.contains(token);
     }
 

@@ -143,7 +143,7 @@ public final class GgufTokenizer {
     static boolean isSpecial(ObjectNode keys, int id) {
         int type = keys.path(KEYS + "token_type").path(id).asInt(NORMAL);
         if (type != USER_DEFINED) { return type == UNKNOWN || type == CONTROL; }
-        return TokenRules.current() != TokenRules.FIRST
+        return TokenRules.current().readsAllGgufKeys()
                 && VISIBLE.contains(keys.path(KEYS + "tokens").path(id).asString(""));
     }
 

@@ -51,7 +51,7 @@ public record GenerationDefaults(Sampling sampling, Set<Integer> endTokens, Opti
     @Internal
     public static TokenSet suppressed(Decoder model) {
         Optional<Path> folder = model.config().folder();
-        if (folder.isEmpty() || TokenRules.current() == TokenRules.FIRST) { return TokenSet.of(); }
+        if (folder.isEmpty() || !TokenRules.current().suppressesTokens()) { return TokenSet.of(); }
         HubConfig config = GgufGeneration.read(folder.get());
         int vocabulary = model.vocabulary();
         TokenSet tokens = TokenSet.of(config.tokenIds(GgufGeneration.SUPPRESSED).stream().mapToInt(Integer::intValue)

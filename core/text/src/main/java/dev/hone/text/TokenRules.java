@@ -9,14 +9,13 @@ import module java.base;
 public enum TokenRules {
     /** For runs whose checkpoints name no version. */
     FIRST,
-    /**
-     * Follows the scores of a SentencePiece model, applies {@code suppress_tokens}, and reads a GGUF file's end tokens,
-     * name and sampling settings as llama.cpp does. Trains a reply after the tokens of its generation prompt.
-     */
-    SECOND;
+    /** Reads tokenizers and GGUF files as their own programs do. */
+    SECOND,
+    /** Also reads scorers and labels as their authors do. */
+    THIRD;
 
     /** The version of new runs, and of all work outside of a run. */
-    public static final TokenRules LATEST = SECOND;
+    public static final TokenRules LATEST = THIRD;
     /** The key of the version among the data settings of a checkpoint. */
     public static final String KEY = "token_rules";
     private static final ScopedValue<TokenRules> CURRENT = ScopedValue.newInstance();
@@ -26,4 +25,22 @@ public enum TokenRules {
 
     /** Runs a task with this version. Threads that the task starts do not inherit it. */
     public <T> T during(Supplier<T> work) { return ScopedValue.where(CURRENT, this).call(work::get); }
+
+    /** Whether a SentencePiece model's scores order its merges, and its own setting decides the leading space. */
+    public boolean mergesByScore() { return this != FIRST; }
+
+    /** Whether a GGUF file's end tokens, name and sampling settings are read as llama.cpp reads them. */
+    public boolean readsAllGgufKeys() { return this != FIRST; }
+
+    /** Whether {@code suppress_tokens} applies. */
+    public boolean suppressesTokens() { return this != FIRST; }
+
+    /** Whether a reply is trained after the tokens of its generation prompt. */
+    public boolean trainsAfterGenerationPrompt() { return this != FIRST; }
+
+    /** Whether published scorers and sentence models get the input and the pooling of their authors. */
+    public boolean readsScorersAsPublished() { return compareTo(THIRD) >= 0; }
+
+    /** Whether rows get the class names of Parquet files, and the current reading of labels and ratings. */
+    public boolean interpretsLabels() { return compareTo(THIRD) >= 0; }
 }

@@ -17,7 +17,7 @@ public enum PromptRule {
 
     /** The rule of the encoders that this thread creates. */
     public static PromptRule current() {
-        return CURRENT.orElse(TokenRules.current() == TokenRules.FIRST ? CONVERSATION : GENERATION);
+        return CURRENT.orElse(TokenRules.current().trainsAfterGenerationPrompt() ? GENERATION : CONVERSATION);
     }
 
     /** Runs a task whose new encoders follow this rule. */

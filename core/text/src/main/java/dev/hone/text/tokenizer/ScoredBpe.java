@@ -58,7 +58,7 @@ public final class ScoredBpe {
             }
         }
         Comparator<Merge> rising = Comparator.comparingDouble(Merge::score);
-        if (TokenRules.current() != TokenRules.FIRST) {
+        if (TokenRules.current().mergesByScore()) {
             rising = rising.thenComparingInt(merge -> merge.left.length());
         }
         merges.sort(rising.reversed());

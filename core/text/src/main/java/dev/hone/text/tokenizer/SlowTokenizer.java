@@ -228,7 +228,7 @@ final class SlowTokenizer {
             default -> {
                 boolean spaced = config.hasNonNull("add_prefix_space")
                         ? config.path("add_prefix_space").asBoolean(true)
-                        : pieces.spaced() || TokenRules.current() == TokenRules.FIRST;
+                        : pieces.spaced() || !TokenRules.current().mergesByScore();
                 bpe(pieces, spaced, "<s>", "</s>");
                 root.putNull("normalizer").putObject("pre_tokenizer").put("type", "Metaspace")
                         .put("replacement", "\u2581").put("split", false)
@@ -241,7 +241,7 @@ final class SlowTokenizer {
     /** The first rules order the merges by the ids of their results, as transformers does. */
     private void bpe(SentencePieceModel pieces, boolean spaced, String usualBegin, String usualEnd) {
         List<String> tokens = pieces.pieces().stream().map(SentencePieceModel.Piece::text).toList();
-        boolean byIds = TokenRules.current() == TokenRules.FIRST;
+        boolean byIds = !TokenRules.current().mergesByScore();
         root.setAll(ScoredBpe.json(tokens, pieces.pieces().stream().map(piece -> byIds ? 0f : piece.score()).toList(),
                 pieces.unknown(), spaced));
         ObjectNode ids = root.withObject("/model").putObject("vocab");
