@@ -1,0 +1,93 @@
+package dev.hone.train.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import module java.base;
+import dev.hone.objective.registry.Objectives;
+import dev.hone.objective.registry.Supervision;
+import dev.hone.testkit.Clone;
+import dev.hone.text.data.file.Origin;
+import dev.hone.text.data.ClassColumns;
+import dev.hone.text.data.ClassNames;
+import dev.hone.text.data.Passage;
+import dev.hone.text.data.Sample;
+import dev.hone.train.run.SettingRules.ModelProfile;
+import dev.hone.train.task.AnswerForm;
+import dev.hone.train.task.Task;
+import org.junit.jupiter.api.Test;
+
+/**
+ * The choices for a grid of tasks, models and sizes equal the recorded ones. Each line has the choices for a user who sets
+ * no key, and a hash of the choices and notices for {@link #GIVEN}. {@code -Dhone.choices=write} records them again.
+ */
+class RecordedChoicesTest {
+    private static final Map<String, ModelProfile> MODELS = new TreeMap<>(Map.of(
+            "1M", model(1e6, 64, false, 0), "135M", model(135e6, 576, false, 0), "1.7B", model(1.7e9, 2048, false, 1),
+            "14B", model(14e9, 5120, false, 1), "14Bx3", model(14e9, 5120, false, 3),
+            "encoder", model(22e6, 384, true, 0),
+            "adapter", new ModelProfile((long) 4e9, 2560, false, 8e9, 24e9, 1, 1, true, false, 36, List.of())));
+    private static final List<Map<String, Object>> GIVEN = List.of(Map.of(), Map.of("learning_rate", 1e-5),
+            Map.of("train_mode", "full"), Map.of("train_mode", "prompt_tuning"), Map.of("optim", "sgd"),
+            Map.of("lora_r", 8, "lora_alpha", 16.0, "use_rslora", true), Map.of("use_dora", true),
+            Map.of("quantisation", "int8"), Map.of("sharding", "zero3", "lora_dropout", 0.1),
+            Map.of("lisa_activated_layers", 2), Map.of("max_steps", 2000), Map.of("eval_split", 0.3),
+            Map.of("num_train_epochs", 5, "per_device_train_batch_size", 2), Map.of("eval_data", List.of("held")),
+            Map.of("gradient_accumulation_steps", 2, "warmup_steps", 3, "early_stopping_patience", 1),
+            Map.of("target_accuracy", 0.9), Map.of("head_fit", "first"), Map.of("label_smoothing", 0.1),
+            Map.of("reward", List.of("numeric_match"), "num_generations", 6), Map.of("reward_model", "scorer"),
+            Map.of("reward", List.of("model(path=scorer)"), "environment", "tools", "value_model", "critic"),
+            Map.of("critic", "separate", "merge_adapter", false), Map.of("verdict", false));
+
+    private record Case(String name, String method, Task task) {}
+
+    private static ModelProfile model(double parameters, int width, boolean encoder, int gpus) {
+        return new ModelProfile((long) parameters, width, encoder, 2 * parameters, 24e9, gpus, Math.max(1, gpus), false,
+                true, 12, List.of());
+    }
+
+    private static Task task(Supervision supervision, AnswerForm answers, boolean facts, int rows) {
+        return new Task(supervision, Optional.empty(), answers, Optional.empty(), facts, rows, rows, List.of());
+    }
+
+    private static List<Case> cases(int rows) {
+        List<Case> cases = new ArrayList<>();
+        for (Supervision each : EnumSet.complementOf(EnumSet.of(Supervision.CLASSES, Supervision.HINT))) {
+            cases.add(new Case("long", each.method(), task(each, AnswerForm.LONG, false, rows)));
+        }
+        cases.add(new Case("facts", "sft", task(Supervision.DEMONSTRATIONS, AnswerForm.SHORT, true, rows)));
+        cases.add(new Case("short", "sft", task(Supervision.DEMONSTRATIONS, AnswerForm.SHORT, false, rows)));
+        cases.add(new Case("json", "sft", task(Supervision.DEMONSTRATIONS, AnswerForm.STRUCTURED, false, rows)));
+        cases.add(new Case("long", "reward", task(Supervision.PAIRS, AnswerForm.LONG, false, rows)));
+        cases.add(new Case("long", "ppo", task(Supervision.REWARD, AnswerForm.LONG, false, rows)));
+        List<Sample> samples = IntStream.range(0, Math.min(rows, 1000))
+                .mapToObj(row -> new Sample(new Passage.Plain(""), List.of(new Passage.Plain("t" + row)), Map.of(),
+                        Map.of("label", "c" + row % 10), Origin.NOWHERE))
+                .toList();
+        for (String first : List.of("", "premise")) {
+            ClassColumns columns = new ClassColumns(first, "text", "label", false);
+            cases.add(new Case(first.isEmpty() ? "texts" : "pairs", "reward-bins",
+                    new Task(Supervision.CLASSES, Optional.of(columns), AnswerForm.LABELS, Optional.empty(), false, rows,
+                            rows, List.of(), Optional.of(new ClassNames(columns, samples)))));
+        }
+        return cases;
+    }
+
+    @Test
+    void theChoicesEqualTheRecord() throws IOException {
+        List<String> lines = new ArrayList<>();
+        for (int rows : List.of(12, 400, 2500, 60_000)) {
+            for (Case each : cases(rows)) {
+                Objectives.Entry method = Objectives.find(each.method()).orElseThrow();
+                MODELS.forEach((name, model) -> {
+                    List<SettingRules.Chosen> all = GIVEN.stream().map(given -> SettingRules.choose(method, each.task(),
+                            model, given, !given.containsKey("verdict"))).toList();
+                    lines.add("%s %s %d %s %s %08x".formatted(each.method(), each.name(), rows, name,
+                            all.getFirst().settings(), all.toString().hashCode()));
+                });
+            }
+        }
+        Path record = Clone.path("training/train/src/test/resources").resolve("choices.txt");
+        if ("write".equals(System.getProperty("hone.choices"))) { Files.write(record, lines); }
+        assertThat(lines).containsExactlyElementsOf(Files.readAllLines(record));
+    }
+}
