@@ -15,7 +15,7 @@
   <properties><skipTests>${hone.inSuite}</skipTests></properties>
 
   <dependencies>
-    <dependency><groupId>dev.hone</groupId><artifactId>hone-train</artifactId></dependency>
+    <dependency><groupId>dev.hone</groupId><artifactId>hone-pipeline</artifactId></dependency>
     <dependency><groupId>dev.hone</groupId><artifactId>hone-tracker</artifactId></dependency>
     <dependency><groupId>dev.hone</groupId><artifactId>hone-serve</artifactId></dependency>
     <!-- For environments of MCP servers; hone-environment has it only as an optional dependency. -->

@@ -3,6 +3,7 @@ package dev.hone.cli;
 import module java.base;
 import dev.hone.config.Config;
 import dev.hone.config.ConfigReader;
+import dev.hone.pipeline.stage.Stage;
 import dev.hone.tensor.collective.Rank;
 import dev.hone.train.settings.Methods;
 
@@ -13,21 +14,24 @@ import dev.hone.train.settings.Methods;
 public abstract class Command {
     private final String name;
     private final Supplier<List<Class<? extends Record>>> settings;
+    private final Optional<Stage> stage;
 
-    /**
-     * @param name of the command
-     * @param settings records that {@link #run} reads from the configuration
-     */
+    /** @param settings records that {@link #run} reads from the configuration */
     protected Command(String name, List<Class<? extends Record>> settings) {
-        List<Class<? extends Record>> copy = List.copyOf(settings);
-        this(name, () -> copy);
+        this.name = name;
+        this.settings = () -> settings;
+        this.stage = Optional.empty();
     }
 
-    /** For settings that take long to list: each start creates all commands, but needs the settings of one. */
-    protected Command(String name, Supplier<List<Class<? extends Record>>> settings) {
-        this.name = name;
-        this.settings = settings;
+    /** The settings are listed on demand: each start creates all commands, but needs the settings of one. */
+    protected Command(Stage stage) {
+        this.name = stage.name();
+        this.settings = stage::settings;
+        this.stage = Optional.of(stage);
     }
+
+    /** The work of this command in a pipeline; empty if it cannot be a stage. */
+    public Optional<Stage> stage() { return stage; }
 
     /** A call of a command with its arguments, including the command's name. */
     public record Call(Config config, List<String> words, Commands commands) {

@@ -3,6 +3,7 @@ package dev.hone.cli;
 import module java.base;
 import dev.hone.config.Descriptions;
 import dev.hone.config.Nearest;
+import dev.hone.pipeline.stage.Stage;
 
 /** All commands. */
 public record Commands(List<Command> all) {
@@ -33,6 +34,8 @@ public record Commands(List<Command> all) {
                     + " Run hone help --all for a description of each command.");
         });
     }
+
+    public List<Stage> stages() { return all.stream().flatMap(command -> command.stage().stream()).toList(); }
 
     /** A command line, quoted for a shell. */
     public static String typed(List<String> words) {

@@ -2,6 +2,7 @@ package dev.hone.cli;
 
 import module java.base;
 import dev.hone.config.io.Notice;
+import dev.hone.pipeline.io.Results;
 import dev.hone.reward.NamedReward;
 import dev.hone.reward.RewardInput;
 import dev.hone.reward.RewardScores;

@@ -7,6 +7,8 @@ import dev.hone.config.SettingGroup;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.backbone.PrepackedWeights;
 import dev.hone.model.head.QValueHeads;
+import dev.hone.pipeline.io.LoadedModel;
+import dev.hone.pipeline.io.WeightSettings;
 import dev.hone.rollout.GenerationConfig;
 import dev.hone.rollout.GenerationDefaults;
 import dev.hone.rollout.ModelText;

@@ -2,11 +2,11 @@ package dev.hone.cli.command;
 
 import module java.base;
 import dev.hone.cli.Command;
-import dev.hone.cli.LoadedModel;
 import dev.hone.cli.Terminal;
 import dev.hone.eval.ScoreSummary;
 import dev.hone.eval.benchmark.Benchmark;
 import dev.hone.eval.benchmark.BenchmarkSettings;
+import dev.hone.pipeline.io.LoadedModel;
 import dev.hone.train.settings.ModelSettings;
 
 /** {@code hone benchmark}: runs a public benchmark from the files that the user has. */

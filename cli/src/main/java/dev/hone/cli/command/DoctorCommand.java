@@ -2,7 +2,6 @@ package dev.hone.cli.command;
 
 import module java.base;
 import dev.hone.cli.Command;
-import dev.hone.cli.Results;
 import dev.hone.cli.Terminal;
 import dev.hone.config.Checks;
 import dev.hone.config.Setting;
@@ -10,6 +9,7 @@ import dev.hone.config.SettingGroup;
 import dev.hone.config.io.AtomicFiles;
 import dev.hone.model.ModelException;
 import dev.hone.model.backbone.GpuCheck;
+import dev.hone.pipeline.io.Results;
 import dev.hone.tensor.Capability;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;

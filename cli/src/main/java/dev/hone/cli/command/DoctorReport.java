@@ -2,12 +2,12 @@ package dev.hone.cli.command;
 
 import module java.base;
 import dev.hone.cli.Failure;
-import dev.hone.cli.Results;
 import dev.hone.cli.command.DoctorCommand.Finding;
 import dev.hone.config.HoneException;
 import dev.hone.config.io.AtomicFiles;
 import dev.hone.model.backbone.SelfCheckErrors;
 import dev.hone.model.hub.Models;
+import dev.hone.pipeline.io.Results;
 import dev.hone.serve.FileTail;
 import dev.hone.serve.JavaProcess;
 import dev.hone.serve.files.FileStore;

@@ -2,7 +2,6 @@ package dev.hone.cli.command;
 
 import module java.base;
 import dev.hone.cli.Command;
-import dev.hone.cli.LoadedModel;
 import dev.hone.cli.Terminal;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
@@ -10,6 +9,7 @@ import dev.hone.config.io.Notice;
 import dev.hone.model.GgufArchitecture;
 import dev.hone.model.HubConfig;
 import dev.hone.model.hub.GgufExport;
+import dev.hone.pipeline.io.LoadedModel;
 import dev.hone.rollout.ModelText;
 
 /** {@code hone export}: writes a model as a GGUF file for llama.cpp and programs based on it. */

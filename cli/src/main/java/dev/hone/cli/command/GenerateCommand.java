@@ -1,19 +1,20 @@
 package dev.hone.cli.command;
 
 import module java.base;
+import dev.hone.cli.Command;
 import dev.hone.cli.DraftSettings;
-import dev.hone.cli.LoadedModel;
 import dev.hone.cli.ReplyStream;
-import dev.hone.cli.Results;
 import dev.hone.cli.ScoredCompletions;
-import dev.hone.cli.StageCommand;
 import dev.hone.cli.Terminal;
 import dev.hone.cli.TextGenerator;
-import dev.hone.cli.WeightSettings;
 import dev.hone.config.Checks;
 import dev.hone.config.Config;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
+import dev.hone.pipeline.io.LoadedModel;
+import dev.hone.pipeline.io.Results;
+import dev.hone.pipeline.io.WeightSettings;
+import dev.hone.pipeline.stage.Stage;
 import dev.hone.reward.NamedReward;
 import dev.hone.reward.Score;
 import dev.hone.reward.registry.RewardRules;
@@ -39,7 +40,7 @@ import dev.hone.train.settings.ModelSettings;
 import dev.hone.train.settings.RewardSettings;
 
 /** {@code hone generate}: completions of prompts. */
-public final class GenerateCommand extends StageCommand {
+public final class GenerateCommand extends Command implements Stage {
     @SettingGroup("Prompts and output")
     record Settings(
             @Setting(doc = "Prompt: a user message if the model has a chat template, otherwise a text to"
@@ -122,9 +123,13 @@ public final class GenerateCommand extends StageCommand {
     }
 
     public GenerateCommand() {
-        super("generate", Makes.DATA, List.of(ModelSettings.class, WeightSettings.class, Settings.class,
+        super("generate", List.of(ModelSettings.class, WeightSettings.class, Settings.class,
                 TextGenerator.Settings.class, DraftSettings.class));
     }
+
+    @Override public Optional<Stage> stage() { return Optional.of(this); }
+
+    @Override public Makes makes() { return Makes.DATA; }
 
     /** With {@code --prompt} there are no prompt files, so a word without a flag is the model. */
     @Override public List<String> bare(List<String> words) {

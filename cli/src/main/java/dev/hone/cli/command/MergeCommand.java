@@ -2,7 +2,6 @@ package dev.hone.cli.command;
 
 import module java.base;
 import dev.hone.cli.Command;
-import dev.hone.cli.LoadedModel;
 import dev.hone.cli.Terminal;
 import dev.hone.config.Checks;
 import dev.hone.config.Setting;
@@ -16,6 +15,7 @@ import dev.hone.model.hub.ModelProbe;
 import dev.hone.model.hub.Models;
 import dev.hone.model.hub.WeightFormat;
 import dev.hone.model.layer.Quantisation;
+import dev.hone.pipeline.io.LoadedModel;
 import dev.hone.tensor.DType;
 import dev.hone.train.checkpoint.RunFiles;
 import dev.hone.train.settings.SavedDType;

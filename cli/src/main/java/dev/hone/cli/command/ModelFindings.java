@@ -1,7 +1,6 @@
 package dev.hone.cli.command;
 
 import module java.base;
-import dev.hone.cli.LoadedModel;
 import dev.hone.cli.command.DoctorCommand.Finding;
 import dev.hone.model.AdapterFolder;
 import dev.hone.model.HubConfig;
@@ -9,6 +8,7 @@ import dev.hone.model.ModelException;
 import dev.hone.model.TrainingRecord;
 import dev.hone.model.hub.ModelProbe;
 import dev.hone.model.hub.WeightFormat;
+import dev.hone.pipeline.io.LoadedModel;
 import dev.hone.rollout.ModelText;
 import dev.hone.tensor.safetensors.SafetensorsException;
 import dev.hone.text.DataException;

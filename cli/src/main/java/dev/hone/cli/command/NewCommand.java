@@ -2,7 +2,6 @@ package dev.hone.cli.command;
 
 import module java.base;
 import dev.hone.cli.Command;
-import dev.hone.cli.LoadedModel;
 import dev.hone.cli.Terminal;
 import dev.hone.config.Checks;
 import dev.hone.config.Setting;
@@ -12,6 +11,7 @@ import dev.hone.model.HubConfig;
 import dev.hone.model.HubFolder;
 import dev.hone.model.hub.ModelFolder;
 import dev.hone.model.hub.NewModel;
+import dev.hone.pipeline.io.LoadedModel;
 import dev.hone.text.data.Passage;
 import dev.hone.text.data.Sample;
 import dev.hone.text.template.ChatTemplate;

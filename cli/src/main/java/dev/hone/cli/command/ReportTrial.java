@@ -1,12 +1,12 @@
 package dev.hone.cli.command;
 
 import module java.base;
-import dev.hone.cli.Results;
 import dev.hone.config.Config;
 import dev.hone.model.ModelException;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.hub.Models;
 import dev.hone.objective.registry.Objectives;
+import dev.hone.pipeline.io.Results;
 import dev.hone.rollout.GenerationConfig;
 import dev.hone.rollout.ModelText;
 import dev.hone.rollout.PromptTokens;

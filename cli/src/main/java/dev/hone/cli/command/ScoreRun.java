@@ -1,10 +1,11 @@
 package dev.hone.cli.command;
 
 import module java.base;
-import dev.hone.cli.LoadedModel;
-import dev.hone.cli.Results;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.head.Scorer;
+import dev.hone.pipeline.io.LoadedModel;
+import dev.hone.pipeline.io.Results;
+import dev.hone.pipeline.score.ScoreSettings;
 import dev.hone.text.DataException;
 import dev.hone.text.Message;
 import dev.hone.text.data.Dataset;

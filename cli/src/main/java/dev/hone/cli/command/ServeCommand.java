@@ -2,9 +2,7 @@ package dev.hone.cli.command;
 
 import module java.base;
 import dev.hone.cli.Command;
-import dev.hone.cli.LoadedModel;
 import dev.hone.cli.Terminal;
-import dev.hone.cli.WeightSettings;
 import dev.hone.config.Checks;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
@@ -12,6 +10,8 @@ import dev.hone.hub.Hub;
 import dev.hone.model.GgufFolder;
 import dev.hone.model.head.RewardModel;
 import dev.hone.model.hub.WeightFormat;
+import dev.hone.pipeline.io.LoadedModel;
+import dev.hone.pipeline.io.WeightSettings;
 import dev.hone.rollout.ModelText;
 import dev.hone.rollout.chat.LocalModel;
 import dev.hone.serve.Metrics;

@@ -1,15 +1,15 @@
 package dev.hone.cli.command;
 
 import module java.base;
-import dev.hone.cli.LoadedModel;
+import dev.hone.cli.Command;
 import dev.hone.cli.Manual;
 import dev.hone.cli.RankProcess;
-import dev.hone.cli.StageCommand;
 import dev.hone.cli.Terminal;
 import dev.hone.config.Config;
 import dev.hone.config.ConfigReader;
-import dev.hone.objective.registry.MethodKind;
 import dev.hone.objective.registry.Objectives;
+import dev.hone.pipeline.io.LoadedModel;
+import dev.hone.pipeline.stage.TrainingStage;
 import dev.hone.tensor.collective.Collective;
 import dev.hone.tensor.collective.LostPeerException;
 import dev.hone.train.loop.RunLoop;
@@ -22,7 +22,7 @@ import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.Methods;
 
 /** A command for each objective: {@code hone sft}, {@code hone dpo}, {@code hone reward}, {@code hone ppo} … */
-public final class TrainCommand extends StageCommand {
+public final class TrainCommand extends Command {
     /** Exit code of a run that exceeded kl_limit and restored an earlier checkpoint. */
     private static final int ROLLED_BACK = 3;
 
@@ -35,8 +35,7 @@ public final class TrainCommand extends StageCommand {
     TrainCommand(TrainingChoice choice) { this(choice.entry(), Optional.of(choice)); }
 
     private TrainCommand(Objectives.Entry entry, Optional<TrainingChoice> choice) {
-        super(entry.name(), entry.kind() == MethodKind.REWARD_MODEL ? Makes.REWARD_MODEL : Makes.POLICY,
-                () -> JobSettings.types(Methods.settings(entry)));
+        super(new TrainingStage(entry));
         this.entry = entry;
         this.choice = choice;
     }
@@ -55,20 +54,6 @@ public final class TrainCommand extends StageCommand {
 
     @Override public ConfigReader reader() {
         return choice.map(TrainingChoice::methodReader).orElseGet(() -> Methods.reader(entry));
-    }
-
-    @Override
-    public void require(Config config) { Recipes.require(JobSettings.of(config, Methods.settings(entry))); }
-
-    @Override public void requireData(Config config) { Recipes.requireData(settings(config)); }
-
-    @Override public Outcome perform(Config config, TrainingJob.RunContext context) {
-        RunSummary summary = train(config, context);
-        return new Outcome(summary.end() != RunLoop.End.INTERRUPTED, summary.metrics());
-    }
-
-    private RunSummary train(Config config, TrainingJob.RunContext context) {
-        return Recipes.job(settings(config), context).run();
     }
 
     private JobSettings settings(Config config) { return JobSettings.of(config, Methods.settings(entry)); }

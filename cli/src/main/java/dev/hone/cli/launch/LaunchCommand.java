@@ -4,13 +4,13 @@ import module java.base;
 import dev.hone.cli.Command;
 import dev.hone.cli.Commands;
 import dev.hone.cli.RankProcess;
-import dev.hone.cli.StageCommand;
 import dev.hone.cli.Terminal;
 import dev.hone.config.Config;
 import dev.hone.config.ConfigException;
 import dev.hone.config.Problem;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
+import dev.hone.pipeline.stage.TrainingStage;
 import dev.hone.train.report.Interrupts;
 import dev.hone.train.settings.RunSettings;
 
@@ -75,15 +75,15 @@ public final class LaunchCommand extends Command {
 
     /** Checks the settings once instead of on every rank. */
     private static Config config(List<String> method, Commands commands) {
-        StageCommand stage = method.stream().findFirst().map(commands::require).filter(StageCommand.class::isInstance)
-                .map(StageCommand.class::cast).filter(each -> each.settings().contains(RunSettings.class))
+        Command command = method.stream().findFirst().map(commands::require)
+                .filter(each -> each.stage().orElse(null) instanceof TrainingStage)
                 .orElseThrow(() -> new ConfigException(new Problem("launch",
                         method.isEmpty() ? "no method" : method.getFirst(),
                         "a command that trains, after launch's flags",
                         "", "For example: hone launch --devices 2 sft --model …")));
         List<String> words = method.subList(1, method.size());
-        Config config = stage.reader().parse(words, stage.bare(words));
-        stage.require(config);
+        Config config = command.reader().parse(words, command.bare(words));
+        command.stage().orElseThrow().require(config);
         return config;
     }
 

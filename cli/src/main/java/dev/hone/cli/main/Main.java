@@ -6,7 +6,6 @@ import dev.hone.cli.Commands;
 import dev.hone.cli.Failure;
 import dev.hone.cli.Heartbeat;
 import dev.hone.cli.RankProcess;
-import dev.hone.cli.StageCommand;
 import dev.hone.cli.Terminal;
 import dev.hone.cli.command.BenchmarkCommand;
 import dev.hone.cli.command.ChatCommand;
@@ -147,7 +146,7 @@ public final class Main {
                             command.bare(rest));
                     config.notes().forEach(terminal::note);
                     ReadFiles.requireApart(config.toMap());
-                    if (command instanceof StageCommand stage) { stage.require(config); }
+                    command.stage().ifPresent(stage -> stage.require(config));
                     Config here = DataCheck.resolve(config, Models.names(terminal::note));
                     int code = command.run(new Command.Call(here, invocation.words(), commands), terminal);
                     config.later().forEach(terminal::note);

@@ -3,16 +3,15 @@ package dev.hone.cli.page;
 import module java.base;
 import dev.hone.cli.Command;
 import dev.hone.cli.Commands;
-import dev.hone.cli.LoadedModel;
-import dev.hone.cli.StageCommand;
 import dev.hone.cli.Terminal;
-import dev.hone.cli.WeightSettings;
 import dev.hone.cli.command.PlanCommand;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
 import dev.hone.hub.Hub;
 import dev.hone.model.GgufFolder;
+import dev.hone.pipeline.io.LoadedModel;
+import dev.hone.pipeline.io.WeightSettings;
 import dev.hone.rollout.ModelText;
 import dev.hone.rollout.chat.LocalModel;
 import dev.hone.serve.Metrics;
@@ -52,9 +51,9 @@ public final class BoardCommand extends Command {
     @Override public int run(Call call, Terminal terminal) {
         Settings settings = call.get(Settings.class);
         Path folder = settings.runs();
-        StageCommand evaluate = (StageCommand) call.commands().require("evaluate");
+        Command evaluate = call.commands().require("evaluate");
         FormCommand evaluation = new FormCommand(evaluate.name(), evaluate.manual().summary(), evaluate::reader,
-                evaluate::require);
+                evaluate.stage().orElseThrow()::require);
         Command rlhf = call.commands().require("rlhf");
         FormCommand stages = new FormCommand(rlhf.name(), rlhf.manual().summary(), rlhf::reader, _ -> {});
         Board board = new Board(folder,

@@ -2,8 +2,8 @@ package dev.hone.cli.page;
 
 import module java.base;
 import dev.hone.cli.TextGenerator;
-import dev.hone.cli.WeightSettings;
 import dev.hone.hub.Hub;
+import dev.hone.pipeline.io.WeightSettings;
 import dev.hone.rollout.GenerationConfig;
 import dev.hone.rollout.PromptTokens;
 import dev.hone.rollout.Rollout;

@@ -1,7 +1,7 @@
 package dev.hone.cli.pipeline;
 
 import module java.base;
-import dev.hone.cli.Results;
+import dev.hone.pipeline.io.Results;
 
 /**
  * The data of the recipes {@code hh-rlhf}, {@code instruct-gpt} and {@code safe-rlhf}: questions about household things.

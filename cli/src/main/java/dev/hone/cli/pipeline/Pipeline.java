@@ -2,7 +2,6 @@ package dev.hone.cli.pipeline;
 
 import module java.base;
 import dev.hone.cli.Command;
-import dev.hone.cli.StageCommand;
 import dev.hone.cli.Terminal;
 import dev.hone.cli.pipeline.PipelineCommand.Settings;
 import dev.hone.cli.pipeline.PipelineCommand.Settings.Part;
@@ -12,6 +11,7 @@ import dev.hone.config.HoneException;
 import dev.hone.config.Problem;
 import dev.hone.eval.GateException;
 import dev.hone.model.ModelException;
+import dev.hone.pipeline.stage.Stage;
 import dev.hone.tensor.collective.Collective;
 import dev.hone.train.checkpoint.CheckpointException;
 import dev.hone.train.checkpoint.CheckpointLock;
@@ -154,7 +154,7 @@ public final class Pipeline {
                         return false;
                     }
                 } catch (ModelException | GateException failure) {
-                    throw stage.command().makes() == StageCommand.Makes.NOTHING
+                    throw stage.command().makes() == Stage.Makes.NOTHING
                             ? listener.refused(stage, failure)
                             : failure;
                 }
@@ -189,7 +189,7 @@ public final class Pipeline {
             PipelineVerdict.firstModel(stage, plan.stages())
                     .ifPresent(model -> added.put(PipelineVerdict.BASELINE, model));
         }
-        StageCommand.Outcome outcome = plan.devices(stage) > 1
+        Stage.Outcome outcome = plan.devices(stage) > 1
                 ? StageLaunch.perform(stage, added, plan.devices(stage), call.commands(), terminal)
                 : stage.command().perform(stage.with(added), new TrainingJob.RunContext(call.words(), progress,
                         stop, Collective.ALONE, stage.config().origins(), listeners, List.of()));

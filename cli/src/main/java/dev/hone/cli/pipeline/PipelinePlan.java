@@ -1,9 +1,8 @@
 package dev.hone.cli.pipeline;
 
 import module java.base;
+import dev.hone.cli.Command;
 import dev.hone.cli.Commands;
-import dev.hone.cli.StageCommand.Makes;
-import dev.hone.cli.StageCommand;
 import dev.hone.cli.pipeline.PipelineCommand.Settings.Part;
 import dev.hone.config.Config;
 import dev.hone.config.ConfigException;
@@ -14,6 +13,8 @@ import dev.hone.config.YamlFile.Section;
 import dev.hone.config.YamlFile;
 import dev.hone.hub.Hub;
 import dev.hone.model.hub.Models;
+import dev.hone.pipeline.stage.Stage.Makes;
+import dev.hone.pipeline.stage.Stage;
 import dev.hone.text.DataException;
 import dev.hone.text.data.file.DataFiles;
 import dev.hone.train.checkpoint.ReadFiles;
@@ -166,12 +167,10 @@ final class PipelinePlan {
 
     /** @param known receives the shared keys that the stage uses */
     private void stage(Section section, Set<String> known) {
-        Optional<StageCommand> command = section.text("command").flatMap(commands::find)
-                .filter(StageCommand.class::isInstance).map(StageCommand.class::cast);
+        Optional<Stage> command = section.text("command").flatMap(commands::find).flatMap(Command::stage);
         String name = section.text("name").or(() -> section.text("command")).orElse("");
         if (command.isEmpty()) {
-            problems.add(section.problem("command", "the command of the stage: " + commands.all().stream()
-                    .filter(StageCommand.class::isInstance).map(each -> each.name())
+            problems.add(section.problem("command", "the command of the stage: " + commands.stages().stream().map(Stage::name)
                     .collect(Collectors.joining(", ")), "Begin each stage with - command: NAME."));
         } else if (!name.matches("[A-Za-z0-9][A-Za-z0-9._+-]*")) {
             problems.add(section.problem("name", "letters, digits, dots and hyphens", "The stage's folder has this"
@@ -194,7 +193,7 @@ final class PipelinePlan {
     /** Reads and checks a stage after references to models are replaced. */
     private final class Reading {
         private final String name;
-        private final StageCommand command;
+        private final Stage command;
         private final ConfigReader reader;
         private final List<Problem> stageProblems = new ArrayList<>();
         private final Set<String> uses = new LinkedHashSet<>();
@@ -203,7 +202,7 @@ final class PipelinePlan {
         private final Section shared;
         private Section section;
 
-        Reading(String name, StageCommand command, Section written) {
+        Reading(String name, Stage command, Section written) {
             this.name = name;
             this.command = command;
             this.reader = command.reader();
@@ -311,7 +310,7 @@ final class PipelinePlan {
                         + (makers.isEmpty() ? "" : ": " + String.join(", ", makers)),
                         "Only the command generate writes data."));
             }
-            Path rows = out.resolve(stage).resolve(StageCommand.ROWS);
+            Path rows = out.resolve(stage).resolve(Stage.ROWS);
             section = section.with(key, rows + given.getFirst().substring(reference.length()));
             uses.add(stage);
             there.add(rows);

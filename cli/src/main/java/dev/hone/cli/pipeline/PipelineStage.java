@@ -1,12 +1,12 @@
 package dev.hone.cli.pipeline;
 
 import module java.base;
-import dev.hone.cli.StageCommand;
 import dev.hone.config.Config;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.ConfigWriter;
 import dev.hone.config.YamlFile.Section;
 import dev.hone.hub.Hub;
+import dev.hone.pipeline.stage.Stage;
 import dev.hone.text.data.file.DataFiles;
 import dev.hone.train.checkpoint.FileDigest;
 
@@ -14,7 +14,7 @@ import dev.hone.train.checkpoint.FileDigest;
  * A command with its settings, in which references to stages are replaced by folders. {@code uses} has the earlier
  * stages whose results it needs.
  */
-public record PipelineStage(String name, StageCommand command, Section section, Section shared, List<String> uses,
+public record PipelineStage(String name, Stage command, Section section, Section shared, List<String> uses,
         Path folder, Config config) {
     static final Pattern GLOB = Pattern.compile("[*?\\[{]");
     /** Keys for files, policies and reward models. */
@@ -36,12 +36,12 @@ public record PipelineStage(String name, StageCommand command, Section section, 
     Path result() {
         return switch (command.makes()) {
             case POLICY, REWARD_MODEL -> model();
-            case DATA -> folder.resolve(StageCommand.ROWS);
+            case DATA -> folder.resolve(Stage.ROWS);
             case NOTHING -> folder;
         };
     }
 
-    boolean lacksResult() { return command.makes() != StageCommand.Makes.NOTHING && !Files.exists(result()); }
+    boolean lacksResult() { return command.makes() != Stage.Makes.NOTHING && !Files.exists(result()); }
 
     boolean hasCheckpoint() {
         return Stream.ofNullable(folder.toFile().list()).flatMap(Arrays::stream)

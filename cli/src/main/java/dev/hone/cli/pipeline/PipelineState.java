@@ -1,7 +1,7 @@
 package dev.hone.cli.pipeline;
 
 import module java.base;
-import dev.hone.cli.Results;
+import dev.hone.pipeline.io.Results;
 
 /** The results of earlier runs by stage, stored in {@code pipeline.json} in the folder of the pipeline. */
 public record PipelineState(Map<String, Entry> stages) {

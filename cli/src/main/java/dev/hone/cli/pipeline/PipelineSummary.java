@@ -1,12 +1,12 @@
 package dev.hone.cli.pipeline;
 
 import module java.base;
-import dev.hone.cli.Results;
 import dev.hone.cli.Terminal;
 import dev.hone.cli.pipeline.PipelineState.Entry;
 import dev.hone.config.HoneException;
 import dev.hone.eval.GateException;
 import dev.hone.hub.Hub;
+import dev.hone.pipeline.io.Results;
 import dev.hone.train.checkpoint.RunFolder;
 import dev.hone.train.loop.RunLoop;
 import dev.hone.train.report.BeforeAfter;

@@ -1,6 +1,6 @@
 package dev.hone.cli.pipeline;
 
-import dev.hone.cli.StageCommand;
+import dev.hone.pipeline.stage.Stage;
 import dev.hone.train.report.RunVerdict;
 import dev.hone.train.report.RunVerdict.Check;
 import dev.hone.train.report.RunVerdict.Outcome;
@@ -49,7 +49,7 @@ final class PipelineVerdict {
     }
 
     private static Optional<PipelineStage> previous(PipelineStage stage, List<PipelineStage> stages) {
-        if (stage.command().makes() != StageCommand.Makes.POLICY) { return Optional.empty(); }
+        if (stage.command().makes() != Stage.Makes.POLICY) { return Optional.empty(); }
         List<String> model = stage.values(List.of("model")).toList();
         return stages.stream()
                 .filter(other -> stage.uses().contains(other.name()) && model.contains(other.model().toString()))

@@ -1,7 +1,7 @@
 package dev.hone.cli.pipeline;
 
 import module java.base;
-import dev.hone.cli.Results;
+import dev.hone.pipeline.io.Results;
 
 /** Draws and writes the rows of a recipe. The seed is fixed, so every user gets the same files. */
 final class RecipeRows {

@@ -1,8 +1,8 @@
 package dev.hone.cli.pipeline;
 
 import module java.base;
-import dev.hone.cli.Results;
 import dev.hone.config.ConfigReader;
+import dev.hone.pipeline.io.Results;
 import dev.hone.text.data.Passage;
 import dev.hone.text.data.Sample;
 import dev.hone.text.data.file.DataFiles;

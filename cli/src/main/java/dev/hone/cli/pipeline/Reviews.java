@@ -1,7 +1,7 @@
 package dev.hone.cli.pipeline;
 
 import module java.base;
-import dev.hone.cli.Results;
+import dev.hone.pipeline.io.Results;
 
 /** The data of the recipes {@code preferences} and {@code stack-llama}: film reviews of one sentence. */
 final class Reviews {

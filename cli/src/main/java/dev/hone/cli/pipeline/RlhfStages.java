@@ -2,7 +2,6 @@ package dev.hone.cli.pipeline;
 
 import module java.base;
 import dev.hone.cli.Commands;
-import dev.hone.cli.Results;
 import dev.hone.config.Config;
 import dev.hone.config.ConfigException;
 import dev.hone.config.ConfigReader;
@@ -10,6 +9,7 @@ import dev.hone.config.Problem;
 import dev.hone.model.hub.GpuWeights;
 import dev.hone.objective.registry.Objectives;
 import dev.hone.objective.registry.Supervision;
+import dev.hone.pipeline.io.Results;
 import dev.hone.train.run.RuleNumber;
 import dev.hone.train.run.RunEstimate;
 import dev.hone.train.run.TrainingChoice;

@@ -4,9 +4,9 @@ import module java.base;
 import dev.hone.cli.Command;
 import dev.hone.cli.Commands;
 import dev.hone.cli.Heartbeat;
-import dev.hone.cli.Results;
-import dev.hone.cli.StageCommand.Outcome;
 import dev.hone.cli.Terminal;
+import dev.hone.pipeline.io.Results;
+import dev.hone.pipeline.stage.Stage.Outcome;
 import dev.hone.train.checkpoint.RunFolder;
 import dev.hone.train.report.RunHistory;
 

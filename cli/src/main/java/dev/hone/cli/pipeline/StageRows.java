@@ -1,7 +1,7 @@
 package dev.hone.cli.pipeline;
 
 import module java.base;
-import dev.hone.cli.Results;
+import dev.hone.pipeline.io.Results;
 import dev.hone.text.Message;
 import dev.hone.text.data.Passage;
 import dev.hone.text.data.Sample;

@@ -2,12 +2,12 @@ package dev.hone.cli.pipeline;
 
 import module java.base;
 import dev.hone.cli.Failure;
-import dev.hone.cli.StageCommand;
 import dev.hone.cli.Terminal;
 import dev.hone.cli.pipeline.SweepState.Trial;
 import dev.hone.config.ConfigException;
 import dev.hone.config.Problem;
 import dev.hone.config.YamlFile.Section;
+import dev.hone.pipeline.stage.Stage;
 import dev.hone.train.checkpoint.RunFolder;
 import dev.hone.train.report.Interrupts;
 import dev.hone.train.report.RunHistory;
@@ -89,7 +89,7 @@ final class Sweep {
         String failure = "";
         String metric = state.metric();
         try {
-            StageCommand.Outcome outcome = stage.command().perform(
+            Stage.Outcome outcome = stage.command().perform(
                     stage.command().reader().bind(section, stage.shared()),
                     new TrainingJob.RunContext(words, number == 0 && part == 0 ? terminal.err() : terminal.steps(),
                             interrupts::requested));

@@ -2,7 +2,6 @@ package dev.hone.cli.pipeline;
 
 import module java.base;
 import dev.hone.cli.Command;
-import dev.hone.cli.StageCommand;
 import dev.hone.cli.Terminal;
 import dev.hone.config.Config;
 import dev.hone.config.ConfigException;
@@ -12,6 +11,8 @@ import dev.hone.config.YamlFile.Section;
 import dev.hone.config.io.Notice;
 import dev.hone.model.hub.Models;
 import dev.hone.objective.Objective;
+import dev.hone.pipeline.stage.Stage;
+import dev.hone.pipeline.stage.TrainingStage;
 import dev.hone.train.checkpoint.ReadFiles;
 import dev.hone.train.settings.DataSettings;
 import dev.hone.train.settings.Methods;
@@ -48,15 +49,14 @@ record SweepPlan(SweepCommand.Settings settings, Section base, RunSettings run,
         String name = first.or(() -> sweepReader.given(rest, List.of("config")).text(COMMAND))
                 .orElseThrow(() -> new ConfigException(new Problem("sweep", "no method", "a command that trains", "",
                         "For example: hone sweep sft --model …, or command: sft in the file.")));
-        if (!(call.commands().require(name).meant(rest, call.commands(),
-                "hone sweep", terminal::note) instanceof StageCommand method
-                && method.settings().contains(RunSettings.class))) {
+        Command command = call.commands().require(name).meant(rest, call.commands(), "hone sweep", terminal::note);
+        if (!(command.stage().orElse(null) instanceof TrainingStage method)) {
             throw new ConfigException(
                     new Problem("sweep", name, "a command that trains", "", "For example sft or dpo."));
         }
         ConfigReader reader = Methods
                 .reader(Stream.concat(method.settings().stream(), Stream.of(SweepCommand.Settings.class)).toList());
-        Section given = reader.given(rest, method.bare(rest)).without(COMMAND);
+        Section given = reader.given(rest, command.bare(rest)).without(COMMAND);
         SweepCommand.Settings settings = sweepReader.pick(given).get(SweepCommand.Settings.class);
         Section base = given.without(sweepReader.keys().toArray(String[]::new));
         if (base.keys().contains(STOP_AT)) {
@@ -79,7 +79,7 @@ record SweepPlan(SweepCommand.Settings settings, Section base, RunSettings run,
                 metrics(method, settings, space.keys()));
     }
 
-    private static List<String> metrics(StageCommand method, SweepCommand.Settings settings, List<String> swept) {
+    private static List<String> metrics(Stage method, SweepCommand.Settings settings, List<String> swept) {
         if (!settings.metric().isEmpty()) { return List.of(settings.metric()); }
         List<Class<? extends Record>> objective = method.settings().stream().filter(Objective.class::isAssignableFrom)
                 .toList();
@@ -89,7 +89,7 @@ record SweepPlan(SweepCommand.Settings settings, Section base, RunSettings run,
     }
 
     /** Creates a stage for each trial. */
-    private record Trials(StageCommand method, Section base, RunSettings run) {
+    private record Trials(Stage method, Section base, RunSettings run) {
         Map<PipelineStage, Map<String, String>> read(List<Map<String, String>> values, SweepCommand.Settings settings) {
             Set<Problem> problems = new LinkedHashSet<>();
             Map<PipelineStage, Map<String, String>> stages = new LinkedHashMap<>();

@@ -1,7 +1,7 @@
 package dev.hone.cli.pipeline;
 
 import module java.base;
-import dev.hone.cli.Results;
+import dev.hone.pipeline.io.Results;
 
 /**
  * The results of a sweep's trials, stored in {@code sweep.json} in its folder.

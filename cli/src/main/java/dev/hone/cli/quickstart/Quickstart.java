@@ -3,11 +3,8 @@ package dev.hone.cli.quickstart;
 import module java.base;
 import dev.hone.cli.Chat;
 import dev.hone.cli.Command;
-import dev.hone.cli.Results;
-import dev.hone.cli.StageCommand;
 import dev.hone.cli.Terminal;
 import dev.hone.cli.TextGenerator;
-import dev.hone.cli.WeightSettings;
 import dev.hone.cli.pipeline.Pipeline;
 import dev.hone.cli.pipeline.PipelineCommand;
 import dev.hone.cli.pipeline.PipelineStage;
@@ -16,6 +13,9 @@ import dev.hone.config.ConfigException;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.Problem;
 import dev.hone.model.hub.WeightFormat;
+import dev.hone.pipeline.io.Results;
+import dev.hone.pipeline.io.WeightSettings;
+import dev.hone.pipeline.stage.Stage;
 import dev.hone.tensor.ComputeDType;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
@@ -52,12 +52,12 @@ final class Quickstart implements Pipeline.Listener {
     private final QuickstartCommand.Amounts amounts;
     private final Terminal terminal;
     private final QuickstartFiles files;
-    private final List<Stage> stages = new ArrayList<>();
+    private final List<Result> stages = new ArrayList<>();
     private double seconds;
     private Path best;
 
     /** Results of a stage: the shares of correct and of cheerful answers, and the first answers by question. */
-    private record Stage(String name, double right, double cheerful, double seconds, Map<String, String> answers) {}
+    private record Result(String name, double right, double cheerful, double seconds, Map<String, String> answers) {}
 
     Quickstart(Command.Call call, Terminal terminal) {
         this.call = call;
@@ -149,12 +149,12 @@ final class Quickstart implements Pipeline.Listener {
             seconds = entry.map(PipelineState.Entry::seconds).orElse(0.0);
             Optional.ofNullable(numbers.get("eval_accuracy")).ifPresent(accuracy -> terminal.result(String.format(
                     Locale.ROOT, "  orders %.0f %% of 300 held-out pairs correctly", 100 * accuracy)));
-            best = stage.command().makes() == StageCommand.Makes.POLICY && !state.equals("stopped")
+            best = stage.command().makes() == Stage.Makes.POLICY && !state.equals("stopped")
                     ? stage.model()
                     : best;
             return;
         }
-        Stage last = new Stage(stage.name().replace(ANSWERS, ""), numbers.getOrDefault("rewards/right/mean", 0.0),
+        Result last = new Result(stage.name().replace(ANSWERS, ""), numbers.getOrDefault("rewards/right/mean", 0.0),
                 numbers.getOrDefault("rewards/cheerful/mean", 0.0), seconds, answers(stage.folder()));
         if (!stages.isEmpty()) {
             terminal.result(String.format(Locale.ROOT,
@@ -195,8 +195,8 @@ final class Quickstart implements Pipeline.Listener {
     private Path model() { return files.root().resolve(TAUGHT).resolve("model"); }
 
     private void report() {
-        Stage first = stages.getFirst();
-        Stage last = stages.stream().filter(stage -> stage.name.equals(TAUGHT)).findFirst().orElseThrow();
+        Result first = stages.getFirst();
+        Result last = stages.stream().filter(stage -> stage.name.equals(TAUGHT)).findFirst().orElseThrow();
         List<ReportPage.Answers> answers = first.answers.keySet().stream().map(question -> {
             Map<String, String> given = new LinkedHashMap<>();
             stages.forEach(stage -> given.put(stage.name, stage.answers.getOrDefault(question, "")));
@@ -206,12 +206,12 @@ final class Quickstart implements Pipeline.Listener {
                 "Correct answers went from %.0f to %.0f %%, cheerful answers to %.0f %%.", 100 * first.right,
                 100 * last.right, 100 * last.cheerful))
                 .subtitle("300 held-out questions after each stage")
-                .bars("Correct answers", bars(Stage::right)).bars("Cheerful answers", bars(Stage::cheerful))
+                .bars("Correct answers", bars(Result::right)).bars("Cheerful answers", bars(Result::cheerful))
                 .answers("The same questions after each stage", answers)
                 .facts("Stages and their duration", times()).write(files.report());
     }
 
-    private List<ReportPage.Bar> bars(ToDoubleFunction<Stage> share) {
+    private List<ReportPage.Bar> bars(ToDoubleFunction<Result> share) {
         return stages.stream().map(stage -> new ReportPage.Bar(stage.name, share.applyAsDouble(stage),
                 String.format(Locale.ROOT, "%.0f %%", 100 * share.applyAsDouble(stage)))).toList();
     }

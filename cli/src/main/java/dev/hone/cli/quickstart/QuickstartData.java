@@ -1,7 +1,7 @@
 package dev.hone.cli.quickstart;
 
 import module java.base;
-import dev.hone.cli.Results;
+import dev.hone.pipeline.io.Results;
 import dev.hone.text.Message;
 import dev.hone.text.template.ChatTemplate;
 import dev.hone.train.checkpoint.RunFiles;

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import module java.base;
-import dev.hone.cli.WeightSettings;
 import dev.hone.cli.main.Cli;
 import dev.hone.config.ConfigReader;
 import dev.hone.model.AdapterFolder;
@@ -21,6 +20,7 @@ import dev.hone.model.backbone.Vision;
 import dev.hone.model.hub.ModelProbe;
 import dev.hone.model.hub.Models;
 import dev.hone.model.hub.WeightFormat;
+import dev.hone.pipeline.io.WeightSettings;
 import dev.hone.serve.Json;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;

@@ -5,8 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import module java.base;
 import dev.hone.cli.Command;
-import dev.hone.cli.StageCommand;
 import dev.hone.config.ConfigReader;
+import dev.hone.pipeline.stage.Stage;
 import dev.hone.runtime.Recorder;
 import dev.hone.tensor.WithReferenceKernels;
 import dev.hone.testkit.Clone;
@@ -202,7 +202,7 @@ class DocCommandsTest {
                 words.add(word.equals("DIR") ? model(words.getLast()) : place(MEANT.getOrDefault(word, word)));
             }
         }
-        if (command instanceof StageCommand stage && stage.makes() != StageCommand.Makes.DATA
+        if (command.stage().filter(stage -> stage.makes() != Stage.Makes.DATA).isPresent()
                 && !line.contains(".yaml")) {
             GIVEN.forEach((key, value) -> {
                 boolean rewarded = words.contains("--reward_model");

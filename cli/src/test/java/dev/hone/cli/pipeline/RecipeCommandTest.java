@@ -3,10 +3,10 @@ package dev.hone.cli.pipeline;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
-import dev.hone.cli.Results;
 import dev.hone.cli.main.Cli;
 import dev.hone.cli.main.Main;
 import dev.hone.cli.pipeline.RecipeFile.Size;
+import dev.hone.pipeline.io.Results;
 import dev.hone.testkit.HubServer;
 import dev.hone.testkit.RecipeStandIns;
 import dev.hone.train.settings.ForecastSettings.DeviceKind;

@@ -3,8 +3,8 @@ package dev.hone.cli.pipeline;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
-import dev.hone.cli.Results;
 import dev.hone.cli.main.Cli;
+import dev.hone.pipeline.io.Results;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import module java.base;
 import com.sun.net.httpserver.HttpServer;
-import dev.hone.cli.Results;
+import dev.hone.pipeline.io.Results;
 import dev.hone.reward.RewardInput;
 import dev.hone.reward.Score;
 import dev.hone.reward.rule.AnswerRules;

@@ -3,9 +3,9 @@ package dev.hone.cli.pipeline;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
-import dev.hone.cli.Results;
 import dev.hone.cli.main.Cli;
 import dev.hone.cli.main.HoneProcess;
+import dev.hone.pipeline.io.Results;
 import dev.hone.text.data.RowImages;
 import dev.hone.train.checkpoint.CheckpointFolder;
 import dev.hone.train.report.RunVerdict;

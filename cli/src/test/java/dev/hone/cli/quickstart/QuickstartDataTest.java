@@ -3,7 +3,7 @@ package dev.hone.cli.quickstart;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
-import dev.hone.cli.Results;
+import dev.hone.pipeline.io.Results;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;

@@ -1,8 +1,8 @@
-package dev.hone.cli.command;
+package dev.hone.pipeline.score;
 
 import module java.base;
-import dev.hone.cli.LoadedModel;
 import dev.hone.config.ConfigReader;
+import dev.hone.pipeline.io.LoadedModel;
 import dev.hone.runtime.classify.TextClassifier;
 import dev.hone.text.DataException;
 import dev.hone.text.data.AnswerChoice;
@@ -24,12 +24,12 @@ import dev.hone.train.task.TaskReader;
  * firstBetter} is true if the better answer comes first. {@code lists} has the rows as rankings if some of them compare
  * more than two answers.
  */
-record RewardData(DataKind kind, Dataset dataset, Map<Origin, Boolean> firstBetter, Optional<Dataset> lists) {
+public record RewardData(DataKind kind, Dataset dataset, Map<Origin, Boolean> firstBetter, Optional<Dataset> lists) {
     private static final List<DataKind> ANSWERS = List.of(DataKind.DEMONSTRATIONS, DataKind.PREFERENCES,
             DataKind.GRADED, DataKind.JUDGED);
 
     /** A classifier gets the texts of tables that {@code hone train} reads as classes, with or without their labels. */
-    static RewardData read(ScoreSettings settings, LabelledSettings labelled, Path model) {
+    public static RewardData read(ScoreSettings settings, LabelledSettings labelled, Path model) {
         ImageOptions images = LoadedModel.images(model, Optional.empty());
         if (TextClassifier.classes(model).isEmpty()) { return read(settings, labelled, images); }
         ClassColumns trained = TextClassifier.spec(model).columns();
@@ -44,7 +44,7 @@ record RewardData(DataKind kind, Dataset dataset, Map<Origin, Boolean> firstBett
                 : read(settings, labelled, images);
     }
 
-    static RewardData read(ScoreSettings settings, LabelledSettings labelled, ImageOptions images) {
+    public static RewardData read(ScoreSettings settings, LabelledSettings labelled, ImageOptions images) {
         ReadOptions options = settings.readOptions();
         DataSettings data = settings.asData();
         TaskReader reader = new TaskReader(data, labelled, false);

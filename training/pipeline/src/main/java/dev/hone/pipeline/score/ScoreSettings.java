@@ -1,11 +1,11 @@
-package dev.hone.cli.command;
+package dev.hone.pipeline.score;
 
 import module java.base;
-import dev.hone.cli.LoadedModel;
 import dev.hone.config.Checks;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
+import dev.hone.pipeline.io.LoadedModel;
 import dev.hone.text.data.Columns;
 import dev.hone.text.data.Dataset;
 import dev.hone.text.data.DialogueFormat;
@@ -17,7 +17,7 @@ import dev.hone.train.settings.ModelSettings;
 
 /** The texts to score, and which of their tokens. */
 @SettingGroup("Scoring")
-record ScoreSettings(
+public record ScoreSettings(
         @Setting(names = Setting.Names.DATASET, required = true, doc = "Files, folders or globs: .jsonl, .json,"
                 + " .csv, .parquet, also compressed as .gz or .zst. Rows are prompts with completions, conversations or"
                 + " texts; for a reward model also pairs.")
@@ -58,7 +58,7 @@ record ScoreSettings(
         AUTO, ALL, COMPLETION, REPLIES
     }
 
-    ScoreSettings {
+    public ScoreSettings {
         new Checks().require(maxLength != 1, "max_length", maxLength, "0, or at least 2",
                 "The first token of a row is not predicted.")
                 .require(promptField.isEmpty() == completionField.isEmpty(),
@@ -67,13 +67,13 @@ record ScoreSettings(
                 .done();
     }
 
-    ReadOptions readOptions() {
+    public ReadOptions readOptions() {
         return new ReadOptions(new Columns(datasetTextField, messagesField, promptField, completionField, ""),
                 dialogueFormat, skipBadRows);
     }
 
     /** The same columns for labelled data. */
-    DataSettings asData() {
+    public DataSettings asData() {
         return ConfigReader.record(DataSettings.class, Map.of("data", data, "dataset_text_field", datasetTextField,
                 "messages_field", messagesField, "prompt_field", promptField, "completion_field", completionField,
                 "dialogue_format", dialogueFormat.name().toLowerCase(Locale.ROOT), "skip_bad_rows", skipBadRows,
@@ -81,7 +81,7 @@ record ScoreSettings(
     }
 
     /** Markers inside texts are detected only if the model has a template to render the turns. */
-    ScoreSettings of(ModelSettings files) {
+    public ScoreSettings of(ModelSettings files) {
         LoadedModel.requireFolder(files.model());
         boolean template = chatTemplate.isEmpty()
                 ? ChatTemplate.ofModelFolder(files.text()).isPresent()
@@ -94,12 +94,12 @@ record ScoreSettings(
     }
 
     /** A reward model reads complete rows, so the choice of tokens does not apply. */
-    void requireForReward() {
+    public void requireForReward() {
         new Checks().require(score == Scored.AUTO, "score", score, "no value together with reward",
                 "A reward model scores complete answers.").done();
     }
 
-    LossMode lossMode(Dataset dataset) {
+    public LossMode lossMode(Dataset dataset) {
         return switch (score) {
             case AUTO -> LossMode.defaultFor(dataset);
             case ALL -> LossMode.ALL;
@@ -108,5 +108,5 @@ record ScoreSettings(
         };
     }
 
-    int window(int positions) { return maxLength == 0 ? Math.max(2, positions) : maxLength; }
+    public int window(int positions) { return maxLength == 0 ? Math.max(2, positions) : maxLength; }
 }

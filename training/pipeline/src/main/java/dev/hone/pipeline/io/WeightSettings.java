@@ -1,4 +1,4 @@
-package dev.hone.cli;
+package dev.hone.pipeline.io;
 
 import module java.base;
 import dev.hone.config.Checks;

@@ -1,8 +1,6 @@
-package dev.hone.cli.command;
+package dev.hone.pipeline.score;
 
 import module java.base;
-import dev.hone.cli.LoadedModel;
-import dev.hone.cli.Results;
 import dev.hone.config.Checks;
 import dev.hone.config.io.Notice;
 import dev.hone.config.io.RowList;
@@ -13,6 +11,8 @@ import dev.hone.model.head.RewardModel;
 import dev.hone.model.head.RewardScorer;
 import dev.hone.model.head.ScoreMeaning;
 import dev.hone.model.hub.WeightFormat;
+import dev.hone.pipeline.io.LoadedModel;
+import dev.hone.pipeline.io.Results;
 import dev.hone.runtime.classify.Calibration;
 import dev.hone.text.DataException;
 import dev.hone.text.data.ClassColumns;
@@ -32,7 +32,7 @@ import dev.hone.train.settings.LabelledSettings;
 import dev.hone.train.settings.ModelSettings;
 
 /** Scores texts or pairs with a reward model in batches and summarises the results. */
-final class RewardRun {
+public final class RewardRun {
     /** Maximum number of rows whose results are in memory. */
     private static final int ROWS = 256;
     /** Longer names are the answers of a FAQ, which every row of the results would repeat. */
@@ -51,7 +51,7 @@ final class RewardRun {
     /**
      * Scores all data and prints a summary.
      */
-    static void run(RewardData data, ModelSettings files, WeightFormat format, ScoreSettings settings,
+    public static void run(RewardData data, ModelSettings files, WeightFormat format, ScoreSettings settings,
             LabelledSettings labelled, Results results, Consumer<String> notes) {
         new Checks()
                 .require(labelled.similarPromptPairs() == 0, "similar_prompt_pairs", labelled.similarPromptPairs(),
@@ -72,10 +72,10 @@ final class RewardRun {
     }
 
     /** The results of a reward model on pairs, and on spoiled copies of their chosen answers. */
-    record Tested(RewardQuality quality, SpoiledWins spoiled) {}
+    public record Tested(RewardQuality quality, SpoiledWins spoiled) {}
 
     /** Scores pairs and spoiled answers, and prints a summary. */
-    static Tested test(RewardData pairs, ModelSettings files, ScoreSettings settings, Results results,
+    public static Tested test(RewardData pairs, ModelSettings files, ScoreSettings settings, Results results,
             Consumer<String> notes) {
         LabelledSettings labelled = LabelledSettings.defaults();
         try (LoadedModel<RewardModel> model = LoadedModel.reward(files, WeightFormat.AUTO, settings.chatTemplate(),

@@ -1,0 +1,78 @@
+package dev.hone.pipeline.stage;
+
+import module java.base;
+import dev.hone.config.Config;
+import dev.hone.eval.Evaluation;
+import dev.hone.eval.EvaluationSettings;
+import dev.hone.eval.judge.JudgeSettings;
+import dev.hone.pipeline.io.LoadedModel;
+import dev.hone.text.data.file.DataFolder;
+import dev.hone.train.data.PromptText;
+import dev.hone.train.report.RunVerdict;
+import dev.hone.train.run.TrainingJob;
+import dev.hone.train.settings.ComparisonSettings;
+import dev.hone.train.settings.DataSettings;
+import dev.hone.train.settings.ModelSettings;
+import dev.hone.train.settings.RewardSettings;
+
+/** Scores a model's answers to questions, and compares them with another model's. */
+public final class EvaluationStage implements Stage {
+    @Override public String name() { return "evaluate"; }
+
+    @Override public List<Class<? extends Record>> settings() {
+        return List.of(ModelSettings.class, DataSettings.class, RewardSettings.class, ComparisonSettings.class,
+                EvaluationSettings.class, JudgeSettings.class);
+    }
+
+    @Override public void require(Config config) { evaluation(config); }
+
+    @Override public void requireData(Config config) {
+        DataSettings data = config.get(DataSettings.class);
+        PromptText.require(data);
+        PromptText.load(config.get(ModelSettings.class).model(), data.with(DataFolder.forEvaluation(data.inputs())));
+    }
+
+    @Override public Outcome perform(Config config, TrainingJob.RunContext context) {
+        return perform(config, Stage.notices(context), Stage.notices(context));
+    }
+
+    /** @param results receives the scores and the verdict, also if a required score is missed */
+    public static Outcome perform(Config config, Consumer<String> notes, Consumer<String> results) {
+        LoadedModel.requireFolder(config.get(ModelSettings.class).model());
+        config.get(ComparisonSettings.class).before().ifPresent(LoadedModel::requireFolder);
+        Evaluation evaluation = evaluation(config);
+        Evaluation.Result result = evaluation.run(notes);
+        report(result, config, results);
+        results.accept("written to " + config.get(ComparisonSettings.class).out());
+        evaluation.require(result);
+        return new Outcome(true, result.numbers());
+    }
+
+    private static Evaluation evaluation(Config config) {
+        return new Evaluation(config.get(ModelSettings.class), config.get(DataSettings.class),
+                config.get(RewardSettings.class), config.get(ComparisonSettings.class),
+                config.get(EvaluationSettings.class), config.get(JudgeSettings.class), List.of());
+    }
+
+    /** Sends the main score first, and the verdict last. The other metrics are in evaluation.json. */
+    private static void report(Evaluation.Result result, Config config, Consumer<String> out) {
+        out.accept(result.headline());
+        out.accept("");
+        result.scores().forEach(score -> score.lines().forEach(out));
+        result.fieldLines().forEach(out);
+        result.arena().ifPresent(arena -> arena.counts().forEach((what, count) -> out.accept(what + ": " + count)));
+        result.after().forEach((name, value) -> {
+            if (!name.startsWith("diversity/")) { return; }
+            Double before = result.before().get(name);
+            out.accept(before == null
+                    ? String.format(Locale.ROOT, "%s: %.4f", name, value)
+                    : String.format(Locale.ROOT, "%s: %.4f before, %.4f after", name, before, value));
+        });
+        result.wins().ifPresent(wins -> out.accept(String.format(Locale.ROOT,
+                "win rate by %s: %.1f %% of %d prompts (95 %% interval %.1f to %.1f %%), ties %.1f %%", wins.by(),
+                100 * wins.rate(), wins.pairs(), 100 * wins.interval().low(), 100 * wins.interval().high(),
+                100 * wins.ties())));
+        RunVerdict.read(config.get(ComparisonSettings.class).out())
+                .ifPresent(verdict -> verdict.lines().forEach(out));
+    }
+}

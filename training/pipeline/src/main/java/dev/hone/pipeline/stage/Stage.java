@@ -1,0 +1,49 @@
+package dev.hone.pipeline.stage;
+
+import module java.base;
+import dev.hone.config.Config;
+import dev.hone.config.ConfigReader;
+import dev.hone.config.io.Notices;
+import dev.hone.train.run.TrainingJob;
+import dev.hone.train.settings.Methods;
+
+/** A kind of work in a pipeline. It writes to a folder {@code out}, which later stages can use. */
+public interface Stage {
+    /** The file in {@code out} of a stage that makes data. */
+    String ROWS = "rows.jsonl";
+
+    /** The result for later stages: a model in {@code out/model}, or data in {@link #ROWS}. */
+    enum Makes {
+        POLICY, REWARD_MODEL, NOTHING, DATA;
+
+        public boolean isModel() { return this == POLICY || this == REWARD_MODEL; }
+    }
+
+    /** The result of a stage: whether it finished, and its metrics by name. */
+    record Outcome(boolean finished, Map<String, Double> numbers) {}
+
+    /** The value of {@code command} in a pipeline file. */
+    String name();
+
+    default Makes makes() { return Makes.NOTHING; }
+
+    List<Class<? extends Record>> settings();
+
+    default ConfigReader reader() { return Methods.reader(settings()); }
+
+    /** Throws a {@link dev.hone.config.ConfigException} with all mistakes that can be found without reading files. */
+    default void require(Config config) {}
+
+    /** Throws if {@link #perform} would refuse the data. It reads no weights. */
+    void requireData(Config config);
+
+    Outcome perform(Config config, TrainingJob.RunContext context);
+
+    /** Sends notices to the stream and the listeners of a run. */
+    static Notices notices(TrainingJob.RunContext context) {
+        return notice -> {
+            context.out().println(notice.line());
+            context.listeners().forEach(listener -> listener.notice(notice));
+        };
+    }
+}
