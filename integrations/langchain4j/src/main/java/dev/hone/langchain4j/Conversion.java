@@ -132,7 +132,9 @@ final class Conversion {
     }
 
     static ToolExecutionRequest call(ToolCall call) {
-        return ToolExecutionRequest.builder().id(UUID.randomUUID().toString()).name(call.name())
+        // Mistral's templates require nine letters or digits.
+        String id = UUID.randomUUID().toString().replace("-", "").substring(0, 9);
+        return ToolExecutionRequest.builder().id(id).name(call.name())
                 .arguments(JSON.writeValueAsString(call.arguments())).build();
     }
 
@@ -154,7 +156,8 @@ final class Conversion {
         if (!reply.calls().isEmpty()) {
             message.toolExecutionRequests(reply.calls().stream().map(Conversion::call).toList());
         }
-        return ChatResponse.builder().aiMessage(message.build()).modelName(request.modelName())
+        return ChatResponse.builder().aiMessage(message.build()).id(UUID.randomUUID().toString())
+                .modelName(given(request.modelName()).orElse("hone"))
                 .tokenUsage(new TokenUsage(reply.rollout().promptIds().length, reply.tokens().size()))
                 .finishReason(switch (reply.end()) {
                     case STOP -> FinishReason.STOP;

@@ -2,6 +2,7 @@ package dev.hone.langchain4j;
 
 import module java.base;
 import dev.hone.rollout.chat.LocalModel;
+import dev.hone.rollout.chat.Replies;
 import dev.langchain4j.model.chat.Capability;
 import dev.langchain4j.model.chat.ChatModel;
 import dev.langchain4j.model.chat.request.ChatRequest;
@@ -31,5 +32,20 @@ public record HoneChatModel(LocalModel model, ChatRequestParameters defaultReque
 
     @Override public ChatResponse doChat(ChatRequest request) {
         return Conversion.response(request, Conversion.ask(model, request).await(event -> {}).getFirst());
+    }
+
+    /** Returns at once, and reports all failures through the future. Cancelling the future cancels the request. */
+    @Override public CompletableFuture<ChatResponse> doChatAsync(ChatRequest request) {
+        CompletableFuture<ChatResponse> response = new CompletableFuture<>();
+        Thread.ofVirtual().name("hone-chat").start(() -> {
+            try {
+                Replies replies = Conversion.ask(model, request);
+                response.whenComplete((_, _) -> replies.close());
+                response.complete(Conversion.response(request, replies.await(event -> {}).getFirst()));
+            } catch (RuntimeException | Error failure) {
+                response.completeExceptionally(failure);
+            }
+        });
+        return response;
     }
 }
