@@ -111,7 +111,7 @@ final class Conversion {
     }
 
     /** The end of a reply, with the text that the caller has not got yet. */
-    static Generation end(Reply reply, String text, String reasoning) {
+    static Generation end(Reply reply, String text) {
         List<AssistantMessage.ToolCall> calls = new ArrayList<>();
         for (Message.Call call : reply.toMessage().toolCalls()) {
             // Mistral's templates require nine letters or digits.
@@ -119,7 +119,7 @@ final class Conversion {
             calls.add(new AssistantMessage.ToolCall(id, "function", call.name(),
                     JSON.writeValueAsString(call.arguments())));
         }
-        return new Generation(message(text, reasoning).toolCalls(calls).build(),
+        return new Generation(message(text, reply.reasoning()).toolCalls(calls).build(),
                 ChatGenerationMetadata.builder().finishReason(reply.end().name()).build());
     }
 

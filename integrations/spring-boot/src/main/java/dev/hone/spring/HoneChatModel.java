@@ -5,11 +5,18 @@ import dev.hone.rollout.chat.LocalModel;
 import dev.hone.rollout.chat.Replies;
 import dev.hone.rollout.chat.Reply;
 import dev.hone.rollout.chat.ReplyOptions;
+import io.micrometer.observation.Observation;
+import io.micrometer.observation.ObservationRegistry;
+import io.micrometer.observation.contextpropagation.ObservationThreadLocalAccessor;
 import org.jspecify.annotations.Nullable;
 import org.springframework.ai.chat.metadata.ChatResponseMetadata;
 import org.springframework.ai.chat.metadata.DefaultUsage;
 import org.springframework.ai.chat.model.ChatModel;
 import org.springframework.ai.chat.model.ChatResponse;
+import org.springframework.ai.chat.observation.ChatModelObservationContext;
+import org.springframework.ai.chat.observation.ChatModelObservationConvention;
+import org.springframework.ai.chat.observation.ChatModelObservationDocumentation;
+import org.springframework.ai.chat.observation.DefaultChatModelObservationConvention;
 import org.springframework.ai.chat.prompt.ChatOptions;
 import org.springframework.ai.chat.prompt.Prompt;
 import org.springframework.ai.model.tool.ToolCallingChatOptions;
@@ -26,10 +33,16 @@ import reactor.core.publisher.FluxSink;
  * schema of a structured output. It works with Spring AI 1.1 and 2.
  */
 public final class HoneChatModel implements ChatModel {
+    /** The name of this provider in observations and in the property {@code spring.ai.model.chat}. */
+    static final String PROVIDER = "hone";
+    private static final ChatModelObservationConvention CONVENTION = new DefaultChatModelObservationConvention();
+
     private final LocalModel model;
     private final String name;
     private final ReplyOptions defaults;
     private final ToolCallingManager tools;
+    private final ObservationRegistry observations;
+    private final @Nullable ChatModelObservationConvention convention;
 
     /** @param model remains open; the caller closes it */
     public HoneChatModel(LocalModel model) {
@@ -41,10 +54,22 @@ public final class HoneChatModel implements ChatModel {
      * @param defaults apply if a prompt does not set them
      */
     public HoneChatModel(LocalModel model, String name, ReplyOptions defaults, ToolCallingManager tools) {
+        this(model, name, defaults, tools, ObservationRegistry.NOOP, null);
+    }
+
+    /**
+     * A model that reports an observation for each reply.
+     *
+     * @param convention names the observations and their tags; null for Spring AI's default
+     */
+    public HoneChatModel(LocalModel model, String name, ReplyOptions defaults, ToolCallingManager tools,
+            ObservationRegistry observations, @Nullable ChatModelObservationConvention convention) {
         this.model = model;
         this.name = name;
         this.defaults = defaults;
         this.tools = tools;
+        this.observations = observations;
+        this.convention = convention;
     }
 
     @Override
@@ -65,15 +90,17 @@ public final class HoneChatModel implements ChatModel {
     @Override public ChatResponse call(Prompt prompt) { return respond(prompt, null, Disposables.swap()); }
 
     /**
-     * Emits the reply in parts, on a virtual thread. The last part has the finish reason and the usage. Cancelling the
-     * subscription cancels the request. It fails like {@link #call(Prompt)}.
+     * Emits the reply in parts, on a virtual thread. Each part has all reasoning so far. The last part has the finish
+     * reason and the usage. Cancelling the subscription cancels the request. It fails like {@link #call(Prompt)}.
      */
     @Override public Flux<ChatResponse> stream(Prompt prompt) {
         return Flux.create(sink -> {
             Disposable.Swap request = Disposables.swap();
             sink.onDispose(request);
+            Observation parent = sink.contextView().<Observation>getOrEmpty(ObservationThreadLocalAccessor.KEY)
+                    .orElseGet(observations::getCurrentObservation);
             Thread.ofVirtual().name("hone-chat").start(() -> {
-                try {
+                try (Observation.Scope _ = parent == null ? Observation.Scope.NOOP : parent.openScope()) {
                     sink.next(respond(prompt, sink, request)).complete();
                 } catch (RuntimeException | Error failure) {
                     if (!sink.isCancelled()) { sink.error(failure); }
@@ -92,27 +119,54 @@ public final class HoneChatModel implements ChatModel {
         String id = UUID.randomUUID().toString();
         int promptTokens = 0;
         int replyTokens = 0;
-        Prompt prompt = first;
+        Prompt prompt = new Prompt(first.getInstructions(), options);
         while (true) {
-            Replies replies = model.ask(Conversion.request(prompt, options, offered, settings));
-            request.update(replies::close);
-            Replies.Finished end = await(replies, parts, metadata(id).build());
+            Prompt asked = prompt;
+            Replies.Finished end = observed(asked, id, parts, () -> {
+                Replies replies = model.ask(Conversion.request(asked, options, offered, settings));
+                request.update(replies::close);
+                return await(replies, parts, metadata(id).build());
+            });
             Reply reply = end.reply();
-            promptTokens += replies.promptTokens();
+            promptTokens += reply.rollout().promptIds().length;
             replyTokens += reply.rollout().completionIds().length;
             ChatResponseMetadata metadata = metadata(id).usage(new DefaultUsage(promptTokens, replyTokens)).build();
-            ChatResponse whole = new ChatResponse(List.of(Conversion.end(reply, reply.text(), reply.reasoning())),
-                    metadata);
+            ChatResponse whole = new ChatResponse(List.of(Conversion.end(reply, reply.text())), metadata);
             if (!whole.hasToolCalls() || !SpringAi1.runsTools(options)) {
                 return parts == null
                         ? whole
-                        : new ChatResponse(List.of(Conversion.end(reply, end.text(), end.reasoning())), metadata);
+                        : new ChatResponse(List.of(Conversion.end(reply, end.text())), metadata);
             }
             ToolExecutionResult result = tools.executeToolCalls(prompt, whole);
             if (result.returnDirect()) {
                 return new ChatResponse(ToolExecutionResult.buildGenerations(result), metadata);
             }
             prompt = new Prompt(result.conversationHistory(), options);
+        }
+    }
+
+    /** Observes one reply with its own usage. A cancelled stream is no error. */
+    private Replies.Finished observed(Prompt prompt, String id, @Nullable FluxSink<ChatResponse> parts,
+            Supplier<Replies.Finished> generation) {
+        ChatModelObservationContext.Builder builder = ChatModelObservationContext.builder().prompt(prompt)
+                .provider(PROVIDER);
+        if (parts != null) { SpringAi1.markStreaming(builder); }
+        ChatModelObservationContext context = builder.build();
+        Observation observation = ChatModelObservationDocumentation.CHAT_MODEL_OPERATION
+                .observation(convention, CONVENTION, () -> context, observations).start();
+        try (Observation.Scope _ = observation.openScope()) {
+            Replies.Finished end = generation.get();
+            Reply reply = end.reply();
+            DefaultUsage usage = new DefaultUsage(reply.rollout().promptIds().length,
+                    reply.rollout().completionIds().length);
+            context.setResponse(
+                    new ChatResponse(List.of(Conversion.end(reply, reply.text())), metadata(id).usage(usage).build()));
+            return end;
+        } catch (RuntimeException | Error failure) {
+            if (parts == null || !parts.isCancelled()) { observation.error(failure); }
+            throw failure;
+        } finally {
+            observation.stop();
         }
     }
 
@@ -123,12 +177,15 @@ public final class HoneChatModel implements ChatModel {
     private static Replies.Finished await(Replies replies, @Nullable FluxSink<ChatResponse> parts,
             ChatResponseMetadata metadata) {
         List<Replies.Finished> ends = new ArrayList<>();
+        // When Spring AI joins the parts, it keeps only the last value of each key.
+        AtomicReference<String> reasoning = new AtomicReference<>("");
         replies.await(event -> {
             if (event instanceof Replies.Finished end) {
                 ends.add(end);
             } else if (parts != null && event instanceof Replies.Written part
                     && !(part.text().isEmpty() && part.reasoning().isEmpty())) {
-                parts.next(new ChatResponse(List.of(Conversion.part(part.text(), part.reasoning())), metadata));
+                String soFar = reasoning.accumulateAndGet(part.reasoning(), String::concat);
+                parts.next(new ChatResponse(List.of(Conversion.part(part.text(), soFar)), metadata));
             }
         });
         return ends.getFirst();

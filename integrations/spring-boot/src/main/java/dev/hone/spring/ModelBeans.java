@@ -6,7 +6,9 @@ import dev.hone.rollout.chat.LocalModel;
 import dev.hone.rollout.chat.ReplyOptions;
 import dev.hone.runtime.LocalClassifier;
 import dev.hone.runtime.Recorder;
+import io.micrometer.observation.ObservationRegistry;
 import org.springframework.ai.chat.model.ChatModel;
+import org.springframework.ai.chat.observation.ChatModelObservationConvention;
 import org.springframework.ai.model.tool.ToolCallingManager;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.annotation.Qualifier;
@@ -39,7 +41,7 @@ final class ModelBeans implements ImportBeanDefinitionRegistrar {
         properties.models().forEach((name, model) -> {
             Supplier<LocalModel> opened = () -> Objects.requireNonNull(open().models().get(name));
             registry.registerBeanDefinition(name + "LocalModel", bean(name, LocalModel.class, opened));
-            if (model.chatModel() && isPresent("org.springframework.ai.chat.model.ChatModel")) {
+            if (hasChatModel(model) && isPresent("org.springframework.ai.chat.model.ChatModel")) {
                 if (!isPresent("org.springframework.ai.model.tool.StructuredOutputChatOptions")) {
                     throw new HoneException("this version of Spring AI has no options for structured output, expected"
                             + " 1.1.2 or newer: update spring-ai-bom, or set hone.models." + name
@@ -48,6 +50,12 @@ final class ModelBeans implements ImportBeanDefinitionRegistrar {
                 registry.registerBeanDefinition(name + "ChatModel", ChatBeans.of(name, model, opened, beans));
             }
         });
+    }
+
+    /** The model's own property has priority over Spring AI's choice of a provider. */
+    private boolean hasChatModel(HoneProperties.Model model) {
+        return Objects.requireNonNullElseGet(model.chatModel(), () -> HoneChatModel.PROVIDER
+                .equalsIgnoreCase(environment.getProperty("spring.ai.model.chat", HoneChatModel.PROVIDER).strip()));
     }
 
     private OpenModels open() { return beans.getBean(OpenModels.class); }
@@ -66,9 +74,12 @@ final class ModelBeans implements ImportBeanDefinitionRegistrar {
         static RootBeanDefinition of(String name, HoneProperties.Model properties, Supplier<LocalModel> model,
                 BeanFactory beans) {
             return bean(name, ChatModel.class, () -> {
+                ObservationRegistry observations = beans.getBeanProvider(ObservationRegistry.class)
+                        .getIfUnique(() -> ObservationRegistry.NOOP);
                 ChatModel chat = new HoneChatModel(model.get(), name, defaults("hone.models." + name, properties),
                         beans.getBeanProvider(ToolCallingManager.class)
-                                .getIfUnique(() -> ToolCallingManager.builder().build()));
+                                .getIfUnique(() -> ToolCallingManager.builder().observationRegistry(observations).build()),
+                        observations, beans.getBeanProvider(ChatModelObservationConvention.class).getIfUnique());
                 Recorder recorder = beans.getBeanProvider(Recorder.class).getIfUnique();
                 return recorder == null ? chat : new RecordingChatModel(chat, recorder);
             });

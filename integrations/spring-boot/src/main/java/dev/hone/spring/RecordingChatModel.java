@@ -3,6 +3,8 @@ package dev.hone.spring;
 import module java.base;
 import dev.hone.runtime.Recorder;
 import dev.hone.text.DataException;
+import org.springframework.ai.chat.messages.AssistantMessage;
+import org.springframework.ai.chat.messages.Message;
 import org.springframework.ai.chat.metadata.ChatResponseMetadata;
 import org.springframework.ai.chat.model.ChatModel;
 import org.springframework.ai.chat.model.ChatResponse;
@@ -10,6 +12,7 @@ import org.springframework.ai.chat.model.Generation;
 import org.springframework.ai.chat.prompt.ChatOptions;
 import org.springframework.ai.chat.prompt.Prompt;
 import org.springframework.ai.content.MediaContent;
+import org.springframework.util.StringUtils;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
@@ -17,7 +20,7 @@ import reactor.core.scheduler.Schedulers;
 /**
  * Records the prompts and replies of any chat model. {@code response.getMetadata().getId()} is the id for
  * {@link Recorder#rate} and {@link Recorder#correct}. Replies that call tools, prompts with media and streams that do
- * not complete are not recorded.
+ * not complete are not recorded. Neither is the model's reasoning.
  */
 public final class RecordingChatModel implements ChatModel {
     /** The finish reasons with which providers report a reply that has reached its length limit. */
@@ -56,6 +59,24 @@ public final class RecordingChatModel implements ChatModel {
         });
     }
 
+    /** Anthropic signs its thinking, and marks its streamed parts. Gemini marks every part as a thought or not. */
+    private static boolean isThinking(Message message) {
+        Map<String, Object> marks = message.getMetadata();
+        return message instanceof AssistantMessage && (marks.containsKey("signature")
+                || Stream.of("thinking", "isThought").anyMatch(key -> String.valueOf(marks.get(key)).equals("true")));
+    }
+
+    /**
+     * A chat memory keeps the thinking as a message before the answer. An answer that was joined from a stream has the
+     * same marks, but no further reply follows it.
+     */
+    private static Prompt withoutThinking(Prompt prompt) {
+        List<Message> all = prompt.getInstructions();
+        return new Prompt(IntStream.range(0, all.size())
+                .filter(i -> !(isThinking(all.get(i)) && i + 1 < all.size() && all.get(i + 1) instanceof AssistantMessage))
+                .mapToObj(all::get).toList());
+    }
+
     /** Collects the parts of one reply. */
     private final class Recording {
         private final Prompt prompt;
@@ -74,9 +95,12 @@ public final class RecordingChatModel implements ChatModel {
                 id = given.isBlank() || recorder.contains(given) ? Recorder.newId() : given;
             }
             if (modelName.isEmpty()) { modelName = Objects.toString(metadata.getModel(), ""); }
-            Generation reply = part.getResult();
+            Optional<Generation> answer = part.getResults().stream()
+                    .filter(result -> !isThinking(result.getOutput()) && StringUtils.hasLength(result.getOutput().getText()))
+                    .findFirst();
+            answer.ifPresent(result -> text.append(result.getOutput().getText()));
+            Generation reply = answer.orElseGet(part::getResult);
             if (reply == null) { return; }
-            text.append(Objects.toString(reply.getOutput().getText(), ""));
             callsTools |= part.hasToolCalls();
             truncated |= TRUNCATED
                     .contains(Objects.toString(reply.getMetadata().getFinishReason(), "").toLowerCase(Locale.ROOT));
@@ -87,7 +111,7 @@ public final class RecordingChatModel implements ChatModel {
                     .anyMatch(message -> message instanceof MediaContent content && !content.getMedia().isEmpty());
             if (id.isEmpty() || callsTools || media) { return; }
             try {
-                id = recorder.record(id, modelName, Conversion.messages(prompt), text.toString(), truncated);
+                id = recorder.record(id, modelName, Conversion.messages(withoutThinking(prompt)), text.toString(), truncated);
             } catch (DataException _) {
                 // An earlier tool call has arguments that are no JSON. No training could use this conversation.
             }

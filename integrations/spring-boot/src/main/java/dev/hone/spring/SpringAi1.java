@@ -3,6 +3,7 @@ package dev.hone.spring;
 import module java.base;
 import java.lang.reflect.Proxy;
 import org.jspecify.annotations.Nullable;
+import org.springframework.ai.chat.observation.ChatModelObservationContext;
 import org.springframework.ai.chat.prompt.ChatOptions;
 import org.springframework.ai.model.tool.DefaultToolCallingChatOptions;
 import org.springframework.ai.model.tool.StructuredOutputChatOptions;
@@ -11,12 +12,14 @@ import org.springframework.beans.BeanUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * What differs in Spring AI 1.1, the version for Boot 3: options are mutable, and the model runs the tools instead of
- * the client. This module is compiled with Spring AI 2, so it uses reflection for both.
+ * What differs in Spring AI 1.1, the version for Boot 3: options are mutable, the model runs the tools instead of the
+ * client, and observations do not mark streams. This module is compiled with Spring AI 2, so it uses reflection.
  */
 final class SpringAi1 {
     private static final @Nullable Method RUNS_TOOLS = ReflectionUtils.findMethod(ToolCallingChatOptions.class,
             "isInternalToolExecutionEnabled", ChatOptions.class);
+    private static final @Nullable Method STREAMING = ReflectionUtils
+            .findMethod(ChatModelObservationContext.Builder.class, "streaming", boolean.class);
 
     private SpringAi1() {}
 
@@ -25,6 +28,11 @@ final class SpringAi1 {
     /** Whether the model must run the tools that its reply calls. */
     static boolean runsTools(ChatOptions options) {
         return RUNS_TOOLS != null && Boolean.TRUE.equals(ReflectionUtils.invokeMethod(RUNS_TOOLS, null, options));
+    }
+
+    /** Marks an observation as that of a stream, if this version can. */
+    static void markStreaming(ChatModelObservationContext.Builder context) {
+        if (STREAMING != null) { ReflectionUtils.invokeMethod(STREAMING, context, true); }
     }
 
     /** Empty options that accept tools and a JSON schema. */

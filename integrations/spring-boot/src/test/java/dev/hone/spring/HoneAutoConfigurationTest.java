@@ -11,6 +11,9 @@ import dev.hone.runtime.Recorder;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.micrometer.observation.Observation;
+import io.micrometer.observation.ObservationRegistry;
+import io.micrometer.observation.contextpropagation.ObservationThreadLocalAccessor;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -18,6 +21,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.ai.chat.model.ChatModel;
+import org.springframework.ai.chat.observation.ChatModelMeterObservationHandler;
+import org.springframework.ai.chat.observation.ChatModelObservationContext;
 import org.springframework.ai.chat.prompt.Prompt;
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
@@ -195,5 +200,35 @@ class HoneAutoConfigurationTest {
                     assertThat(context.getBean(Recorder.class).rate(id, true)).isTrue();
                 });
         assertThat(feedback.resolve("records.jsonl")).content().contains("I am [name]").doesNotContain("Kim");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"hone, '', 1", "openai, '', 0", "none, '', 0", "openai, true, 1", "hone, false, 0"})
+    void springAiSelectsTheProvider(String provider, String own, int chatModels) {
+        both.withPropertyValues("spring.ai.model.chat=" + provider, "hone.models.chat.chat-model=" + own)
+                .run(context -> assertThat(context).hasSingleBean(LocalModel.class).getBeans(ChatModel.class)
+                        .hasSize(chatModels));
+    }
+
+    @Test
+    void callsAndStreamsAreObserved() {
+        MeterRegistry meters = new SimpleMeterRegistry();
+        List<ChatModelObservationContext> seen = new CopyOnWriteArrayList<>();
+        ObservationRegistry registry = ObservationRegistry.create();
+        registry.observationConfig().observationHandler(new ChatModelMeterObservationHandler(meters))
+                .observationHandler(each -> each instanceof ChatModelObservationContext chat && seen.add(chat));
+        both.withBean(ObservationRegistry.class, () -> registry).run(context -> {
+            ChatModel chat = context.getBean(ChatModel.class);
+            String answer = chat.call("Hi");
+            Observation parent = Observation.start("request", registry);
+            chat.stream("Hi").contextWrite(values -> values.put(ObservationThreadLocalAccessor.KEY, parent)).blockLast();
+            assertThat(seen).map(each -> each.getResponse().getResult().getOutput().getText()).containsExactly(answer,
+                    answer);
+            assertThat(seen.getLast().getParentObservation()).isSameAs(parent);
+            assertThat(meters.get("gen_ai.client.token.usage")
+                    .tags("gen_ai.system", "hone", "gen_ai.response.model", "chat", "gen_ai.token.type", "output")
+                    .counter().count()).isEqualTo(8);
+            assertThatThrownBy(() -> chat.call("word ".repeat(3000))).isSameAs(seen.getLast().getError());
+        });
     }
 }

@@ -25,6 +25,7 @@ import org.springframework.ai.chat.client.ChatClient;
 import org.springframework.ai.chat.messages.UserMessage;
 import org.springframework.ai.chat.model.ChatModel;
 import org.springframework.ai.chat.model.ChatResponse;
+import org.springframework.ai.chat.model.MessageAggregator;
 import org.springframework.ai.chat.prompt.ChatOptions;
 import org.springframework.ai.chat.prompt.Prompt;
 import org.springframework.ai.content.Media;
@@ -190,5 +191,25 @@ class SpringChatTest {
         assertThatThrownBy(() -> chat.call("Hi")).isInstanceOf(CancellationException.class)
                 .hasMessage("the model is closed");
         assertThatThrownBy(() -> chat.stream("Hi").blockLast()).isInstanceOf(CancellationException.class);
+    }
+
+    @Test
+    void aJoinedStreamHasAllReasoning(@TempDir Path other) throws IOException {
+        Files.writeString(TinyModels.language(other).resolve("chat_template.jinja"), """
+                {% for turn in messages %}<|im_start|>{{ turn.role }}
+                {% if turn.role == 'assistant' %}<think>{{ turn.reasoning_content }}</think>{% endif %}
+                {{ turn.content }}<|im_end|>
+                {% endfor %}{% if add_generation_prompt %}<|im_start|>assistant
+                <think>{% endif %}""");
+        Function<ChatResponse, String> reasoning = response -> (String) response.getResult().getOutput().getMetadata()
+                .get("reasoningContent");
+        try (LocalModel thinker = ModelLoader.of(other).languageModel()) {
+            ChatModel chat = chat(thinker, SHORT.withMaxTokens(12));
+            String whole = reasoning.apply(chat.call(new Prompt("Hi")));
+            List<ChatResponse> joined = new ArrayList<>();
+            assertThat(new MessageAggregator().aggregate(chat.stream(new Prompt("Hi")), joined::add).map(reasoning)
+                    .distinct().collectList().block()).hasSizeGreaterThan(2).allMatch(part -> whole.startsWith(part.strip()));
+            assertThat(joined).map(reasoning).containsExactly(whole);
+        }
     }
 }

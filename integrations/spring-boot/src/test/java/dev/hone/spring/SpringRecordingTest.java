@@ -8,6 +8,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.ai.chat.client.ChatClient;
 import org.springframework.ai.chat.messages.AssistantMessage;
 import org.springframework.ai.chat.messages.UserMessage;
@@ -91,5 +93,27 @@ class SpringRecordingTest {
         assertThat(recorded("r1").call("When?")).isEqualTo("At nine.");
         assertThat(recorded("r1").stream("When?").collectList().block()).containsExactly("At ", "nine.");
         assertThat(recorder.failures()).isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"signature", "thinking", "isThought"})
+    void thinkingIsNotTheAnswer(String mark) throws IOException {
+        AssistantMessage thinking = AssistantMessage.builder().content("Let me see.")
+                .properties(Map.of(mark, mark.equals("signature") ? "c2ln" : true)).build();
+        AssistantMessage redacted = AssistantMessage.builder().properties(Map.of("data", "c2VjcmV0")).build();
+        AssistantMessage answer = AssistantMessage.builder().content("At nine.").properties(Map.of("isThought", false))
+                .build();
+        List<Generation> results = Stream.of(thinking, redacted, answer).map(Generation::new).toList();
+        ChatModel model = new RecordingChatModel(new ChatModel() {
+            @Override public ChatResponse call(Prompt prompt) { return new ChatResponse(results); }
+
+            @Override public Flux<ChatResponse> stream(Prompt prompt) {
+                return Flux.fromIterable(results).map(result -> new ChatResponse(List.of(result)));
+            }
+        }, recorder);
+        assertThat(model.call(new Prompt("When?")).getResults()).isEqualTo(results);
+        model.stream(new Prompt(new UserMessage("When?"), thinking, answer, new UserMessage("Sure?"))).blockLast();
+        assertThat(written().lines()).hasSize(2)
+                .allSatisfy(line -> assertThat(line).contains("[\"At nine.\"]").doesNotContain("Let me see."));
     }
 }
