@@ -14,7 +14,12 @@ record DataSelection(HubName name, Listing listing) {
     private static final int LISTED = 100;
     /** Excludes hidden files and the descriptions that the Python library writes, since they contain no rows. */
     private static final String DATA = "(?!(.*/)?(\\.|__[^/]*/|(dataset_infos?|dataset_dict|config)\\.json$))"
-            + ".*\\.(parquet|(jsonl|ndjson|json|csv|tsv)(\\.(gz|zst))?)";
+            + ".*\\.(parquet|(jsonl|ndjson|json|csv|tsv|txt)(\\.(gz|zst))?)";
+    private static final Pattern NOTES = Pattern
+            .compile("(?i)(.*/)?(readme|licen[cs]e|notice|citation|changelog|requirements)[^/]*\\.txt");
+    /** Of formats with equally many files, the first one is read. */
+    private static final List<String> FORMATS = List.of("json", "csv", "tsv");
+    private static final Pattern ENDING = Pattern.compile("\\.(\\w+)(\\.(gz|zst))?$");
     /** Shards as the Python library names them. For other files, a word in the path determines the split. */
     private static final Pattern SHARD = Pattern.compile("(?:.*/)?([\\w.]+)-\\d{5}-of-\\d{5}[^/]*");
     private static final Map<String, Pattern> SPLITS = new TreeMap<>(
@@ -28,15 +33,16 @@ record DataSelection(HubName name, Listing listing) {
     /** @throws HubException with the available parts, if the name selects none or several */
     List<String> files() {
         if (listing.files().contains(name.part())) { return List.of(name.part()); }
-        List<String> data = listing.files().stream().filter(Pattern.compile(DATA).asMatchPredicate()).toList();
+        List<String> data = listing.files().stream().filter(Pattern.compile(DATA).asMatchPredicate())
+                .filter(NOTES.asMatchPredicate().negate()).toList();
         String wanted = name.part().isEmpty() ? TRAIN : name.part();
         List<JsonNode> configs = listing.card().path("configs").valueStream().filter(JsonNode::isObject).toList();
         if (data.isEmpty()) {
             throw new HubException("the data set " + name + " has no part " + wanted
-                    + " in .parquet, .jsonl, .json or .csv files: try " + name.repository()
+                    + " in .parquet, .jsonl, .json, .csv or .txt files: try " + name.repository()
                     + "@refs/convert/parquet, where the hub keeps converted copies");
         }
-        if (configs.isEmpty()) { return byNames(data, wanted, parts(data).keySet()); }
+        if (configs.isEmpty()) { return byNames(data, wanted, parts(structured(data)).keySet()); }
         return byConfigs(configs, data, wanted);
     }
 
@@ -60,7 +66,7 @@ record DataSelection(HubName name, Listing listing) {
             List<String> files = Objects.requireNonNull(parts.get(found.get())).get();
             if (!files.isEmpty()) { return files; }
             // the hub's converted copies have other files than the card names
-            return byNames(data, found.get(), parts(data).keySet());
+            return byNames(data, found.get(), parts(structured(data)).keySet());
         }
         if (sameSplit.isEmpty() && !wanted.equals(TRAIN)) { return byNames(data, wanted, parts.keySet()); }
         throw refused(
@@ -85,7 +91,8 @@ record DataSelection(HubName name, Listing listing) {
         } else if (files.isObject()) {
             files.forEachEntry((split, paths) -> splits.put(split, () -> matching(data, folder, paths)));
         } else {
-            Map<String, List<String>> named = data.stream().filter(file -> file.startsWith(folder)).collect(Collectors
+            Map<String, List<String>> named = structured(data.stream().filter(file -> file.startsWith(folder)).toList())
+                    .stream().collect(Collectors
                     .groupingBy(file -> split(file.substring(folder.length())).orElse(""), TreeMap::new,
                             Collectors.toList()));
             if (named.size() > 1) { named.remove(""); }
@@ -100,10 +107,11 @@ record DataSelection(HubName name, Listing listing) {
             Glob glob = new Glob(folder + pattern.asString("").replaceFirst("^\\.?/", ""));
             data.stream().filter(glob::matches).forEach(found::add);
         }
-        return List.copyOf(found);
+        return oneFormat(List.copyOf(found));
     }
 
-    private List<String> byNames(List<String> data, String wanted, Collection<String> offered) {
+    private List<String> byNames(List<String> files, String wanted, Collection<String> offered) {
+        List<String> data = structured(files);
         // A file without a split in its name often has the rows of all splits.
         Map<String, List<String>> parts = parts(data.stream().filter(file -> split(file).isPresent()).toList());
         if (ending(parts.keySet(), wanted).isEmpty()) { parts = parts(data); }
@@ -114,10 +122,28 @@ record DataSelection(HubName name, Listing listing) {
         return oneFormat(parts.getOrDefault(found.getFirst(), List.of()));
     }
 
-    /** Other files beside Parquet files repeat their rows. */
+    /** Leaves out text files if there is another format, because they are then mostly notes or logs. */
+    private static List<String> structured(List<String> files) {
+        List<String> others = files.stream().filter(file -> !format(file).equals("txt")).toList();
+        return others.isEmpty() ? files : others;
+    }
+
+    /**
+     * Several formats repeat the same rows. Keeps Parquet, or else the format with the most files. Of files that differ
+     * only in their endings, it keeps the first.
+     */
     private static List<String> oneFormat(List<String> files) {
-        List<String> tables = files.stream().filter(file -> file.endsWith(".parquet")).toList();
-        return tables.isEmpty() ? files : tables;
+        Map<String, List<String>> formats = files.stream().collect(Collectors.groupingBy(DataSelection::format));
+        List<String> most = FORMATS.stream().flatMap(format -> Stream.ofNullable(formats.get(format)))
+                .reduce((best, next) -> next.size() > best.size() ? next : best).orElse(files);
+        Set<String> names = new HashSet<>();
+        return formats.getOrDefault("parquet", most).stream()
+                .filter(file -> names.add(ENDING.matcher(file).replaceFirst(""))).toList();
+    }
+
+    private static String format(String file) {
+        String ending = ENDING.matcher(file).results().findFirst().orElseThrow().group(1);
+        return ending.contains("json") ? "json" : ending;
     }
 
     private static List<String> ending(Set<String> parts, String wanted) {
@@ -142,12 +168,22 @@ record DataSelection(HubName name, Listing listing) {
         return folder.endsWith(split + "/") ? folder.substring(0, folder.length() - 1) : folder + split;
     }
 
+    /** Folders decide before the file's name, unless this name is only a split, as in {@code train_data/test.csv}. */
     private static Optional<String> split(String file) {
         Matcher shard = SHARD.matcher(file);
         if (shard.matches()) { return Optional.of(shard.group(1)); }
+        int name = file.lastIndexOf('/') + 1;
+        String stem = ENDING.matcher(file.substring(name)).replaceFirst("");
+        if (stem.matches("[a-zA-Z]+") && splitIn(stem).isPresent()) { return splitIn(stem); }
+        List<String> folders = List.of(file.substring(0, name).split("/"));
+        return Stream.concat(folders.reversed().stream(), Stream.of(stem))
+                .flatMap(each -> splitIn(each).stream()).findFirst();
+    }
+
+    private static Optional<String> splitIn(String name) {
         for (Map.Entry<String, Pattern> split : SPLITS.entrySet()) {
-            if (split.getValue().matcher(file).matches()) { return Optional.of(split.getKey()); }
+            if (split.getValue().matcher(name).matches()) { return Optional.of(split.getKey()); }
         }
-        return TRAINING.matcher(file).matches() ? Optional.of(TRAIN) : Optional.empty();
+        return TRAINING.matcher(name).matches() ? Optional.of(TRAIN) : Optional.empty();
     }
 }

@@ -95,4 +95,23 @@ class DataSelectionTest {
         }
         assertThat(used).isEqualTo(PUBLISHED.keySet());
     }
+
+    @ParameterizedTest
+    @CsvSource({"train.csv train.jsonl, train.jsonl", "train_1.csv train_2.csv train.json, train_1.csv train_2.csv",
+            "a.json a.jsonl.gz b.jsonl, a.json b.jsonl", "a.csv b.csv all.parquet, all.parquet",
+            "LICENSE.txt rows.txt.gz, rows.txt.gz", "rows.csv train_log.txt, rows.csv"})
+    void oneFormatIsRead(String files, String selected) {
+        for (String card : List.of("{}", "{\"configs\": [{}]}", "{\"configs\": [{\"data_files\": \"*\"}]}")) {
+            assertThat(select("org/rows", card, List.of(files.split(" ")))).containsExactly(selected.split(" "));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"test/train_times.jsonl train/a.jsonl train/code_eval.jsonl", "test.txt train.txt",
+            "code_eval/test/a.csv code_eval/train/a.csv", "train_data/test.csv train_data/train.csv"})
+    void foldersNameTheSplitBeforeFiles(String testAndTraining) {
+        List<String> files = List.of(testAndTraining.split(" "));
+        assertThat(select("org/rows:test", "{}", files)).containsExactly(files.getFirst());
+        assertThat(select("org/rows", "{}", files)).isEqualTo(files.subList(1, files.size()));
+    }
 }
