@@ -3,6 +3,7 @@ package dev.hone.text.data;
 import module java.base;
 import dev.hone.config.io.RowList;
 import dev.hone.text.DataException;
+import dev.hone.text.RowTexts;
 import dev.hone.text.data.file.BadRowException;
 import dev.hone.text.data.file.DataFiles;
 import dev.hone.text.data.file.JsonText;
@@ -27,6 +28,10 @@ public record ClassColumns(String first, String text, String label, boolean seve
             "sentence_1 sentence_2", "sentence_a sentence_b", "question1 question2", "text1 text2", "text_1 text_2",
             "text_a text_b", "text text_pair", "claim evidence").map(pair -> List.of(pair.split(" "))).toList();
     private static final int LONGEST_NAME = 100;
+    /** The field of a sample with the name that its file stores for the number of its class. */
+    private static final String STORED_NAME = "name of the class";
+    /** The cell of a row that its file marks as having no class. */
+    static final String UNLABELLED = "-1 (no label)";
 
     public ClassColumns(String text, String label) { this("", text, label, false); }
 
@@ -204,6 +209,37 @@ public record ClassColumns(String first, String text, String label, boolean seve
 
     /** Reads the texts. The first text of a pair is the sample's prompt. {@link ClassNames} gives the classes. */
     public Dataset read(List<String> inputs, ReadOptions options) {
+        Dataset rows = readTexts(inputs, options);
+        Map<Path, List<String>> names = new HashMap<>();
+        for (Path file : DataFiles.find(inputs)) {
+            if (!file.toString().toLowerCase(Locale.ROOT).endsWith(".parquet")) { continue; }
+            try (RowReader reader = DataFiles.open(file, false)) {
+                reader.classNames().forEach((column, stored) -> {
+                    if (Part.normal(column).equals(Part.normal(label))) { names.put(file, stored); }
+                });
+            }
+        }
+        if (names.isEmpty()) { return rows; }
+        return new Dataset(RowList.map(rows.samples(), row -> withName(row, names.getOrDefault(row.origin().file(), List.of()))),
+                rows.schema(), rows.skipped());
+    }
+
+    private Sample withName(Sample row, List<String> names) {
+        if (names.isEmpty()) { return row; }
+        UnaryOperator<String> name = number -> {
+            if (number.isEmpty() || number.equals("-1")) { return UNLABELLED; }
+            return number.matches("\\d{1,9}") && Integer.parseInt(number) < names.size()
+                    ? names.get(Integer.parseInt(number))
+                    : number;
+        };
+        String cell = rawCell(row);
+        String named = JsonText.container(cell).map(list -> JsonText.MAPPER
+                .writeValueAsString(list.valueStream().map(number -> name.apply(number.asString(""))).toList()))
+                .orElseGet(() -> name.apply(cell));
+        return row.at(row.origin(), RowTexts.with(row.fields(), STORED_NAME, named));
+    }
+
+    private Dataset readTexts(List<String> inputs, ReadOptions options) {
         List<String> kept = Stream.of(List.of(label), parts(label), options.fields()).flatMap(List::stream)
                 .filter(name -> !name.isEmpty()).distinct().toList();
         Map<String, String> names = new LinkedHashMap<>();
@@ -267,8 +303,13 @@ public record ClassColumns(String first, String text, String label, boolean seve
         return joined;
     }
 
-    /** The cell with the class of a sample, as it is written. The labels of several columns become a JSON list. */
+    /** The class of a sample: the name that a Parquet file stores for its number, or else its cell. */
     public String cell(Sample sample) {
+        return Objects.requireNonNullElseGet(sample.fields().get(STORED_NAME), () -> rawCell(sample));
+    }
+
+    /** The cell with the class of a sample, as it is written. The labels of several columns become a JSON list. */
+    String rawCell(Sample sample) {
         Optional<String> cell = Columns.text(sample.fields(), label);
         if (cell.isPresent() || parts(label).size() < 2) { return cell.orElse("").strip(); }
         return JsonText.MAPPER.writeValueAsString(parts(label).stream()

@@ -13,7 +13,7 @@ import tools.jackson.databind.JsonNode;
  */
 public final class ClassNames {
     /** What spreadsheets and data frames write for a missing value. */
-    private static final Set<String> MISSING = Set.of("nan", "n/a", "#n/a", "<na>", "null");
+    private static final Set<String> MISSING = Set.of("nan", "n/a", "#n/a", "<na>", "null", ClassColumns.UNLABELLED);
     private static final Pattern SEPARATOR = Pattern.compile("[,;|，；、]");
     private static final Pattern BLANKS = Pattern.compile("(?U)\\s+");
     private static final Pattern INVISIBLE = Pattern.compile("[\\u00ad\\u200b\\u200e\\u200f\\u2060\\ufeff]");
@@ -23,6 +23,8 @@ public final class ClassNames {
     private static final int SHOWN_CHARACTERS = 60;
 
     private final ClassColumns columns;
+    /** Whether a trained model knows its classes only by number, so that the names in a file do not apply. */
+    private final boolean numbered;
     private final boolean multiLabel;
     private final boolean answers;
     /** Whether a cell is one name, even if it has separators. */
@@ -38,8 +40,10 @@ public final class ClassNames {
      */
     public ClassNames(ClassColumns columns, List<Sample> rows, List<String> known, boolean knownMultiLabel) {
         this.columns = columns;
+        this.numbered = !known.isEmpty() && known.stream().allMatch(name -> name.matches("-?\\d+"))
+                && !rows.stream().map(columns::cell).allMatch(cell -> known.contains(cell) || isMissing(cell));
         Map<String, Integer> cells = new LinkedHashMap<>();
-        rows.forEach(row -> cells.merge(columns.cell(row), 1, Integer::sum));
+        rows.forEach(row -> cells.merge(cell(row), 1, Integer::sum));
         known.forEach(this::add);
         List<String> given = cells.keySet().stream().filter(cell -> !isMissing(cell)).toList();
         boolean kept = !knownMultiLabel && !given.isEmpty() && given.stream().allMatch(cell -> index(cell) >= 0);
@@ -61,6 +65,11 @@ public final class ClassNames {
 
     /** The classes of rows for a new model. */
     public ClassNames(ClassColumns columns, List<Sample> rows) { this(columns, rows, List.of(), false); }
+
+    private String cell(Sample row) {
+        String named = columns.cell(row);
+        return numbered && !named.equals(ClassColumns.UNLABELLED) ? columns.rawCell(row) : named;
+    }
 
     private void add(String name) {
         indices.put(name, names.size());
@@ -157,7 +166,7 @@ public final class ClassNames {
     }
 
     /** The names in a row, as it writes them. */
-    public List<String> written(Sample row) { return names(columns.cell(row)); }
+    public List<String> written(Sample row) { return names(cell(row)); }
 
     /**
      * Leaves out the rows without a class. A placeholder such as {@code nan} gives a warning. With several labels, such a
@@ -171,7 +180,7 @@ public final class ClassNames {
         IntStream.Builder usable = IntStream.builder();
         for (int i = 0; i < all.size(); i++) {
             Sample row = all.samples().get(i);
-            String cell = columns.cell(row);
+            String cell = cell(row);
             if (!names(cell).isEmpty()) {
                 usable.add(i);
                 continue;

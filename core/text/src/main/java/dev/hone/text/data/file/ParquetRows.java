@@ -2,6 +2,7 @@ package dev.hone.text.data.file;
 
 import module java.base;
 import dev.hone.text.DataException;
+import dev.hone.text.TokenRules;
 import java.sql.Blob;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -23,6 +24,7 @@ import tools.jackson.databind.node.StringNode;
 final class ParquetRows extends RowReader {
     private final ResultSet rows;
     private final List<String> images = new ArrayList<>();
+    private final Map<String, List<String>> classNames = new HashMap<>();
     private long number;
 
     ParquetRows(Path file) { this(file, connection()); }
@@ -38,6 +40,7 @@ final class ParquetRows extends RowReader {
                     }
                 }
             }
+            if (TokenRules.current().interpretsLabels()) { readClassNames(connection, name); }
             String others = images.stream().map(column -> ", " + column + " := NULL").collect(Collectors.joining());
             this.rows = query(connection, "SELECT CAST(to_json(" + (images.isEmpty()
                     ? "t"
@@ -49,6 +52,25 @@ final class ParquetRows extends RowReader {
             throw damaged(e);
         }
     }
+
+    /** The library datasets describes its columns in the file's metadata. A column can also have lists of classes. */
+    private void readClassNames(Connection connection, String name) throws SQLException {
+        try (ResultSet found = query(connection, "SELECT value FROM parquet_kv_metadata(?) WHERE key = 'huggingface'",
+                name)) {
+            if (!found.next() || !(json(found.getObject(1)) instanceof BinaryNode bytes)) { return; }
+            JsonText.container(new String(bytes.binaryValue(), StandardCharsets.UTF_8))
+                    .ifPresent(all -> all.at("/info/features").forEachEntry(this::addClassNames));
+        }
+    }
+
+    private void addClassNames(String column, JsonNode type) {
+        JsonNode element = type.isArray() ? type.path(0) : type.has("feature") ? type.path("feature") : type;
+        if (element.path("_type").asString("").equals("ClassLabel")) {
+            classNames.put(column, element.path("names").valueStream().map(each -> each.asString("")).toList());
+        }
+    }
+
+    @Override public Map<String, List<String>> classNames() { return classNames; }
 
     private static ResultSet query(Connection connection, String sql, String file) throws SQLException {
         PreparedStatement statement = connection.prepareStatement(sql);
@@ -104,6 +126,9 @@ final class ParquetRows extends RowReader {
             number++;
             Row row = Row.of(JsonText.MAPPER.readTree(rows.getString(1)), Origin.row(file, number));
             for (int i = 0; i < images.size(); i++) { row.fields().set(images.get(i), json(rows.getObject(i + 2))); }
+            for (String column : classNames.keySet()) { // -1 means that a row has no class
+                if (row.fields().path(column).asInt(0) == -1) { row.fields().putNull(column); }
+            }
             return Optional.of(row);
         } catch (SQLException e) {
             throw damaged(e);
