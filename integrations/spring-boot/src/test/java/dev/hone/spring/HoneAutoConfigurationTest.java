@@ -205,7 +205,8 @@ class HoneAutoConfigurationTest {
     @ParameterizedTest
     @CsvSource({"hone, '', 1", "openai, '', 0", "none, '', 0", "openai, true, 1", "hone, false, 0"})
     void springAiSelectsTheProvider(String provider, String own, int chatModels) {
-        both.withPropertyValues("spring.ai.model.chat=" + provider, "hone.models.chat.chat-model=" + own)
+        both.withPropertyValues("spring.ai.model.chat=" + provider)
+                .withPropertyValues(own.isEmpty() ? new String[0] : new String[]{"hone.models.chat.chat-model=" + own})
                 .run(context -> assertThat(context).hasSingleBean(LocalModel.class).getBeans(ChatModel.class)
                         .hasSize(chatModels));
     }
