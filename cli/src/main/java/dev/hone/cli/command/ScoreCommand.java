@@ -76,6 +76,7 @@ public final class ScoreCommand extends Command {
             }
             return 0;
         }
+        settings.requireForLogProbs();
         labelled.requireFor(DataKind.DEMONSTRATIONS, settings.asData());
         Dataset dataset = Dataset.read(settings.data(),
                 settings.readOptions().withImages(LoadedModel.images(files.model(), Optional.empty())));

@@ -9,6 +9,7 @@ import dev.hone.config.SettingGroup;
 import dev.hone.hub.Hub;
 import dev.hone.model.GgufFolder;
 import dev.hone.model.head.RewardModel;
+import dev.hone.model.head.ScorerReading;
 import dev.hone.model.hub.WeightFormat;
 import dev.hone.pipeline.io.LoadedModel;
 import dev.hone.pipeline.io.WeightSettings;
@@ -50,6 +51,8 @@ public final class ServeCommand extends Command {
             String chatTemplate,
             @Setting(doc = "Variables of the chat template, such as enable_thinking=false. Requests can override them.")
             Map<String, String> chatTemplateKwargs,
+            @Setting(doc = ScorerReading.DOC)
+            Map<String, String> scorerInput,
             @Setting(value = "256", min = 1, doc = "Maximum number of replies in the queue; further requests get"
                     + " status 429.")
             int maxQueue,
@@ -101,12 +104,18 @@ public final class ServeCommand extends Command {
         return ModelText.open(folder, "none").seesImages();
     }
 
-    private static void requireImageModel(Call call) {
-        Map<String, String> changes = call.get(WeightSettings.class).imageProcessor();
-        Stream<Path> folders = Stream.concat(Stream.of(call.get(ModelSettings.class).model()),
+    /** Refuses settings that apply to none of the models. */
+    private static void requireFittingModels(Call call) {
+        Map<String, String> images = call.get(WeightSettings.class).imageProcessor();
+        Map<String, String> input = call.get(Settings.class).scorerInput();
+        Supplier<Stream<Path>> folders = () -> Stream.concat(Stream.of(call.get(ModelSettings.class).model()),
                 call.get(Settings.class).models().values().stream().map(place -> GgufFolder.of(Hub.model(place))));
-        new Checks().require(changes.isEmpty() || folders.anyMatch(ServeCommand::sees), "image_processor", changes,
-                "no value, because each model reads only text", "Remove it, or serve a model that sees.").done();
+        ScorerReading.check(input, new Checks())
+                .require(images.isEmpty() || folders.get().anyMatch(ServeCommand::sees), "image_processor", images,
+                        "no value, because each model reads only text", "Remove it, or serve a model that sees.")
+                .require(input.isEmpty() || folders.get().anyMatch(ScoringModel::isIn), "scorer_input", input,
+                        "no value, because no model has a score head", "Remove it, or serve a reward model.")
+                .done();
     }
 
     private static void add(ServedModels models, String name, Path folder, Call call, Terminal terminal) {
@@ -117,7 +126,7 @@ public final class ServeCommand extends Command {
             LoadedModel<RewardModel> loaded = LoadedModel.reward(files(call, folder),
                     int8 ? WeightFormat.INT8 : WeightFormat.AUTO,
                     settings.chatTemplate(),
-                    settings.chatTemplateKwargs(), terminal::note);
+                    settings.chatTemplateKwargs(), settings.scorerInput(), terminal::note);
             models.add(name, new ScoringModel(loaded.model(), loaded.text()));
         } else {
             models.add(name, folder);
@@ -165,7 +174,7 @@ public final class ServeCommand extends Command {
         settings.samplerWeights().ifPresent(folder -> WeightRoutes.require(folder, key, web.apiKeyEnv()));
         Metrics metrics = new Metrics();
         Function<Path, LocalModel> opener = folder -> open(folder, call, terminal);
-        requireImageModel(call);
+        requireFittingModels(call);
         try (Interrupts interrupts = Interrupts.listen(signal -> terminal.note("\n" + signal
                 + ": finishing the running replies; press again to stop at once"));
                 Jobs jobs = new Jobs(jobs(call, terminal));

@@ -224,10 +224,23 @@ public final class Hub {
             fetch(List.of(index.get()), settings, download);
             files = Selection.withShards(files, name, listing, snapshot.resolve(index.get()));
         }
-        fetch(files, settings, download);
+        fetchModel(files, settings, download);
         if (name.part().isEmpty()) { return List.of(snapshot); }
         // the first part of a split file represents all
         return files.stream().limit(wanted == Setting.Names.MODEL ? 1 : files.size()).map(snapshot::resolve).toList();
+    }
+
+    /** A cached model also opens if only the files of sentence-transformers are missing and cannot be fetched. */
+    private void fetchModel(List<String> files, HubSettings settings, Download download) {
+        boolean cached = files.stream()
+                .allMatch(file -> Selection.isOfSentenceModel(file) || Files.exists(download.snapshot().resolve(file)));
+        try {
+            fetch(files, settings, download);
+        } catch (HubException missing) {
+            if (!cached) { throw missing; }
+            Notice.warning("model", missing.getMessage() + ". Without the files of sentence-transformers, Hone may not"
+                    + " read texts as the model was trained").sendTo(lines);
+        }
     }
 
     private List<Path> dataFiles(Listing listing, HubSettings settings, Download download) {

@@ -10,10 +10,11 @@ record Selection(HubName name, List<String> files) {
     private static final String CONFIG = "(adapter_|hf_quant_)?config\\.json";
     private static final String TOKENIZER = CONFIG + "|(generation_config|tokenizer|tokenizer_config|special_tokens_map"
             + "|added_tokens|vocab|chat_template|hone)\\.json|(merges|vocab|rwkv_vocab_v20230424)\\.txt"
-            + "|(tokenizer|spiece)\\.model"
+            + "|(tokenizer|spiece|spm)\\.model"
             + "|(processor|(video_)?preprocessor)_config\\.json|(additional_chat_templates/)?[\\w.-]+\\.jinja";
-    /** The pooling with which sentence-transformers has trained an encoder. */
-    private static final String POOLING = "1_Pooling/config\\.json";
+    /** The files of sentence-transformers, with the folders of its modules. */
+    private static final String SENTENCE = "(modules|config_sentence_transformers|sentence_bert_config)\\.json"
+            + "|[1-9]\\d*_\\w+/config\\.json|\\d+_Dense/(model\\.safetensors|pytorch_model\\.bin)";
     /** The ending of a file that lists the files of sharded weights, whose names can be chosen freely. */
     static final String INDEX = ".index.json";
     /** The forms of a model's weights, by priority. */
@@ -37,13 +38,19 @@ record Selection(HubName name, List<String> files) {
         };
     }
 
+    /** Whether a file belongs to sentence-transformers. The cached copies of other programs often lack these. */
+    static boolean isOfSentenceModel(String file) { return file.matches(SENTENCE); }
+
     private List<String> matching(String pattern) {
         return files.stream().filter(file -> file.matches(pattern)).toList();
     }
 
     private List<String> model() {
         String weights = WEIGHTS + "|" + Pattern.quote(FORMS.stream().filter(files::contains).findFirst().orElse(""));
-        if (!matching(weights).isEmpty()) { return matching(TOKENIZER + "|" + POOLING + "|" + weights); }
+        if (!matching(weights).isEmpty()) {
+            return matching(TOKENIZER + "|" + SENTENCE + "|" + weights).stream().filter(file -> !file.endsWith("/pytorch_model.bin")
+                    || !files.contains(file.replace("pytorch_model.bin", "model.safetensors"))).toList();
+        }
         List<String> comet = List.of("hparams.yaml", "checkpoints/model.ckpt");
         if (files.containsAll(comet)) { return comet; }
         List<String> others = matching(OTHER_WEIGHTS);

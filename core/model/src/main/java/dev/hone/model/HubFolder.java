@@ -22,8 +22,8 @@ public final class HubFolder {
             "video_preprocessor_config.json");
     private static final List<String> COMPANIONS = Stream.concat(Stream.of("tokenizer.json", "tokenizer_config.json",
             "special_tokens_map.json", "chat_template.jinja", "generation_config.json", "added_tokens.json",
-            "vocab.json", "merges.txt", "vocab.txt", "rwkv_vocab_v20230424.txt", "tokenizer.model"), PROCESSOR.stream())
-            .toList();
+            "vocab.json", "merges.txt", "vocab.txt", "rwkv_vocab_v20230424.txt", "tokenizer.model", "spiece.model"),
+            PROCESSOR.stream()).toList();
 
     private HubFolder() {}
 

@@ -51,9 +51,9 @@ public final class ScoringModel implements AutoCloseable {
         this.tokenizer = text.tokenizer();
         this.window = Math.max(2,
                 Families.window(text.folder(), model.classifier().window(model.backbone().longest())));
-        this.encoder = ExampleEncoder.forScores(text.tokenizer(), text.template(),
+        this.encoder = model.encoder(text.tokenizer(), text.template(),
                 EncodeOptions.of(window).withStepSeparator(model.meaning().stepSeparator()));
-        this.unlimited = ExampleEncoder.forScores(text.tokenizer(), text.template(),
+        this.unlimited = model.encoder(text.tokenizer(), text.template(),
                 EncodeOptions.of(UNLIMITED).withStepSeparator(model.meaning().stepSeparator()));
     }
 

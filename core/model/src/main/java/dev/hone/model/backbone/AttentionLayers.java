@@ -4,6 +4,7 @@ import module java.base;
 import dev.hone.model.LayerSpec;
 import dev.hone.model.ModelSpec;
 import dev.hone.model.TokenBatch;
+import dev.hone.model.layer.RopeTable;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.Tensor;

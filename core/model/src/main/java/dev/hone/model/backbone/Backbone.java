@@ -202,10 +202,13 @@ public abstract sealed class Backbone implements AutoCloseable permits Decoder, 
         return spec.norm().first() ? Stream.concat(ofLayers, ofNorm) : Stream.concat(ofNorm, ofLayers);
     }
 
+    /** Parameters that layers read, but that train with the embeddings. */
+    Stream<Parameter> sharedParameters() { return Stream.empty(); }
+
     /** All dense parameters in the order of the forward pass, each once. */
     public List<Parameter> parameters() {
         return Stream.of(tables().map(table -> table.held().parameter()),
-                inputNorms().flatMap(NormLayer::parameters),
+                inputNorms().flatMap(NormLayer::parameters), sharedParameters(),
                 layerInputs.stream().flatMap(inputs -> inputs.projection().parameters()),
                 inOrder(stack().stream().flatMap(Layer::parameters), finalParameters()))
                 .flatMap(stream -> stream).toList();

@@ -5,8 +5,12 @@ import dev.hone.model.HubConfig;
 import dev.hone.model.ModelException;
 import dev.hone.model.TokenBatch;
 import dev.hone.model.family.Families;
+import dev.hone.model.family.InputConvolution;
+import dev.hone.model.family.RelativePositions;
 import dev.hone.model.family.TensorNames;
+import dev.hone.model.layer.ConvolutionBranch;
 import dev.hone.model.layer.Linear;
+import dev.hone.model.layer.ModuleTree;
 import dev.hone.model.layer.ParameterSource;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
@@ -15,6 +19,7 @@ import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
 import dev.hone.tensor.autograd.Activation;
 import dev.hone.tensor.autograd.Ops;
+import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.autograd.Tape;
 import dev.hone.tensor.kernel.Attention;
 import dev.hone.tensor.kernel.Kernels;
@@ -23,7 +28,7 @@ import dev.hone.tensor.natives.NativeKernels;
 /**
  * A bidirectional encoder such as BERT (arXiv 1810.04805). It embeds tokens, positions and token types, and its layers
  * normalise after each residual connection. ModernBERT (arXiv 2412.13663) has rotary positions and windows instead, and
- * normalises before each half of a layer.
+ * normalises before each half of a layer. MPNet and DeBERTa have {@link RelativePositions}.
  */
 public final class Encoder extends Backbone {
     /** The most tokens of a {@link ParallelFor#briefPass}. */
@@ -31,6 +36,8 @@ public final class Encoder extends Backbone {
 
     private final List<ResidualLayer> layers;
     private final RopeTables ropes;
+    private final Optional<RelativeAttention> relative;
+    private final Optional<ConvolutionBranch> convolution;
 
     Encoder(HubConfig config, Families.Family family, ParameterSource source, DType dtype, Device device) {
         super(config, family, source, dtype, device);
@@ -40,9 +47,26 @@ public final class Encoder extends Backbone {
         this.layers = IntStream.range(0, spec.size().layers())
                 .mapToObj(layer -> ResidualLayer.make(layer, spec, layer == 0 ? first : names, source)).toList();
         this.ropes = new RopeTables(spec.attention().ropes(), dtype, device);
+        this.relative = RelativePositions.of(config).map(form -> RelativeAttention.make(form, spec, names, source));
+        this.convolution = InputConvolution.of(config).map(form -> ConvolutionBranch.make(form, spec, source));
     }
 
     @Override List<ResidualLayer> stack() { return layers; }
+
+    @Override Stream<Parameter> sharedParameters() {
+        return Stream.concat(relative.stream().flatMap(RelativeAttention::parameters),
+                convolution.stream().flatMap(ConvolutionBranch::parameters));
+    }
+
+    @Override public ModuleTree.Body body() {
+        ModuleTree.Body body = super.body();
+        return new ModuleTree.Body(
+                Stream.concat(body.linears().stream(), relative.stream().flatMap(each -> each.projections().stream())).toList(),
+                Stream.concat(body.embeddings().stream(), relative.stream().map(RelativeAttention::table)).toList(),
+                Stream.of(body.norms().stream(), relative.flatMap(RelativeAttention::norm).stream(),
+                        convolution.stream().map(ConvolutionBranch::norm)).flatMap(stream -> stream).toList(),
+                body.routers());
+    }
 
     /** Always false, because a token also attends to later tokens. */
     @Override public boolean sharesPrefixes(boolean dropout) { return false; }
@@ -63,9 +87,10 @@ public final class Encoder extends Backbone {
         return !tape.isRecording() && isBrief(rows.tokens()) ? ParallelFor.briefPass(pass) : pass.get();
     }
 
-    /** As {@link CacheReader#isBrief}. The kernels of an encoder have no rotary positions. */
+    /** As {@link CacheReader#isBrief}. The kernels of an encoder have neither rotary nor relative positions. */
     boolean isBrief(int tokens) {
-        boolean plainLayers = spec.embedding().learnedPositions() && spec.feedForward().activation() == Activation.GELU;
+        boolean plainLayers = spec.embedding().learnedPositions() && relative.isEmpty() && convolution.isEmpty()
+                && spec.feedForward().activation() == Activation.GELU;
         return tokens <= BRIEF_TOKENS && plainLayers && dtype == DType.FLOAT32 && NativeKernels.isLoaded()
                 && layers.stream().flatMap(ResidualLayer::linears).allMatch(Linear::multipliesPacked);
     }
@@ -91,20 +116,33 @@ public final class Encoder extends Backbone {
         requireKnown(tokenTypes, rows.tokens());
         Tensor embedded = options.embedded().change(tape, embed(tape, rows, tokenTypes), rows);
         Tensor x = Ops.dropout(tape, wordsNorm.orElse(norm).apply(tape, embedded), spec.dropout().embedding());
+        Attending attending = attending(tape, rows);
+        int[] read = IntStream.of(options.read()).distinct().toArray();
+        Optional<Tensor> needed = read.length == 0 ? Optional.empty() : Optional.of(TokenBatch.index(read, device));
+        LayerStack.Pass pass = (on, input, layer, how) -> {
+            UnaryOperator<Tensor> plain = given -> new LayerPass(on, attending, layer,
+                    layer + 1 == layers.size() ? needed : Optional.empty()).run(layers.get(layer), given, how);
+            return layer == 0 && convolution.isPresent()
+                    ? convolution.get().around(on, input, rows.starts(), plain)
+                    : plain.apply(input);
+        };
+        Tensor last = through(tape, x, pass, options, 0, entering);
+        return spec.norm().first() ? norm.apply(tape, last) : last;
+    }
+
+    private Attending attending(Tape tape, TokenBatch rows) {
         double dropout = tape.drops() ? spec.dropout().attention() : 0;
+        if (relative.isPresent()) {
+            return relative.get().of(rows.starts(), layer -> layers.get(layer).linears().findFirst().orElseThrow(), dtype,
+                    device, dropout);
+        }
         Kernels kernels = Kernels.of(device);
         IntFunction<Attention> attention = ropes.byLayer(ropes.angles(table -> table.of(rows)), angles -> {
             Attention.Plan plan = new Attention.Plan(spec.attention().shape(), dtype, rows.starts(),
                     rows.packed().parents(), rows.packed().shared(), 0, false, dropout, angles, Optional.empty());
             return tape.isRecording() ? kernels.attention(plan) : kernels.inferenceAttention(plan);
         });
-        Attending attending = Attending.of(attention, Optional.empty(), dropout > 0);
-        int[] read = IntStream.of(options.read()).distinct().toArray();
-        Optional<Tensor> needed = read.length == 0 ? Optional.empty() : Optional.of(TokenBatch.index(read, device));
-        LayerStack.Pass pass = (on, input, layer, how) -> new LayerPass(on, attending, layer,
-                layer + 1 == layers.size() ? needed : Optional.empty()).run(layers.get(layer), input, how);
-        Tensor last = through(tape, x, pass, options, 0, entering);
-        return spec.norm().first() ? norm.apply(tape, last) : last;
+        return Attending.of(attention, Optional.empty(), dropout > 0);
     }
 
     /** @param read the only rows that the layer computes after its attention; empty = all */

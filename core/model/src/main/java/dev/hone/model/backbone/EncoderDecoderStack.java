@@ -5,6 +5,7 @@ import dev.hone.model.ModelException;
 import dev.hone.model.ModelSpec;
 import dev.hone.model.ModelSpec.Architecture;
 import dev.hone.model.TokenBatch;
+import dev.hone.model.family.RelativePositions;
 import dev.hone.model.family.TensorNames;
 import dev.hone.model.layer.Linear;
 import dev.hone.model.layer.NormLayer;
@@ -105,20 +106,8 @@ final class EncoderDecoderStack implements LayerStack {
         return layers.get(encoder ? 0 : sides.encoderLayers()).positionBias.orElseThrow();
     }
 
-    /**
-     * The bucket of a distance (section 2.1 of the paper). Each short distance has its own bucket; longer distances
-     * share increasingly wide ones.
-     *
-     * @param back the query's position minus the key's; negative if the key comes later
-     */
     static int bucket(int back, boolean encoder, Architecture.EncoderDecoder sides) {
-        int count = encoder ? sides.buckets() / 2 : sides.buckets();
-        int first = encoder && back < 0 ? count : 0;
-        int far = encoder ? Math.abs(back) : Math.max(0, back);
-        int exact = count / 2;
-        if (far < exact) { return first + far; }
-        double ratio = (float) Math.log((float) far / exact) / Math.log((double) sides.farthest() / exact);
-        return first + Math.min(count - 1, exact + (int) ((float) ratio * (count - exact)));
+        return RelativePositions.bucket(back, encoder, sides.buckets(), sides.farthest());
     }
 
     /** The rows of one side in a pass: their indices among all rows, and their self-attention. */

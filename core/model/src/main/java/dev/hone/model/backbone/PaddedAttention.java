@@ -81,20 +81,33 @@ record PaddedAttention(Texts queries, Texts keys, Tensor mask, int heads, long w
      * @return [R, H·K], for the rows of the queries
      */
     Tensor attend(Tape tape, List<Tensor> projected, Optional<Tensor> bias) {
+        return attend(tape, projected, bias.stream().toList(), (q, k, biases) -> {
+            Tensor scores = q.matmul(k.transpose(2, 3));
+            return biases.isEmpty()
+                    ? scores
+                    : scores.add(biases.getFirst().t().reshape(1, heads, queries.longest, keys.longest));
+        });
+    }
+
+    /** Computes the scores [N, H, L, M] of queries [N, H, L, K] and keys [N, H, M, K]. */
+    interface Scores {
+        Tensor of(Tensor queries, Tensor keys, List<Tensor> further);
+    }
+
+    /** @param further the other inputs of the scores */
+    Tensor attend(Tape tape, List<Tensor> projected, List<Tensor> further, Scores scores) {
         long seed = dropout > 0 ? tape.randomness().nextSeed() : 0;
-        List<Tensor> inputs = Stream.concat(projected.stream(), bias.stream()).toList();
+        List<Tensor> inputs = Stream.concat(projected.stream(), further.stream()).toList();
         return Ops.composed(tape, weights() <= Attention.KEPT, inputs, List.of(), given -> attend(
-                given.subList(0, projected.size()), bias.map(any -> given.getLast()), seed));
+                given.subList(0, projected.size()), given.subList(projected.size(), given.size()), scores, seed));
     }
 
     private long weights() { return (long) heads * queries.lengths.length * queries.longest * keys.longest; }
 
-    private Tensor attend(List<Tensor> projected, Optional<Tensor> bias, long seed) {
+    private Tensor attend(List<Tensor> projected, List<Tensor> further, Scores scores, long seed) {
         List<Tensor> all = columns(projected, width);
-        Tensor scores = queries.byHead(all.get(0), heads).matmul(keys.byHead(all.get(1), heads).transpose(2, 3))
-                .add(mask); // [N, H, L, M]
-        Tensor weights = bias.map(each -> scores.add(each.t().reshape(1, heads, queries.longest, keys.longest)))
-                .orElse(scores).softmax(-1);
+        Tensor weights = scores.of(queries.byHead(all.get(0), heads), keys.byHead(all.get(1), heads), further).add(mask)
+                .softmax(-1);
         Tensor kept = seed == 0 ? weights : weights.mul(RandomKey.of(seed).dropout(dropout, weights));
         return kept.matmul(keys.byHead(all.get(2), heads)).transpose(1, 2)
                 .reshape((long) queries.lengths.length * queries.longest, width).indexSelect(0, queries.real);

@@ -2,6 +2,7 @@ package dev.hone.model.backbone;
 
 import module java.base;
 import dev.hone.model.RopeSpec;
+import dev.hone.model.layer.RopeTable;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.kernel.Rotation;

@@ -1,6 +1,7 @@
 package dev.hone.model.backbone;
 
 import module java.base;
+import dev.hone.model.layer.RopeTable;
 import dev.hone.model.mixer.Indexer;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;

@@ -11,10 +11,19 @@ import dev.hone.tensor.autograd.Activation;
 final class EncoderFamilies {
     private static final String FULL = "full_attention";
     private static final String SLIDING = "sliding_attention";
+    private static final String DEBERTA = "deberta-v2";
+    private static final String MPNET = "mpnet";
+    /** transformers computes MPNet's buckets with these numbers, whatever the configuration says. */
+    private static final RelativePositions MPNET_BIAS = new RelativePositions.Bias(
+            "mpnet.encoder.relative_attention_bias.weight", 32, 128);
 
     static final Map<String, Function<HubConfig, Family>> ALL = new TreeMap<>(Map.of(
             "bert", encoder(config -> bert(config, 0), TensorNames.BERT, "Bert", config -> head(
                     "bert.pooler.dense", Activation.TANH, false, bertHeadDropout(config), "classifier")),
+            DEBERTA, config -> encoder(EncoderFamilies::deberta, TensorNames.deberta(
+                    config.flag("position_biased_input", true), config.wholeNumber("type_vocab_size", 0) > 0),
+                    "DebertaV2", EncoderFamilies::debertaHead).apply(config),
+            MPNET, encoder(EncoderFamilies::mpnet, TensorNames.MPNET, "MPNet", EncoderFamilies::robertaHead),
             "ernie", encoder(EncoderFamilies::ernie, TensorNames.ERNIE, "Ernie", config -> head(
                     "ernie.pooler.dense", Activation.TANH, false, bertHeadDropout(config), "classifier")),
             "modernbert", encoder(EncoderFamilies::modernBert, TensorNames.MODERNBERT, "ModernBert",
@@ -80,6 +89,82 @@ final class EncoderFamilies {
         SpecBuilder spec = bert(config, 0);
         spec.taskTypes = config.flag("use_task_id", false) ? config.count("task_type_vocab_size", 3) : 0;
         return spec;
+    }
+
+    private static SpecBuilder mpnet(HubConfig config) {
+        requireCount(config, "relative_attention_num_buckets", MPNET_BIAS.rows());
+        SpecBuilder spec = bert(config, 2);
+        spec.tokenTypes = 0;
+        return spec;
+    }
+
+    private static void requireCount(HubConfig config, String key, int expected) {
+        if (config.count(key, expected) != expected) {
+            throw config.wrong(key, config.count(key), expected + ": other variants of this family are not supported");
+        }
+    }
+
+    private static SpecBuilder deberta(HubConfig config) {
+        SpecBuilder spec = encoder(config, config.probability("hidden_dropout_prob", 0.1),
+                config.probability("attention_probs_dropout_prob", 0.1));
+        requireCount(config, "embedding_size", spec.hidden);
+        requireCount(config, "attention_head_size", spec.headSize);
+        spec.epsilon = 1e-7;
+        spec.learnedPositions = config.flag("position_biased_input", true);
+        spec.tokenTypes = config.wholeNumber("type_vocab_size", 0);
+        long terms = 1 + Stream.of("c2p", "p2c").filter(words(config, "pos_att_type")::contains).count();
+        spec.scoreFactor = 1 / Math.sqrt((double) spec.headSize * terms);
+        // these read their keys, which would otherwise count as foreign
+        var _ = relativePositions(config);
+        var _ = convolution(config);
+        return spec;
+    }
+
+    /** A list of words, which older files join with bars. */
+    private static List<String> words(HubConfig config, String key) {
+        List<String> given = config.json().path(key).isArray() ? config.texts(key) : config.text(key).stream().toList();
+        return given.stream().flatMap(Pattern.compile("\\|")::splitAsStream)
+                .map(word -> word.strip().toLowerCase(Locale.ROOT)).toList();
+    }
+
+    static Optional<RelativePositions> relativePositions(HubConfig config) {
+        if (config.modelType().equals(MPNET)) { return Optional.of(MPNET_BIAS); }
+        if (!config.modelType().equals(DEBERTA)) { return Optional.empty(); }
+        List<String> terms = words(config, "pos_att_type");
+        int given = (int) config.number("max_relative_positions", -1);
+        int farthest = given < 1 ? config.count("max_position_embeddings", 512) : given;
+        int buckets = (int) Math.max(0, config.number("position_buckets", -1));
+        if (buckets == 1 || buckets > 0 && buckets / 2 >= farthest - 1) {
+            throw config.wrong("position_buckets", buckets, "-1, or 2 to " + (2 * farthest - 3));
+        }
+        RelativePositions form = new RelativePositions.Disentangled("deberta.encoder.rel_embeddings.weight",
+                Optional.of("deberta.encoder.LayerNorm").filter(_ -> words(config, "norm_rel_ebd").contains("layer_norm")),
+                buckets, farthest, terms.contains("c2p"), terms.contains("p2c"), config.flag("share_att_key", false));
+        if (!config.flag("relative_attention", false)) { return Optional.empty(); }
+        if (Collections.disjoint(terms, List.of("c2p", "p2c"))) {
+            throw config.wrong("pos_att_type", terms, "c2p, p2c or both, because relative_attention is true");
+        }
+        return Optional.of(form);
+    }
+
+    static Optional<InputConvolution> convolution(HubConfig config) {
+        if (!config.modelType().equals(DEBERTA)) { return Optional.empty(); }
+        requireCount(config, "conv_groups", 1);
+        Activation activation = activation(config, "conv_act", "tanh");
+        int taps = config.wholeNumber("conv_kernel_size", 0);
+        if (taps == 0) { return Optional.empty(); }
+        if (taps % 2 == 0) { throw config.wrong("conv_kernel_size", taps, "0 or an odd number"); }
+        return Optional.of(new InputConvolution("deberta.encoder.conv.conv", "deberta.encoder.conv.LayerNorm", taps, activation));
+    }
+
+    private static Activation activation(HubConfig config, String key, String otherwise) {
+        config.requireOneOf(key, "gelu", "tanh", "relu");
+        return Activation.valueOf(config.text(key).orElse(otherwise).toUpperCase(Locale.ROOT));
+    }
+
+    private static HeadPlan debertaHead(HubConfig config) {
+        return head("pooler.dense", activation(config, "pooler_hidden_act", "gelu"), config.probability("pooler_dropout", 0) > 0,
+                config.probability("cls_dropout", config.probability("hidden_dropout_prob", 0.1)), "classifier");
     }
 
     private static SpecBuilder modernBert(HubConfig config) {

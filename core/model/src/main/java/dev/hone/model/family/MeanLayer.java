@@ -17,11 +17,15 @@ import dev.hone.tensor.safetensors.SafetensorsEntry;
  *
  * <p>Queries and keys are zero, so attention is uniform. Values and output are a multiple of the identity, so the mean
  * outweighs the residual. The feed-forward is zero.
+ *
+ * <p>A bias for distances also reaches this layer. Queries and keys are then a constant whose products are so large that
+ * float32 rounds the bias away. These products overflow in float16.
  */
 public final class MeanLayer {
     private static final String KEY = "score_pooler_layer";
     /** The residual keeps 1/1024 of its weight. A larger factor could overflow in float16. */
     private static final double FACTOR = 32;
+    private static final double ABOVE_BIAS = 1 << 15;
 
     private MeanLayer() {}
 
@@ -57,7 +61,7 @@ public final class MeanLayer {
     }
 
     /** The tensors of the layer that follows the layers of this model. */
-    public static List<SafetensorsEntry> tensors(ModelSpec spec, TensorNames.Layer names, DType dtype) {
+    public static List<SafetensorsEntry> tensors(HubConfig config, ModelSpec spec, TensorNames.Layer names, DType dtype) {
         String prefix = names.prefix().formatted(spec.size().layers());
         long width = spec.size().hidden();
         long inner = spec.layers().getLast().width();
@@ -66,8 +70,12 @@ public final class MeanLayer {
             entries.add(weight);
             entries.add(constant(prefix + module + ".bias", 0, dtype, weight.shape()[0]));
         };
-        for (String module : names.projections().subList(0, 2)) {
-            add.accept(module, constant(prefix + module + ".weight", 0, dtype, width, width));
+        RelativePositions relative = RelativePositions.of(config).orElse(null);
+        List<String> scoring = new ArrayList<>(names.projections().subList(0, 2));
+        if (relative instanceof RelativePositions.Disentangled embedded) { scoring.addAll(embedded.projections()); }
+        for (String module : scoring) {
+            entries.add(constant(prefix + module + ".weight", 0, dtype, width, width));
+            entries.add(constant(prefix + module + ".bias", relative instanceof RelativePositions.Bias ? ABOVE_BIAS : 0, dtype, width));
         }
         for (String module : List.of(names.projections().getLast(), names.output())) {
             add.accept(module, HubFolder.entry(prefix + module + ".weight", dtype, new long[]{width, width},

@@ -220,6 +220,21 @@ public record TensorNames(StoredNames stored, String words, Optional<String> wor
                     List.of("attention.q_lin", "attention.k_lin", "attention.v_lin"), List.of(), "attention.out_lin",
                     Norms.ofSum("output_layer_norm"), new Inner("ffn.lin1", "ffn.lin2")));
 
+    static final TensorNames MPNET = encoder("mpnet.", List.of("lm_head.", "mpnet.pooler.", "pooler."), false,
+            new Layer("mpnet.encoder.layer.%d.", Norms.ofSum("attention.LayerNorm"), qkv("attention.attn."), List.of(),
+                    "attention.attn.o", Norms.ofSum("output.LayerNorm"), new Inner("intermediate.dense", "output.dense")));
+
+    /** The files of DeBERTa v3 also have a position table that only its pretraining has read. */
+    static TensorNames deberta(boolean positions, boolean types) {
+        Layer bert = bertLayer("deberta.");
+        TensorNames names = encoder("deberta.", List.of("cls.", "lm_predictions.", "mask_predictions.",
+                "deberta.embeddings.position_embeddings.", "deberta.embeddings.word_embeddings._"), types,
+                new Layer(bert.prefix, bert.attention, bert.projections.stream().map(name -> name + "_proj").toList(),
+                        List.of(), bert.output, bert.feedForward, bert.inner));
+        return new TensorNames(names.stored, names.words, names.wordsNorm, names.positions.filter(_ -> positions),
+                names.types, names.norm, names.head, names.layer, false);
+    }
+
     TensorNames with(UnaryOperator<Layer> change) { return with(change.apply(layer)); }
 
     /** A copy with experts beside the dense network's names. */

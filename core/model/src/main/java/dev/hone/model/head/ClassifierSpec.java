@@ -1,12 +1,14 @@
 package dev.hone.model.head;
 
 import module java.base;
-import dev.hone.config.Internal;
+import dev.hone.decision.DecisionRule;
+import dev.hone.decision.KeptTexts;
 import dev.hone.model.HubConfig;
 import dev.hone.text.data.ClassColumns;
 import dev.hone.text.data.Label;
 import dev.hone.text.data.Passage;
 import dev.hone.text.data.Sample;
+import dev.hone.text.encode.ScorerInput;
 import dev.hone.text.tokenizer.Tokenizer;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -19,25 +21,21 @@ import tools.jackson.databind.node.ObjectNode;
  * @param maxLength tokens of a row in the training; 0 if unknown
  * @param threshold a text with a lower confidence is declined
  * @param promise the accuracy of the other texts
- * @param slope turns the {@link #lead} into the log-odds of a right answer; 0 if the softmax gives the confidence
+ * @param slope turns the {@link DecisionRule#lead} into the log-odds of a right answer; 0 if the softmax gives the confidence
+ * @param prefix that of the model's input, for which the texts must leave room
  */
 public record ClassifierSpec(boolean multiLabel, ClassColumns columns, String separator, int maxLength,
         double threshold,
-        Optional<Promise> promise, double slope) {
+        Optional<Promise> promise, double slope, String prefix) {
     /** For a model with one label for each text, or without classes. */
     public static final ClassifierSpec NONE = new ClassifierSpec(false, new ClassColumns("", ""), "", 0, 0,
-            Optional.empty(), 0);
+            Optional.empty(), 0, "");
     /** A threshold that no confidence reaches. */
     public static final double DECLINES_ALL = 2;
 
     /** The tokens of a row that are reserved for its begin and end. */
-    public static final int SPECIAL_TOKENS = 4;
+    public static final int SPECIAL_TOKENS = KeptTexts.SPECIAL_TOKENS;
 
-    /** The temperature at which the {@link #lead} is measured. */
-    private static final double FLATNESS = 4;
-    /** The temperature of a text is between this and its inverse. */
-    private static final double MOST_TEMPERATURE = 1e3;
-    private static final int MOST_STEPS = 100;
     static final String KEY = "score_classifier";
     private static final String PROBLEM = "problem_type";
     private static final String MULTI_LABEL = "multi_label_classification";
@@ -51,7 +49,7 @@ public record ClassifierSpec(boolean multiLabel, ClassColumns columns, String se
                 new ClassColumns(own.text("first_column").orElse(""), own.text("text_column").orElse(""), "", false),
                 own.text("separator").orElse(""), own.wholeNumber("max_length", 0), own.number("threshold", 0),
                 own.optionalNumber("accuracy").map(accuracy -> new Promise(accuracy, own.number("confidence", 0))),
-                own.number("slope", 0));
+                own.number("slope", 0), config.section(ScorerInput.KEY).text("prefix").orElse(""));
     }
 
     void write(ObjectNode config) {
@@ -73,7 +71,7 @@ public record ClassifierSpec(boolean multiLabel, ClassColumns columns, String se
         String end = last == bare[bare.length - 1] ? "\n\n" : tokenizer.decode(new int[]{last});
         String separator = end.equals("</s>") ? end + end : end;
         return new ClassifierSpec(multiLabel, columns, columns.isPair() ? separator : "", maxLength, 0,
-                Optional.empty(), 0);
+                Optional.empty(), 0, "");
     }
 
     /** Whether the folder records how the classifier was trained. */
@@ -82,15 +80,19 @@ public record ClassifierSpec(boolean multiLabel, ClassColumns columns, String se
     public boolean readsPairs() { return columns.isPair(); }
 
     public ClassifierSpec withSeveralLabels(boolean several) {
-        return new ClassifierSpec(several, columns, separator, maxLength, threshold, promise, slope);
+        return new ClassifierSpec(several, columns, separator, maxLength, threshold, promise, slope, prefix);
     }
 
     public ClassifierSpec withSlope(double fitted) {
-        return new ClassifierSpec(multiLabel, columns, separator, maxLength, threshold, promise, fitted);
+        return new ClassifierSpec(multiLabel, columns, separator, maxLength, threshold, promise, fitted, prefix);
     }
 
     public ClassifierSpec withThreshold(double least, Optional<Promise> promised) {
-        return new ClassifierSpec(multiLabel, columns, separator, maxLength, least, promised, slope);
+        return new ClassifierSpec(multiLabel, columns, separator, maxLength, least, promised, slope, prefix);
+    }
+
+    public ClassifierSpec withPrefix(String text) {
+        return new ClassifierSpec(multiLabel, columns, separator, maxLength, threshold, promise, slope, text);
     }
 
     /** The length of the training, or else the given one. */
@@ -105,18 +107,10 @@ public record ClassifierSpec(boolean multiLabel, ClassColumns columns, String se
      * @param first empty for a single text. A classifier of single texts reads it as the beginning of the text.
      */
     public Input input(String first, String text, Tokenizer tokenizer, int window) {
-        int room = Math.max(1, window - SPECIAL_TOKENS);
-        String prompt = first;
-        if (!first.isEmpty()) {
-            int between = readsPairs() ? tokenizer.encode(separator).length : 0;
-            room = Math.max(2, room - between);
-            prompt = cut(first, Math.max(room / 2, room - tokenizer.encode(text).length), tokenizer);
-            room = Math.max(1, room - tokenizer.encode(prompt).length);
-        }
-        String kept = cut(text, room, tokenizer);
-        return new Input(Sample.labelled(new Passage.Plain(prompt.isEmpty() ? "" : prompt + separator),
-                new Passage.Plain(kept), Label.SCORE, 0),
-                prompt.length() + kept.length() < first.length() + text.length());
+        ToIntFunction<String> tokens = each -> each.isEmpty() ? 0 : tokenizer.encode(each).length;
+        KeptTexts kept = KeptTexts.of(first, readsPairs() ? separator : "", text, window - tokens.applyAsInt(prefix), tokens);
+        return new Input(Sample.labelled(new Passage.Plain(kept.first().isEmpty() ? "" : kept.first() + separator),
+                new Passage.Plain(kept.text()), Label.SCORE, 0), kept.cut());
     }
 
     /** As {@link #input(String, String, Tokenizer, int)}, for a prompt and its answer. Turns lose their roles. */
@@ -125,91 +119,18 @@ public record ClassifierSpec(boolean multiLabel, ClassColumns columns, String se
         return input(prompt.text() + (turns ? "\n" : ""), answer.text(), tokenizer, window);
     }
 
-    private static String cut(String text, int room, Tokenizer tokenizer) {
-        String kept = text;
-        while (kept.getBytes(StandardCharsets.UTF_8).length > room) {
-            int tokens = tokenizer.encode(kept).length;
-            if (tokens <= room) { break; }
-            long characters = kept.codePointCount(0, kept.length());
-            kept = kept.substring(0, kept.offsetByCodePoints(0, (int) (characters * room / tokens)));
-        }
-        return kept;
-    }
+    /** Turns scores into labels and probabilities. */
+    public DecisionRule rule() { return new DecisionRule(multiLabel, threshold, slope); }
 
-    /**
-     * The softmax of the scores. A single score and independent labels get their sigmoid. With a slope, each text has the
-     * temperature at which its best class gets the {@link #confidence}.
-     */
-    public double[] probabilities(double[] scores) {
-        if (multiLabel || scores.length == 1) { return Arrays.stream(scores).map(ClassifierSpec::sigmoid).toArray(); }
-        if (slope == 0) { return softmax(scores, 1); }
-        return softmax(scores, temperature(scores, slope * lead(scores)));
-    }
+    public double[] probabilities(double[] scores) { return rule().probabilities(scores); }
 
-    /** Finds the temperature with a lead by Newton's method. The lead is a rising, concave function of its inverse. */
-    private static double temperature(double[] scores, double wanted) {
-        int best = NONE.labels(scores).getFirst();
-        double sharpness = 1 / MOST_TEMPERATURE;
-        for (int step = 0; step < MOST_STEPS; step++) {
-            double others = 0;
-            double gaps = 0;
-            for (int k = 0; k < scores.length; k++) {
-                double weight = k == best ? 0 : Math.exp((scores[k] - scores[best]) * sharpness);
-                others += weight;
-                gaps += weight * (scores[best] - scores[k]);
-            }
-            double change = (wanted + Math.log(others / (scores.length - 1))) * others / gaps;
-            if (!(change > 1e-10 * sharpness) || sharpness == MOST_TEMPERATURE) { break; }
-            sharpness = Math.min(sharpness + change, MOST_TEMPERATURE);
-        }
-        return 1 / sharpness;
-    }
+    public static double[] softmax(double[] scores, double temperature) { return DecisionRule.softmax(scores, temperature); }
 
-    private static double sigmoid(double score) { return 1 / (1 + Math.exp(-score)); }
+    public static double lead(double[] scores) { return DecisionRule.lead(scores); }
 
-    /** softmax(scores / temperature). */
-    @Internal
-    public static double[] softmax(double[] scores, double temperature) {
-        double most = Arrays.stream(scores).max().orElseThrow();
-        double[] shares = new double[scores.length];
-        Arrays.setAll(shares, k -> Math.exp((scores[k] - most) / temperature));
-        double sum = Arrays.stream(shares).sum();
-        Arrays.setAll(shares, k -> shares[k] / sum);
-        return shares;
-    }
+    public List<Integer> labels(double[] scores) { return rule().labels(scores); }
 
-    /**
-     * The log-odds of the best class in a flat softmax, minus those of a guess. A sharp softmax compares only the best few
-     * classes, and is often sure of a foreign text. A flat one also notices that no class scores far above the rest.
-     */
-    public static double lead(double[] scores) {
-        int best = NONE.labels(scores).getFirst();
-        double others = 0;
-        for (int k = 0; k < scores.length; k++) {
-            others += k == best ? 0 : Math.exp((scores[k] - scores[best]) / FLATNESS);
-        }
-        return -Math.log(others / (scores.length - 1));
-    }
+    public double confidence(double[] scores) { return rule().confidence(scores); }
 
-    /** The class with the highest score, or all labels with a probability above a half, in the order of the outputs. */
-    public List<Integer> labels(double[] scores) {
-        IntStream all = IntStream.range(0, scores.length);
-        return multiLabel
-                ? all.filter(k -> scores[k] > 0).boxed().toList()
-                : List.of(all.reduce((a, b) -> scores[b] > scores[a] ? b : a).orElseThrow());
-    }
-
-    /** The probability that the {@link #labels} are exactly right. */
-    public double confidence(double[] scores) {
-        if (slope > 0) { return sigmoid(slope * lead(scores) - Math.log(scores.length - 1)); }
-        DoubleStream shares = Arrays.stream(probabilities(scores));
-        return multiLabel
-                ? shares.map(share -> Math.max(share, 1 - share)).reduce(1, (a, b) -> a * b)
-                : shares.max().orElseThrow();
-    }
-
-    /** Whether the classifier gives no answer. One with a threshold also declines a blank text. */
-    public boolean declines(double[] scores, String text) {
-        return threshold > 0 && (text.isBlank() || confidence(scores) < threshold);
-    }
+    public boolean declines(double[] scores, String text) { return rule().declines(scores, text); }
 }

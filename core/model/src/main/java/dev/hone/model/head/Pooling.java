@@ -49,6 +49,13 @@ public enum Pooling {
         return first ? FIRST : MEAN;
     }
 
+    /** As {@link #pretrained}; empty if the model has {@link SentenceModules}, which then pool. */
+    @Internal
+    public static Optional<Pooling> ofFrozen(HubConfig config) {
+        if (SentenceModules.of(config).isPresent()) { return Optional.empty(); }
+        return Optional.of(SentenceModules.read(config).map(SentenceModules::nearest).orElseGet(() -> pretrained(config)));
+    }
+
     /**
      * Computes one row per sequence.
      *
@@ -61,10 +68,15 @@ public enum Pooling {
         if (this == MEAN) { return means(tape, hidden, starts); }
         int[] rows = IntStream.range(0, starts.length - 1).map(n -> this == LAST ? starts[n + 1] - 1 : starts[n])
                 .toArray();
+        return select(tape, hidden, rows);
+    }
+
+    /** @param rows can repeat, if sequences share their tokens */
+    static Tensor select(Tape tape, Tensor hidden, int[] rows) {
         Tensor index = TokenBatch.index(rows, hidden.device());
         return tape.record(hidden.indexSelect(0, index), gradient -> {
             Tensor whole = Tensors.zerosLike(hidden);
-            whole.indexCopyInPlace(0, index, gradient);
+            whole.indexAddInPlace(0, index, gradient);
             tape.addGradient(hidden, whole);
         });
     }
@@ -93,7 +105,7 @@ public enum Pooling {
         });
     }
 
-    private static void requireTokens(int[] starts) {
+    static void requireTokens(int[] starts) {
         for (int n = 0; n + 1 < starts.length; n++) {
             if (starts[n + 1] <= starts[n]) {
                 throw new ModelException("sequence " + n + " of the batch is empty: expected at least one token, whose"

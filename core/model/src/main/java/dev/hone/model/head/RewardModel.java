@@ -1,7 +1,11 @@
 package dev.hone.model.head;
 
 import module java.base;
+import dev.hone.config.Checks;
+import dev.hone.config.ConfigException;
 import dev.hone.config.Internal;
+import dev.hone.config.io.Log;
+import dev.hone.config.io.Notice;
 import dev.hone.model.HubConfig;
 import dev.hone.model.ModelException;
 import dev.hone.model.TokenBatch;
@@ -12,7 +16,6 @@ import dev.hone.model.backbone.ForwardOptions;
 import dev.hone.model.backbone.Model;
 import dev.hone.model.family.Families;
 import dev.hone.model.family.MeanLayer;
-import dev.hone.model.layer.CheckpointSource;
 import dev.hone.model.layer.Embedding;
 import dev.hone.model.layer.ModuleTree;
 import dev.hone.model.layer.ParameterSource;
@@ -24,7 +27,13 @@ import dev.hone.tensor.Tensors;
 import dev.hone.tensor.autograd.Ops;
 import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.autograd.Tape;
+import dev.hone.text.data.Sample;
+import dev.hone.text.encode.EncodeOptions;
+import dev.hone.text.encode.ExampleEncoder;
 import dev.hone.text.encode.Packed;
+import dev.hone.text.encode.ScorerInput;
+import dev.hone.text.template.ChatTemplate;
+import dev.hone.text.tokenizer.Tokenizer;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
@@ -44,36 +53,47 @@ public final class RewardModel implements Model {
     private final Backbone backbone;
     private final ScalarHead head;
     private final Optional<Embedding> roles;
-    private final Pooling pooling;
+    private final Optional<SentenceEmbedding> sentence;
     private final OptionalInt padToken;
     private final ScoreMeaning meaning;
     private final List<String> fresh;
     private final ModuleTree modules;
+    /** Empty after its warning. */
+    private final AtomicReference<Optional<ScorerReading.Guess>> guess = new AtomicReference<>(Optional.empty());
+    private ScorerInput input = ScorerInput.PLAIN;
+    private Consumer<String> notices = Log.NOTICES;
+    private Pooling pooling;
     private Optional<ScoreNormaliser> normaliser = Optional.empty();
     private ClassifierSpec classifier = ClassifierSpec.NONE;
     private boolean normalisesMean;
 
     /** @param stored whether the model folder has a tensor of this name */
-    private RewardModel(Backbone backbone, HeadOptions options, ParameterSource source, Predicate<String> stored) {
+    RewardModel(Backbone backbone, Optional<SentenceEmbedding> sentence, HeadOptions options, ParameterSource source,
+            Predicate<String> stored) {
         HubConfig config = backbone.config();
         this.family = Families.of(config);
         this.backbone = backbone;
-        this.head = ScalarHead.make(ScoreFormat.head(config), backbone.width(), options.labels(), source,
+        this.sentence = sentence;
+        this.head = ScalarHead.make(ScoreFormat.head(config, sentence.map(SentenceEmbedding::modules)),
+                sentence.map(SentenceEmbedding::width).orElse((long) backbone.width()), options.labels(), source,
                 config.positive("initializer_range", 0.02));
         this.roles = options.roleEmbeddings() || ScoreConfig.roleEmbeddings(config)
                 ? Optional.of(new Embedding(source.make(List.of(new ParameterSource.Part(ROLES, 2, backbone.width())),
                         ParameterSource.Start.constant(0))))
                 : Optional.empty();
-        this.pooling = options.pooling().or(() -> ScoreConfig.pooling(config)).orElse(Pooling.usual(config));
+        this.pooling = sentence.map(each -> each.modules().nearest()).or(options::pooling)
+                .or(() -> ScoreConfig.pooling(config)).orElse(Pooling.usual(config));
         this.normalisesMean = pooling == Pooling.MEAN && ScoreConfig.normalisesMean(config);
         this.padToken = options.padToken().isPresent() ? options.padToken() : ScoreConfig.padToken(config);
         this.meaning = options.meaning().orElseGet(() -> ScoreConfig.meaning(config));
         this.fresh = added().flatMap(parameter -> parameter.slices().stream()).map(Parameter.Slice::name)
                 .filter(stored.negate()).toList();
         ModuleTree.Body body = backbone.body();
-        this.modules = new ModuleTree(new ModuleTree.Body(body.linears(),
+        this.modules = new ModuleTree(new ModuleTree.Body(
+                Stream.concat(body.linears().stream(), sentence.stream().flatMap(each -> each.linears().stream())).toList(),
                 Stream.concat(body.embeddings().stream(), roles.stream()).toList(), body.norms(), body.routers()),
-                head.linears().toList(), Stream.concat(backbone.parameters().stream(), added()).toList());
+                head.linears().toList(), Stream.of(backbone.parameters().stream(),
+                        sentence.stream().flatMap(SentenceEmbedding::parameters), added()).flatMap(each -> each).toList());
     }
 
     /** The parameters of the head and the role embeddings. */
@@ -93,20 +113,7 @@ public final class RewardModel implements Model {
 
     /** Like {@link #load(Path, DType, Device)}, with quantised layers. The head is not quantised. */
     public static RewardModel load(Path folder, DType dtype, Device device, Quantisation quantisation) {
-        HubConfig config = HubConfig.read(folder);
-        try (CheckpointSource source = source(folder, config, dtype, device, quantisation)) {
-            if (source.shape(output(config)).isEmpty()) {
-                throw new ModelException("no " + output(config) + " in " + folder
-                        + ": expected a model with a score head (" + Families.of(config).label()
-                        + "ForSequenceClassification). Give the folder of a trained reward model, or train one from"
-                        + " this folder");
-            }
-            RewardModel model = new RewardModel(Backbone.make(config, source, dtype, device),
-                    HeadOptions.reward(0).withLabels(ScoreConfig.labels(config)), source::make, name -> true);
-            source.finish();
-            model.readSaved(config);
-            return model;
-        }
+        return new ScorerLoader(folder, dtype, device, quantisation).load();
     }
 
     /**
@@ -124,7 +131,7 @@ public final class RewardModel implements Model {
     /** Like {@link #start(Path, HeadOptions, DType, Device)}, with quantised layers. The head is not quantised. */
     public static RewardModel start(Path folder, HeadOptions options, DType dtype, Device device,
             Quantisation quantisation) {
-        return start(folder, options, dtype, device, quantisation, Optional.empty());
+        return new ScorerLoader(folder, dtype, device, quantisation).start(options, Optional.empty());
     }
 
     /**
@@ -132,72 +139,12 @@ public final class RewardModel implements Model {
      * same folder instead of reading them again. The language model still owns them and must be closed last.
      */
     public static RewardModel sharing(Path folder, HeadOptions options, Decoder other) {
-        return start(folder, options, other.dtype(), other.device(), Quantisation.NONE, Optional.of(other));
-    }
-
-    private static RewardModel start(Path folder, HeadOptions options, DType dtype, Device device,
-            Quantisation quantisation, Optional<Decoder> other) {
-        HubConfig config = HubConfig.read(folder);
-        requirePadToken(config, options);
-        try (CheckpointSource source = source(folder, config, dtype, device, quantisation)) {
-            List<String> classes = options.meaning().map(ScoreMeaning::classes).orElse(List.of());
-            Optional<long[]> saved = source.shape(output(config));
-            Optional<List<String>> replaced = saved.filter(shape -> !classes.isEmpty() && shape.length == 2)
-                    .map(shape -> ScoreConfig.names(config, (int) shape[0])).filter(names -> !names.equals(classes));
-            if (replaced.isEmpty()) { saved.ifPresent(shape -> requireLabels(shape, config, options, folder)); }
-            ParameterSource weights = other
-                    .map(shared -> source.sharing(shared.modules().own(), shared.quantised())).orElse(source);
-            Backbone backbone = Backbone.make(config, weights, dtype, device);
-            other.ifPresent(shared -> ((Decoder) backbone).borrow(shared));
-            ParameterSource random = ParameterSource.random(options.seed(), dtype, device);
-            ParameterSource head = source.orElse(random);
-            RewardModel model = new RewardModel(backbone, options,
-                    replaced.map(names -> new MatchedOutputs(source, ScoreFormat.head(config).output(), names, classes)
-                            .over(head, random)).orElse(head),
-                    name -> source.shape(name).isPresent());
-            source.finish();
-            return model;
-        }
+        return new ScorerLoader(folder, other).start(options, Optional.empty());
     }
 
     /** Creates a model with random weights. */
     public static RewardModel random(HubConfig config, HeadOptions options, DType dtype, Device device) {
-        requirePadToken(config, options);
-        ParameterSource source = ParameterSource.random(options.seed(), dtype, device);
-        return new RewardModel(Backbone.make(config, source, dtype, device), options, source, name -> false);
-    }
-
-    private static CheckpointSource source(Path folder, HubConfig config, DType dtype, Device device,
-            Quantisation quantisation) {
-        return CheckpointSource.open(folder, ScoreFormat.names(config), dtype, device, quantisation);
-    }
-
-    private static String output(HubConfig config) {
-        return Families.of(config).head().apply(config).output() + ".weight";
-    }
-
-    private static void requireLabels(long[] shape, HubConfig config, HeadOptions options, Path folder) {
-        if (shape.length != 2 || shape[0] != options.labels()) {
-            throw new ModelException(output(config) + " in " + folder + " is " + Arrays.toString(shape) + ", expected "
-                    + options.labels() + " rows, one per label: use the model's number of labels, or start from the"
-                    + " model without a score head");
-        }
-    }
-
-    private static void requirePadToken(HubConfig config, HeadOptions options) {
-        options.padToken().ifPresent(id -> {
-            int vocabulary = config.count("vocab_size");
-            if (id < 0 || id >= vocabulary) {
-                throw new ModelException("padding token " + id + ": expected 0 to " + (vocabulary - 1) + ", the model's"
-                        + " vocabulary. Use the tokenizer that belongs to this model");
-            }
-            int first = Families.of(config).spec().apply(config).embedding().firstPosition();
-            if (first > 0 && id != first - 1) {
-                throw new ModelException("padding token " + id + ": expected " + (first - 1) + ", the model's own"
-                        + " pad_token_id, since its positions are counted from it. Use the tokenizer that belongs to"
-                        + " this model");
-            }
-        });
+        return ScorerLoader.random(config, options, dtype, device);
     }
 
     @Override public ModuleTree modules() { return modules; }
@@ -217,7 +164,75 @@ public final class RewardModel implements Model {
 
     public ScalarHead head() { return head; }
 
+    /** The pooling; for a sentence model with further modules, the most similar one. */
     public Pooling pooling() { return pooling; }
+
+    /** The modules that replace the {@link #pooling}. */
+    @Internal
+    public Optional<SentenceModules> sentenceModules() { return sentence.map(SentenceEmbedding::modules); }
+
+    @Internal
+    public ScorerInput input() { return input; }
+
+    /** Sets how the model reads its input, and returns the model. If that is impossible, it closes the model. */
+    @Internal
+    public RewardModel reading(ScorerReading reading) {
+        try {
+            requireOwnPooling(sentenceModules(), reading.pooling());
+            new Checks().require(!classifier.isKnown() || reading.input().format() != ScorerInput.Format.PAIR,
+                    ScorerInput.KEY, "format=pair", "no format for a classifier that Hone has trained",
+                    "The columns of its training decide whether it reads pairs.").done();
+        } catch (ConfigException e) {
+            close();
+            throw e;
+        }
+        input = reading.input();
+        pooling = reading.pooling().orElse(pooling);
+        normalisesMean &= pooling == Pooling.MEAN;
+        classifier(classifier);
+        guess.set(reading.guess());
+        return this;
+    }
+
+    static void requireOwnPooling(Optional<SentenceModules> modules, Optional<Pooling> other) {
+        modules.ifPresent(all -> new Checks().require(other.isEmpty(), "pooling", other,
+                "no value, because the head reads the result of " + all.describe(),
+                "To leave out these modules, train the original model with --pooling.").done());
+    }
+
+    /** Encodes rows as this model was trained to read them. If Hone has to guess that, it warns once. */
+    public ExampleEncoder encoder(Tokenizer tokenizer, Optional<ChatTemplate> template, EncodeOptions options) {
+        return ExampleEncoder.forScores(tokenizer, template, options, input, this::warnOfGuess);
+    }
+
+    /** Warns, at most once, if the score of a row depends on a guess about the model's input. */
+    @Internal
+    public void warnOfGuess(Sample row) {
+        if (Objects.requireNonNull(guess.get()).filter(assumed -> assumed.affects(row)).isEmpty()) { return; }
+        guess.getAndSet(Optional.empty()).ifPresent(assumed -> Notice.warning("model", assumed.warning()).sendTo(notices));
+    }
+
+    /** Describes the input to a receiver, which then also gets the warning about a guess. */
+    @Internal
+    public void report(Optional<ChatTemplate> template, Consumer<String> receiver) {
+        notices = receiver;
+        receiver.accept(describeInput(template));
+    }
+
+    /** One line on how the model reads its input. */
+    @Internal
+    public String describeInput(Optional<ChatTemplate> template) {
+        ScorerInput shown = classifier.readsPairs() ? input.with("format", ScorerInput.Format.PAIR) : input;
+        String position = switch (pooling) {
+            case FIRST -> "the first token";
+            case MEAN -> "the mean of all tokens";
+            case LAST -> "the last token" + (input.skipPadding() && padToken.isPresent() ? " that is not padding" : "");
+        };
+        return "scorer input: " + shown.describe(template.isPresent() && !classifier.isKnown()) + "; the head reads "
+                + (meaning.kind() == ScoreMeaning.Kind.STEPS
+                        ? "the end of each step"
+                        : sentenceModules().map(all -> "the result of " + all.describe()).orElse(position));
+    }
 
     public int labels() { return head.labels(); }
 
@@ -237,6 +252,11 @@ public final class RewardModel implements Model {
 
     /** Warnings for users about this model's compatibility with transformers. */
     public List<String> notes() {
+        if (sentence.isPresent()) {
+            return List.of("transformers does not apply the modules of this sentence model ("
+                    + sentence.get().modules().describe() + "), and will give different scores. Other programs can get"
+                    + " its scores from hone serve");
+        }
         List<String> notes = new ArrayList<>();
         if (pooling == Pooling.LAST) { padNote().ifPresent(notes::add); }
         if (!pooling.isStandard(backbone.config()) && !normalisesMean) {
@@ -256,10 +276,10 @@ public final class RewardModel implements Model {
         if (padToken.isEmpty()) {
             return Optional.of("there is no pad_token_id: transformers will score this model one row at a time only");
         }
-        return backbone.config().tokenIds("eos_token_id").contains(padToken.getAsInt())
+        return !input.skipPadding() && backbone.config().tokenIds("eos_token_id").contains(padToken.getAsInt())
                 ? Optional.of("pad_token_id " + padToken.getAsInt() + " is the end token too: transformers scores the"
                         + " last non-padding token, so it scores a text that ends in this token one position early."
-                        + " Give the tokenizer a separate padding token")
+                        + " Train with --scorer_input skip_padding=true to make both agree")
                 : Optional.empty();
     }
 
@@ -279,7 +299,7 @@ public final class RewardModel implements Model {
     @Internal
     public void readSaved(HubConfig config) {
         ScoreConfig.normaliser(config, labels()).ifPresent(this::normaliser);
-        classifier = ClassifierSpec.read(config);
+        classifier(ClassifierSpec.read(config));
         normalisesMean = pooling == Pooling.MEAN && ScoreConfig.normalisesMean(config);
     }
 
@@ -288,18 +308,20 @@ public final class RewardModel implements Model {
 
     /** Sets how the model reads texts and declines. It is saved with the model. */
     @Internal
-    public void classifier(ClassifierSpec spec) { classifier = spec; }
+    public void classifier(ClassifierSpec spec) { classifier = spec.withPrefix(input.prefix()); }
 
     /** Normalises the mean of the tokens from now on, if the model pools it and can be saved with a {@link MeanLayer}. */
     @Internal
-    public void normaliseMean() { normalisesMean = pooling == Pooling.MEAN && MeanLayer.fits(backbone.config()); }
+    public void normaliseMean() {
+        normalisesMean = pooling == Pooling.MEAN && sentence.isEmpty() && MeanLayer.fits(backbone.config());
+    }
 
     @Internal
     public boolean normalisesMean() { return normalisesMean; }
 
     /** Whether sequences with a shared prefix get the same scores as separate sequences. */
     public boolean sharesPrefixes(boolean dropout) {
-        return pooling == Pooling.LAST && backbone.sharesPrefixes(dropout);
+        return pooling == Pooling.LAST && sentence.isEmpty() && backbone.sharesPrefixes(dropout);
     }
 
     /** Whether unrelated rows can share a prefix too. With role embeddings, equal tokens can have different roles. */
@@ -321,18 +343,36 @@ public final class RewardModel implements Model {
         return head.scores(tape, pooled(tape, rows, options, sequences));
     }
 
-    /** [sequences, D] */
+    /** The input of the head, one row for each sequence. */
     Tensor pooled(Tape tape, TokenBatch rows, ForwardOptions options, int sequences) {
-        if (pooling != Pooling.LAST) {
+        if (pooling != Pooling.LAST || sentence.isPresent()) {
             rows.requireSeparate("pooling at " + pooling + " needs the hidden states of the whole sequence");
         }
         int[] starts = Arrays.copyOf(rows.starts(), sequences + 1);
-        int[] read = IntStream.range(0, sequences).filter(n -> starts[n] < starts[n + 1])
-                .map(n -> pooling == Pooling.LAST ? starts[n + 1] - 1 : starts[n]).toArray();
+        Pooling.requireTokens(starts);
+        if (sentence.isPresent()) {
+            return sentence.get().ofSequences(tape, hidden(tape, rows, options), starts, input.unpooledTokens());
+        }
+        if (pooling == Pooling.MEAN) {
+            Tensor mean = pooling.pool(tape, hidden(tape, rows, options), starts);
+            return normalisesMean ? Ops.composed(tape, List.of(mean), inputs -> normalised(inputs.getFirst())) : mean;
+        }
+        int[] read = IntStream.range(0, sequences).map(n -> pooling == Pooling.LAST ? last(rows.packed(), n) : starts[n])
+                .toArray();
         // Fewer rows would change the dropout masks of a stored run.
-        boolean readsAll = pooling == Pooling.MEAN || tape.drops() && options.dropout();
-        Tensor pooled = pooling.pool(tape, hidden(tape, rows, readsAll ? options : options.reading(read)), starts);
-        return normalisesMean ? Ops.composed(tape, List.of(pooled), inputs -> normalised(inputs.getFirst())) : pooled;
+        boolean readsAll = tape.drops() && options.dropout();
+        return Pooling.select(tape,
+                hidden(tape, rows, readsAll ? options : options.reading(IntStream.of(read).distinct().sorted().toArray())), read);
+    }
+
+    /** The row of the last token that counts. It can be in a prefix that the sequence shares. */
+    private int last(Packed packed, int sequence) {
+        int position = packed.length(sequence) - 1;
+        while (input.skipPadding() && padToken.isPresent() && position > 0
+                && packed.ids()[packed.index(sequence, position)] == padToken.getAsInt()) {
+            position--;
+        }
+        return packed.index(sequence, position);
     }
 
     private static Tensor normalised(Tensor rows) {
@@ -342,7 +382,8 @@ public final class RewardModel implements Model {
 
     /** The raw scores at every given token, [T, labels] float32, for values, step rewards and token-level losses. */
     public Tensor tokenScores(Tape tape, TokenBatch rows, ForwardOptions options) {
-        Tensor scores = head.scores(tape, hidden(tape, rows, options));
+        Tensor hidden = hidden(tape, rows, options);
+        Tensor scores = head.scores(tape, sentence.map(each -> each.ofTokens(tape, hidden)).orElse(hidden));
         int[] ofTokens = rows.rowMap().ofTokens();
         if (ofTokens.length == rows.starts()[rows.given()]) { return scores; }
         Tensor index = TokenBatch.index(ofTokens, scores.device());
@@ -356,9 +397,10 @@ public final class RewardModel implements Model {
     private Tensor hidden(Tape tape, TokenBatch rows, ForwardOptions options) {
         ForwardOptions embedded = roles.map(table -> options.with((on, x, all) -> on.add(x,
                 table.rows(on, TokenBatch.index(roles(all.packed()), backbone.device()))))).orElse(options);
-        return backbone instanceof Encoder encoder
-                && (classifier.readsPairs() || ScoreConfig.readsPairs(backbone.config()))
-                && backbone.spec().embedding().tokenTypes() > 1
+        // Cross-encoders without a recorded input get their pair from a chat template.
+        boolean pairs = classifier.readsPairs() || input.format() == ScorerInput.Format.PAIR
+                || input.format() == ScorerInput.Format.TEMPLATE && ScoreConfig.readsPairs(backbone.config());
+        return backbone instanceof Encoder encoder && pairs && backbone.spec().embedding().tokenTypes() > 1
                         ? encoder.hidden(tape, rows, embedded, types(rows.packed()))
                         : backbone.hidden(tape, rows, embedded);
     }
@@ -391,16 +433,20 @@ public final class RewardModel implements Model {
     @Override public List<Parameter> parameters() { return modules.all(); }
 
     @Override public ObjectNode savedConfig() {
-        ObjectNode config = ScoreConfig.saved(backbone.config(), labels(), pooling, padToken, meaning, normaliser,
+        ObjectNode config = ScoreConfig.saved(backbone.config(), labels(),
+                sentence.isPresent() ? Pooling.usual(backbone.config()) : pooling, padToken, meaning, normaliser,
                 roles.isPresent());
         if (normalisesMean) { config.put(ScoreConfig.NORMALISED_MEAN, true); }
         classifier.write(config);
+        ScorerReading.write(input, config);
+        sentenceModules().ifPresent(all -> all.write(config));
         return backbone.vision().isUsed() ? config.put(SEES, true) : config.without(SEES);
     }
 
     @Override public void close() {
         modules.active().ifPresent(ModuleTree.ActiveAdapter::close);
         backbone.close();
+        sentence.ifPresent(SentenceEmbedding::close);
         added().forEach(Parameter::close);
     }
 }

@@ -7,6 +7,7 @@ import dev.hone.model.HubConfig;
 import dev.hone.model.ModelException;
 import dev.hone.model.family.Families;
 import dev.hone.model.family.MeanLayer;
+import dev.hone.text.template.ScorerFolder;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -20,6 +21,8 @@ import tools.jackson.databind.node.ObjectNode;
  *   <li>{@code score_kind}: {@code bins} with {@code score_bins}, or {@code steps} with {@code step_separator}
  *   <li>{@code score_normalised_mean}, see {@link MeanLayer}
  *   <li>{@code score_classifier}, see {@link ClassifierSpec}
+ *   <li>{@code scorer_input}, see {@link ScorerReading}
+ *   <li>{@code score_sentence_modules}, see {@link SentenceModules}
  *   <li>{@code role_embeddings}
  *   <li>{@code score_bias}, for a head that comes from Safe-RLHF
  * </ul>
@@ -58,6 +61,7 @@ public final class ScoreConfig {
                     + " expected one that writes text. Use it with hone score or as a reward; it cannot chat or be"
                     + " trained as a policy");
         }
+        if (!AdapterFolder.isAdapter(folder)) { ScoreFormat.requireSupported(HubConfig.read(folder)); }
     }
 
     /** Whether the configuration belongs to a model with a score head. */
@@ -70,7 +74,7 @@ public final class ScoreConfig {
      * Whether the model is a cross-encoder of sentence-transformers, which reads question and answer as separate texts.
      */
     static boolean readsPairs(HubConfig config) {
-        return config.has("sentence_transformers") || config.has("sbert_ce_default_activation_function");
+        return ScorerFolder.PAIR_KEYS.stream().anyMatch(config::has);
     }
 
     public static int labels(HubConfig config) {
@@ -94,6 +98,7 @@ public final class ScoreConfig {
     }
 
     public static Optional<Pooling> pooling(HubConfig config) {
+        if (config.has(SentenceModules.KEY)) { return Optional.empty(); }
         if (!config.has(POOLING) && Pooling.isConfigurable(config) && scores(config)) {
             return Optional.of(Pooling.usual(config));
         }

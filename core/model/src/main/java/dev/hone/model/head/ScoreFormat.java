@@ -3,11 +3,13 @@ package dev.hone.model.head;
 import module java.base;
 import dev.hone.model.AdapterFolder;
 import dev.hone.model.HubConfig;
+import dev.hone.model.ModelException;
 import dev.hone.model.family.Families;
 import dev.hone.model.family.HeadPlan;
 import dev.hone.model.family.StoredNames;
 import dev.hone.model.layer.StoredTensors;
 import dev.hone.tensor.Scope;
+import dev.hone.text.template.ScorerFolder;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -26,11 +28,30 @@ enum ScoreFormat {
     private static final String PREFIX = "value_head_prefix";
     private static final Set<String> OPEN_RLHF_CLASSES = Set.of("RewardModel", "CriticModel",
             "LLMForSequenceRegression");
+    /** Words in the names of classes that score texts. */
+    private static final Pattern SCORING = Pattern.compile("Reward|Classif|Scor|Critic|Regress|Value|[Rr]ank|Preference|RM");
+    /** The head on the embeddings of a sentence model. */
+    private static final HeadPlan ON_EMBEDDINGS = new HeadPlan(Optional.empty(), HeadPlan.SCORE.output(), true, 0);
 
     static ScoreFormat of(HubConfig config) {
         List<String> classes = config.texts("architectures");
-        if (classes.stream().anyMatch(name -> name.endsWith("ForScore"))) { return SAFE_RLHF; }
+        if (classes.stream().anyMatch(ScorerFolder::isSafeRlhf)) { return SAFE_RLHF; }
         return config.has(PREFIX) || classes.stream().anyMatch(OPEN_RLHF_CLASSES::contains) ? OPEN_RLHF : TRANSFORMERS;
+    }
+
+    /** @throws ModelException if the model's class scores texts with its own code */
+    static void requireSupported(HubConfig config) {
+        if (of(config) != TRANSFORMERS) { return; }
+        for (String name : config.texts("architectures")) {
+            boolean standard = name.endsWith("ForSequenceClassification")
+                    && !config.has("auto_map.AutoModelForSequenceClassification");
+            if (!standard && !name.endsWith("ForCausalLM") && SCORING.matcher(name).find()) {
+                throw new ModelException("the class " + name + config.folder().map(place -> " in " + place).orElse("")
+                        + " has a head that is not supported: expected transformers' …ForSequenceClassification,"
+                        + " Safe-RLHF's …ForScore, or a reward model of OpenRLHF. Choose such a model, or run this one"
+                        + " with its own code behind the reward http(url=…)");
+            }
+        }
     }
 
     /** Whether the head has a bias that transformers' head lacks. Safe-RLHF's first models call the key {@code bias}. */
@@ -38,14 +59,20 @@ enum ScoreFormat {
         return config.flag(BIAS, of(config) == SAFE_RLHF && config.flag("bias", true));
     }
 
-    static HeadPlan head(HubConfig config) {
+    static HeadPlan head(HubConfig config, Optional<SentenceModules> modules) {
+        if (modules.isPresent()) { return ON_EMBEDDINGS; }
         HeadPlan plan = Families.of(config).head().apply(config);
         return addsBias(config) ? new HeadPlan(plan.dense(), plan.output(), true, plan.dropout()) : plan;
     }
 
     /** The family's names of tensors, with those of the stored head and its normaliser. */
-    static StoredNames names(HubConfig config) {
+    static StoredNames names(HubConfig config, Optional<SentenceModules> modules) {
         StoredNames names = Families.of(config).names().stored();
+        if (modules.isPresent()) { // they replace BERT's pooler
+            return new StoredNames(names.root(),
+                    Stream.concat(names.foreign().stream(), Stream.of("pooler.", names.root() + "pooler.")).toList(),
+                    names.ignored(), names.older(), names.kept(), names.experts());
+        }
         if (of(config) == TRANSFORMERS) { return names; }
         String head = of(config) == SAFE_RLHF ? "score_head" : config.text(PREFIX).orElse("value_head");
         Map<String, String> spellings = new HashMap<>(names.older());

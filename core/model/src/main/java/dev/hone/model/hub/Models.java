@@ -20,6 +20,8 @@ import dev.hone.model.head.HeadOptions;
 import dev.hone.model.head.QValueHeads;
 import dev.hone.model.head.RewardModel;
 import dev.hone.model.head.ScoreConfig;
+import dev.hone.model.head.ScorerLoader;
+import dev.hone.model.head.ScorerReading;
 import dev.hone.model.layer.CheckpointSource;
 import dev.hone.model.layer.Linear;
 import dev.hone.model.layer.Quantisation;
@@ -164,7 +166,7 @@ public final class Models {
     }
 
     private static RewardModel reward(Path adapter, Path base, DType dtype, Device device, Quantisation quantisation) {
-        return reward(adapter, base, head -> RewardModel.start(base, head, dtype, device, quantisation));
+        return reward(adapter, base, new ScorerLoader(base, dtype, device, quantisation));
     }
 
     /**
@@ -188,16 +190,16 @@ public final class Models {
      * {@linkplain Resident#carries carries} the adapter.
      */
     public static RewardModel reward(Path adapter, Resident base) {
-        return reward(adapter, base(adapter, base.quantisation),
-                head -> RewardModel.sharing(base.weights, head, base.model));
+        return reward(adapter, base(adapter, base.quantisation), new ScorerLoader(base.weights, base.model));
     }
 
-    private static RewardModel reward(Path adapter, Path base, Function<HeadOptions, RewardModel> start) {
+    private static RewardModel reward(Path adapter, Path base, ScorerLoader loader) {
         HubConfig scoring = AdapterFolder.scoring(adapter, base);
         int labels = Adapter.labels(adapter).orElseGet(() -> ScoreConfig.labels(scoring));
         HeadOptions head = new HeadOptions(labels, ScoreConfig.pooling(scoring), ScoreConfig.padToken(scoring),
                 Optional.of(ScoreConfig.meaning(scoring)), 0, ScoreConfig.roleEmbeddings(scoring));
-        RewardModel model = with(start.apply(head), adapter);
+        ScorerReading reading = ScorerReading.of(adapter, scoring);
+        RewardModel model = with(loader.start(head, Optional.of(scoring)).reading(reading), adapter);
         if (scoring.flag(RewardModel.SEES, false)) { model.backbone().vision().load(); }
         model.readSaved(scoring);
         return model;

@@ -22,6 +22,7 @@ import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.autograd.Tape;
 import dev.hone.tensor.safetensors.SafetensorsFile;
 import dev.hone.testkit.Golden;
+import dev.hone.text.TokenRules;
 import dev.hone.text.encode.Encoded;
 import dev.hone.text.encode.Packed;
 import dev.hone.text.encode.Packer;
@@ -267,9 +268,11 @@ class RewardModelTest {
     void notesOnPadding() {
         try (RewardModel none = model(DECODER, HeadOptions.reward(1));
                 RewardModel end = model(DECODER, padded(39));
+                RewardModel earlier = TokenRules.SECOND.during(() -> model(DECODER, padded(39)));
                 RewardModel matching = model(DECODER, padded(38))) {
             assertThat(none.notes()).anyMatch(note -> note.contains("no pad_token_id"));
-            assertThat(end.notes()).anyMatch(note -> note.contains("end token too"));
+            assertThat(end.notes()).isEmpty();
+            assertThat(earlier.notes()).anyMatch(note -> note.contains("end token too"));
             assertThat(matching.notes()).noneMatch(note -> note.contains("pad_token_id"));
         }
     }

@@ -55,7 +55,7 @@ public final class TextClassifier implements AutoCloseable {
             throw failure;
         }
         this.window = Families.window(text.folder(), model.classifier().window(model.backbone().longest()));
-        this.encoder = ExampleEncoder.forScores(text.tokenizer(), text.template(), EncodeOptions.of(window));
+        this.encoder = model.encoder(text.tokenizer(), text.template(), EncodeOptions.of(window));
         this.classes = model.labelNames();
         this.batches = new SharedBatches<>(new RewardScorer(model, SCORED_TOGETHER)::score, Encoded::length,
                 SCORED_TOGETHER);

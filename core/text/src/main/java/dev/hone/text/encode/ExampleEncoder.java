@@ -42,15 +42,22 @@ public final class ExampleEncoder {
     private final EncodeOptions options;
     private final PlainTokens plain;
     private final PartsEncoder parts;
+    private final ScorerParts scorer;
     private final UnaryOperator<Sample> plainTurns;
 
     /** @param renderer for dialogues; without one, prompt and answer are joined as plain text */
     public ExampleEncoder(Tokenizer tokenizer, Optional<ConversationRenderer> renderer, EncodeOptions options) {
+        this(tokenizer, renderer, options, PromptRule.current(), ScorerInput.PLAIN, _ -> {});
+    }
+
+    private ExampleEncoder(Tokenizer tokenizer, Optional<ConversationRenderer> renderer, EncodeOptions options,
+            PromptRule rule, ScorerInput input, Consumer<Sample> observer) {
         this.tokenizer = tokenizer;
         this.renderer = renderer.orElse(null);
         this.options = options;
-        this.plain = new PlainTokens(tokenizer);
-        this.parts = new PartsEncoder(tokenizer, this.renderer, plain, PromptRule.current());
+        this.plain = new PlainTokens(tokenizer, input.endToken() == ScorerInput.Mark.AUTO);
+        this.parts = new PartsEncoder(tokenizer, this.renderer, plain, rule);
+        this.scorer = new ScorerParts(input, parts, observer);
         this.plainTurns = renderer.<UnaryOperator<Sample>>map(one -> new RewrittenSamples(one)::plain)
                 .orElse(UnaryOperator.identity());
     }
@@ -60,11 +67,27 @@ public final class ExampleEncoder {
         return new ExampleEncoder(tokenizer, template.map(ConversationRenderer::ofTexts), options);
     }
 
-    /** For a model with a score head, which reads a conversation as the template writes it and never gets a prompt. */
+    /** For a scorer with the input {@link ScorerInput#PLAIN}. */
     @Internal
     public static ExampleEncoder forScores(Tokenizer tokenizer, Optional<ChatTemplate> template,
             EncodeOptions options) {
-        return PromptRule.CONVERSATION.during(() -> of(tokenizer, template, options));
+        return forScores(tokenizer, template, options, ScorerInput.PLAIN);
+    }
+
+    /** For a model with a score head, which reads a conversation as the template writes it and never gets a prompt. */
+    @Internal
+    public static ExampleEncoder forScores(Tokenizer tokenizer, Optional<ChatTemplate> template, EncodeOptions options,
+            ScorerInput input) {
+        return forScores(tokenizer, template, options, input, _ -> {});
+    }
+
+    /** @param observer sees each row, possibly on several threads */
+    @Internal
+    public static ExampleEncoder forScores(Tokenizer tokenizer, Optional<ChatTemplate> template, EncodeOptions options,
+            ScorerInput input, Consumer<Sample> observer) {
+        return new ExampleEncoder(tokenizer, template.filter(_ -> input.format() == ScorerInput.Format.TEMPLATE)
+                .map(chat -> input.systemPrompts() ? chat : chat.withoutTrainedSystemPrompt())
+                .map(ConversationRenderer::ofTexts), options, PromptRule.CONVERSATION, input, observer);
     }
 
     /**
@@ -141,7 +164,7 @@ public final class ExampleEncoder {
     Sample prepared(Sample given) {
         parts.requireSupport(given.prompt());
         given.answers().forEach(parts::requireSupport);
-        return plainTurns.apply(given);
+        return plainTurns.apply(scorer.texts(given));
     }
 
     private Encoded weighted(Sample sample, boolean among) {
@@ -154,7 +177,7 @@ public final class ExampleEncoder {
                     "the dialogue does not end with a reply of the assistant: expected a prompt with its"
                             + " completion");
         }
-        PartsEncoder.Parts written = parts.encode(prompt, sample.answers());
+        PartsEncoder.Parts written = parts.encode(prompt, sample.answers(), false);
         int[] ids = PlainTokens.concat(written.prompt(), written.answers().getFirst().ids());
         return new Encoded(ids, weightFrom(options.loss() == LossMode.ALL ? 1 : written.prompt().length, ids.length));
     }
@@ -243,13 +266,14 @@ public final class ExampleEncoder {
     }
 
     private Fitted answers(Sample sample) {
-        return example(parts.encode(sample.prompt(), sample.answers()), sample.numbers());
+        return example(scorer.encode(sample), sample.numbers());
     }
 
     private Fitted example(PartsEncoder.Parts parts, Map<Label, List<Double>> numbers) {
         PartsEncoder.Parts fitted = parts.fitted(options.maxLength(), tokenizer.vocabulary().bos());
         int length = fitted.prompt().length;
-        return new Fitted(new Example(fitted.packed(), length, numbers), fitted.shortened());
+        Packed packed = fitted.packed(scorer.input().endToken() != ScorerInput.Mark.AUTO);
+        return new Fitted(new Example(packed, length, numbers), fitted.shortened());
     }
 
     private static Fitted different(Sample sample, Fitted fitted, String subject) {
@@ -279,7 +303,7 @@ public final class ExampleEncoder {
             ids = PlainTokens.concat(PlainTokens.concat(ids, tokenizer.encode(step.text())), separator);
             ends.add(ids.length - 1.0);
         }
-        Fitted fitted = example(new PartsEncoder.Parts(parts.promptAlone(sample.prompt()),
+        Fitted fitted = example(new PartsEncoder.Parts(scorer.begun(parts.promptAlone(sample.prompt())),
                 List.of(PartsEncoder.Parts.Answer.whole(ids)), false), sample.numbers());
         int before = fitted.example().promptLength();
         return new Fitted(fitted.example().with(Label.END, ends.stream().map(end -> end + before).toList()),

@@ -22,12 +22,16 @@ record PartsEncoder(Tokenizer tokenizer, @Nullable ConversationRenderer renderer
     /** Texts that end a token, which can precede a continuation. Without one, some tokenizers add a blank. */
     private static final List<String> ANCHORS = List.of("0", "\n");
 
-    /** The tokens of a prompt and its answers; the prompt has the same tokens before each answer. */
-    Parts encode(Passage prompt, List<Passage> answers) {
+    /**
+     * The tokens of a prompt and its answers; the prompt has the same tokens before each answer.
+     *
+     * @param wholeText see {@link ScorerInput}
+     */
+    Parts encode(Passage prompt, List<Passage> answers, boolean wholeText) {
         if (renderer != null && prompt instanceof Passage.Dialogue dialogue
                 && answers.stream().allMatch(Passage.Dialogue.class::isInstance)) {
             return rendered(dialogue.messages(), answers.stream().map(Passage::messages).toList(),
-                    dialogue.renderer(renderer));
+                    dialogue.renderer(renderer), wholeText);
         }
         String text = singleTurn(prompt, Role.USER);
         int[] ids = plain.prompt(text);
@@ -55,10 +59,22 @@ record PartsEncoder(Tokenizer tokenizer, @Nullable ConversationRenderer renderer
         return passage.text();
     }
 
-    private Parts rendered(List<Message> prompt, List<List<Message>> answers, ConversationRenderer with) {
+    private Parts rendered(List<Message> prompt, List<List<Message>> answers, ConversationRenderer with,
+            boolean wholeText) {
         Rendered texts = Rendered.of(prompt, answers, with, rule);
         int[] ids = tokenizer.encode(texts.prompt());
+        if (wholeText) { return wholes(texts, ids); }
         return new Parts(ids, IntStream.range(0, answers.size()).mapToObj(i -> answer(texts, i, ids)).toList(), false);
+    }
+
+    /** Keeps the tokens of each complete text. The prompt ends before the first token that an answer changes. */
+    private Parts wholes(Rendered texts, int[] promptIds) {
+        List<Encoded> wholes = IntStream.range(0, texts.wholes().size())
+                .mapToObj(i -> weighted(texts.wholes().get(i), texts.replies().get(i), texts.marked())).toList();
+        int common = wholes.stream().mapToInt(whole -> Arrays.mismatch(promptIds, whole.ids())).filter(at -> at >= 0)
+                .min().orElse(promptIds.length);
+        return new Parts(Arrays.copyOf(promptIds, common),
+                wholes.stream().map(whole -> Parts.Answer.after(common, whole)).toList(), false);
     }
 
     /** The tokens of an answer: the rest of the complete text if its tokens begin with those of the prompt. */
@@ -189,11 +205,15 @@ record PartsEncoder(Tokenizer tokenizer, @Nullable ConversationRenderer renderer
                     + " skip_long_rows: true";
         }
 
-        /** The prompt with each answer; the answers share it. */
-        Packed packed() {
+        /**
+         * The prompt with each answer; the answers share it.
+         *
+         * @param acceptsOneToken whether a row of one token is usable: it has a score, but nothing to predict
+         */
+        Packed packed(boolean acceptsOneToken) {
             for (Answer answer : answers) {
                 ImageTokens.clearWeights(answer.ids(), answer.weight());
-                requireTrained(answer);
+                if (!acceptsOneToken || prompt.length > 0 || answer.ids().length != 1) { requireTrained(answer); }
             }
             return Packer.family(prompt, answers.stream().map(Answer::ids).toList(),
                     answers.stream().map(Answer::weight).toList());

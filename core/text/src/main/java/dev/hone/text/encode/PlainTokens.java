@@ -9,8 +9,13 @@ public final class PlainTokens {
     private final int[] leading;
     private final int[] trailing;
     private final OptionalInt eos;
+    private final boolean appendsEnd;
 
-    PlainTokens(Tokenizer tokenizer) {
+    PlainTokens(Tokenizer tokenizer) { this(tokenizer, true); }
+
+    /** @param appendsEnd whether an answer gets an end token even if the tokenizer adds none */
+    PlainTokens(Tokenizer tokenizer, boolean appendsEnd) {
+        this.appendsEnd = appendsEnd;
         this.tokenizer = tokenizer;
         int[] bare = tokenizer.encode("a");
         int[] dressed = tokenizer.encodeWithSpecialTokens("a");
@@ -21,6 +26,17 @@ public final class PlainTokens {
                 ? new int[0]
                 : Arrays.copyOfRange(dressed, before + bare.length, dressed.length);
         this.eos = tokenizer.vocabulary().eos();
+    }
+
+    int[] leading() { return leading; }
+
+    int[] trailing() { return trailing; }
+
+    /** The tokens before the second text of a pair: {@code [CLS] text [SEP]}, or {@code <s> text </s></s>}. */
+    int[] firstOfPair(String text) {
+        boolean twice = leading.length > 0 && trailing.length == 1
+                && tokenizer.vocabulary().token(trailing[0]).filter("</s>"::equals).isPresent();
+        return concat(prompt(text), twice ? concat(trailing, trailing) : trailing.length > 0 ? trailing : leading);
     }
 
     /** A text with the special tokens before it. */
@@ -44,7 +60,9 @@ public final class PlainTokens {
      * An answer with its end: the tokens that the tokenizer adds after every text ({@code [SEP]} for BERT), otherwise
      * one end token.
      */
-    int[] answer(int[] ids) { return trailing.length > 0 ? concat(ids, trailing) : withEnd(ids); }
+    int[] answer(int[] ids) {
+        return trailing.length == 0 && (appendsEnd || ids.length == 0) ? withEnd(ids) : concat(ids, trailing);
+    }
 
     /** Adds one end token. */
     int[] withEnd(int[] ids) {

@@ -238,6 +238,10 @@ public final class ChatTemplate {
         return text.isEmpty() ? this : withVariables(Map.of(TemplateDefaults.SYSTEM, text));
     }
 
+    /** Switches off the system prompt of the training. */
+    @Internal
+    public ChatTemplate withoutTrainedSystemPrompt() { return withVariables(Map.of(TemplateDefaults.SYSTEM, "")); }
+
     /**
      * Writes a system prompt and the {@linkplain #withVariables variables} into the source, as defaults. Every program
      * that runs the source then renders the same prompts.

@@ -4,6 +4,7 @@ import module java.base;
 import dev.hone.config.io.AtomicFiles;
 import dev.hone.config.io.JsonNodes;
 import dev.hone.text.TemplateException;
+import dev.hone.text.TokenRules;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.json.JsonFactory;
 import tools.jackson.databind.JsonNode;
@@ -28,8 +29,6 @@ record ChatTemplateFolder(Path folder) {
     private static final String JINJA = ".jinja";
     private static final String DEFAULT = "default";
     private static final String TOOLS = "tool_use";
-    /** Keys that sentence-transformers writes for cross-encoders. */
-    private static final List<String> PAIRED = List.of("sentence_transformers", "sbert_ce_default_activation_function");
     /** Two texts as encoders' tokenizers join them; those with {@code </s>} write it twice between the texts. */
     private static final String PAIR = """
             {{- cls_token -}}
@@ -47,18 +46,24 @@ record ChatTemplateFolder(Path folder) {
             """;
 
     /** The template for conversations without tools. */
-    Optional<String> source() {
+    Optional<String> source() { return ownSource().or(this::usual); }
+
+    Optional<String> ownSource() {
         return file("chat_template.jinja").or(() -> source("chat_template.json", DEFAULT))
-                .or(() -> source(CONFIG, DEFAULT)).or(() -> file(OTHERS + DEFAULT + JINJA)).or(this::usual);
+                .or(() -> source(CONFIG, DEFAULT)).or(() -> file(OTHERS + DEFAULT + JINJA));
     }
 
-    /** The default template for encoder-decoder models and cross-encoders. */
+    /** The default template for encoder-decoder models, the scorers of Safe-RLHF and cross-encoders. */
     private Optional<String> usual() {
         JsonNode config = object("config.json");
         if (config.path("is_encoder_decoder").asBoolean(false)) {
             return Optional.of(ChatTemplate.named("t5").source());
         }
-        return PAIRED.stream().anyMatch(config::has) && specialTokens().containsKey("sep_token")
+        if (TokenRules.current().readsScorersAsPublished() && config.path("architectures").valueStream()
+                .anyMatch(name -> ScorerFolder.isSafeRlhf(name.asString("")))) {
+            return Optional.of(ChatTemplate.named("safe-rlhf").source());
+        }
+        return ScorerFolder.PAIR_KEYS.stream().anyMatch(config::has) && specialTokens().containsKey("sep_token")
                 ? Optional.of(PAIR)
                 : Optional.empty();
     }
@@ -146,7 +151,7 @@ record ChatTemplateFolder(Path folder) {
         });
     }
 
-    private JsonNode object(String file) {
+    JsonNode object(String file) {
         Path path = folder.resolve(file);
         if (!Files.isRegularFile(path)) { return JsonNodeFactory.instance.objectNode(); }
         try {

@@ -14,7 +14,8 @@ import tools.jackson.databind.node.ObjectNode;
 /**
  * Converts the vocabulary files of older models ("slow tokenizers") to a {@code tokenizer.json} in memory: {@code
  * vocab.txt} of BERT, {@code vocab.json} with {@code merges.txt} of GPT-2 and RoBERTa, {@code spiece.model} of T5, {@code
- * tokenizer.model} of Llama, Gemma and ChatGLM. The result equals that of transformers 5, except that merges
+ * spm.model} of DeBERTa, {@code tokenizer.model} of Llama, Gemma and ChatGLM.
+ * The result equals that of transformers 5, except that merges
  * and the space before a text follow the SentencePiece model, as in pretraining. The special tokens
  * in a vocabulary determine its type.
  */
@@ -24,6 +25,7 @@ final class SlowTokenizer {
     private static final String PIECES = "vocab.json";
     private static final String MERGES = "merges.txt";
     private static final String UNIGRAM = "spiece.model";
+    private static final String ENCODER_UNIGRAM = "spm.model";
     private static final String SCORED = "tokenizer.model";
     /** The conversion of this file for each {@link #kind}. */
     private static final ResourceBundle CONVERSIONS = ResourceBundle.getBundle("dev.hone.text.tokenizer.sentencepiece");
@@ -49,7 +51,7 @@ final class SlowTokenizer {
 
     /** The vocabulary file of a folder, if it has one. */
     static Optional<Path> in(Path folder) {
-        return Stream.of(WORDS, PIECES, UNIGRAM, SCORED).filter(name -> has(folder, name) && switch (name) {
+        return Stream.of(WORDS, PIECES, UNIGRAM, ENCODER_UNIGRAM, SCORED).filter(name -> has(folder, name) && switch (name) {
             case PIECES -> has(folder, MERGES);
             case SCORED -> CONVERSIONS.containsKey(kind(folder));
             default -> true;
@@ -77,9 +79,9 @@ final class SlowTokenizer {
         return (trainedEarlier ? TokenRules.FIRST : TokenRules.current()).during(() -> convert(file));
     }
 
-    /** Whether transformers converts a file by other rules, so that a saved model needs Hone's conversion. */
+    /** Whether a saved model needs Hone's conversion of a file, because other programs may convert it differently. */
     static boolean isConverted(Path file) {
-        return file.endsWith(SCORED)
+        return file.endsWith(ENCODER_UNIGRAM) || file.endsWith(SCORED)
                 && !CONVERSIONS.getString(kind(Objects.requireNonNull(file.getParent()))).equals("added_roles");
     }
 
@@ -90,6 +92,7 @@ final class SlowTokenizer {
                 case WORDS -> tokenizer.wordPiece(Files.readAllLines(file));
                 case PIECES -> tokenizer.byteLevel(file);
                 case SCORED -> tokenizer.scored(SentencePieceModel.read(file, SentencePieceModel.BPE));
+                case ENCODER_UNIGRAM -> tokenizer.encoderUnigram(SentencePieceModel.read(file, SentencePieceModel.UNIGRAM));
                 default -> tokenizer.unigram(SentencePieceModel.read(file, SentencePieceModel.UNIGRAM));
             }
         } catch (IOException | JacksonException e) {
@@ -121,6 +124,11 @@ final class SlowTokenizer {
         }
         root.putObject("pre_tokenizer").put("type", "BertPreTokenizer");
         root.putObject("decoder").put("type", "WordPiece").put("prefix", "##").put("cleanup", true);
+        encoderTokens(vocabulary);
+    }
+
+    /** BERT's special tokens, and their places around one or two texts. */
+    private void encoderTokens(ObjectNode vocabulary) {
         String begin = role("cls_token", "[CLS]");
         String end = role("sep_token", "[SEP]");
         for (String token : List.of(role("pad_token", "[PAD]"), role("unk_token", "[UNK]"), begin, end,
@@ -181,11 +189,8 @@ final class SlowTokenizer {
         }
     }
 
-    private void unigram(SentencePieceModel pieces) {
-        String end = role("eos_token", "</s>");
-        if (pieces.pieces().size() < 2 || !pieces.pieces().get(1).text().equals(end)) {
-            throw other(folder, UNIGRAM); // XLNet, ALBERT
-        }
+    /** Writes the model, and returns the ids of its pieces. */
+    private ObjectNode unigramModel(SentencePieceModel pieces) {
         ObjectNode model = root.putObject("model").put("type", "Unigram").put("unk_id", pieces.unknown())
                 .put("byte_fallback", false);
         ArrayNode vocabulary = model.putArray("vocab");
@@ -194,6 +199,43 @@ final class SlowTokenizer {
             ids.put(piece.text(), vocabulary.size());
             vocabulary.addArray().add(piece.text()).add((double) piece.score());
         });
+        return ids;
+    }
+
+    private static void precompiled(ObjectNode normalizer, SentencePieceModel pieces) {
+        normalizer.put("type", "Precompiled").put("precompiled_charsmap",
+                Base64.getEncoder().encodeToString(pieces.characters()));
+    }
+
+    /** @param before the types of pre-tokenizers that run first */
+    private void metaspace(List<String> before) {
+        ArrayNode steps = root.putObject("pre_tokenizer").put("type", "Sequence").putArray("pretokenizers");
+        before.forEach(type -> steps.addObject().put("type", type));
+        for (ObjectNode step : List.of(steps.addObject(), root.putObject("decoder"))) {
+            step.put("type", "Metaspace").put("replacement", "\u2581").put("prepend_scheme", "always").put("split",
+                    true);
+        }
+    }
+
+    private void encoderUnigram(SentencePieceModel pieces) {
+        ObjectNode ids = unigramModel(pieces);
+        ids.putIfAbsent(role("mask_token", "[MASK]"), ids.numberNode(pieces.pieces().size()));
+        ArrayNode steps = root.putObject("normalizer").put("type", "Sequence").putArray("normalizers");
+        if (config.path("do_lower_case").asBoolean(false)) { steps.addObject().put("type", "Lowercase"); }
+        if (pieces.characters().length > 0) { precompiled(steps.addObject(), pieces); }
+        steps.addObject().put("type", "Strip").put("strip_left", false).put("strip_right", true);
+        steps.addObject().put("type", "Replace").put("content", " ").putObject("pattern").put("Regex", " {2,}");
+        metaspace(config.path("split_by_punct").asBoolean(false) ? List.of("Punctuation") : List.of());
+        encoderTokens(ids);
+    }
+
+    private void unigram(SentencePieceModel pieces) {
+        String end = role("eos_token", "</s>");
+        if (pieces.pieces().size() < 2 || !pieces.pieces().get(1).text().equals(end)) {
+            throw other(folder, UNIGRAM); // XLNet, ALBERT
+        }
+        ObjectNode ids = unigramModel(pieces);
+        ArrayNode vocabulary = root.withArray("/model/vocab");
         List.of(role("pad_token", "<pad>"), end, role("unk_token", "<unk>"))
                 .forEach(token -> special(ids, token));
         for (int extra = config.path("extra_ids").asInt(EXTRA_IDS) - 1; extra >= 0; extra--) {
@@ -202,16 +244,8 @@ final class SlowTokenizer {
             vocabulary.addArray().add(token).add(0.0);
             special(ids, token);
         }
-        if (pieces.characters().length > 0) {
-            root.putObject("normalizer").put("type", "Precompiled").put("precompiled_charsmap",
-                    Base64.getEncoder().encodeToString(pieces.characters()));
-        }
-        ArrayNode steps = root.putObject("pre_tokenizer").put("type", "Sequence").putArray("pretokenizers");
-        steps.addObject().put("type", "WhitespaceSplit");
-        for (ObjectNode step : List.of(steps.addObject(), root.putObject("decoder"))) {
-            step.put("type", "Metaspace").put("replacement", "\u2581").put("prepend_scheme", "always").put("split",
-                    true);
-        }
+        if (pieces.characters().length > 0) { precompiled(root.putObject("normalizer"), pieces); }
+        metaspace(List.of("WhitespaceSplit"));
         ObjectNode around = template(ids, List.of(end));
         for (String name : List.of("single", "pair")) {
             sequence(around.putArray(name), "A", 0);

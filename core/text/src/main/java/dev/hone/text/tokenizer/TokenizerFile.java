@@ -35,7 +35,7 @@ public final class TokenizerFile {
     public static TokenizerFile read(Path folder) { return new TokenizerFile(folder); }
 
     /**
-     * Completes the copy of a tokenizer that has only a {@code tokenizer.model} with its {@code tokenizer.json}. Other
+     * Completes the copy of a tokenizer that has only a SentencePiece model with its {@code tokenizer.json}. Other
      * programs and later versions of Hone then get the same tokens. Skips other tokenizers.
      */
     @Internal

@@ -9,6 +9,7 @@ import dev.hone.model.ModelException;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.backbone.Model;
 import dev.hone.model.head.RewardModel;
+import dev.hone.model.head.ScorerReading;
 import dev.hone.model.hub.DTypeChoice;
 import dev.hone.model.hub.Models;
 import dev.hone.model.hub.WeightFormat;
@@ -50,10 +51,17 @@ public record LoadedModel<M extends Model>(M model, ModelText text) implements A
                 notes, () -> weights.open(settings));
     }
 
+    /** @param input the setting {@code scorer_input} */
     public static LoadedModel<RewardModel> reward(ModelSettings settings, WeightFormat format, String chatTemplate,
-            Map<String, String> variables, Consumer<String> notes) {
-        return open(settings, () -> ModelText.open(settings.model(), chatTemplate, variables), notes,
-                () -> Models.reward(settings.model(), settings.computed(), settings.place(), format));
+            Map<String, String> variables, Map<String, String> input, Consumer<String> notes) {
+        Path folder = settings.model();
+        LoadedModel<RewardModel> loaded = open(settings, () -> ModelText.open(folder, chatTemplate, variables), notes,
+                () -> {
+                    ScorerReading reading = ScorerReading.of(folder, chatTemplate, input);
+                    return Models.reward(folder, settings.computed(), settings.place(), format).reading(reading);
+                });
+        loaded.model.report(loaded.template(), notes);
+        return loaded;
     }
 
     private static <M extends Model> LoadedModel<M> open(ModelSettings settings, Supplier<ModelText> texts,
@@ -100,8 +108,8 @@ public record LoadedModel<M extends Model>(M model, ModelText text) implements A
     public PromptEncoder prompts() { return new PromptEncoder(tokenizer(), template()); }
 
     public ExampleEncoder encoder(EncodeOptions options) {
-        return model instanceof RewardModel
-                ? ExampleEncoder.forScores(tokenizer(), template(), options)
+        return model instanceof RewardModel scorer
+                ? scorer.encoder(tokenizer(), template(), options)
                 : ExampleEncoder.of(tokenizer(), template(), options);
     }
 

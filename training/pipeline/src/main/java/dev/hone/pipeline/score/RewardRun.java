@@ -60,7 +60,7 @@ public final class RewardRun {
                         "It adds training rows. hone gate tests a reward model on spoiled answers.")
                 .done();
         try (LoadedModel<RewardModel> model = LoadedModel.reward(files, format, settings.chatTemplate(),
-                settings.chatTemplateKwargs(), notes)) {
+                settings.chatTemplateKwargs(), settings.scorerInput(), notes)) {
             RewardRun run = new RewardRun(model, data, settings, files.text());
             if (data.kind() == DataKind.PREFERENCES) {
                 run.pairs(labelled, results);
@@ -79,7 +79,7 @@ public final class RewardRun {
             Consumer<String> notes) {
         LabelledSettings labelled = LabelledSettings.defaults();
         try (LoadedModel<RewardModel> model = LoadedModel.reward(files, WeightFormat.AUTO, settings.chatTemplate(),
-                settings.chatTemplateKwargs(), notes)) {
+                settings.chatTemplateKwargs(), settings.scorerInput(), notes)) {
             RewardRun run = new RewardRun(model, pairs, settings, files.text());
             RewardQuality quality = run.pairs(labelled, results);
             run.summary.forEach(notes);

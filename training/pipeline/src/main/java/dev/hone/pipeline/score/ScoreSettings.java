@@ -5,6 +5,7 @@ import dev.hone.config.Checks;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
+import dev.hone.model.head.ScorerReading;
 import dev.hone.pipeline.io.LoadedModel;
 import dev.hone.text.data.Columns;
 import dev.hone.text.data.Dataset;
@@ -47,6 +48,8 @@ public record ScoreSettings(
         @Setting(doc = "Variables of the chat template, such as enable_thinking=false. A column with the same"
                 + " name overrides them.")
         Map<String, String> chatTemplateKwargs,
+        @Setting(doc = ScorerReading.DOC)
+        Map<String, String> scorerInput,
         @Setting(value = "0", min = 0, doc = "Maximum length of a row in tokens; 0 = the model's maximum."
                 + " Longer rows are truncated at the end, and the output marks them.")
         int maxLength,
@@ -59,8 +62,9 @@ public record ScoreSettings(
     }
 
     public ScoreSettings {
-        new Checks().require(maxLength != 1, "max_length", maxLength, "0, or at least 2",
-                "The first token of a row is not predicted.")
+        ScorerReading.check(scorerInput, new Checks())
+                .require(maxLength != 1, "max_length", maxLength, "0, or at least 2",
+                        "The first token of a row is not predicted.")
                 .require(promptField.isEmpty() == completionField.isEmpty(),
                         promptField.isEmpty() ? "prompt_field" : "completion_field", "empty",
                         "a column, because the other one is set", "Set both columns or neither.")
@@ -89,7 +93,7 @@ public record ScoreSettings(
         return dialogueFormat != DialogueFormat.AUTO || template
                 ? this
                 : new ScoreSettings(data, out, score, datasetTextField, messagesField, promptField, completionField,
-                        DialogueFormat.NONE, skipBadRows, chatTemplate, chatTemplateKwargs, maxLength,
+                        DialogueFormat.NONE, skipBadRows, chatTemplate, chatTemplateKwargs, scorerInput, maxLength,
                         microbatchTokens);
     }
 
@@ -97,6 +101,11 @@ public record ScoreSettings(
     public void requireForReward() {
         new Checks().require(score == Scored.AUTO, "score", score, "no value together with reward",
                 "A reward model scores complete answers.").done();
+    }
+
+    public void requireForLogProbs() {
+        new Checks().require(scorerInput.isEmpty(), "scorer_input", scorerInput, "no value together with model",
+                "It applies to the model in reward.").done();
     }
 
     public LossMode lossMode(Dataset dataset) {

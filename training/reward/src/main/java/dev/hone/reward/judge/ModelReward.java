@@ -8,6 +8,7 @@ import dev.hone.config.Nearest;
 import dev.hone.config.Problem;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
+import dev.hone.config.io.Log;
 import dev.hone.model.AdapterFolder;
 import dev.hone.model.HubConfig;
 import dev.hone.model.ModelException;
@@ -18,6 +19,7 @@ import dev.hone.model.head.RewardScorer;
 import dev.hone.model.head.ScoreConfig;
 import dev.hone.model.head.ScoreMeaning;
 import dev.hone.model.head.ScoreNormaliser;
+import dev.hone.model.head.ScorerReading;
 import dev.hone.model.hub.DTypeChoice;
 import dev.hone.model.hub.Models;
 import dev.hone.model.hub.ParameterCount;
@@ -80,8 +82,7 @@ public final class ModelReward implements BatchReward, AutoCloseable {
         this.settings = settings;
         this.output = settings.output(model);
         this.label = output.ofLabel ? label(model, settings) : 0;
-        this.independent = HubConfig.read(settings.path()).text("problem_type")
-                .filter("multi_label_classification"::equals).isPresent();
+        this.independent = spec.multiLabel();
         // The normaliser of a classifier is its temperature.
         if (!settings.normalise() || output != Settings.Output.SCORE && !spec.isKnown()) {
             model.normaliser(ScoreNormaliser.empty(model.labels()));
@@ -92,13 +93,15 @@ public final class ModelReward implements BatchReward, AutoCloseable {
         HubConfig config = HubConfig.read(settings.path());
         ModelText text = ModelText.open(settings.path(), settings.chatTemplate(), settings.chatTemplateKwargs());
         Decoder.requireFits(text.tokenizer().vocabulary(), config);
-        RewardModel model = weights.get();
+        ScorerReading reading = ScorerReading.of(settings.path(), settings.chatTemplate(), settings.scorerInput());
+        RewardModel model = weights.get().reading(reading);
         try {
             int window = settings.maxLength() > 0
                     ? settings.maxLength()
                     : Math.max(2, model.classifier().window(model.backbone().longest()));
             EncodeOptions options = EncodeOptions.of(window).withStepSeparator(model.meaning().stepSeparator());
-            ExampleEncoder encoder = ExampleEncoder.forScores(text.tokenizer(), text.template(), options);
+            ExampleEncoder encoder = model.encoder(text.tokenizer(), text.template(), options);
+            Log.message(settings.path() + ": " + model.describeInput(text.template()));
             return new ModelReward(model, encoder, text, window, settings);
         } catch (RuntimeException e) {
             model.close();
@@ -310,7 +313,9 @@ public final class ModelReward implements BatchReward, AutoCloseable {
             @Setting(value = "auto", doc = "Device: auto, cpu, cuda or cuda:N.")
             String device,
             @Setting(value = "auto", doc = "Format of the layers' weights; int8 needs less memory, and changes the scores slightly.")
-            WeightFormat quantisation) implements RewardSpec {
+            WeightFormat quantisation,
+            @Setting(doc = ScorerReading.DOC)
+            Map<String, String> scorerInput) implements RewardSpec {
         /** How the scores of the labels are converted to a reward. */
         public enum Output {
             SCORE(true),
@@ -329,7 +334,7 @@ public final class ModelReward implements BatchReward, AutoCloseable {
         public Settings {
             if (!device.equals("auto")) { Device.parse(device); }
             boolean matches = output.map(Output.MATCH::equals).orElse(!labelFact.isEmpty());
-            new Checks().require(maxLength != 1, "max_length", maxLength, "0, or at least 2")
+            ScorerReading.check(scorerInput, new Checks()).require(maxLength != 1, "max_length", maxLength, "0, or at least 2")
                     .require(labelFact.isEmpty() || label.isEmpty() && matches, "label_fact", labelFact,
                             "no value together with label or another output than match",
                             "label_fact compares all labels.")
@@ -338,6 +343,15 @@ public final class ModelReward implements BatchReward, AutoCloseable {
                     .require(quantisation == WeightFormat.AUTO || quantisation == WeightFormat.INT8, "quantisation",
                             quantisation, "auto or int8")
                     .done();
+        }
+
+        /** With the model's own input. */
+        public Settings(Path path, Optional<Output> output, String label, String labelFact, boolean withPrompt,
+                Steps steps, boolean normalise, String relativeTo, Optional<Double> clip, double scale,
+                String chatTemplate, Map<String, String> chatTemplateKwargs, int maxLength, int microbatchTokens,
+                ComputeDType dtype, String device, WeightFormat quantisation) {
+            this(path, output, label, labelFact, withPrompt, steps, normalise, relativeTo, clip, scale, chatTemplate,
+                    chatTemplateKwargs, maxLength, microbatchTokens, dtype, device, quantisation, Map.of());
         }
 
         /** For the weights as they are stored. */

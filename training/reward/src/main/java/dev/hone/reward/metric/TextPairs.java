@@ -74,7 +74,7 @@ final class TextPairs implements AutoCloseable {
         for (List<String> pair : pairs) {
             Row row = joined(tokenizer.encodeWithSpecialTokens(pair.getFirst()),
                     tokenizer.encodeWithSpecialTokens(pair.getLast()),
-                    model.backbone().config().modelType().contains("roberta"),
+                    model.backbone().config().modelType().matches(".*roberta|mpnet"),
                     Math.min(longest, model.backbone().longest()));
             if (tokens + row.ids.length > BATCH_TOKENS && !rows.isEmpty()) {
                 found.addAll(read(rows));
@@ -111,7 +111,7 @@ final class TextPairs implements AutoCloseable {
         for (int i = 0; i < rows.size(); i++) { starts[i + 1] = starts[i] + rows.get(i).ids.length; }
         int[] types = new int[starts[rows.size()]];
         for (int i = 0; i < rows.size(); i++) { Arrays.fill(types, starts[i] + rows.get(i).second, starts[i + 1], 1); }
-        boolean typed = model.backbone().config().count("type_vocab_size", 1) > 1;
+        boolean typed = model.backbone().spec().embedding().tokenTypes() > 1;
         int[] ids = rows.stream().flatMapToInt(row -> Arrays.stream(row.ids)).toArray();
         try (Scope scope = Scope.open()) {
             TokenBatch batch = TokenBatch.of(new Packed(ids, starts, new float[ids.length]),

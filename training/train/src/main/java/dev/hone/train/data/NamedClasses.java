@@ -1,5 +1,6 @@
 package dev.hone.train.data;
 
+import dev.hone.model.head.ScorerReading;
 import dev.hone.train.settings.ScoreSettings;
 import module java.base;
 import dev.hone.config.io.RowList;
@@ -29,7 +30,8 @@ import dev.hone.train.settings.RunSettings;
  * @param rows all training rows that have a class
  * @param former the classes of the initial model; empty if it is no classifier
  */
-public record NamedClasses(ClassColumns columns, ClassNames classes, List<Sample> rows, List<String> former) {
+public record NamedClasses(ClassColumns columns, ClassNames classes, List<Sample> rows, List<String> former,
+        ScorerReading reading) {
     private static final int MOST = 1000;
 
     /**
@@ -56,7 +58,8 @@ public record NamedClasses(ClassColumns columns, ClassNames classes, List<Sample
         ClassNames names = new ClassNames(columns.get(), all.samples(), TextClassifier.classes(known),
                 TextClassifier.spec(known).multiLabel());
         NamedClasses classes = new NamedClasses(columns.get(), names,
-                names.labelled(all, options.skipBadRows()).samples(), TextClassifier.classes(initial));
+                names.labelled(all, options.skipBadRows()).samples(), TextClassifier.classes(initial),
+                ScoreSettings.reading(settings).ofClassifier());
         classes.requireCount();
         if (settings.formerAdapter().isPresent() && classes.isChanged()) {
             throw new DataException(
@@ -104,7 +107,8 @@ public record NamedClasses(ClassColumns columns, ClassNames classes, List<Sample
 
     /** How a model of these classes reads its texts. */
     public ClassifierSpec spec(Tokenizer tokenizer, int window) {
-        return ClassifierSpec.of(classes.isMultiLabel(), columns, tokenizer, window);
+        return ClassifierSpec.of(classes.isMultiLabel(), columns, tokenizer, window)
+                .withPrefix(reading.input().prefix());
     }
 
     List<String> warnings(Tokenizer tokenizer, int window) {

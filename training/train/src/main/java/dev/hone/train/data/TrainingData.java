@@ -22,6 +22,7 @@ import dev.hone.text.encode.Packer;
 import dev.hone.text.encode.PromptCheck;
 import dev.hone.text.encode.PromptDefaults;
 import dev.hone.text.encode.PromptRule;
+import dev.hone.text.encode.ScorerInput;
 import dev.hone.text.image.ImageTokens;
 import dev.hone.text.template.ChatTemplate;
 import dev.hone.text.tokenizer.Tokenizer;
@@ -69,7 +70,7 @@ public record TrainingData(DataKind kind, ModelText modelText, EncodedDataset tr
      */
     public static TrainingData look(DataKind kind, Path model, DataSettings data, LabelledSettings labelled) {
         return load(kind, model, data, labelled, SampleOrder.Reads.ALL, Runtime.getRuntime().maxMemory() / LOOK,
-                Optional.empty());
+                Optional.empty(), Optional.empty());
     }
 
     /** Loads demonstrations for supervised fine-tuning. */
@@ -86,21 +87,22 @@ public record TrainingData(DataKind kind, ModelText modelText, EncodedDataset tr
      */
     public static TrainingData load(DataKind kind, Path model, DataSettings data, LabelledSettings labelled,
             SampleOrder.Reads reads) {
-        return load(kind, model, data, labelled, reads, Long.MAX_VALUE, Optional.empty());
+        return load(kind, model, data, labelled, reads, Long.MAX_VALUE, Optional.empty(), Optional.empty());
     }
 
     /** Loads texts with named classes. */
     @Internal
     public static TrainingData classes(NamedClasses classes, Path model, DataSettings data, LabelledSettings labelled) {
         return PromptRule.CONVERSATION.during(() -> load(DataKind.GRADED, model, data, labelled, SampleOrder.Reads.ALL,
-                Long.MAX_VALUE, Optional.of(classes)));
+                Long.MAX_VALUE, Optional.of(classes), Optional.of(classes.reading().input())));
     }
 
     /** Loads rows for a model with a score head; see {@link ExampleEncoder#forScores}. */
     @Internal
     public static TrainingData forScores(DataKind kind, Path model, DataSettings data, LabelledSettings labelled,
-            SampleOrder.Reads reads) {
-        return PromptRule.CONVERSATION.during(() -> load(kind, model, data, labelled, reads));
+            SampleOrder.Reads reads, ScorerInput input) {
+        return PromptRule.CONVERSATION.during(
+                () -> load(kind, model, data, labelled, reads, Long.MAX_VALUE, Optional.empty(), Optional.of(input)));
     }
 
     /** How the rows were read, in one line. */
@@ -121,7 +123,7 @@ public record TrainingData(DataKind kind, ModelText modelText, EncodedDataset tr
     public Optional<ChatTemplate> template() { return modelText.template(); }
 
     private static TrainingData load(DataKind kind, Path model, DataSettings data, LabelledSettings labelled,
-            SampleOrder.Reads reads, long characters, Optional<NamedClasses> classes) {
+            SampleOrder.Reads reads, long characters, Optional<NamedClasses> classes, Optional<ScorerInput> scorer) {
         labelled.requireFor(kind, data);
         new Checks().require(data.promptTokens() == 0, "prompt_tokens", data.promptTokens(), "0",
                 "It applies where the model generates completions: in RL methods and in hone evaluate.").done();
@@ -153,7 +155,8 @@ public record TrainingData(DataKind kind, ModelText modelText, EncodedDataset tr
                 : shared;
         ModelText trained = new ModelText(modelText.folder(), tokenizer, template.map(defaults::applyTo));
         Optional<ChatTemplate> encoding = prompted ? trained.template() : template;
-        ExampleEncoder encoder = ExampleEncoder.of(tokenizer, encoding, options);
+        ExampleEncoder encoder = scorer.map(input -> ExampleEncoder.forScores(tokenizer, encoding, options, input))
+                .orElseGet(() -> ExampleEncoder.of(tokenizer, encoding, options));
         SpoiledPairs spoiled = SpoiledPairs.add(training, kind, labelled, encoder);
         SampleOrder.Encoded encoded = SampleOrder.encode(spoiled.rows(), data.parts(),
                 data.packing() ? SampleOrder.Reads.ALL : reads,

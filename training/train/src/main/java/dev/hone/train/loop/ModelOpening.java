@@ -19,6 +19,7 @@ import dev.hone.model.head.Pooling;
 import dev.hone.model.head.RewardModel;
 import dev.hone.model.head.ScoreConfig;
 import dev.hone.model.head.ScoreMeaning;
+import dev.hone.model.head.ScorerLoader;
 import dev.hone.model.hub.Models;
 import dev.hone.model.hub.WeightFormat;
 import dev.hone.model.layer.CheckpointSource;
@@ -247,8 +248,9 @@ public record ModelOpening(ModelSettings model, AdapterSettings adapter, long se
         Optional<Pooling> pooling = options.pooling().or(() -> former.flatMap(ScoreConfig::pooling));
         HeadOptions head = new HeadOptions(options.labels(), pooling, options.padToken(), options.meaning(),
                 options.seed(), options.roleEmbeddings() || former.filter(ScoreConfig::roleEmbeddings).isPresent());
-        return withAdapter(trainable(() -> RewardModel.start(weights, head, dtype, device, adapter.codes())), weights,
-                saved, spec -> spec);
+        ScorerLoader loader = new ScorerLoader(weights, dtype, device, adapter.codes());
+        return withAdapter(trainable(() -> loader.start(head, former.filter(ScoreConfig::scores))), weights, saved,
+                spec -> spec);
     }
 
     /** @param fitted adjusts the specification of a new adapter */

@@ -92,8 +92,8 @@ final class ClassifierRecipe<S extends LossInputs> extends RewardModelRecipe<S> 
 
     @Override public RewardModel open(DType dtype, Device device) {
         Optional<Pooling> pooling = options.pooling().or(() -> Optional.of(settings.model().model())
-                .filter(_ -> fitsHead()).map(HubConfig::read).map(Pooling::pretrained));
-        RewardModel model = open(pooling, ScoreMeaning.classes(named.names()), dtype, device);
+                .filter(_ -> fitsHead()).map(HubConfig::read).flatMap(Pooling::ofFrozen));
+        RewardModel model = open(pooling, ScoreMeaning.classes(named.names()), dtype, device).reading(named.reading());
         model.classifier(named.spec(data.tokenizer(), Families.window(settings.text(), settings.data().maxLength())));
         if (fitsHead()) { model.normaliseMean(); }
         return model;
@@ -132,7 +132,7 @@ final class ClassifierRecipe<S extends LossInputs> extends RewardModelRecipe<S> 
     /** The name of a class is one more row of it, unless it is a number or a short code. So is the answer of a FAQ. */
     private List<Example> nameRows(RewardModel model) {
         ClassifierSpec spec = model.classifier();
-        ExampleEncoder encoder = ExampleEncoder.forScores(data.tokenizer(), data.template(),
+        ExampleEncoder encoder = model.encoder(data.tokenizer(), data.template(),
                 EncodeOptions.of(spec.maxLength()));
         List<Example> rows = new ArrayList<>();
         for (int k = 0; k < model.labels() && !spec.readsPairs(); k++) {

@@ -83,7 +83,8 @@ public class RewardModelRecipe<S extends LossInputs> extends OfflineRecipe<Rewar
         DataKind rows = ScoreKind.of(objective).data();
         return new RewardModelRecipe<>(settings, objective,
                 TrainingData.forScores(rows, settings.text(), settings.data(), settings.own(LabelledSettings.class),
-                        rows == DataKind.PREFERENCES ? SampleOrder.Reads.of(settings) : SampleOrder.Reads.ALL));
+                        rows == DataKind.PREFERENCES ? SampleOrder.Reads.of(settings) : SampleOrder.Reads.ALL,
+                        ScoreSettings.reading(settings).input()));
     }
 
     private void requireClasses(EncodedDataset rows) {
@@ -108,7 +109,8 @@ public class RewardModelRecipe<S extends LossInputs> extends OfflineRecipe<Rewar
     }
 
     @Override public RewardModel open(DType dtype, Device device) {
-        return open(settings.own(ScoreSettings.class).pooling(), meaning(), dtype, device);
+        return open(settings.own(ScoreSettings.class).pooling(), meaning(), dtype, device)
+                .reading(ScoreSettings.reading(settings));
     }
 
     final RewardModel open(Optional<Pooling> pooling, ScoreMeaning meaning, DType dtype, Device device) {
@@ -133,6 +135,8 @@ public class RewardModelRecipe<S extends LossInputs> extends OfflineRecipe<Rewar
     record Steps(Training training, long rows) {}
 
     final Steps steps(Run run, RewardModel model, List<Example> evaluated, Subject subject) {
+        model.report(data.template(), run.listener().notices());
+        data.trainingSamples().stream().limit(1).forEach(model::warnOfGuess);
         boolean shared = sharesPrompt(model.sharesPrefixes(run.dropout()));
         TrainingRows rows = rows(evaluated, examples -> RowList.map(examples, row -> kind.row(row, shared)));
         StepPlan plan = run.plan(rows.size(digestsSeparate(model.backbone())));

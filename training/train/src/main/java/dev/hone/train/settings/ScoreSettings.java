@@ -6,6 +6,7 @@ import dev.hone.config.Internal;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
 import dev.hone.model.head.Pooling;
+import dev.hone.model.head.ScorerReading;
 
 /** The score head of a reward model. */
 @SettingGroup("Score head")
@@ -29,22 +30,39 @@ public record ScoreSettings(
         double targetConfidence,
         @Setting(min = 0, max = 1, doc = "Classifiers: decline texts below this confidence, without a promise. 0 = a FAQ"
                 + " declines no text.")
-        Optional<Double> declineBelow) {
+        Optional<Double> declineBelow,
+        @Setting(doc = ScorerReading.DOC)
+        Map<String, String> scorerInput) {
     /** Whether the head of a classifier is fitted on the frozen model. */
     public enum HeadFit {
         NONE, FIRST, ONLY
     }
 
     public ScoreSettings {
-        new Checks()
+        ScorerReading.check(scorerInput, new Checks())
+                .require(!scorerInput.containsKey("pooling"), "scorer_input", scorerInput, "no pooling in a training run",
+                        "Use the setting pooling.")
                 .require(targetAccuracy.isEmpty() || declineBelow.isEmpty(), "decline_below", declineBelow.orElse(0.0),
                         "no value with target_accuracy", "target_accuracy finds the threshold.")
                 .done();
     }
 
+    /** With the model's own input. */
+    public ScoreSettings(Optional<Pooling> pooling, boolean normaliseScores, boolean roleEmbeddings, HeadFit headFit,
+            Optional<Double> targetAccuracy, double targetConfidence, Optional<Double> declineBelow) {
+        this(pooling, normaliseScores, roleEmbeddings, headFit, targetAccuracy, targetConfidence, declineBelow, Map.of());
+    }
+
     /** With a random head, and without a threshold. */
     public ScoreSettings(Optional<Pooling> pooling, boolean normaliseScores, boolean roleEmbeddings) {
         this(pooling, normaliseScores, roleEmbeddings, HeadFit.NONE, Optional.empty(), 0.95, Optional.empty());
+    }
+
+    /** How the scorer of a run reads its input. */
+    @Internal
+    public static ScorerReading reading(JobSettings settings) {
+        return ScorerReading.of(settings.formerAdapter().orElse(settings.model().model()), settings.data().chatTemplate(),
+                settings.find(ScoreSettings.class).map(ScoreSettings::scorerInput).orElse(Map.of()));
     }
 
     /** Whether a setting applies only to a classifier. */

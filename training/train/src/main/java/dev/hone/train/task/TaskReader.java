@@ -5,7 +5,7 @@ import dev.hone.config.ConfigReader;
 import dev.hone.config.ConfigWriter;
 import dev.hone.model.AdapterFolder;
 import dev.hone.model.HubConfig;
-import dev.hone.model.family.Families;
+import dev.hone.model.head.SentenceModules;
 import dev.hone.objective.registry.MethodKind;
 import dev.hone.objective.registry.Supervision;
 import dev.hone.text.data.ClassColumns;
@@ -56,9 +56,9 @@ public final class TaskReader {
         return reader;
     }
 
-    /** Whether a model folder holds an encoder, or an adapter for one. */
+    /** Whether a model folder holds an encoder or another embedding model, or an adapter for one. */
     public static boolean isEncoder(Path model) {
-        return Families.encoders().contains(HubConfig.read(AdapterFolder.weights(model)).modelType());
+        return SentenceModules.embeds(HubConfig.read(AdapterFolder.weights(model)));
     }
 
     /** The columns of texts and of their classes, if the data is for a classifier. */

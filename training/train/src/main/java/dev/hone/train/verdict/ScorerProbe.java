@@ -54,7 +54,7 @@ final class ScorerProbe implements TaskProbe {
         this.model = subject.model();
         this.rows = CheckRows.of(subject.data(), settings, model.backbone());
         this.tokenizer = subject.data().tokenizer();
-        this.encoder = ExampleEncoder.forScores(tokenizer, subject.data().template(),
+        this.encoder = model.encoder(tokenizer, subject.data().template(),
                 EncodeOptions.of(Families.window(settings.text(), settings.data().maxLength())));
         this.shown = settings.run().samples();
         this.facts = subject.facts();

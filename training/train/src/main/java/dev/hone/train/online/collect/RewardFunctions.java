@@ -96,7 +96,7 @@ public record RewardFunctions(Rewards rewards, Optional<Rewards> costs, List<Bac
                         + " completions.")
                 .done();
         TrainingData pairs = TrainingData.forScores(DataKind.PREFERENCES, folder, files, LabelledSettings.defaults(),
-                SampleOrder.Reads.ALL);
+                SampleOrder.Reads.ALL, reward.model().input());
         RewardQuality.of(new RewardScorer(reward.model(), SCORED_TOGETHER), pairs.training().examples())
                 .requireAccuracy(settings.gateAccuracy(), folder, "gate_accuracy");
         return SpoiledWins.warnings(models, RowList.map(pairs.trainingSamples(), RewardFunctions::chosen),

@@ -1,4 +1,4 @@
-package dev.hone.model.backbone;
+package dev.hone.model.layer;
 
 import module java.base;
 import dev.hone.model.RopeSpec;
@@ -11,13 +11,13 @@ import dev.hone.tensor.Tensors;
 import dev.hone.tensor.kernel.Rotation;
 
 /** Cosines and sines of rotary positions. The table grows when a longer sequence arrives. */
-final class RopeTable implements AutoCloseable {
+public final class RopeTable implements AutoCloseable {
     private final RopeSpec spec;
     private final DType dtype;
     private final Device device;
     private Optional<Rotation> table = Optional.empty();
 
-    RopeTable(RopeSpec spec, DType dtype, Device device) {
+    public RopeTable(RopeSpec spec, DType dtype, Device device) {
         this.spec = spec;
         this.dtype = dtype;
         this.device = device;
@@ -28,7 +28,7 @@ final class RopeTable implements AutoCloseable {
      *
      * @throws IllegalArgumentException for branched rows, if the angles depend on the length of the sequence
      */
-    Rotation of(TokenBatch rows) {
+    public Rotation of(TokenBatch rows) {
         if (rows.images().positions().length > 0) { return alongAxes(rows.images(), rows.longest()); }
         if (!spec.dependsOnLength(rows.longest())) { return at(rows.positions(), rows.longest()); }
         rows.requireSeparate("the angles of this model's rotary positions depend on the length of the whole sequence");
@@ -58,17 +58,17 @@ final class RopeTable implements AutoCloseable {
      *
      * @param there the positions on the device, int64
      */
-    Rotation newest(int[] positions, Tensor there) {
+    public Rotation newest(int[] positions, Tensor there) {
         int longest = IntStream.of(positions).max().orElse(0) + 1;
         if (!spec.dependsOnLength(longest)) { return at(there, longest); }
         return each(positions, IntStream.of(positions).map(position -> position + 1).toArray());
     }
 
     /** Extends the table to sequences of this length. Afterwards, several threads can read it at the same time. */
-    void reserve(int length) { known(length); }
+    public void reserve(int length) { known(length); }
 
     /** The angles of the first positions. */
-    Rotation upTo(int end) { return known(end).rows(0, end); }
+    public Rotation upTo(int end) { return known(end).rows(0, end); }
 
     private Rotation known(int end) {
         return table.filter(angles -> angles.cosines().size(0) >= end).orElseGet(() -> grow(Math.max(end, 256)));

@@ -1,0 +1,143 @@
+package dev.hone.model.head;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.within;
+
+import module java.base;
+import dev.hone.config.ConfigException;
+import dev.hone.model.HubConfig;
+import dev.hone.model.HubFolder;
+import dev.hone.model.ModelException;
+import dev.hone.model.hub.ModelFolder;
+import dev.hone.tensor.DType;
+import dev.hone.tensor.Device;
+import dev.hone.testkit.Golden;
+import dev.hone.text.Message;
+import dev.hone.text.TokenRules;
+import dev.hone.text.data.DataKind;
+import dev.hone.text.data.Label;
+import dev.hone.text.data.Passage;
+import dev.hone.text.data.Sample;
+import dev.hone.text.encode.EncodeOptions;
+import dev.hone.text.encode.ExampleEncoder;
+import dev.hone.text.encode.ScorerInput;
+import dev.hone.text.template.ChatTemplate;
+import dev.hone.text.tokenizer.Tokenizer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+
+class ScorerReadingTest {
+    @TempDir
+    private Path temporary;
+
+    static List<Path> scorers() { return Golden.folders("scorers"); }
+
+    static Path copy(Path model, Path parent) throws IOException {
+        Path copy = parent.resolve("copy");
+        try (Stream<Path> files = Files.walk(model)) {
+            for (Path file : files.toList()) { Files.copy(file, copy.resolve(model.relativize(file))); }
+        }
+        return copy;
+    }
+
+    private static RewardModel load(Path folder) { return RewardModel.load(folder, DType.FLOAT32, Device.CPU); }
+
+    private static Sample row(String answer, Message... prompt) {
+        return Sample.labelled(new Passage.Dialogue(List.of(prompt)),
+                new Passage.Dialogue(List.of(Message.assistant(answer))), Label.SCORE, 0);
+    }
+
+    private static ExampleEncoder encoder(RewardModel model, Path folder) {
+        return model.encoder(Tokenizer.load(folder), ChatTemplate.ofModelFolder(folder), EncodeOptions.of(128));
+    }
+
+    private static double[] scores(RewardModel model, Path folder) {
+        ExampleEncoder encoder = encoder(model, folder);
+        return new RewardScorer(model, 512).score(Golden.json(folder.resolve("golden.json")).path("rows").valueStream()
+                .map(row -> row(row.path("completion").asString(), Message.user(row.path("prompt").asString())))
+                .map(row -> encoder.encode(row, DataKind.GRADED).sequence(0)).toList()).stream()
+                .flatMapToDouble(Arrays::stream).toArray();
+    }
+
+    @Tag("golden")
+    @ParameterizedTest
+    @MethodSource("scorers")
+    void scoresAgreeWithTheAuthorsCodeAlsoAfterSaving(Path folder) {
+        JsonNode golden = Golden.json(folder.resolve("golden.json"));
+        double[] expected = golden.path("scores").valueStream().mapToDouble(JsonNode::asDouble).toArray();
+        List<String> lines = new ArrayList<>();
+        try (RewardModel model = load(folder)) {
+            model.report(ChatTemplate.ofModelFolder(folder), lines::add);
+            assertThat(scores(model, folder)).containsExactly(expected, within(1e-4));
+            ModelFolder.save(model, temporary, ModelFolder.Format.of(DType.FLOAT32));
+        }
+        assertThat(lines.removeFirst()).startsWith("scorer input: ");
+        assertThat(lines).hasSize(golden.has("guessed") ? 1 : 0).allMatch(line -> line.contains("scorer_input"));
+        try (RewardModel saved = load(temporary)) {
+            assertThat(scores(saved, folder)).containsExactly(expected, within(1e-4));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = ';', textBlock = """
+            chat; system_prompts; true; <s>system:s</s>user:Q</s>assistant:a</s>
+            chat; system_prompts; false; <s>user:Q</s>assistant:a</s>
+            chat; begin_token; never; system:s</s>user:Q</s>assistant:a</s>
+            chat; end_token; never; <s>system:s</s>user:Q</s>assistant:a
+            chat; prefix; p:; <s>system:s</s>user:p:Q</s>assistant:a</s>
+            chat; lower_case; true; <s>system:s</s>user:q</s>assistant:a</s>
+            chat; format; text; <s>sQa</s>
+            roberta_pair; format; pair; <s>sQ</s></s>a</s>
+            roberta_pair; format; text; <s>sQa</s>""")
+    void theSettingChangesTheTokens(String name, String key, String value, String withoutBlanks) {
+        Path folder = Golden.path("scorers", name);
+        ScorerReading reading = ScorerReading.of(folder, "", Map.of(key, value));
+        assertThat(reading.guess()).isEmpty();
+        try (RewardModel model = load(folder).reading(reading)) {
+            int[] ids = encoder(model, folder).encode(row("a", Message.system("s"), Message.user("Q")), DataKind.GRADED)
+                    .sequence(0).ids();
+            assertThat(Tokenizer.load(folder).decode(ids)).isEqualToIgnoringWhitespace(withoutBlanks);
+        }
+    }
+
+    @Test
+    void earlierModelsAndRunsScoreAtAnAppendedEndToken() {
+        Path folder = Golden.path("scorers", "gpt2");
+        try (RewardModel model = load(folder); RewardModel resumed = TokenRules.SECOND.during(() -> load(folder))) {
+            double[] published = scores(model, folder);
+            ModelFolder.save(model, temporary, ModelFolder.Format.of(DType.FLOAT32));
+            HubFolder.write(temporary.resolve("config.json"), HubConfig.read(temporary).json().without(ScorerInput.KEY));
+            double[] ended = scores(model.reading(ScorerReading.of(folder, "", Map.of("end_token", "always"))), folder);
+            try (RewardModel earlier = load(temporary)) {
+                assertThat(ended).isNotEqualTo(published).containsExactly(scores(earlier, folder), within(1e-6))
+                        .containsExactly(scores(resumed, folder), within(1e-6));
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"formt, pair, format", "format, pairs, 'template, pair, text'", "unpooled_tokens, -1, a number"})
+    void refusesAnInvalidSetting(String key, String value, String expected) {
+        assertThatThrownBy(() -> ScorerReading.of(Golden.path("scorers", "gpt2"), "", Map.of(key, value)))
+                .isInstanceOf(ConfigException.class).hasMessageContainingAll("scorer_input", expected);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"LlamaForRewardModelWithGating", "LlamaRewardModel"})
+    void refusesAnUnsupportedHeadByItsClass(String name) throws IOException {
+        Path folder = copy(Golden.path("scorers", "safe_rlhf"), temporary);
+        Path config = folder.resolve("config.json");
+        Files.writeString(config, Files.readString(config).replace("LlamaForScore", name));
+        assertThatThrownBy(() -> load(folder)).isInstanceOf(ModelException.class)
+                .hasMessageContainingAll(name, "not supported");
+        assertThatThrownBy(() -> RewardModel.start(folder, HeadOptions.reward(1), DType.FLOAT32, Device.CPU))
+                .isInstanceOf(ModelException.class).hasMessageContainingAll(name, "not supported");
+    }
+}
