@@ -8,7 +8,6 @@ import dev.hone.reward.RewardInput;
 import dev.hone.reward.Score;
 import dev.hone.rollout.constraint.TrainedAnswers;
 import dev.hone.text.Message;
-import dev.hone.train.checkpoint.RunFolder;
 import dev.hone.train.settings.RunSettings;
 import dev.hone.train.task.AnswerSchema;
 import org.jspecify.annotations.Nullable;
@@ -121,7 +120,7 @@ final class Inputs {
     void followRun(RunSettings run) {
         Path schema = run.out().resolve(SCHEMA);
         TrainedAnswers earlier = TrainedAnswers.NONE;
-        if (run.resume() && !allTyped.isEmpty() && java.nio.file.Files.exists(new RunFolder(run.out()).manifest())) {
+        if (!allTyped.isEmpty() && !run.earlier().manifest().isEmpty()) {
             earlier = java.nio.file.Files.exists(schema)
                     ? new TrainedAnswers(Optional.of(AnswerSchema.read(schema)), false)
                     : TrainedAnswers.JAVA_NAMES;

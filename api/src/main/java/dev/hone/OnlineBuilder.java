@@ -2,11 +2,9 @@ package dev.hone;
 
 import module java.base;
 import dev.hone.environment.EnvironmentFactory;
-import dev.hone.environment.EpisodePlayer;
 import dev.hone.reward.NamedReward;
 import dev.hone.text.Message;
-import dev.hone.train.run.Recipes;
-import dev.hone.train.settings.RolloutSettings;
+import dev.hone.train.run.Launcher;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -120,13 +118,9 @@ public abstract class OnlineBuilder<B extends OnlineBuilder<B, T>, T> extends Tr
         return self();
     }
 
-    @Override final Jobs jobs(Inputs.Files files) {
-        List<NamedReward> allRewards = rewards.stream().map(reward -> reward.to(files)).toList();
-        List<NamedReward> allCosts = costs.stream().map(cost -> cost.to(files)).toList();
-        EnvironmentFactory factory = environments == null ? null : environments.to(files);
-        return (settings, context) -> Recipes.job(settings, factory == null
-                ? context
-                : context.with(new EpisodePlayer(factory, settings.own(RolloutSettings.Environment.class).limits())),
-                allRewards, allCosts);
+    @Override final Launcher withFunctions(Launcher launcher, Inputs.Files files) {
+        return launcher.with(rewards.stream().map(reward -> reward.to(files)).toList(),
+                costs.stream().map(cost -> cost.to(files)).toList(),
+                Optional.ofNullable(environments).map(factory -> factory.to(files)));
     }
 }

@@ -4,12 +4,9 @@ import module java.base;
 import dev.hone.config.Config;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.io.Log;
-import dev.hone.model.hub.Models;
 import dev.hone.objective.registry.Objectives;
-import dev.hone.objective.registry.Supervision;
-import dev.hone.rollout.ModelText;
-import dev.hone.train.run.TrainingChoice;
-import dev.hone.train.settings.ModelSettings;
+import dev.hone.train.choice.TrainingChoice;
+import dev.hone.train.run.Launcher;
 
 /**
  * Chooses the method and the settings that you leave open from the data and the model, as {@code hone train} does. Give
@@ -22,29 +19,18 @@ public final class TaskBuilder extends OfflineBuilder<TaskBuilder, Record> {
 
     /** Checks the settings that all methods have. The method is not known yet. */
     @Override Config check(Map<String, Object> values) {
-        ConfigReader common = ConfigReader.of(TrainingChoice.TYPES);
+        ConfigReader common = ConfigReader.of(Launcher.COMMON);
         values.keySet().removeIf(key -> !common.knows(key));
-        return TrainingChoice.reader().bind(values, "Java program");
+        return Launcher.commonReader().bind(values, ORIGIN);
     }
 
-    @Override Choice choose(Map<String, Object> values) {
-        TrainingChoice choice = TrainingChoice.of(values, false, Log.NOTICES);
-        if (hasExamples && choice.supervision() == Supervision.DEMONSTRATIONS && !values.containsKey("chat_template")
-                && lacksTemplate(values)) {
-            Log.message("the model has no chat template, which answers need: using chatml");
-            values.put("chat_template", "chatml");
-            choice = TrainingChoice.of(values, false, Log.NOTICES); // the template changes the lengths
-        }
+    @Override Launcher launcher(Map<String, Object> values) {
+        TrainingChoice choice = Launcher.choose(values, hasExamples ? Launcher.Program.CHATS : Launcher.Program.NONE,
+                Log.NOTICES);
         Log.message("training on " + choice.supervision().title() + " by " + choice.method() + "; chosen settings: "
                 + choice.settings());
         choice.report(new ProgressLog(getClass()).notices());
-        return new Choice(choice.entry(), values, Optional.of(choice));
-    }
-
-    private static boolean lacksTemplate(Map<String, Object> values) {
-        ModelSettings model = ConfigReader.record(ModelSettings.class,
-                Map.of("model", Objects.requireNonNull(values.get("model"))));
-        return ModelText.open(Models.names(Log.NOTICES).resolve(model).model(), "").template().isEmpty();
+        return Launcher.of(choice, values, ORIGIN);
     }
 
     /**

@@ -3,7 +3,6 @@ package dev.hone;
 import module java.base;
 import dev.hone.config.Config;
 import dev.hone.config.io.Log;
-import dev.hone.hub.Hub;
 import dev.hone.model.AdapterFolder;
 import dev.hone.model.TrainingRecord;
 import dev.hone.model.adapter.Adapter;
@@ -11,20 +10,17 @@ import dev.hone.model.adapter.LoraSpec;
 import dev.hone.model.adapter.PrefixSpec;
 import dev.hone.model.adapter.PromptSpec;
 import dev.hone.model.adapter.StateSpec;
-import dev.hone.model.hub.Models;
 import dev.hone.objective.registry.Objectives;
 import dev.hone.tensor.collective.Collective;
 import dev.hone.train.optim.OptimizerKind;
 import dev.hone.train.report.RunListener;
-import dev.hone.train.run.Recipes;
+import dev.hone.train.run.Launcher;
 import dev.hone.train.run.RunSummary;
-import dev.hone.train.run.TrainingChoice;
 import dev.hone.train.run.TrainingJob;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.Methods;
 import dev.hone.train.settings.RunSettings;
 import dev.hone.train.settings.TrainMode;
-import dev.hone.train.task.DataCheck;
 
 /**
  * The settings and actions that all training methods have. A builder is mutable and not thread-safe. It can start
@@ -40,15 +36,11 @@ public abstract class TrainingBuilder<B extends TrainingBuilder<B>>
             CommonOptions.Learning<B>,
             CommonOptions.Adapter<B>,
             CommonOptions.Run<B> {
+    static final String ORIGIN = "Java program";
     final Inputs inputs = new Inputs();
     private final Objectives.Entry method;
     private final List<RunListener> listeners = new ArrayList<>();
     private final List<Consumer<Progress>> observers = new ArrayList<>();
-
-    /** Creates the job of a run, on its thread. */
-    interface Jobs {
-        TrainingJob<?> job(JobSettings settings, TrainingJob.RunContext context);
-    }
 
     TrainingBuilder(String method) {
         this.method = Objectives.find(method).orElseThrow(() -> new IllegalArgumentException("no method or plug-in is"
@@ -156,23 +148,13 @@ public abstract class TrainingBuilder<B extends TrainingBuilder<B>>
     public final Training start() { return launch().logFailure(); }
 
     /** Captures the method's own functions, such as rewards, for one run. */
-    Jobs jobs(Inputs.Files files) { return Recipes::job; }
-
-    /** A method with its settings. */
-    record Choice(Objectives.Entry method, Map<String, Object> settings, Optional<TrainingChoice> chosen) {
-        Choice(Objectives.Entry method, Map<String, Object> settings) { this(method, settings, Optional.empty()); }
-
-        Config bind() {
-            return chosen.map(TrainingChoice::methodReader).orElseGet(() -> Methods.reader(method)).bind(settings,
-                    "Java program");
-        }
-    }
+    Launcher withFunctions(Launcher launcher, Inputs.Files files) { return launcher; }
 
     /** Checks the settings before the rows are read. */
-    Config check(Map<String, Object> values) { return new Choice(method, values).bind(); }
+    Config check(Map<String, Object> values) { return Methods.reader(method).bind(values, ORIGIN); }
 
     /** Completes the settings after the rows are written. */
-    Choice choose(Map<String, Object> values) { return new Choice(method, values); }
+    Launcher launcher(Map<String, Object> values) { return Launcher.of(method, check(values)); }
 
     /** A model that is an adapter is trained further in its mode, unless the program has set one. */
     private static Map<String, Object> withTrainMode(Map<String, Object> values) {
@@ -189,12 +171,6 @@ public abstract class TrainingBuilder<B extends TrainingBuilder<B>>
         return values;
     }
 
-    /** Checks the data, and then fetches the models. */
-    private static JobSettings resolve(Config config, Objectives.Entry method) {
-        Hub hub = Models.names(Log.NOTICES);
-        return JobSettings.of(DataCheck.resolve(config, hub), Methods.settings(method)).resolved(hub);
-    }
-
     private Training launch() { return BuilderNames.in(getClass(), this::prepare); }
 
     private Training prepare() {
@@ -202,24 +178,16 @@ public abstract class TrainingBuilder<B extends TrainingBuilder<B>>
         Path out = run.out();
         inputs.followRun(run);
         Inputs.Files files = inputs.write(out);
-        Choice choice = choose(withTrainMode(inputs.settings(files)));
-        Config config = choice.bind();
-
-        config.notes().forEach(Log.NOTICES);
-        Jobs jobs = jobs(files);
+        Launcher launcher = withFunctions(launcher(withTrainMode(inputs.settings(files))), files);
+        launcher.config().notes().forEach(Log.NOTICES);
         ProgressLog log = new ProgressLog(getClass());
         List<RunListener> all = new ArrayList<>(List.of(log));
         observers.forEach(observer -> all.add(log.notifying(observer)));
         all.addAll(listeners);
         return new Training(log, stop -> {
             TrainingJob.RunContext context = new TrainingJob.RunContext(List.of(),
-                    new PrintStream(OutputStream.nullOutputStream()), stop, Collective.ALONE, config.origins(), all,
-                    List.of());
-            RunSummary summary = BuilderNames.in(getClass(),
-                    () -> {
-                        TrainingJob<?> job = jobs.job(resolve(config, choice.method()), context);
-                        return (choice.chosen().isPresent() ? job.on(choice.chosen().get().task()) : job).run();
-                    });
+                    new PrintStream(OutputStream.nullOutputStream()), stop, Collective.ALONE, Map.of(), all, List.of());
+            RunSummary summary = BuilderNames.in(getClass(), () -> launcher.run(context, Log.NOTICES));
             files.removeEarlier();
             return new Trained(out, summary, BuilderNames.reword(summary.verdict(), getClass()));
         });

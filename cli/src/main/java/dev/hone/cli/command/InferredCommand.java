@@ -7,13 +7,14 @@ import dev.hone.cli.Terminal;
 import dev.hone.config.Config;
 import dev.hone.model.hub.Models;
 import dev.hone.objective.registry.Supervision;
+import dev.hone.train.choice.TrainingChoice;
+import dev.hone.train.run.Launcher;
 import dev.hone.train.run.MethodChoice;
-import dev.hone.train.run.TrainingChoice;
 import dev.hone.train.settings.Methods;
 
 /** {@code hone train}: runs the command that fits the data, and chooses the settings that are open. */
 public final class InferredCommand extends Command {
-    public InferredCommand() { super("train", TrainingChoice.TYPES); }
+    public InferredCommand() { super("train", Launcher.COMMON); }
 
     @Override protected List<String> choosableKeys() { return TrainingChoice.choosableKeys(); }
 
@@ -30,7 +31,7 @@ public final class InferredCommand extends Command {
 
     @Override
     public Invocation resolve(List<String> words, Commands commands, IntSupplier ranks, Consumer<String> notes) {
-        TrainingChoice choice = TrainingChoice.of(words, bare(words),
+        TrainingChoice choice = Launcher.choose(words, bare(words),
                 TrainingChoice.Site.local(ranks.getAsInt(), notes));
         Invocation invocation = announce(choice.supervision(), "hone",
                 new Invocation(new TrainCommand(choice), words, choice.flags()), notes);

@@ -13,12 +13,13 @@ import dev.hone.config.SettingGroup;
 import dev.hone.config.io.Notice;
 import dev.hone.model.hub.Models;
 import dev.hone.objective.registry.Objectives;
+import dev.hone.train.choice.MainSettings;
+import dev.hone.train.choice.RunEstimate;
+import dev.hone.train.choice.TimeBudget;
+import dev.hone.train.choice.TrainingChoice;
 import dev.hone.train.memory.Hardware;
 import dev.hone.train.plan.RunPlan;
-import dev.hone.train.run.MainSettings;
-import dev.hone.train.run.RunEstimate;
-import dev.hone.train.run.TimeBudget;
-import dev.hone.train.run.TrainingChoice;
+import dev.hone.train.run.Launcher;
 import dev.hone.train.settings.ForecastSettings.DeviceKind;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.Methods;
@@ -71,7 +72,7 @@ final class RunPlanCommand extends Command {
         List<String> bare() { return List.of("config", command.isPresent() ? "data" : "model"); }
 
         /** The keys of the arguments and of their file. */
-        Collection<String> keys() { return TrainingChoice.reader().given(arguments, bare()).keys(); }
+        Collection<String> keys() { return Launcher.commonReader().given(arguments, bare()).keys(); }
     }
 
     /** Whether the words name a training command or its data. */
@@ -123,7 +124,7 @@ final class RunPlanCommand extends Command {
                 model -> settings.device().map(kind -> Hardware.of(kind, model, settings.devices()))
                         .orElseGet(() -> Hardware.local(model, settings.devices())));
         Optional<TrainingChoice> choice = method.equals(TRAIN)
-                ? Optional.of(TrainingChoice.of(arguments, words.bare(), site))
+                ? Optional.of(Launcher.choose(arguments, words.bare(), site))
                 : Optional.empty();
         Objectives.Entry entry = choice.map(TrainingChoice::entry)
                 .orElseGet(() -> Objectives.find(method).orElseThrow());

@@ -12,11 +12,11 @@ import dev.hone.pipeline.io.LoadedModel;
 import dev.hone.pipeline.stage.TrainingStage;
 import dev.hone.tensor.collective.Collective;
 import dev.hone.tensor.collective.LostPeerException;
+import dev.hone.train.choice.TrainingChoice;
 import dev.hone.train.loop.RunLoop;
 import dev.hone.train.report.Interrupts;
-import dev.hone.train.run.Recipes;
+import dev.hone.train.run.Launcher;
 import dev.hone.train.run.RunSummary;
-import dev.hone.train.run.TrainingChoice;
 import dev.hone.train.run.TrainingJob;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.Methods;
@@ -65,10 +65,9 @@ public final class TrainCommand extends Command {
         try (Interrupts interrupts = terminal.listen();
                 Collective ranks = process.join(settings.training().contextParallelSize())) {
             BooleanSupplier released = process.released();
-            TrainingJob<?> job = Recipes.job(settings.on(process.device()), new TrainingJob.RunContext(call.words(),
-                    terminal.err(), () -> interrupts.requested() || released.getAsBoolean(), ranks,
-                    call.config().origins()));
-            RunSummary summary = (choice.isPresent() ? job.on(choice.get().task()) : job).run();
+            RunSummary summary = new Launcher(entry, call.config(), choice).onDevice(process.device())
+                    .run(new TrainingJob.RunContext(call.words(), terminal.err(),
+                            () -> interrupts.requested() || released.getAsBoolean(), ranks));
             if (!ranks.isFirst()) { return interrupts.exitCode().orElse(0); }
             boolean rolledBack = summary.end() == RunLoop.End.ROLLED_BACK;
             if (summary.end() == RunLoop.End.INTERRUPTED) {

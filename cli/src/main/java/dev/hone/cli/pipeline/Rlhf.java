@@ -18,9 +18,9 @@ import dev.hone.pipeline.io.LoadedModel;
 import dev.hone.train.checkpoint.CheckpointLock;
 import dev.hone.train.checkpoint.FileDigest;
 import dev.hone.train.checkpoint.RunFiles;
+import dev.hone.train.choice.TrainingChoice;
 import dev.hone.train.report.RunListener;
 import dev.hone.train.run.RunSummary;
-import dev.hone.train.run.TrainingChoice;
 import dev.hone.train.task.DataCheck;
 
 /** Writes a pipeline of SFT, a reward model, its test and reinforcement learning, and runs it. */

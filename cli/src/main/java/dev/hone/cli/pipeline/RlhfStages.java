@@ -6,13 +6,11 @@ import dev.hone.config.Config;
 import dev.hone.config.ConfigException;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.Problem;
-import dev.hone.model.hub.GpuWeights;
 import dev.hone.objective.registry.Objectives;
-import dev.hone.objective.registry.Supervision;
 import dev.hone.pipeline.io.Results;
-import dev.hone.train.run.RuleNumber;
-import dev.hone.train.run.RunEstimate;
-import dev.hone.train.run.TrainingChoice;
+import dev.hone.train.choice.RlhfStage;
+import dev.hone.train.choice.RunEstimate;
+import dev.hone.train.choice.TrainingChoice;
 import dev.hone.train.task.TaskReader;
 
 /** Chooses the stages of {@code hone rlhf} and their settings, as the content of a pipeline file. */
@@ -29,16 +27,6 @@ final class RlhfStages {
     private static final String TEMPLATE = "chat_template";
     /** Keys for the policy's chat template. An encoder reads the texts without one. */
     private static final List<String> OF_TEMPLATE = List.of(TEMPLATE, "chat_template_kwargs", "system_prompt");
-    /** A checkpoint after each fifth of a stage, so that a killed run loses little. */
-    private static final double SAVE_STEPS = 0.2;
-    /** From this number of rows on, SFT has one epoch. The last stage learns from the variety of its samples. */
-    private static final int ONE_EPOCH = 1000;
-    /** The limit for answers is this many times the length of the preferred ones, rounded up to this unit. */
-    private static final double ROOM = 1.5;
-    private static final int LENGTH_UNIT = 16;
-    /** The last stage also imitates preferred answers. Otherwise it loses the details that the reward model ignores. */
-    private static final double PTX_COEF = 0.1;
-    private static final int PTX_BATCH = 4;
 
     private final RlhfSettings named;
     private final Commands commands;
@@ -111,43 +99,37 @@ final class RlhfStages {
         int demonstrations = rows.rows().count(StageRows.DEMONSTRATIONS);
         int preferred = rows.rows().count(StageRows.PREFERRED);
         List<Map<String, Object>> stages = new ArrayList<>();
+        RlhfStage kind = new RlhfStage.Sft(demonstrations + preferred);
         String start = named.model().toString();
         if (demonstrations > 0 && preferred > 0) {
-            Map<String, Object> values = sftValues(DEMONSTRATIONS, demonstrations + preferred);
+            Map<String, Object> values = values(DEMONSTRATIONS);
             values.keySet().removeIf(key -> key.contains("verdict"));
             values.put("verdict", false); // the pipeline's verdict compares with the initial model
-            stages.add(training(DEMONSTRATIONS, SFT, Supervision.DEMONSTRATIONS, values, Map.of(MODEL, local.model()),
+            stages.add(training(DEMONSTRATIONS, SFT, kind, values, Map.of(MODEL, local.model()),
                     Results.row(MODEL, start), rows.of(StageRows.DEMONSTRATIONS)));
             start = PipelinePlan.reference(DEMONSTRATIONS);
         }
         if (preferred == 0) { // the stage sft then learns the demonstrations
             given(DEMONSTRATIONS).forEach(given(SFT)::putIfAbsent);
         }
-        stages.add(training(SFT, SFT, Supervision.DEMONSTRATIONS, sftValues(SFT, demonstrations + preferred),
+        stages.add(training(SFT, SFT, kind, values(SFT),
                 Map.of(MODEL, local.model()), Results.row(MODEL, start),
                 rows.of(preferred > 0 ? StageRows.PREFERRED : StageRows.DEMONSTRATIONS)));
         return stages;
     }
 
-    private Map<String, Object> sftValues(String stage, int rows) {
-        Map<String, Object> values = values(stage, Map.of("task_kind", "examples"));
-        if (String.valueOf(values.get("train_mode")).matches("q?lora")) { values.putIfAbsent("merge_adapter", true); }
-        if (rows >= ONE_EPOCH && !values.containsKey("max_steps")) { values.putIfAbsent("num_train_epochs", 1); }
-        return values;
-    }
-
     private Map<String, Object> reward(RlhfSettings local, Rows rows) {
-        Map<String, Object> values = values(REWARD, Map.of("skip_long_rows", true));
+        Map<String, Object> values = values(REWARD);
         Path base = local.rewardBase().orElse(local.model());
         if (TaskReader.isEncoder(base)) { withoutTemplate(values, REWARD); }
-        return training(REWARD, REWARD, Supervision.PAIRS, values, Map.of(MODEL, base),
+        return training(REWARD, REWARD, new RlhfStage.RewardModel(), values, Map.of(MODEL, base),
                 Results.row(MODEL, named.rewardBase().map(Path::toString).orElse(PipelinePlan.reference(SFT))),
                 rows.of(StageRows.PAIRS));
     }
 
     /** Removes the keys of the policy's template, unless the user has given them to this stage alone. */
     private void withoutTemplate(Map<String, Object> values, String stage) {
-        Map<String, Object> policy = values(SFT, Map.of());
+        Map<String, Object> policy = values(SFT);
         OF_TEMPLATE.stream()
                 .filter(key -> !given(stage).containsKey(key) || Objects.equals(given(stage).get(key), policy.get(key)))
                 .forEach(values::remove);
@@ -167,27 +149,16 @@ final class RlhfStages {
     }
 
     private Map<String, Object> policy(RlhfSettings local, Rows rows, RlhfData data) {
-        int room = LENGTH_UNIT * (int) Math.ceil(ROOM * (data.longestAnswer() + 1) / LENGTH_UNIT);
         String method = named.method().command();
-        Map<String, Object> values = values(method, Results.row("max_completion_length",
-                named.maxCompletionLength().orElse(room), "logging_steps", 1));
-        values.putIfAbsent("load_best_model_at_end", false); // the verdict needs prompts that have chosen nothing
-        if (!values.containsKey("num_train_epochs")
-                && GpuWeights.count(local.model()).parameters() < RuleNumber.SMALL_POLICY_PARAMETERS.value()) {
-            values.putIfAbsent("max_steps", RuleNumber.SMALL_POLICY_RLHF_STEPS.count());
-        }
-        if (!values.containsKey("environment")) {
-            values.putIfAbsent("outlier_penalty", RuleNumber.RLHF_OUTLIER_PENALTY.value());
-        }
+        Map<String, Object> values = values(method);
+        named.maxCompletionLength().ifPresent(length -> values.putIfAbsent("max_completion_length", length));
         if (data.plain()) { values.putIfAbsent(TEMPLATE, "none"); }
         Data files = rows.of(StageRows.PROMPTS);
         if (commands.require(method).reader().knows(PTX_DATA) && rows.rows().count(StageRows.PREFERRED) > 0) {
             files.written().put(PTX_DATA, rows.files(rows.written(), StageRows.PREFERRED));
             files.kept().put(PTX_DATA, rows.files(rows.kept(), StageRows.PREFERRED));
-            values.putIfAbsent("ptx_coef", PTX_COEF);
-            values.putIfAbsent("ptx_batch_size", PTX_BATCH);
         }
-        return training(method, method, Supervision.REWARD, values,
+        return training(method, method, new RlhfStage.Policy(data.longestAnswer()), values,
                 Map.of(MODEL, local.model(), REWARD_MODEL, local.rewardBase().orElse(local.model())),
                 Results.row(MODEL, PipelinePlan.reference(SFT), REWARD_MODEL, PipelinePlan.reference(REWARD)), files);
     }
@@ -195,9 +166,8 @@ final class RlhfStages {
     private Map<String, Object> given(String stage) { return given.getOrDefault(stage, Map.of()); }
 
     /** The user's values for a training, with the defaults of {@code hone rlhf}. */
-    private Map<String, Object> values(String stage, Map<String, Object> usual) {
-        Map<String, Object> values = new LinkedHashMap<>(usual);
-        values.put("save_steps", SAVE_STEPS);
+    private Map<String, Object> values(String stage) {
+        Map<String, Object> values = new LinkedHashMap<>();
         if (!named.chatTemplate().isEmpty()) { values.put(TEMPLATE, named.chatTemplate()); }
         if (named.skipBadRows()) { values.put("skip_bad_rows", true); }
         values.putAll(given(stage));
@@ -210,7 +180,7 @@ final class RlhfStages {
      * @param standIns by key, existing models with the same shape and tokenizer as the results of earlier stages
      * @param models by key, as the file names them
      */
-    private Map<String, Object> training(String name, String method, Supervision supervision,
+    private Map<String, Object> training(String name, String method, RlhfStage kind,
             Map<String, Object> values, Map<String, Path> standIns, Map<String, Object> models, Data data) {
         Map<String, Object> stage = Results.row("command", method);
         if (!name.equals(method)) { stage.put("name", name); }
@@ -223,7 +193,7 @@ final class RlhfStages {
         all.putAll(data.written());
         all.putAll(Map.of("out", named.out().resolve(name), "overwrite", true)); // a former run has no influence
         int ranks = devices.filter(count -> count.matches("[1-9]\\d{0,3}")).map(Integer::parseInt).orElse(1);
-        TrainingChoice choice = TrainingChoice.of(Objectives.find(method).orElseThrow(), supervision,
+        TrainingChoice choice = TrainingChoice.of(Objectives.find(method).orElseThrow(), kind,
                 reader -> read(reader, all, values), TrainingChoice.Site.local(ranks, notes));
         notes.accept("stage " + name + ": " + String.join(" ", choice.flags()));
         choice.estimate().map(RunEstimate::notices).orElse(List.of()).forEach(notice -> notice.sendTo(notes));

@@ -35,7 +35,7 @@ public @interface Setting {
     /** Whether the user must set it; a required text must not be empty. */
     boolean required() default false;
 
-    /** Whether the texts may be file names, in which {@code ~} is the home folder, as in every Path. */
+    /** Whether the value can name input files. {@code ~} is then the home folder, as in every Path. */
     boolean files() default false;
 
     /** The kind of file that the value names; models and data sets can also be names on a hub. */

@@ -56,9 +56,9 @@ record ValueType(String label, String expected, String accepted, boolean many, M
         if (type == long.class || type == Long.class) { return number(Long.class, range); }
         if (type == double.class || type == Double.class) { return number(Double.class, range); }
         ValueType other = notANumber(type, setting.files());
-        if (!range.words().isEmpty() || setting.files() && type != String.class) {
+        if (!range.words().isEmpty() || setting.files() && type != String.class && type != Path.class) {
             throw new IllegalArgumentException((range.words().isEmpty() ? "files" : "a range") + " on " + other.expected
-                    + ": expected files only on texts, and a range only on numbers");
+                    + ": expected files only on texts and paths, and a range only on numbers");
         }
         return other;
     }

@@ -43,8 +43,8 @@ public final class StoredManifest {
         return json.path("command").valueStream().map(word -> word.asString("")).toList();
     }
 
-    /** The name of the command; empty if a program started the run. */
-    public Optional<String> method() { return command().stream().findFirst(); }
+    /** The name of the command, or the method of a program's run. Earlier versions did not store the latter. */
+    public Optional<String> method() { return command().stream().findFirst().or(json.path("method")::stringValueOpt); }
 
     /** All settings by today's names, including the defaults. Numbers, lists and maps are as a JSON parser gives them. */
     public Map<String, Object> settings() {

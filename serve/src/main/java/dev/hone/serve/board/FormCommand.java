@@ -4,8 +4,8 @@ import module java.base;
 import dev.hone.config.Config;
 import dev.hone.config.ConfigReader;
 import dev.hone.objective.registry.Objectives;
+import dev.hone.train.run.Launcher;
 import dev.hone.train.run.Recipes;
-import dev.hone.train.run.TrainingChoice;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.Methods;
 
@@ -19,7 +19,7 @@ public record FormCommand(String name, String summary, Supplier<ConfigReader> re
     static List<FormCommand> training() {
         List<FormCommand> commands = new ArrayList<>();
         commands.add(
-                new FormCommand("train", "Hone chooses the method and the settings", TrainingChoice::reader, _ -> {}));
+                new FormCommand("train", "Hone chooses the method and the settings", Launcher::commonReader, _ -> {}));
         for (Objectives.Entry entry : Objectives.commands()) {
             commands.add(new FormCommand(entry.name(), entry.summary(), () -> Methods.reader(entry),
                     config -> Recipes.require(JobSettings.of(config, Methods.settings(entry)))));

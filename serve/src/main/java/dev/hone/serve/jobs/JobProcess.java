@@ -2,13 +2,14 @@ package dev.hone.serve.jobs;
 
 import module java.base;
 import dev.hone.config.io.AtomicFiles;
+import dev.hone.objective.registry.Objectives;
 import dev.hone.reward.NamedReward;
 import dev.hone.reward.judge.grader.GraderReward;
 import dev.hone.serve.Json;
 import dev.hone.text.DataException;
 import dev.hone.train.loop.RunLoop;
 import dev.hone.train.report.Interrupts;
-import dev.hone.train.run.Recipes;
+import dev.hone.train.run.Launcher;
 import dev.hone.train.run.RunSummary;
 import dev.hone.train.run.TrainingJob;
 import dev.hone.train.settings.Methods;
@@ -97,7 +98,9 @@ public final class JobProcess {
             if (plan.schema().isPresent()) { context = context.with(new FormattedAnswers(plan.schema().get())); }
             List<NamedReward> rewards = plan.grader().map(grader -> NamedReward.of("grader",
                     new GraderReward(judges.graders().read(grader), TrainingFile.ITEM, GRADED))).stream().toList();
-            RunSummary summary = Recipes.job(Methods.settings(plan.method(), plan.settings()), context, rewards).run();
+            Objectives.Entry method = Objectives.find(plan.method()).orElseThrow();
+            RunSummary summary = Launcher.of(method, Methods.reader(method).bind(plan.settings(), ""))
+                    .with(rewards, List.of(), Optional.empty()).run(context);
             return new End(summary.end() != RunLoop.End.INTERRUPTED, summary.end() == RunLoop.End.INTERRUPTED, "",
                     false);
         }

@@ -16,14 +16,15 @@ import dev.hone.testkit.Golden;
 import dev.hone.text.data.file.JsonText;
 import dev.hone.train.checkpoint.RunFiles;
 import dev.hone.train.checkpoint.RunFolder;
+import dev.hone.train.choice.TrainingChoice;
 import dev.hone.train.data.AnswerRange;
 import dev.hone.train.loop.RunLoop;
 import dev.hone.train.report.RunHistory;
 import dev.hone.train.report.RunVerdict;
 import dev.hone.train.report.RunVerdict.Outcome;
+import dev.hone.train.run.Launcher;
 import dev.hone.train.run.Recipes;
 import dev.hone.train.run.RunSummary;
-import dev.hone.train.run.TrainingChoice;
 import dev.hone.train.run.TrainingJob;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.Methods;
@@ -228,7 +229,7 @@ class PlantedRunsTest {
         Pattern.compile("(--\\w+) ([\\w.-]*\\w)").matcher(advice).results()
                 .forEach(flag -> words.addAll(List.of(flag.group(1), flag.group(2))));
         assertThat(words).contains("--learning_rate");
-        assertThat(TrainingChoice.of(words, List.of(), _ -> {}).settings()).as(advice).containsEntry("train_mode",
+        assertThat(Launcher.choose(words, List.of(), TrainingChoice.Site.local(1, _ -> {})).settings()).as(advice).containsEntry("train_mode",
                 "lora");
     }
 

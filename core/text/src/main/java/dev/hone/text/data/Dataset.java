@@ -36,7 +36,7 @@ public record Dataset(List<Sample> samples, Schema schema, Skipped skipped) {
      *         unusable (with its file, line and field), or no row remains
      */
     public static Dataset read(List<String> inputs, ReadOptions options) {
-        return new DatasetReader(options, false).read(inputs);
+        return RowCache.read(inputs, options, () -> new DatasetReader(options, false).read(inputs));
     }
 
     /**

@@ -150,13 +150,22 @@ public final class HttpReward implements BatchReward, AutoCloseable {
             @Setting(doc = "Name of the environment variable with a token, sent as Authorization: Bearer; empty = none.")
             String tokenEnv,
             @Setting(value = "16777216", min = 1, doc = "Maximum response size in bytes.")
-            int maxResponseBytes) implements RewardSpec {
+            int maxResponseBytes,
+            @Setting(value = "false", doc = "Whether a model gives the scores. hone train then protects the policy as"
+                    + " with reward_model.")
+            boolean learned) implements RewardSpec {
         /** The request format. */
         public enum Style {
             SCORES, OPENRLHF
         }
 
         public Settings { HttpService.require(new Checks(), "url", url, !tokenEnv.isEmpty()).done(); }
+
+        /** A service that scores by rules. */
+        public Settings(String url, Style style, double timeout, int retries, double backoff, int batchSize,
+                int concurrency, String tokenEnv, int maxResponseBytes) {
+            this(url, style, timeout, retries, backoff, batchSize, concurrency, tokenEnv, maxResponseBytes, false);
+        }
 
         /** @throws dev.hone.config.ConfigException if the environment variable is not set */
         @Override

@@ -3,7 +3,6 @@ package dev.hone.train.data;
 import module java.base;
 import dev.hone.text.DataException;
 import dev.hone.text.data.Dataset;
-import dev.hone.text.data.ReadOptions;
 import dev.hone.text.data.Sample;
 import dev.hone.text.data.file.DataFolder;
 import dev.hone.train.settings.DataSettings;
@@ -16,58 +15,29 @@ import dev.hone.train.settings.DataSettings;
  * @param evaluation held-out samples; empty if there is no evaluation
  */
 record DataSplit(Dataset training, Optional<Dataset> evaluation) {
-    /** Splits texts with classes, or the rows of a stream. Stored runs held out the last ones. */
-    static DataSplit byRow(DataSettings settings, Function<List<String>, Dataset> reader) {
-        if (SplitRule.current() == SplitRule.DRAW) { return byRule(settings, reader); }
+    static final ScopedValue<SplitRule> RULE = ScopedValue.newInstance();
+
+    /** Reads the data and splits it. */
+    static DataSplit of(SplitRule.Rows kind, DataSettings settings, Function<List<String>, Dataset> reader) {
         Dataset whole = reader.apply(DataFolder.forTraining(settings.inputs()));
-        return of(whole, lastOut(whole.size(), held(settings, whole.size())), settings, reader);
+        return of(whole, heldOut(kind, whole.samples(), settings), settings, reader);
     }
 
-    /** Splits demonstrations or prompts, see {@link #heldOut}. */
-    static DataSplit byRule(DataSettings settings, Function<List<String>, Dataset> reader) {
-        Dataset whole = reader.apply(DataFolder.forTraining(settings.inputs()));
-        return of(whole, heldOut(whole.samples(), settings), settings, reader);
-    }
-
-    /** Marks the samples to hold out. If all have the same prompt, each sample is its own group. */
-    static boolean[] heldOut(List<Sample> samples, DataSettings settings) {
+    /** Marks the samples to hold out. It takes whole groups in the order of the rule, and skips too large ones. */
+    static boolean[] heldOut(SplitRule.Rows kind, List<Sample> samples, DataSettings settings) {
         int held = held(settings, samples.size());
-        if (held == 0 || SplitRule.current() == SplitRule.ROW) { return lastOut(samples.size(), held); }
-        int[] groups = groups(samples);
-        boolean one = Arrays.stream(groups).allMatch(group -> group == 0);
-        return groupsOut(samples, one ? IntStream.range(0, groups.length).toArray() : groups, held, settings);
-    }
-
-    private static boolean[] lastOut(int rows, int held) {
-        boolean[] out = new boolean[rows];
-        Arrays.fill(out, rows - held, rows, true);
-        return out;
-    }
-
-    /** Splits labelled rows. It never separates the rows of one prompt, because another answer to it is not new data. */
-    static DataSplit byPrompt(DataSettings settings, ReadOptions options) {
-        Dataset whole = Dataset.read(DataFolder.forTraining(settings.inputs()), options);
-        int held = held(settings, whole.size());
-        boolean[] out = held == 0
-                ? new boolean[whole.size()]
-                : groupsOut(whole.samples(), groups(whole.samples()), held, settings);
-        return of(whole, out, settings, files -> Dataset.read(files, options));
-    }
-
-    private static int[] groups(List<Sample> samples) {
-        return SplitRule.current() == SplitRule.DRAW ? PromptGroups.of(samples) : PromptGroups.ofIdentical(samples);
-    }
-
-    /** Takes whole groups in the order of the rule, and skips groups that are too large. */
-    private static boolean[] groupsOut(List<Sample> samples, int[] groups, int held, DataSettings settings) {
+        if (held == 0) { return new boolean[samples.size()]; }
+        SplitRule rule = SplitRule.current();
+        int[] groups = rule.groups(samples, kind);
+        // Rows that all have one prompt are split one by one. Judged answers are not: another answer is no new data.
+        if (kind != SplitRule.Rows.JUDGED && Arrays.stream(groups).allMatch(group -> group == 0)) {
+            Arrays.setAll(groups, row -> row);
+        }
         int[] sizes = new int[groups.length];
         Arrays.stream(groups).forEach(group -> sizes[group]++);
-        int[] order = SplitRule.current() == SplitRule.DRAW
-                ? SplitDraw.order(samples, groups)
-                : IntStream.range(0, sizes.length).map(i -> sizes.length - 1 - i).filter(i -> sizes[i] > 0).toArray();
         boolean[] chosen = new boolean[sizes.length];
         int taken = 0;
-        for (int group : order) {
+        for (int group : rule.order(samples, groups)) {
             chosen[group] = taken + sizes[group] <= held;
             taken += chosen[group] ? sizes[group] : 0;
         }

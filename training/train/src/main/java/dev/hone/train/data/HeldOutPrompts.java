@@ -10,7 +10,7 @@ public final class HeldOutPrompts {
 
     /** Holds out the prompts that a run with these settings would draw from some rows by {@code eval_split}. */
     public HeldOutPrompts(List<Sample> rows, DataSettings settings) {
-        boolean[] held = rows.isEmpty() ? new boolean[0] : DataSplit.heldOut(rows, settings);
+        boolean[] held = rows.isEmpty() ? new boolean[0] : DataSplit.heldOut(SplitRule.Rows.PROMPTS, rows, settings);
         for (int i = 0; i < held.length; i++) {
             if (held[i]) { PromptGroups.key(rows.get(i)).map(PromptGroups::digest).ifPresent(prompts::add); }
         }

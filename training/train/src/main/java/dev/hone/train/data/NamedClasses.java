@@ -4,7 +4,6 @@ import dev.hone.model.head.ScorerReading;
 import dev.hone.train.settings.ScoreSettings;
 import module java.base;
 import dev.hone.config.io.RowList;
-import dev.hone.model.ModelException;
 import dev.hone.model.head.ClassifierSpec;
 import dev.hone.runtime.classify.TextClassifier;
 import dev.hone.text.DataException;
@@ -18,11 +17,9 @@ import dev.hone.text.data.Sample;
 import dev.hone.text.data.SchemaDetector;
 import dev.hone.text.data.file.DataFolder;
 import dev.hone.text.tokenizer.Tokenizer;
-import dev.hone.train.checkpoint.CheckpointFolder;
 import dev.hone.train.settings.DataSettings;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.LabelledSettings;
-import dev.hone.train.settings.RunSettings;
 
 /**
  * The classes of a run that trains a classifier.
@@ -54,7 +51,7 @@ public record NamedClasses(ClassColumns columns, ClassNames classes, List<Sample
         if (columns.isEmpty()) { return Optional.empty(); }
         Dataset all = columns.get().read(files, options);
         Path initial = settings.formerAdapter().orElse(settings.model().model());
-        Path known = resumed(settings.run()).orElse(initial);
+        Path known = settings.run().earlier().classifier().orElse(initial);
         ClassNames names = new ClassNames(columns.get(), all.samples(), TextClassifier.classes(known),
                 TextClassifier.spec(known).multiLabel());
         NamedClasses classes = new NamedClasses(columns.get(), names,
@@ -67,21 +64,6 @@ public record NamedClasses(ClassColumns columns, ClassNames classes, List<Sample
                             + " head. Merge it first: hone merge --model " + initial + " --out DIR");
         }
         return Optional.of(classes);
-    }
-
-    private static Optional<Path> resumed(RunSettings run) {
-        CheckpointFolder checkpoints = new CheckpointFolder(run.out(), _ -> {});
-        if (!run.resume() || !Files.isDirectory(run.out())) { return Optional.empty(); }
-        for (long step : checkpoints.steps()) {
-            try {
-                if (!TextClassifier.classes(checkpoints.path(step)).isEmpty()) {
-                    return Optional.of(checkpoints.path(step));
-                }
-            } catch (ModelException damaged) {
-                // the run reports a damaged checkpoint when it opens it
-            }
-        }
-        return Optional.empty();
     }
 
     private void requireCount() {
@@ -134,11 +116,9 @@ public record NamedClasses(ClassColumns columns, ClassNames classes, List<Sample
     /** Reads the rows with the indices of their classes. {@code eval_split} holds out the same share of each class. */
     DataSplit split(DataSettings data, ReadOptions options, Tokenizer tokenizer, int window) {
         ClassifierSpec spec = spec(tokenizer, window);
-        return DataSplit.byRow(data, files -> {
+        return DataSplit.of(SplitRule.Rows.TEXTS, data, files -> {
             Dataset read = classes.labelled(columns.read(files, options), options.skipBadRows());
-            Dataset ordered = data.evalSplit() > 0 && SplitRule.current() != SplitRule.DRAW
-                    ? read.part(interleaved(read.samples()))
-                    : read;
+            Dataset ordered = data.evalSplit() > 0 ? SplitRule.current().ordered(read, this::rarest) : read;
             return new Dataset(RowList.map(ordered.samples(), sample -> numbered(sample, spec, tokenizer)),
                     ordered.schema(), ordered.skipped());
         });
@@ -178,26 +158,5 @@ public record NamedClasses(ClassColumns columns, ClassNames classes, List<Sample
             }
             return index;
         }).distinct().sorted();
-    }
-
-    /** The order of stored runs, which held out the last rows. It spreads each class evenly. */
-    private int[] interleaved(List<Sample> samples) {
-        Map<Integer, List<Integer>> byClass = IntStream.range(0, samples.size()).boxed()
-                .collect(Collectors.groupingBy(row -> rarest(samples.get(row))));
-        double[] places = new double[samples.size()];
-        for (List<Integer> members : byClass.values()) {
-            Map<Long, List<Integer>> shuffled = new TreeMap<>();
-            for (int row : members) {
-                long key = new SplittableRandom(ClassColumns.text(samples.get(row)).hashCode()).nextLong();
-                shuffled.computeIfAbsent(key, _ -> new ArrayList<>()).add(row);
-            }
-            double rank = 0.5;
-            for (List<Integer> equal : shuffled.values()) {
-                for (int row : equal) { places[row] = rank / shuffled.size(); }
-                rank++;
-            }
-        }
-        return byClass.values().stream().flatMap(List::stream).sorted(Comparator.comparingDouble(row -> places[row]))
-                .mapToInt(row -> row).toArray();
     }
 }

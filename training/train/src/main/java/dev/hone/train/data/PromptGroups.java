@@ -32,7 +32,7 @@ public final class PromptGroups {
     }
 
     /** As {@link #of(List)}, but joins only identical prompts. Stored runs were split in this way. */
-    static int[] ofIdentical(List<Sample> samples) {
+    public static int[] ofIdentical(List<Sample> samples) {
         return of(samples, i -> key(samples.get(i)).map(prompt -> List.of(digest(prompt.text()), prompt.hashCode())));
     }
 

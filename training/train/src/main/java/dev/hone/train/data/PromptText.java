@@ -39,7 +39,7 @@ public record PromptText(ModelText modelText, List<PromptRow> training,
                 EncodeOptions.of(data.maxLength()).withSkipLongRows(data.skipBadRows()));
         List<String> warnings = new ArrayList<>();
         List<PromptRow> whole = rows(DataFolder.forTraining(data.inputs()), data, encoder, modelText, warnings);
-        boolean[] held = DataSplit.heldOut(samples(whole), data);
+        boolean[] held = DataSplit.heldOut(SplitRule.Rows.PROMPTS, samples(whole), data);
         int[] kept = IntStream.range(0, held.length).filter(i -> !held[i]).toArray();
         List<PromptRow> evaluation = data.evalData().isEmpty()
                 ? IntStream.range(0, held.length).filter(i -> held[i]).mapToObj(whole::get).toList()

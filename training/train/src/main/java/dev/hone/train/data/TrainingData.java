@@ -137,9 +137,8 @@ public record TrainingData(DataKind kind, ModelText modelText, EncodedDataset tr
                 .withFields(data.fields()).withCharacters(characters);
         DataSplit split = classes.isPresent()
                 ? classes.get().split(data, reading, tokenizer, Families.window(model, data.maxLength()))
-                : demonstrations || kind == DataKind.PROMPTS
-                        ? DataSplit.byRule(data, files -> Dataset.read(files, reading))
-                        : DataSplit.byPrompt(data, reading);
+                : DataSplit.of(demonstrations || kind == DataKind.PROMPTS ? SplitRule.Rows.PROMPTS : SplitRule.Rows.JUDGED,
+                        data, files -> Dataset.read(files, reading));
         if (!demonstrations && classes.isEmpty()) { requireColumns(split.training(), reading); }
         int window = Families.window(model, data.maxLength());
         EncodeOptions options = demonstrations
@@ -187,7 +186,7 @@ public record TrainingData(DataKind kind, ModelText modelText, EncodedDataset tr
     private static TrainingData streams(ModelText text, Path model, DataSettings data, SampleOrder.Reads reads) {
         int window = Families.window(model, data.maxLength());
         TokenStreams streams = new TokenStreams(data, text.tokenizer(), window);
-        DataSplit split = DataSplit.byRow(data, streams::read);
+        DataSplit split = DataSplit.of(SplitRule.Rows.TEXTS, data, streams::read);
         SampleOrder.Encoded encoded = SampleOrder.encode(split.training(), data.parts(),
                 data.packing() ? SampleOrder.Reads.ALL : reads, streams::encode);
         DataReport report = DataReport.of(split.training(), encoded.rows(), DataKind.DEMONSTRATIONS, text.tokenizer(),

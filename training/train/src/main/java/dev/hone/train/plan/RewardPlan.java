@@ -3,7 +3,10 @@ package dev.hone.train.plan;
 import module java.base;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.Problem;
+import dev.hone.reward.judge.HttpReward;
+import dev.hone.reward.judge.ImplicitReward;
 import dev.hone.reward.judge.ModelReward;
+import dev.hone.reward.judge.chat.JudgeReward;
 import dev.hone.reward.registry.RewardRules;
 import dev.hone.train.settings.CostSettings;
 import dev.hone.train.settings.JobSettings;
@@ -43,5 +46,18 @@ public record RewardPlan(RewardSettings settings, List<RewardRules.Chosen> rewar
         return rewards.stream().map(RewardRules.Chosen::settings)
                 .filter(ModelReward.Settings.class::isInstance).map(each -> ((ModelReward.Settings) each).path())
                 .toList();
+    }
+
+    /** Whether a model gives one of the rewards. A policy can exploit the mistakes of such a reward. */
+    public static boolean isLearned(List<RewardRules.Chosen> rewards) {
+        return rewards.stream().anyMatch(reward -> switch (reward.settings()) {
+            case ModelReward.Settings _,ImplicitReward.Settings _,JudgeReward.Settings _ -> true;
+            case HttpReward.Settings service -> service.learned();
+            default -> false;
+        });
+    }
+
+    public static boolean isLearned(JobSettings job) {
+        return isLearned(job.find(RewardSettings.class).map(RewardSettings::chosen).orElse(List.of()));
     }
 }

@@ -1,6 +1,7 @@
 package dev.hone.train.plan;
 
 import module java.base;
+import dev.hone.config.Config;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.ConfigWriter;
 import dev.hone.objective.Need;
@@ -99,19 +100,10 @@ public record RunPlan(JobSettings settings, MethodKind kind, List<PlannedModel> 
     private static JobSettings changed(JobSettings job, Map<String, ?> changes, String origin) {
         Map<String, String> origins = new LinkedHashMap<>(job.origins());
         changes.keySet().forEach(key -> origins.put(key, origin));
-        return new JobSettings(changed(job.model(), changes), changed(job.data(), changes),
-                changed(job.training(), changes), changed(job.learning(), changes), changed(job.adapter(), changes),
-                changed(job.run(), changes), job.own().stream().map(each -> changed(each, changes)).toList(), origins);
-    }
-
-    /** A record of settings with other values for those keys that it has. */
-    @SuppressWarnings("unchecked") // the class of a record instance
-    public static <R extends Record> R changed(R record, Map<String, ?> changes) {
-        Map<String, Object> values = new HashMap<>(ConfigWriter.toMap(record));
-        Map<String, Object> known = new HashMap<>(changes);
-        known.keySet().retainAll(ConfigReader.of(List.of(record.getClass())).keys());
-        values.putAll(known);
-        return known.isEmpty() ? record : ConfigReader.record((Class<R>) record.getClass(), values);
+        return new JobSettings(Config.with(job.model(), changes), Config.with(job.data(), changes),
+                Config.with(job.training(), changes), Config.with(job.learning(), changes),
+                Config.with(job.adapter(), changes), Config.with(job.run(), changes),
+                job.own().stream().map(each -> Config.with(each, changes)).toList(), origins);
     }
 
     /** The plan with only some of its models. */

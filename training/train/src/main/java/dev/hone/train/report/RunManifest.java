@@ -2,6 +2,8 @@ package dev.hone.train.report;
 
 import module java.base;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import dev.hone.config.Internal;
 import dev.hone.hub.Hub;
 import dev.hone.tensor.Machine;
 import dev.hone.train.checkpoint.CheckpointJson;
@@ -49,7 +51,20 @@ public record RunManifest(List<String> command, long seed, Instant started, Opti
      *
      * @throws java.io.UncheckedIOException if the file cannot be written
      */
-    public void write(Path path) { RunFiles.replace(path, json().getBytes(StandardCharsets.UTF_8)); }
+    public void write(Path path) { write(path, Optional.empty()); }
 
-    String json() { return CheckpointJson.MAPPER.writerWithDefaultPrettyPrinter().writeValueAsString(this) + "\n"; }
+    /** Also stores the name of the method, which a program's run does not have in its command. */
+    @Internal
+    public void write(Path path, Optional<String> method) {
+        RunFiles.replace(path, json(new Named(this, method)).getBytes(StandardCharsets.UTF_8));
+    }
+
+    @JsonInclude(JsonInclude.Include.NON_ABSENT)
+    private record Named(@JsonUnwrapped RunManifest manifest, Optional<String> method) {}
+
+    String json() { return json(this); }
+
+    private static String json(Object value) {
+        return CheckpointJson.MAPPER.writerWithDefaultPrettyPrinter().writeValueAsString(value) + "\n";
+    }
 }

@@ -7,6 +7,7 @@ import dev.hone.model.backbone.Model;
 import dev.hone.tensor.Engine;
 import dev.hone.text.data.file.DataFolder;
 import dev.hone.train.checkpoint.ReadFiles;
+import dev.hone.train.choice.MainSettings;
 import dev.hone.train.data.ModelPlacement;
 import dev.hone.train.loop.Recipe;
 import dev.hone.train.memory.GpuFit;

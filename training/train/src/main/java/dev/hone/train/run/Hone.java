@@ -2,17 +2,13 @@ package dev.hone.train.run;
 
 import module java.base;
 import dev.hone.environment.EnvironmentFactory;
-import dev.hone.environment.EpisodeLimits;
-import dev.hone.environment.EpisodePlayer;
 import dev.hone.objective.registry.Supervision;
 import dev.hone.reward.NamedReward;
 import dev.hone.reward.RewardFunction;
 import dev.hone.rollout.chat.LocalModel;
 import dev.hone.runtime.ModelLoader;
+import dev.hone.train.choice.TrainingChoice;
 import dev.hone.train.report.RunListener;
-import dev.hone.train.settings.JobSettings;
-import dev.hone.train.settings.Methods;
-import dev.hone.train.settings.RolloutSettings;
 
 /**
  * Trains a model with settings by key. The method and all open settings are chosen as with {@code hone train}. The
@@ -107,7 +103,7 @@ public record Hone(Map<String, Object> settings, List<NamedReward> rewards, List
      * @throws dev.hone.config.ConfigException if it is missing or ambiguous
      */
     public Supervision supervision() {
-        return MethodChoice.of(TrainingChoice.common(settings, System.err::println), isRewarded());
+        return MethodChoice.of(Launcher.common(settings, System.err::println), isRewarded());
     }
 
     private boolean isRewarded() { return !rewards.isEmpty() || environments.isPresent(); }
@@ -118,7 +114,8 @@ public record Hone(Map<String, Object> settings, List<NamedReward> rewards, List
      * @throws dev.hone.config.ConfigException for invalid keys or values, or if the method is ambiguous
      */
     public RunSummary run() {
-        TrainingChoice choice = TrainingChoice.of(settings, isRewarded(), System.err::println);
+        TrainingChoice choice = Launcher.choose(settings,
+                isRewarded() ? Launcher.Program.REWARDS : Launcher.Program.NONE, System.err::println);
         TrainingJob.RunContext context = TrainingJob.RunContext.program();
         for (RunListener listener : listeners) { context = context.with(listener); }
         context.out().println("learning from " + choice.supervision().title() + ", by the method " + choice.method());
@@ -126,11 +123,6 @@ public record Hone(Map<String, Object> settings, List<NamedReward> rewards, List
             context.out().println("chosen settings: " + String.join(" ", choice.flags()));
         }
         choice.report(context.out()::println);
-        JobSettings job = JobSettings.of(choice.methodReader().bind(settings, ""), Methods.settings(choice.entry()));
-        if (environments.isPresent()) {
-            context = context.with(new EpisodePlayer(environments.get(), job.find(RolloutSettings.Environment.class)
-                    .map(RolloutSettings.Environment::limits).orElse(EpisodeLimits.DEFAULT)));
-        }
-        return Recipes.job(job, context, rewards).on(choice.task()).run();
+        return Launcher.of(choice, settings, "").with(rewards, List.of(), environments).run(context);
     }
 }

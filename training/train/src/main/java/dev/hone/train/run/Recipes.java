@@ -9,6 +9,7 @@ import dev.hone.objective.TokenInputs;
 import dev.hone.objective.registry.MethodKind;
 import dev.hone.reward.NamedReward;
 import dev.hone.train.checkpoint.CheckpointException;
+import dev.hone.train.choice.TimeBudget;
 import dev.hone.train.data.PromptText;
 import dev.hone.train.distillation.DistillationRecipe;
 import dev.hone.train.loop.Recipe;
@@ -76,7 +77,13 @@ public final class Recipes {
      */
     public static TrainingJob<?> job(JobSettings given, TrainingJob.RunContext context,
             List<NamedReward> rewards, List<NamedReward> costs) {
-        JobSettings settings = given.resolved(Models.names(context.out()::println));
+        RunPlan plan = plan(given.resolved(Models.names(context.out()::println)), context, rewards, costs);
+        return new TrainingJob<>(plan, () -> recipe(plan), context, Optional.empty(), Optional.empty());
+    }
+
+    /** @param settings without hub names */
+    static RunPlan plan(JobSettings settings, TrainingJob.RunContext context, List<NamedReward> rewards,
+            List<NamedReward> costs) {
         RunPlan plan = TimeBudget.applied(RunPlan.of(settings, new ProgramInputs(rewards, costs, context.episodes())),
                 context.ranks(), context.out()::println);
         if (!costs.isEmpty() && plan.online().flatMap(each -> each.rewards().costSettings()).isEmpty()) {
@@ -89,11 +96,11 @@ public final class Recipes {
         if (!online && !rewards.isEmpty()) {
             throw new IllegalArgumentException("rewards for an objective on labelled data: expected none");
         }
-        return new TrainingJob<>(plan, () -> recipe(plan), context);
+        return plan;
     }
 
     @SuppressWarnings("unchecked") // the kind follows from the objective's type argument
-    private static Recipe<?> recipe(RunPlan plan) {
+    static Recipe<?> recipe(RunPlan plan) {
         plan.require();
         SharedVocabulary.require(plan);
         JobSettings settings = plan.settings();

@@ -4,7 +4,6 @@ import module java.base;
 import dev.hone.config.io.Notice;
 import dev.hone.train.checkpoint.Checkpoint;
 import dev.hone.train.checkpoint.CheckpointException;
-import dev.hone.train.checkpoint.CheckpointFolder;
 import dev.hone.train.checkpoint.CheckpointState;
 import dev.hone.train.checkpoint.CheckpointStore;
 import dev.hone.train.data.DataPosition;
@@ -41,7 +40,7 @@ final class Resumption implements AutoCloseable {
     static Resumption open(JobSettings job, CheckpointStore store) {
         RunSettings settings = job.run();
         Optional<Checkpoint> newest = settings.resume() ? store.newestGood() : Optional.empty();
-        long there = settings.resume() ? new CheckpointFolder(settings.out(), warning -> {}).steps().size() : 0;
+        int there = settings.earlier().checkpoints().size();
         if (newest.isEmpty() && there > 0) {
             throw CheckpointException.of(there + " checkpoints, none of which can be read (see above)",
                     "a checkpoint to resume from",

@@ -4,6 +4,7 @@ import module java.base;
 import dev.hone.train.checkpoint.CheckpointException;
 import dev.hone.train.checkpoint.DiskSpace;
 import dev.hone.train.checkpoint.RunFolder;
+import dev.hone.train.choice.TrainingChoice;
 import dev.hone.train.loop.Recipe;
 import dev.hone.train.loop.RunLoop;
 import dev.hone.train.loop.Training;
@@ -32,7 +33,7 @@ record RunFinish(PreparedRun run, TrainedRun trained, RunHost host) {
         measured.lines().forEach(host.notices());
         measured.warnings().forEach(warning -> host.warn("result", warning));
         if (trained.saves()) { save(); }
-        run.manifest().ended(Instant.now()).write(folder.manifest());
+        run.manifest().ended(Instant.now()).write(folder.manifest(), host.method());
 
         RunHistory history = RunHistory.read(folder.metrics());
         Verdict verdict = trained.saves()

@@ -135,9 +135,9 @@ record RunIdentity(Map<String, Object> settings, Map<String, Object> data, Map<S
         return new RunIdentity(settings, data, content, arithmetic, totalSteps, tokens, date, sharesPrefixes, position);
     }
 
-    RunIdentity at(RunDate began) {
-        return new RunIdentity(settings, began.withSplit(data), content, arithmetic, totalSteps, microbatchTokens,
-                Optional.of(began.text()), sharesPrefixes, position);
+    RunIdentity at(RunRules rules) {
+        return new RunIdentity(settings, rules.addedTo(data), content, arithmetic, totalSteps, microbatchTokens,
+                Optional.of(rules.began().toString()), sharesPrefixes, position);
     }
 
     /** This identity for a run that continues another one, with a number of steps in total. */

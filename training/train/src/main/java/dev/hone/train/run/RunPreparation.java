@@ -59,7 +59,7 @@ final class RunPreparation<M extends Model> {
     }
 
     /** @param task empty if the verdict must describe the recipe's rows itself */
-    PreparedRun prepare(RunDate date, Optional<Task> task) {
+    PreparedRun prepare(RunRules rules, Optional<Task> task) {
         Recipe<M> recipe = opened.recipe();
         TrainingSettings options = settings.training();
         options.residualDropout().ifPresent(policy.backbone()::residualDropout);
@@ -102,7 +102,7 @@ final class RunPreparation<M extends Model> {
         CheckpointLayout layout = resources.add(new CheckpointLayout(policy));
         opened.store().layout(layout);
         Checkpointing checkpointing = resources.add(new Checkpointing(policy, optimizer, opened.store(),
-                companions(layout, files, run, date), Map.of("pass", training, "source", training.batches()),
+                companions(layout, files, run, rules), Map.of("pass", training, "source", training.batches()),
                 done -> draws.ifPresent(each -> each.after(done, optimizer))));
         Optional<CheckpointState> resumed = restore(checkpointing, optimizer);
         if (resumed.isEmpty()) { training.start().ifPresent(start -> startHeads(start, optimizer)); }
@@ -150,7 +150,7 @@ final class RunPreparation<M extends Model> {
         if (!host.isFirst()) { return; }
         RunFolder folder = host.folder();
         if (settings.run().overwrite()) { folder.clear(); }
-        manifest.write(folder.manifest());
+        manifest.write(folder.manifest(), host.method());
         RunVerdict.removeOfBaseline(folder.root());
         RunFiles.remove(folder.worseAnswers());
         host.listener().logWarnings(folder, settings.run().resume());
@@ -159,10 +159,10 @@ final class RunPreparation<M extends Model> {
         }
     }
 
-    private Map<String, byte[]> companions(CheckpointLayout layout, ModelFiles files, JobRun run, RunDate date) {
+    private Map<String, byte[]> companions(CheckpointLayout layout, ModelFiles files, JobRun run, RunRules rules) {
         if (!host.isFirst()) { return Map.of(); }
         Map<String, byte[]> companions = layout.companions(files, host.folder());
-        companions.put(RunIdentity.FILE, run.identity().at(date).json());
+        companions.put(RunIdentity.FILE, run.identity().at(rules).json());
         return companions;
     }
 

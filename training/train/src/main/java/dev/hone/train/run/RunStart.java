@@ -2,7 +2,6 @@ package dev.hone.train.run;
 
 import module java.base;
 import dev.hone.config.Checks;
-import dev.hone.model.StoredManifest;
 import dev.hone.model.adapter.Adapter;
 import dev.hone.model.backbone.Backbone;
 import dev.hone.model.backbone.Decoder;
@@ -50,8 +49,7 @@ final class RunStart {
         folder.requireOwn();
         List<Long> steps = new CheckpointFolder(folder.root(), warning -> {}).steps();
         // A run without steps has no checkpoint. To resume it, its head is fitted again.
-        boolean refits = settings.resume() && job.totalSteps(1) == 0
-                && StoredManifest.read(folder.root()).text("head_fit").equals("only");
+        boolean refits = job.totalSteps(1) == 0 && settings.earlier().manifest().text("head_fit").equals("only");
         boolean free = steps.isEmpty() ? folder.finished().isEmpty() || refits : settings.resume();
         if (!free && !settings.overwrite()) {
             throw CheckpointException.of(

@@ -1,12 +1,12 @@
 package dev.hone.train.run;
 
 import module java.base;
-import dev.hone.config.Internal;
 import dev.hone.environment.EpisodeSource;
 import dev.hone.eval.GateException;
 import dev.hone.model.backbone.Model;
 import dev.hone.tensor.collective.Collective;
 import dev.hone.train.checkpoint.CheckpointException;
+import dev.hone.train.checkpoint.EarlierRun;
 import dev.hone.train.loop.Evaluator;
 import dev.hone.train.loop.Recipe;
 import dev.hone.train.loop.Resources;
@@ -102,39 +102,37 @@ public final class TrainingJob<M extends Model> {
      * @throws CheckpointException if the output folder contains another run or is not writable
      */
     public TrainingJob(JobSettings settings, Supplier<? extends Recipe<M>> recipe, RunContext context) {
-        this(RunPlan.of(settings), recipe, context);
+        this(RunPlan.of(settings), recipe, context, Optional.empty(), Optional.empty());
     }
 
-    TrainingJob(RunPlan plan, Supplier<? extends Recipe<M>> recipe, RunContext context) {
-        this(plan, recipe, RunHost.of(plan.settings(), context), Optional.empty());
-    }
-
-    private TrainingJob(RunPlan plan, Supplier<? extends Recipe<M>> recipes, RunHost host, Optional<Task> task) {
+    /**
+     * @param method its name for the manifest
+     * @param task for which the settings were chosen
+     */
+    TrainingJob(RunPlan plan, Supplier<? extends Recipe<M>> recipes, RunContext context, Optional<String> method,
+            Optional<Task> task) {
         this.plan = plan;
         this.recipes = recipes;
-        this.host = host;
+        this.host = RunHost.of(plan.settings(), context, method);
         this.task = task;
     }
-
-    /** This job with the task for which {@code hone train} has chosen the settings. */
-    @Internal
-    public TrainingJob<M> on(Task chosen) { return new TrainingJob<>(plan, recipes, host, Optional.of(chosen)); }
 
     /** Trains until the last step or until the run is stopped. */
     public RunSummary run() {
         try (RunListeners _ = host.listener()) {
-            RunDate date = RunDate.of(plan.settings().run()).among(host.ranks());
-            RunSummary summary = date.during(() -> phases(date));
+            EarlierRun earlier = plan.settings().run().earlier();
+            RunRules rules = RunRules.of(earlier).among(host.ranks());
+            RunSummary summary = earlier.during(() -> rules.during(() -> phases(rules)));
             if (host.isFirst() && summary.end() != RunLoop.End.INTERRUPTED) { requireVerdict(summary); }
             return summary;
         }
     }
 
-    private RunSummary phases(RunDate date) {
+    private RunSummary phases(RunRules rules) {
         CheckedRun<M> checked = CheckedRun.of(plan, recipes, host);
         try (Resources resources = new Resources()) {
             OpenedRun<M> opened = OpenedRun.of(checked, host, resources);
-            PreparedRun prepared = new RunPreparation<>(opened, host, resources).prepare(date, task);
+            PreparedRun prepared = new RunPreparation<>(opened, host, resources).prepare(rules, task);
             TrainedRun trained = TrainedRun.of(prepared, host, resources);
             return new RunFinish(prepared, trained, host).finish();
         }

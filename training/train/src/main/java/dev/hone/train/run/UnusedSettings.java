@@ -2,6 +2,8 @@ package dev.hone.train.run;
 
 import static dev.hone.objective.registry.SettingCondition.of;
 
+import dev.hone.train.choice.MainSettings;
+import dev.hone.train.choice.TrainingChoice;
 import dev.hone.train.settings.ScoreSettings;
 import module java.base;
 import dev.hone.config.ConfigException;
@@ -82,7 +84,7 @@ final class UnusedSettings {
             values.entrySet().removeAll(defaults(values).entrySet());
         } else {
             values.keySet().retainAll(settings.origins().keySet());
-            values.keySet().removeIf(key -> TrainingChoice.ORIGIN.equals(settings.origins().get(key)));
+            values.keySet().removeIf(key -> TrainingChoice.isChosen(settings.origins().getOrDefault(key, "")));
         }
         values.values().removeIf(value -> OFF.contains(MainSettings.formatValue(value)));
         return values;

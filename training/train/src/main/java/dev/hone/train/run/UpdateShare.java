@@ -8,6 +8,7 @@ import dev.hone.tensor.Device;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.autograd.Parameter;
+import dev.hone.train.choice.MainSettings;
 import dev.hone.train.optim.Optimizer;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.verdict.RunCheck;

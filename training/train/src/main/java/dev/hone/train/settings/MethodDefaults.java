@@ -4,6 +4,7 @@ import module java.base;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.Defaults;
 import dev.hone.model.StoredManifest;
+import dev.hone.train.checkpoint.EarlierRun;
 import dev.hone.train.optim.LearningSettings;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
@@ -87,7 +88,7 @@ final class MethodDefaults implements Defaults {
 
     private static StoredManifest manifest(String out) {
         try {
-            return StoredManifest.read(Path.of(out));
+            return EarlierRun.manifest(Path.of(out));
         } catch (InvalidPathException notAPath) {
             return StoredManifest.NONE; // the setting reports it
         }

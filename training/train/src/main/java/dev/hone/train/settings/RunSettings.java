@@ -5,6 +5,7 @@ import dev.hone.config.Checks;
 import dev.hone.config.Internal;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
+import dev.hone.train.checkpoint.EarlierRun;
 
 /** Output folder, checkpoints, logging and evaluation of a run. */
 @SettingGroup("Run")
@@ -77,8 +78,8 @@ public record RunSettings(
         @Setting(value = "auto", doc = "Kind of the rows. facts must each be learned, so hone train trains on all;"
                 + " examples show a task, which is judged on held-out rows.")
         TaskKind taskKind,
-        @Setting(doc = "File with the JSON schema of the answers. The verdict constrains the model to it, as your"
-                + " program will. The schema is saved with the model.")
+        @Setting(files = true, doc = "File with the JSON schema of the answers. The verdict constrains the model to"
+                + " it, as your program will. The schema is saved with the model.")
         Optional<Path> answerSchema,
         @Setting(value = "3", min = 0, doc = "Number of answers that the verdict shows.")
         int samples,
@@ -141,6 +142,10 @@ public record RunSettings(
     /** Whether {@code update_share} is 1. */
     @Internal
     public boolean savesWholeUpdate() { return !updateShare.equals("auto") && Double.parseDouble(updateShare) == 1; }
+
+    /** The run that this one resumes. */
+    @Internal
+    public EarlierRun earlier() { return resume ? EarlierRun.in(out) : EarlierRun.NONE; }
 
     /** Whether the run checks the trained model. */
     public boolean hasVerdict() { return verdict.orElse(samples > 0); }

@@ -3,7 +3,6 @@ package dev.hone.train.task;
 import module java.base;
 import dev.hone.config.Config;
 import dev.hone.config.ConfigReader;
-import dev.hone.config.ConfigWriter;
 import dev.hone.config.Described;
 import dev.hone.config.Setting;
 import dev.hone.hub.Hub;
@@ -33,8 +32,8 @@ public final class DataCheck {
 
     /** Like {@link Hub#resolve(Config)}, but fetches and checks the data before it fetches a model. */
     public static Config resolve(Config config, Hub hub) {
-        List<String> models = names(config.records(), kind -> kind != Setting.Names.DATASET);
-        if (models.stream().noneMatch(Hub::isRemote)) { return hub.resolve(config); }
+        Stream<String> models = names(config, kind -> kind != Setting.Names.DATASET && kind != Setting.Names.OTHER);
+        if (models.noneMatch(Hub::isRemote)) { return hub.resolve(config); }
         Config withData = hub.resolveData(config);
         require(withData);
         return hub.resolve(withData);
@@ -46,14 +45,13 @@ public final class DataCheck {
      * @throws dev.hone.text.DataException if a file is missing or unreadable, or if its columns do not fit the command
      */
     public static void require(Config config) {
-        List<Record> records = config.records();
-        for (String input : local(names(records, Setting.Names.DATASET::equals))) { DataFiles.find(List.of(input)); }
-        Optional<DataSettings> settings = find(records, DataSettings.class).or(() -> asDataSettings(records));
+        local(names(config, Setting.Names.DATASET::equals).toList()).forEach(input -> DataFiles.find(List.of(input)));
+        Optional<DataSettings> settings = config.find(DataSettings.class).or(() -> asDataSettings(config));
         if (settings.isEmpty() || settings.get().hasStreams()) { return; }
         DataSettings data = settings.get();
-        LabelledSettings labelled = find(records, LabelledSettings.class).orElseGet(LabelledSettings::defaults);
-        if (mayBeClasses(records, data, labelled)) { return; }
-        List<ReadOptions> readings = kinds(records, data).stream()
+        LabelledSettings labelled = config.find(LabelledSettings.class).orElseGet(LabelledSettings::defaults);
+        if (mayBeClasses(config, data, labelled)) { return; }
+        List<ReadOptions> readings = kinds(config, data).stream()
                 .map(kind -> kind == DataKind.DEMONSTRATIONS ? data.readOptions() : labelled.readOptions(data, kind))
                 .toList();
         for (List<String> inputs : List.of(DataFolder.forTraining(local(data.inputs())),
@@ -63,27 +61,27 @@ public final class DataCheck {
     }
 
     /** For {@code hone train}, the model decides whether two columns with other names are a text and its class. */
-    private static boolean mayBeClasses(List<Record> records, DataSettings data, LabelledSettings labelled) {
-        boolean certain = find(records, ClassObjective.class).isPresent();
+    private static boolean mayBeClasses(Config config, DataSettings data, LabelledSettings labelled) {
+        boolean certain = config.find(ClassObjective.class).isPresent();
         List<String> inputs = DataFolder.forTraining(local(data.inputs()));
         boolean chooses = Stream.of(LabelledSettings.class, RunSettings.class)
-                .allMatch(type -> find(records, type).isPresent())
-                && find(records, Objective.class).isEmpty();
+                .allMatch(type -> config.find(type).isPresent())
+                && config.find(Objective.class).isEmpty();
         if (!certain && !chooses) { return false; }
         if (data.promptField().isEmpty() != data.completionField().isEmpty()) { return false; }
         ReadOptions options = labelled.readOptions(data, DataKind.GRADED);
         if (inputs.isEmpty() || ClassColumns.find(inputs, options, certain).isPresent()) { return true; }
         Optional<ClassColumns> possible = ClassColumns.find(inputs, options, true);
         if (possible.isEmpty()) { return false; }
-        ModelSettings model = find(records, ModelSettings.class).orElseThrow();
+        ModelSettings model = config.find(ModelSettings.class).orElseThrow();
         if (Files.isDirectory(model.model())) { return TaskReader.isEncoder(model.model()); }
         List<Sample> rows = possible.get().read(inputs, options).samples();
         return rows.stream().map(row -> possible.get().cell(row)).distinct().count() * 2 <= rows.size(); // classes repeat
     }
 
     /** The kinds of data that the command may accept. If none fits, the message is about the first. */
-    private static List<DataKind> kinds(List<Record> records, DataSettings data) {
-        Optional<Record> objective = records.stream().filter(Objective.class::isInstance).findFirst();
+    private static List<DataKind> kinds(Config config, DataSettings data) {
+        Optional<Record> objective = config.records().stream().filter(Objective.class::isInstance).findFirst();
         if (objective.isEmpty()) {
             return data.promptField().isEmpty() == data.completionField().isEmpty()
                     ? List.of(DataKind.values())
@@ -92,7 +90,7 @@ public final class DataCheck {
         if (objective.get() instanceof ClassObjective classes) {
             return List.of(classes.ofSteps() ? DataKind.STEPS : DataKind.GRADED);
         }
-        return switch (MethodKind.of(objective.get().getClass(), find(records, RolloutSettings.class).isPresent())) {
+        return switch (MethodKind.of(objective.get().getClass(), config.find(RolloutSettings.class).isPresent())) {
             case DEMONSTRATIONS, DISTILLATION -> List.of(DataKind.DEMONSTRATIONS);
             case PAIRS -> List.of(DataKind.PREFERENCES);
             case LABELS -> List.of(DataKind.JUDGED);
@@ -103,8 +101,8 @@ public final class DataCheck {
     }
 
     /** Commands such as {@code generate} and {@code score} declare the keys for files and columns in other records. */
-    private static Optional<DataSettings> asDataSettings(List<Record> records) {
-        Map<String, Object> values = new HashMap<>(ConfigWriter.toMap(records));
+    private static Optional<DataSettings> asDataSettings(Config config) {
+        Map<String, Object> values = new HashMap<>(config.toMap());
         boolean namesRoles = values.get("columns") instanceof Map<?, ?> roles && !roles.isEmpty();
         values.keySet().retainAll(READING_KEYS);
         boolean readsRows = values.containsKey("prompt_field") && values.get("data") instanceof List<?> files
@@ -118,18 +116,7 @@ public final class DataCheck {
         return inputs.stream().filter(input -> !Hub.isRemote(Described.of(input).name())).toList();
     }
 
-    private static List<String> names(List<Record> records, Predicate<Setting.Names> wanted) {
-        List<String> names = new ArrayList<>();
-        for (Record settings : records) {
-            ConfigReader.renamed(settings, (kind, name) -> {
-                if (wanted.test(kind) && !name.isEmpty()) { names.add(name); }
-                return List.of(name);
-            });
-        }
-        return names;
-    }
-
-    private static <T> Optional<T> find(List<Record> records, Class<T> type) {
-        return records.stream().filter(type::isInstance).map(type::cast).findFirst();
+    private static Stream<String> names(Config config, Predicate<Setting.Names> kinds) {
+        return config.inputs(kinds).values().stream().flatMap(List::stream).map(text -> Described.of(text).name());
     }
 }

@@ -7,6 +7,7 @@ import dev.hone.config.ConfigReader;
 import dev.hone.text.Message;
 import dev.hone.text.data.Sample;
 import dev.hone.text.data.file.Origin;
+import dev.hone.train.legacy.LastRows;
 import dev.hone.train.settings.DataSettings;
 import org.junit.jupiter.api.Test;
 
@@ -22,7 +23,7 @@ class SplitDrawTest {
     }
 
     private static List<Sample> held(List<Sample> rows, double split) {
-        boolean[] out = DataSplit.heldOut(rows,
+        boolean[] out = DataSplit.heldOut(SplitRule.Rows.PROMPTS, rows,
                 ConfigReader.record(DataSettings.class, Map.of("data", List.of("a"), "eval_split", split)));
         return IntStream.range(0, out.length).filter(i -> out[i]).mapToObj(rows::get).toList();
     }
@@ -87,6 +88,6 @@ class SplitDrawTest {
     @Test
     void storedRunsKeepTheLastRows() {
         List<Sample> rows = rows("a", 20, i -> "Text " + i, i -> "label " + i / 5);
-        assertThat(SplitRule.PROMPT.during(() -> held(rows, 5))).isEqualTo(rows.subList(15, 20));
+        assertThat(LastRows.PROMPT.during(() -> held(rows, 5))).isEqualTo(rows.subList(15, 20));
     }
 }

@@ -11,6 +11,7 @@ import dev.hone.train.data.PromptText;
 import dev.hone.train.data.SampleOrder;
 import dev.hone.train.data.SplitRule;
 import dev.hone.train.data.TrainingData;
+import dev.hone.train.legacy.LastRows;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.Methods;
 import org.junit.jupiter.api.Test;
@@ -32,7 +33,7 @@ class HeldOutRuleTest {
     }
 
     private static String heldOut(JobSettings settings) {
-        return RunDate.of(settings.run()).during(() -> {
+        return RunRules.of(settings.run().earlier()).during(() -> {
             List<String> prompts = TrainingData.demonstrations(MODEL, settings.data(), SampleOrder.Reads.ALL)
                     .reportSamples().stream()
                     .map(sample -> sample.prompt().text()).toList();
@@ -49,7 +50,7 @@ class HeldOutRuleTest {
 
     @Test
     void aNewRunDrawsItsRowsInAnyOrderOfTheFile() throws IOException {
-        assertThat(RunDate.of(settings("abcdefgh").run()).split()).isEqualTo(SplitRule.DRAW);
+        assertThat(RunRules.of(settings("abcdefgh").run().earlier()).split()).isEqualTo(SplitRule.DRAW);
         assertThat(new StringBuilder(heldOut(settings("abcdefgh"))).reverse())
                 .hasToString(heldOut(settings("hgfedcba")));
     }
@@ -58,15 +59,15 @@ class HeldOutRuleTest {
     void aResumedRunKeepsItsRule() throws IOException {
         JobSettings settings = settings("abcabc");
         RunIdentity identity = RunIdentity.of(settings, Map.of(), 2, 64);
-        RunDate fresh = RunDate.of(settings.run());
+        RunRules fresh = RunRules.of(settings.run().earlier());
         Path stored = Files.createDirectories(new CheckpointFolder(folder, _ -> {}).path(1)).resolve(RunIdentity.FILE);
-        Files.write(stored, identity.at(new RunDate(fresh.began(), SplitRule.PROMPT, fresh.tokens())).json());
+        Files.write(stored, identity.at(new RunRules(fresh.began(), LastRows.PROMPT, fresh.tokens())).json());
         assertThat(heldOut(settings)).isEqualTo("cc");
-        assertThat(RunDate.of(settings.run()).during(TokenRules::current)).isEqualTo(TokenRules.LATEST);
+        assertThat(RunRules.of(settings.run().earlier()).during(TokenRules::current)).isEqualTo(TokenRules.LATEST);
         Files.write(stored, identity.json()); // names no rule
         assertThat(heldOut(settings)).isEqualTo("bc");
-        Files.write(stored, identity.at(RunDate.of(settings.run())).json());
+        Files.write(stored, identity.at(RunRules.of(settings.run().earlier())).json());
         assertThat(heldOut(settings)).isEqualTo("bc");
-        assertThat(RunDate.of(settings.run()).during(TokenRules::current)).isEqualTo(TokenRules.FIRST);
+        assertThat(RunRules.of(settings.run().earlier()).during(TokenRules::current)).isEqualTo(TokenRules.FIRST);
     }
 }

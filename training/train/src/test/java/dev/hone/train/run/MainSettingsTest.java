@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
 import dev.hone.text.encode.LossMode;
+import dev.hone.train.choice.MainSettings;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.Methods;
 import org.junit.jupiter.api.Test;

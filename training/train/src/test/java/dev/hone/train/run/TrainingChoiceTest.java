@@ -3,19 +3,22 @@ package dev.hone.train.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
-import dev.hone.config.ConfigReader;
 import dev.hone.config.io.Notice;
 import dev.hone.objective.registry.Objectives;
 import dev.hone.objective.registry.Supervision;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.collective.Collective;
 import dev.hone.testkit.Golden;
+import dev.hone.train.choice.MainSettings;
+import dev.hone.train.choice.RunEstimate;
+import dev.hone.train.choice.TimeBudget;
+import dev.hone.train.choice.TrainingChoice;
+import dev.hone.train.legacy.UnnamedMethod;
 import dev.hone.train.memory.ForecastSpeed;
 import dev.hone.train.memory.Hardware;
 import dev.hone.train.plan.RunPlan;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.Methods;
-import dev.hone.train.settings.RunSettings;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -54,7 +57,7 @@ class TrainingChoiceTest {
     private static TrainingChoice choose(List<String> words, double gigabytes, double gigaflops) {
         Hardware device = new Hardware("the device", false, gigabytes * 1e9, gigabytes * 1e9, DType.BFLOAT16, 1, 1e9,
                 () -> new ForecastSpeed(gigaflops * 1e9, 0.5, 1e10, "given"));
-        return TrainingChoice.of(words, List.of(), new TrainingChoice.Site(config -> config, _ -> device));
+        return Launcher.choose(words, List.of(), new TrainingChoice.Site(config -> config, _ -> device));
     }
 
     private static JobSettings job(TrainingChoice choice, List<String> words) {
@@ -152,15 +155,12 @@ class TrainingChoiceTest {
                 "completion=text,label=team");
     }
 
-    /** A Java program stores no command. */
+    /** Earlier versions stored no method for a Java program. */
     @ParameterizedTest
     @EnumSource(Supervision.class)
-    void theKeysOfAProgramsRunTellItsMethod(Supervision supervision) throws IOException {
+    void theKeysOfAProgramsRunTellItsMethod(Supervision supervision) {
         List<String> keys = Methods.reader(Objectives.find(supervision.method()).orElseThrow()).keys();
-        store(keys.stream().map(key -> "\"" + key + "\": 0")
-                .collect(Collectors.joining(", ", "{\"configuration\": {", "}}")));
-        RunSettings run = ConfigReader.record(RunSettings.class, Map.of("out", folder.resolve("run"), "resume", true));
-        assertThat(StoredChoice.of(run).orElseThrow().supervision()).contains(supervision);
+        assertThat(UnnamedMethod.of(Set.copyOf(keys)).name()).isEqualTo(supervision.method());
     }
 
     @ParameterizedTest

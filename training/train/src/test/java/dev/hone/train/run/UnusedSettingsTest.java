@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import module java.base;
 import dev.hone.config.io.Notice;
 import dev.hone.objective.registry.Objectives;
+import dev.hone.train.choice.TrainingChoice;
 import dev.hone.train.loop.RecipeRuns;
 import dev.hone.train.plan.RunPlan;
 import dev.hone.train.settings.JobSettings;

@@ -1,4 +1,4 @@
-package dev.hone.train.run;
+package dev.hone.train.choice;
 
 import module java.base;
 import dev.hone.config.io.RowList;

@@ -1,4 +1,4 @@
-package dev.hone.train.run;
+package dev.hone.train.choice;
 
 import module java.base;
 import dev.hone.model.hub.GpuWeights;
@@ -13,6 +13,10 @@ final class LengthRules {
     static final String ROW = "max_length";
     static final String COMPLETION = "max_completion_length";
     static final String NEW_TOKENS = "max_new_tokens";
+    /** Longer rows make a run very slow, so the user must ask for them. */
+    private static final int MOST = 8192;
+    /** As in TRL's recipes. */
+    private static final int REASONING = 4096;
 
     private LengthRules() {}
 
@@ -23,7 +27,7 @@ final class LengthRules {
     static Chosen choose(RunPlan plan, Hardware hardware, Set<String> given) {
         DataSettings data = plan.settings().data();
         int positions = GpuWeights.count(plan.settings().model().model()).positions();
-        int most = Math.min(RuleNumber.MOST_LENGTH.count(), positions > 0 ? positions : Integer.MAX_VALUE);
+        int most = Math.min(MOST, positions > 0 ? positions : Integer.MAX_VALUE);
         // With packing or streams, max_length is the size of a window.
         boolean open = !given.contains(ROW) && !data.packing() && !data.hasStreams() && most > data.maxLength();
         RowLengths lengths = RowLengths.read(open ? plan.with(Map.of(ROW, most)) : plan);
@@ -31,7 +35,7 @@ final class LengthRules {
         String key = plan.online().isPresent() ? COMPLETION : NEW_TOKENS;
         int usual = plan.settings().find(RolloutSettings.class).map(RolloutSettings::maxCompletionLength)
                 .or(() -> plan.distillation().map(TeacherSettings::maxNewTokens)).orElse(0);
-        int wanted = lengths.reasons() ? RuleNumber.REASONING_LENGTH.count() : 0;
+        int wanted = lengths.reasons() ? REASONING : 0;
         if (lengths.completion() > usual) { wanted = Math.max(wanted, withReserve(lengths.completion())); }
         int completion = given.contains(key) || plan.generatedShare() == 0
                 ? 0
@@ -47,8 +51,6 @@ final class LengthRules {
         }
     }
 
-    private static int withReserve(int tokens) {
-        double unit = RuleNumber.LENGTH_UNIT.value();
-        return (int) (unit * Math.ceil(RuleNumber.LENGTH_RESERVE.value() * tokens / unit));
-    }
+    /** Adds a quarter for longer rows than the sampled ones, and rounds up. */
+    private static int withReserve(int tokens) { return 256 * (int) Math.ceil(1.25 * tokens / 256); }
 }

@@ -1,4 +1,4 @@
-package dev.hone.train.run;
+package dev.hone.train.choice;
 
 import dev.hone.train.settings.ScoreSettings;
 import module java.base;

@@ -1,4 +1,4 @@
-package dev.hone.train.run;
+package dev.hone.train.choice;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -6,12 +6,12 @@ import module java.base;
 import dev.hone.objective.registry.Objectives;
 import dev.hone.objective.registry.Supervision;
 import dev.hone.testkit.Clone;
-import dev.hone.text.data.file.Origin;
 import dev.hone.text.data.ClassColumns;
 import dev.hone.text.data.ClassNames;
 import dev.hone.text.data.Passage;
 import dev.hone.text.data.Sample;
-import dev.hone.train.run.SettingRules.ModelProfile;
+import dev.hone.text.data.file.Origin;
+import dev.hone.train.choice.SettingRules.ModelProfile;
 import dev.hone.train.task.AnswerForm;
 import dev.hone.train.task.Task;
 import org.junit.jupiter.api.Test;

@@ -1,4 +1,4 @@
-package dev.hone.train.run;
+package dev.hone.train.choice;
 
 import module java.base;
 import dev.hone.config.io.Notice;
@@ -20,7 +20,7 @@ public final class TimeBudget {
     private TimeBudget() {}
 
     /** The plan of a run with the steps that its budget allows. All ranks get the steps of the slowest one. */
-    static RunPlan applied(RunPlan plan, Collective ranks, Consumer<String> notes) {
+    public static RunPlan applied(RunPlan plan, Collective ranks, Consumer<String> notes) {
         JobSettings job = plan.settings();
         if (job.run().timeBudget().isEmpty() || ORIGIN.equals(job.origins().get(SettingRules.STEPS))) { return plan; }
         plan.require();
@@ -41,7 +41,7 @@ public final class TimeBudget {
 
     /** The steps that the same budget gave to the run that is resumed. */
     private static Optional<Long> stored(RunSettings run) {
-        StoredManifest manifest = run.resume() ? StoredManifest.read(run.out()) : StoredManifest.NONE;
+        StoredManifest manifest = run.earlier().manifest();
         return Optional.of((long) manifest.number(SettingRules.STEPS))
                 .filter(steps -> steps > 0 && run.timeBudget().equals(Optional.of(manifest.text("time_budget"))));
     }

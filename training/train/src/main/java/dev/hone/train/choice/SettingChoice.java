@@ -1,8 +1,9 @@
-package dev.hone.train.run;
+package dev.hone.train.choice;
 
 import module java.base;
 import dev.hone.config.Config;
 import dev.hone.config.ConfigException;
+import dev.hone.config.ConfigReader;
 import dev.hone.config.io.Notice;
 import dev.hone.model.AdapterFolder;
 import dev.hone.model.ModelException;
@@ -10,16 +11,22 @@ import dev.hone.model.hub.GpuWeights;
 import dev.hone.model.hub.ParameterCount;
 import dev.hone.model.layer.Quantisation;
 import dev.hone.objective.registry.Objectives;
+import dev.hone.objective.registry.Supervision;
+import dev.hone.rollout.ModelText;
 import dev.hone.runtime.classify.TextClassifier;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.Machine;
 import dev.hone.text.DataException;
+import dev.hone.text.data.RowCache;
+import dev.hone.train.checkpoint.EarlierRun;
+import dev.hone.train.choice.SettingRules.ModelProfile;
 import dev.hone.train.memory.Hardware;
 import dev.hone.train.plan.RewardPlan;
 import dev.hone.train.plan.RunPlan;
-import dev.hone.train.run.SettingRules.ModelProfile;
 import dev.hone.train.settings.AdapterSettings;
+import dev.hone.train.settings.DataSettings;
 import dev.hone.train.settings.JobSettings;
+import dev.hone.train.settings.LabelledSettings;
 import dev.hone.train.settings.Methods;
 import dev.hone.train.settings.ModelSettings;
 import dev.hone.train.settings.RewardSettings;
@@ -29,46 +36,86 @@ import dev.hone.train.task.Task;
 import dev.hone.train.task.TaskReader;
 
 /** Chooses the settings for a known method and task: by the rules, then the lengths, then the steps of a time budget. */
-final class SettingChoice {
+public final class SettingChoice {
+    /** The share of the host's memory that merging an adapter may take. */
+    private static final double MERGE_SHARE = 0.8;
     private final Objectives.Entry entry;
-    private final Task task;
-    private final Config config;
+    private final Function<ConfigReader, Config> read;
     private final Hardware hardware;
-    private final Function<Map<String, Object>, Config> completed;
-    private final Map<String, Object> given;
+    /** The local paths that replace hub names, by key. With them, no name is looked up again. */
+    private final Map<String, Object> paths;
+    /** Values that follow from the purpose of the run. The rules treat them like the user's. */
+    private final Map<String, Object> presets = new LinkedHashMap<>();
     private final List<Notice> notices = new ArrayList<>();
+    private Config config;
 
     /**
-     * @param config the user's settings
-     * @param completed reads the user's settings together with chosen ones
+     * @param read reads the user's settings
+     * @param fetched local paths that are known already, by key
      */
-    SettingChoice(Objectives.Entry entry, Task task, Config config, Hardware hardware,
-            Function<Map<String, Object>, Config> completed) {
+    public SettingChoice(Objectives.Entry entry, Function<ConfigReader, Config> read, TrainingChoice.Site site,
+            Map<String, Object> fetched) {
         this.entry = entry;
-        this.task = task;
-        this.config = config;
-        this.hardware = hardware;
-        this.completed = completed;
-        this.given = new HashMap<>(config.toMap());
-        given.keySet().retainAll(config.origins().keySet());
-        task.kindNote().map(Notice::info).ifPresent(notices::add);
+        this.read = read;
+        Config named = read.apply(Methods.reader(entry));
+        config = site.files().apply(named.with(fetched));
+        hardware = site.hardware().apply(config.get(ModelSettings.class));
+        paths = config.given();
+        paths.entrySet().removeAll(named.toMap().entrySet());
     }
 
-    /** Keeps the stored settings. The job takes the steps of a time budget from the manifest. */
-    TrainingChoice resumed(Map<String, Object> stored) {
-        Map<String, Object> chosen = known(SettingRules.open(stored, given.keySet()));
-        return new TrainingChoice(entry, task, chosen, false, notices, unlessRefused(() -> {
+    TrainingChoice ofStage(RlhfStage stage) {
+        long parameters = GpuWeights.count(config.get(ModelSettings.class).model()).parameters();
+        return with(stage.settings(config.given(), parameters), stage.supervision());
+    }
+
+    /** Chooses for demonstrations that a program will request by chat. They need a chat template. */
+    public TrainingChoice ofChats() {
+        boolean missing = !config.origins().containsKey("chat_template")
+                && ModelText.open(config.get(ModelSettings.class).text(), "").template().isEmpty();
+        if (missing) { notices.add(Notice.info("the model has no chat template, which answers need: using chatml")); }
+        return with(missing ? Map.of("chat_template", "chatml") : Map.of(), Supervision.DEMONSTRATIONS);
+    }
+
+    private TrainingChoice with(Map<String, Object> values, Supervision supervision) {
+        presets.putAll(values);
+        config = completed(Map.of());
+        return of(supervision, new TaskReader(config.get(DataSettings.class),
+                config.find(LabelledSettings.class).orElseGet(LabelledSettings::defaults), false));
+    }
+
+    /** Reads the task, and chooses for it. A resumed run keeps its stored settings. */
+    public TrainingChoice of(Supervision supervision, TaskReader reader) {
+        RunSettings run = config.get(RunSettings.class);
+        EarlierRun earlier = run.earlier();
+        RowCache rows = new RowCache();
+        return rows.during(() -> {
+            Task task = reader.read(supervision, config.get(ModelSettings.class).text(), run);
+            task.kindNote().map(Notice::info).ifPresent(notices::add);
+            Sized sized = earlier.manifest().hasSettings() ? resumed(earlier.given()) : fresh(task);
+            return new TrainingChoice(entry, task, joined(presets, sized.settings()), sized.byBudget(), notices,
+                    sized.estimate(), rows, earlier);
+        });
+    }
+
+    private record Sized(Map<String, Object> settings, boolean byBudget, Optional<RunEstimate> estimate) {}
+
+    /** The job takes the steps of a time budget from the manifest. */
+    private Sized resumed(Map<String, Object> stored) {
+        Map<String, Object> chosen = SettingRules.open(stored, config.origins().keySet());
+        return new Sized(chosen, false, unlessRefused(() -> {
             RunPlan plan = plan(chosen);
             return TimeBudget.applied(RunEstimate.of(plan, hardware), plan.settings(), _ -> {});
         }));
     }
 
-    TrainingChoice fresh() {
+    private Sized fresh(Task task) {
+        Map<String, Object> given = config.given();
         RunSettings run = config.get(RunSettings.class);
         ModelProfile profile = profile(config.get(ModelSettings.class), config.get(AdapterSettings.class), hardware,
                 otherModels());
         SettingRules.Chosen rules = SettingRules.choose(entry, task, profile, given, run.hasVerdict());
-        Map<String, Object> ofData = columns();
+        Map<String, Object> ofData = columns(task, given);
         Optional<RunEstimate> estimate = unlessRefused(() -> {
             RunPlan plan = plan(joined(rules.settings(), ofData));
             LengthRules.Chosen lengths = LengthRules.choose(plan, hardware, given.keySet());
@@ -77,7 +124,7 @@ final class SettingChoice {
         });
         if (run.timeBudget().isEmpty() || estimate.isEmpty() || estimate.get().steps() == 0) {
             notices.addAll(rules.notices());
-            return new TrainingChoice(entry, task, joined(rules.settings(), ofData), false, notices, estimate);
+            return new Sized(joined(rules.settings(), ofData), false, estimate);
         }
         RunEstimate within = TimeBudget.applied(estimate.get(), plan(rules.settings()).settings(), notices::add);
         // Several ranks must agree on their steps, and the user's max_steps has a separate origin: the job sizes these.
@@ -86,10 +133,10 @@ final class SettingChoice {
         SettingRules.Chosen shorter = SettingRules.choose(entry, task, profile, joined(given, steps), run.hasVerdict());
         notices.addAll((sizes ? shorter : rules).notices());
         Map<String, Object> chosen = joined(sizes ? joined(shorter.settings(), steps) : rules.settings(), ofData);
-        return new TrainingChoice(entry, task, chosen, sizes, notices, Optional.of(within));
+        return new Sized(chosen, sizes, Optional.of(within));
     }
 
-    private Map<String, Object> columns() {
+    private static Map<String, Object> columns(Task task, Map<String, Object> given) {
         Map<String, Object> chosen = new LinkedHashMap<>();
         task.columns().filter(_ -> !given.containsKey("columns")).ifPresent(columns -> {
             Map<String, String> roles = columns.roles();
@@ -99,20 +146,20 @@ final class SettingChoice {
         return chosen;
     }
 
+    /** Leaves out the keys that the method does not have. */
     private Map<String, Object> joined(Map<String, Object> first, Map<String, Object> second) {
         Map<String, Object> all = new LinkedHashMap<>(first);
         all.putAll(second);
-        return known(all);
+        all.keySet().retainAll(Methods.reader(entry).keys());
+        return all;
     }
 
-    /** Removes the keys that the method does not have. */
-    private Map<String, Object> known(Map<String, Object> values) {
-        values.keySet().retainAll(Methods.reader(entry).keys());
-        return values;
+    private Config completed(Map<String, Object> chosen) {
+        return read.apply(Methods.reader(entry).preset(joined(presets, chosen), TrainingChoice.ORIGIN)).with(paths);
     }
 
     private RunPlan plan(Map<String, Object> chosen) {
-        return RunPlan.of(JobSettings.of(completed.apply(known(new LinkedHashMap<>(chosen))), Methods.settings(entry)));
+        return RunPlan.of(JobSettings.of(completed(chosen), Methods.settings(entry)));
     }
 
     /** The run reports its own refusals, in their usual order. */
@@ -155,7 +202,7 @@ final class SettingChoice {
         return new ModelProfile(count.parameters(), count.load().hidden(), TaskReader.isEncoder(model.model()), frozen,
                 hardware.memory() - others, hardware.onHost() ? 0 : hardware.devices(), hardware.devices(),
                 adapter.former(model).isPresent(),
-                merging <= RuleNumber.MERGE_MEMORY_SHARE.value() * Machine.memory(Device.CPU), count.load().layers(),
+                merging <= MERGE_SHARE * Machine.memory(Device.CPU), count.load().layers(),
                 TextClassifier.classes(model.model()));
     }
 

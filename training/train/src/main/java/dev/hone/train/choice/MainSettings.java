@@ -1,4 +1,4 @@
-package dev.hone.train.run;
+package dev.hone.train.choice;
 
 import module java.base;
 import dev.hone.config.ConfigWriter;
@@ -17,20 +17,21 @@ public final class MainSettings {
     private static final List<String> OF_METHOD = List.of("loss_type", "beta", "simpo_gamma", "kl_coef", "lmbda",
             "num_generations", "max_completion_length", "max_new_tokens", "temperature", "num_iterations");
     private static final List<String> OF_ADAPTER = List.of("train_mode", "lora_r", "lora_alpha", "lora_target_modules");
+    private static final double USUAL_LORA_RATE = 1e-4;
     private static final List<String> ROWS = List.of("per_device_train_batch_size", "gradient_accumulation_steps");
 
     private final JobSettings settings;
     private final Set<String> given;
 
     /** @param given keys that the user chose, in addition to those that the settings know of */
-    MainSettings(JobSettings settings, Set<String> given) {
+    public MainSettings(JobSettings settings, Set<String> given) {
         this.settings = settings;
         this.given = new HashSet<>(given);
         this.given.addAll(settings.origins().keySet());
     }
 
     /** @param ranks number of devices that share a step */
-    List<String> lines(Optional<LossMode> learned, int ranks) {
+    public List<String> lines(Optional<LossMode> learned, int ranks) {
         if (settings.totalSteps(1) == 0) { return List.of(); } // these settings are about steps
         Map<String, Object> values = new LinkedHashMap<>();
         settings.own().forEach(record -> values.putAll(ConfigWriter.toMap(record)));
@@ -68,15 +69,15 @@ public final class MainSettings {
     public static Optional<Notice> loraRate(JobSettings settings) {
         double rate = settings.learning().learningRate();
         String origin = settings.origins().getOrDefault(SettingRules.RATE, TrainingChoice.ORIGIN);
-        if (origin.equals(TrainingChoice.ORIGIN) || rate < RuleNumber.USUAL_LORA_RATE.value()
+        if (TrainingChoice.isChosen(origin) || rate < USUAL_LORA_RATE
                 || settings.adapter().trainMode().adapts() || settings.origins().containsKey("train_mode")
                 || !settings.learning().optim().contains("adam") || TaskReader.isEncoder(settings.model().model())
-                || GpuWeights.count(settings.model().model()).parameters() < RuleNumber.TINY_PARAMETERS.value()) {
+                || GpuWeights.count(settings.model().model()).parameters() < SettingRules.TINY_PARAMETERS) {
             return Optional.empty();
         }
         return Optional.of(Notice.warning("lora_rate", "learning_rate " + formatValue(rate) + " is usual for LoRA, but"
                 + " this run trains all weights, for which large models use about "
-                + formatValue(RuleNumber.PUBLISHED_FULL_RATE.value()) + ". Set train_mode lora, or train_mode full if"
+                + formatValue(LearningRate.LARGE_FULL) + ". Set train_mode lora, or train_mode full if"
                 + " you mean all weights."));
     }
 
@@ -85,7 +86,7 @@ public final class MainSettings {
                 .collect(Collectors.joining(", "));
     }
 
-    static String formatValue(@org.jspecify.annotations.Nullable Object value) {
+    public static String formatValue(@org.jspecify.annotations.Nullable Object value) {
         return switch (value) {
             case Double number when number == Math.rint(number) && Math.abs(number) < 1e15 ->
                 Long.toString(number.longValue());

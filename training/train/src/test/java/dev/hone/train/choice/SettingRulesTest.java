@@ -1,4 +1,4 @@
-package dev.hone.train.run;
+package dev.hone.train.choice;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,7 +10,7 @@ import dev.hone.text.data.ClassNames;
 import dev.hone.text.data.Passage;
 import dev.hone.text.data.Sample;
 import dev.hone.text.data.file.Origin;
-import dev.hone.train.run.SettingRules.ModelProfile;
+import dev.hone.train.choice.SettingRules.ModelProfile;
 import dev.hone.train.task.AnswerForm;
 import dev.hone.train.task.Task;
 import org.junit.jupiter.api.Test;
@@ -23,7 +23,7 @@ class SettingRulesTest {
 
     private static ModelProfile model(double parameters, int width, long gigabytes) {
         return new ModelProfile((long) parameters, width, false, 2 * parameters, (double) (gigabytes << 30), 1, 1,
-                false, true);
+                false, true, 1, List.of());
     }
 
     private static Map<String, Object> choose(ModelProfile model, int rows, AnswerForm answers,
@@ -144,14 +144,14 @@ class SettingRulesTest {
     @Test
     void weightsAreNotRoundedOnlyBecauseTheHostCannotMergeThem() {
         SettingRules.Chosen chosen = SettingRules.choose(task(Supervision.DEMONSTRATIONS, 200, AnswerForm.LONG),
-                new ModelProfile((long) 8e9, 4096, false, 16e9, 80e9, 1, 1, false, false), Map.of(), true);
+                new ModelProfile((long) 8e9, 4096, false, 16e9, 80e9, 1, 1, false, false, 1, List.of()), Map.of(), true);
         assertThat(chosen.settings()).containsEntry("train_mode", "lora").doesNotContainKey("merge_adapter");
         assertThat(chosen.notices().getFirst().text()).contains("hone merge");
     }
 
     @Test
     void severalGpusShareTheWeightsAndEqualPartsOfAStep() {
-        ModelProfile three = new ModelProfile((long) 14e9, 5120, false, 28e9, 24e9, 3, 3, false, true);
+        ModelProfile three = new ModelProfile((long) 14e9, 5120, false, 28e9, 24e9, 3, 3, false, true, 1, List.of());
         assertThat(choose(three, 200, AnswerForm.LONG, Map.of())).containsEntry("train_mode", "lora")
                 .containsEntry("sharding", "zero3").containsEntry("per_device_train_batch_size", 9)
                 .doesNotContainKey("update_share");
@@ -170,7 +170,7 @@ class SettingRulesTest {
                 rows, rows, List.of(),
                 Optional.of(new ClassNames(columns, samples)));
         Map<String, Object> chosen = SettingRules
-                .choose(task, new ModelProfile((long) 22e6, 384, true, 9e7, 8e9, 0, 1, false, true),
+                .choose(task, new ModelProfile((long) 22e6, 384, true, 9e7, 8e9, 0, 1, false, true, 1, List.of()),
                         given.isEmpty() ? Map.of() : Map.of(given, 1), true)
                 .settings();
         assertThat(chosen).containsEntry("head_fit", headFit);

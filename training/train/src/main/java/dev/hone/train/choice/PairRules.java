@@ -1,0 +1,29 @@
+package dev.hone.train.choice;
+
+import module java.base;
+import dev.hone.objective.registry.MethodKind;
+import dev.hone.objective.registry.Objectives;
+import dev.hone.objective.registry.Supervision;
+
+/** The settings for preference pairs, and for answers with labels or scores. */
+final class PairRules {
+    /** Measured with DPO. */
+    private static final double FACTOR = 0.2;
+
+    private PairRules() {}
+
+    static void choose(SettingRules run, Objectives.Entry method) {
+        int batch = Math.max(run.batch(), run.doubled(8, 500)); // preferences are noisy, so the batch grows early
+        int epochs = run.toSee(1000, 3); // 1,000 pairs are measured
+        if (method.kind() == MethodKind.REWARD_MODEL) {
+            // A reward model writes no text, so it bears a higher rate. The two shares are measured in docs/rlhf.md.
+            run.schedule(batch, epochs, new LearningRate(0.5, 1e-4, "TRL's recipes").orFull(run));
+            run.chosen.putAll(Map.of("spoiled_pairs", 0.5, "similar_prompt_pairs", 0.3));
+            return;
+        }
+        run.schedule(batch, epochs, run.isFull() || run.task.supervision() == Supervision.SCORES
+                ? new LearningRate(FACTOR)
+                : new LearningRate(FACTOR, 1e-5, "tinker-cookbook"));
+        if (run.task.supervision() == Supervision.PAIRS) { run.chosen.put("imitation_share", "auto"); }
+    }
+}

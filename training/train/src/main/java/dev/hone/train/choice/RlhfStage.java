@@ -1,0 +1,57 @@
+package dev.hone.train.choice;
+
+import module java.base;
+import dev.hone.objective.registry.Supervision;
+
+/** A training within {@code hone rlhf}. Its settings take priority over the rules for its kind of data. */
+public sealed interface RlhfStage {
+    /** The origin of the settings that Hone has chosen for a stage. */
+    String ORIGIN = "chosen by hone rlhf";
+
+    /** @param rows of the demonstrations and the preferred answers together */
+    record Sft(int rows) implements RlhfStage {}
+
+    record RewardModel() implements RlhfStage {}
+
+    /** @param longestAnswer among the preferred answers, in tokens */
+    record Policy(int longestAnswer) implements RlhfStage {}
+
+    default Supervision supervision() {
+        return switch (this) {
+            case Sft _ -> Supervision.DEMONSTRATIONS;
+            case RewardModel _ -> Supervision.PAIRS;
+            case Policy _ -> Supervision.REWARD;
+        };
+    }
+
+    /** The stage's values for the keys that the user has left open. docs/rlhf.md has the measurements. */
+    default Map<String, Object> settings(Map<String, Object> given, long parameters) {
+        Map<String, Object> values = new LinkedHashMap<>(Map.of("save_steps", 0.2)); // a killed run loses little
+        boolean sized = given.containsKey(SettingRules.STEPS) || given.containsKey(SettingRules.EPOCHS);
+        switch (this) {
+            case Sft(int rows) -> {
+                values.put("task_kind", "examples");
+                boolean lora = String.valueOf(given.get(SettingRules.MODE)).matches("q?lora");
+                if (lora) { values.put(SettingRules.MERGE, true); }
+                // The last stage learns from the variety of its samples, which more epochs reduce.
+                if (rows >= 1000 && !sized) { values.put(SettingRules.EPOCHS, 1); }
+            }
+            case RewardModel _ -> values.put("skip_long_rows", true);
+            case Policy(int longest) -> {
+                // Answers may be half as long again as the preferred ones.
+                values.put(LengthRules.COMPLETION, 16 * (int) Math.ceil(1.5 * (longest + 1) / 16));
+                values.put("logging_steps", 1);
+                values.put(SettingRules.BEST, false); // the verdict needs prompts that have not chosen the model
+                // Measured: after SFT on the preferred answers, a policy needs fewer steps and rarely pays the penalty.
+                if (!sized && parameters < OnlineRules.SMALL_POLICY) { values.put(SettingRules.STEPS, 24); }
+                if (!given.containsKey("environment")) { values.put("outlier_penalty", 4.0); }
+                if (given.containsKey("ptx_data")) { // measured: this keeps details that the reward model ignores
+                    values.put("ptx_coef", 0.1);
+                    values.put("ptx_batch_size", 4);
+                }
+            }
+        }
+        values.keySet().removeAll(given.keySet());
+        return values;
+    }
+}

@@ -1,0 +1,217 @@
+package dev.hone.train.choice;
+
+import module java.base;
+import dev.hone.config.io.Notice;
+import dev.hone.objective.registry.Objectives;
+import dev.hone.objective.registry.Supervision;
+import dev.hone.train.settings.ShareLimit;
+import dev.hone.train.task.Task;
+
+/**
+ * Chooses the settings that the user has left open. This class has the rules for all data: the trained weights, the
+ * held-out rows and the schedule. Each kind of data has a class with its own rules.
+ *
+ * <p>In this package, "measured" refers to the runs of SmolLM2-135M in docs/choosing.md. A number without a source rests
+ * on judgement.
+ */
+final class SettingRules {
+    static final String RATE = "learning_rate";
+    static final String BATCH = "per_device_train_batch_size";
+    static final String EPOCHS = "num_train_epochs";
+    static final String STEPS = "max_steps";
+    static final String MODE = "train_mode";
+    static final String BEST = "load_best_model_at_end";
+    static final String MERGE = "merge_adapter";
+    static final String SHARDING = "sharding";
+    private static final String SPLIT = "eval_split";
+    /** All keys that {@code hone train} can choose, in the order in which it prints them. */
+    static final List<String> KEYS = List.of("head_fit", "num_layers_unfrozen", MODE, MERGE, SHARDING, "lora_r",
+            "lora_dropout", RATE, BATCH, EPOCHS, STEPS, "warmup_ratio", "num_generations", "num_iterations",
+            "temperature", "critic", "critic_learning_rate", "lam", "center_rewards", "beta", "outlier_penalty",
+            "stop_on_collapse", "imitation_share", "spoiled_pairs", "similar_prompt_pairs", TeacherRules.HYBRID, SPLIT,
+            "eval_steps", BEST, "update_share", LengthRules.ROW, LengthRules.COMPLETION, LengthRules.NEW_TOKENS,
+            "columns");
+    /** Settings with which the user also decides a key. */
+    private static final Map<String, List<String>> DECIDED_BY = Map.of(
+            EPOCHS, List.of(STEPS), STEPS, List.of(EPOCHS), BATCH, List.of("gradient_accumulation_steps"),
+            "warmup_ratio", List.of("warmup_steps", "lr_scheduler_type"),
+            SPLIT, List.of("eval_data", "eval_questions", "eval_strategy"),
+            "eval_steps", List.of("eval_strategy"), TeacherRules.HYBRID, List.of("xtoken_loss_type"),
+            BEST, List.of("metric_for_best_model", "early_stopping_patience"),
+            SHARDING, List.of("gradient_checkpointing", "update_share"),
+            "update_share",
+            Stream.of(ShareLimit.values()).map(ShareLimit::key).filter(key -> !key.equals(MODE)).toList());
+    /** Settings that a user means for all weights, unless another setting names an adapter. */
+    private static final List<String> OF_FULL_TRAINING = List.of(RATE, "optim", "optim_offload", "optim_fused_backward",
+            SHARDING, "num_layers_unfrozen", "lisa_activated_layers", "layerwise_lr_decay", "freeze_vision_tower",
+            "freeze_multi_modal_projector");
+    /** Measured. */
+    static final int LORA_RANK = 32;
+    /** An adapter has too little capacity for a smaller model, or for more demonstrations. */
+    static final double TINY_PARAMETERS = 5e7;
+    private static final int FULL_TRAINING_ROWS = 50_000;
+    /** Bytes of a weight with its gradient, Adam's moments and a reference model, in float32. */
+    private static final double FULL_BYTES = 20;
+
+    /**
+     * The model and its devices.
+     *
+     * @param frozenBytes memory of the weights if they do not train
+     * @param memory bytes of a device, less those of a teacher or of reward models
+     * @param gpus the number of GPUs; 0 on a CPU
+     * @param ranks that share a step
+     * @param adapted whether the run continues a saved adapter
+     * @param mergeable whether the host has the memory to merge an adapter into dense float32 weights
+     * @param classes empty unless the model is a classifier
+     */
+    record ModelProfile(long parameters, int width, boolean encoder, double frozenBytes, double memory, int gpus,
+            int ranks, boolean adapted, boolean mergeable, int layers, List<String> classes) {}
+
+    /** Typed values by key, with notices for the user. */
+    record Chosen(Map<String, Object> settings, List<Notice> notices) {}
+
+    final ModelProfile model;
+    final Task task;
+    final Map<String, Object> given;
+    final Map<String, Object> chosen = new HashMap<>();
+    final List<Notice> notices = new ArrayList<>();
+    /** The rows that remain for the training. */
+    final int rows;
+    private final boolean checked;
+
+    private SettingRules(Task task, ModelProfile model, Map<String, Object> given, boolean checked) {
+        this.model = model;
+        this.task = task;
+        this.given = given;
+        this.checked = checked;
+        this.rows = Math.max(1, task.rows() - heldOut());
+    }
+
+    /** Chooses for the usual method of the task. */
+    static Chosen choose(Task task, ModelProfile model, Map<String, Object> given, boolean checked) {
+        return choose(Objectives.find(task.supervision().method()).orElseThrow(), task, model, given, checked);
+    }
+
+    /**
+     * @param given the user's values, by the main names of their keys
+     * @param checked whether the run has a verdict
+     */
+    static Chosen choose(Objectives.Entry method, Task task, ModelProfile model, Map<String, Object> given,
+            boolean checked) {
+        SettingRules run = new SettingRules(task, model, given, checked);
+        run.weights();
+        if (run.chosenSplit() > 0) { run.chosen.put(SPLIT, run.chosenSplit()); }
+        switch (task.supervision()) {
+            case DEMONSTRATIONS -> DemonstrationRules.choose(run);
+            case PAIRS, VERDICTS, SCORES -> PairRules.choose(run, method);
+            case CLASSES -> ClassRules.choose(run);
+            case REWARD -> OnlineRules.choose(run, method);
+            case TEACHER, FOREIGN_TEACHER, HINT -> TeacherRules.choose(run);
+        }
+        return new Chosen(open(run.chosen, given.keySet()), List.copyOf(run.notices));
+    }
+
+    /** Keeps the values whose keys the user has not decided, in the order of {@link #KEYS}. */
+    static Map<String, Object> open(Map<String, Object> values, Set<String> given) {
+        Map<String, Object> open = new LinkedHashMap<>();
+        for (String key : KEYS) {
+            if (isOpen(key, given) && values.containsKey(key)) { open.put(key, values.get(key)); }
+        }
+        return open;
+    }
+
+    private static boolean isOpen(String key, Set<String> given) {
+        return !given.contains(key) && Collections.disjoint(given, DECIDED_BY.getOrDefault(key, List.of()));
+    }
+
+    private void weights() {
+        if (given.containsKey(MODE) || ClassRules.fitsOnlyHead(this)) { return; }
+        double room = 0.7 * model.memory(); // the rest is for activations
+        boolean quantises = gives("quantisation|double_quant|quant_block_size");
+        boolean adapts = model.adapted() || quantises || gives(".*lora.*|use_dora");
+        boolean prefersFull = model.encoder() || model.parameters() < TINY_PARAMETERS
+                || (task.supervision() == Supervision.DEMONSTRATIONS && task.rows() >= FULL_TRAINING_ROWS);
+        if (!adapts && (OF_FULL_TRAINING.stream().anyMatch(given::containsKey)
+                || (prefersFull && FULL_BYTES * model.parameters() <= room))) {
+            return;
+        }
+        boolean fits = model.frozenBytes() <= room || "zero3".equals(given.get(SHARDING)) && fitsSharded(room);
+        if (!quantises && !fits && isOpen(SHARDING, given.keySet()) && fitsSharded(room)) {
+            chosen.put(SHARDING, "zero3");
+            fits = true;
+        }
+        chosen.put(MODE, quantises || !fits ? "qlora" : "lora");
+        if (model.mergeable() || mode().equals("qlora")) {
+            chosen.put(MERGE, true);
+        } else if (!given.containsKey(MERGE)) {
+            notices.add(Notice.info("the result is an adapter, because this machine has too little memory to merge it;"
+                    + " hone merge does that on a larger one"));
+        }
+        if (!model.adapted()) {
+            chosen.put("lora_r", LORA_RANK);
+            chosen.put("lora_dropout", 0.0);
+        }
+    }
+
+    private boolean fitsSharded(double room) { return model.gpus() > 1 && model.frozenBytes() / model.gpus() <= room; }
+
+    void limitForgetting() {
+        if (mode().matches("full|q?lora") && checked && !chosen.containsKey(SHARDING)) {
+            chosen.put("update_share", "auto");
+        }
+    }
+
+    /** Small data needs many steps; 4 rows are measured on facts. More data allows larger, faster batches. */
+    int batch() { return doubled(4, 1000, 5000, 20_000); }
+
+    /** For data other than short answers, 8 rows are measured. */
+    int widerBatch() { return Math.max(8, batch()); }
+
+    /** A batch that doubles at each of these numbers of rows. */
+    int doubled(int batch, int... limits) {
+        return batch << IntStream.of(limits).filter(limit -> rows >= limit).count();
+    }
+
+    /** Rounds up, so that all ranks have equal parts of a step. */
+    int shared(int count) { return Math.ceilDiv(count, model.ranks()) * model.ranks(); }
+
+    /** The epochs after which the model has seen about this number of rows. */
+    int toSee(double seen, int mostEpochs) { return Math.clamp(Math.round(seen / rows), 1, mostEpochs); }
+
+    /** Chooses the length of a run, its evaluations and its learning rate. */
+    void schedule(int batch, int epochs, LearningRate rate) {
+        chosen.put(BATCH, shared(batch));
+        chosen.put(EPOCHS, epochs);
+        double steps = number(STEPS, -1) > 0
+                ? number(STEPS, -1)
+                : number(EPOCHS, epochs) * rows / number(BATCH, shared(batch));
+        // Evaluations are slow, so a run has two at most.
+        if (heldOut() > 0 && number(EPOCHS, epochs) > 2) { chosen.put("eval_steps", 0.5); }
+        if (steps >= 20) { chosen.put("warmup_ratio", 0.05); } // at least one step of warmup
+        rate.choose(this, steps);
+    }
+
+    private int chosenSplit() {
+        if (ClassRules.fitsOnlyHead(this)) { return 0; }
+        if (gives(ClassRules.PROMISE) && task.heldOutRows() > 0) { return ClassRules.heldOutForPromise(task.rows()); }
+        // Without a verdict, held-out rows only draw the curves.
+        return checked ? task.heldOutRows() : Math.min(task.heldOutRows(), task.rows() / 20);
+    }
+
+    /** The rows that the user's {@code eval_split} or the chosen one takes from the training. */
+    int heldOut() {
+        if (isOpen(SPLIT, given.keySet())) { return chosenSplit(); }
+        double split = number(SPLIT, 0);
+        return (int) (split < 1 ? split * task.rows() : split);
+    }
+
+    String mode() { return given.getOrDefault(MODE, chosen.getOrDefault(MODE, "full")).toString(); }
+
+    boolean isFull() { return mode().equals("full"); }
+
+    boolean gives(String pattern) { return given.keySet().stream().anyMatch(key -> key.matches(pattern)); }
+
+    double number(String key, double otherwise) {
+        return given.get(key) instanceof Number number ? number.doubleValue() : otherwise;
+    }
+}
