@@ -33,20 +33,9 @@ class ReadmeTest {
 
     /** The other tests are offline. */
     private static ChildJvm.Result run(Class<?> program, List<String> arguments) throws Exception {
-        List<String> command = new ArrayList<>(ChildJvm.command(program));
-        command.addAll(arguments);
-        Path output = folder.resolve("output");
-        Path errors = folder.resolve("errors");
-        ProcessBuilder builder = new ProcessBuilder(command).directory(folder.toFile()).redirectOutput(output.toFile())
-                .redirectError(errors.toFile());
+        ProcessBuilder builder = new ProcessBuilder(ChildJvm.command(program)).directory(folder.toFile());
         builder.environment().remove("HF_HUB_OFFLINE");
-        Process process = builder.start();
-        try {
-            int code = process.waitFor(3, TimeUnit.MINUTES) ? process.exitValue() : -1;
-            return new ChildJvm.Result(code, Files.readString(output), Files.readString(errors));
-        } finally {
-            process.destroyForcibly();
-        }
+        return ChildJvm.run(builder, arguments.toArray(String[]::new));
     }
 
     /** The parts of a page that are the same in both languages: code blocks, and rows of the FAQ's table. */

@@ -14,16 +14,10 @@ class ClassifierStartTest {
         Path table = Files.writeString(folder.resolve("rows.csv"),
                 "text,label\n" + "paid,billing\nlost parcel,ship\n".repeat(8));
         Trained run = Tiny.steps(1, Hone.rewardBins(Tiny.MODEL), folder.resolve("run")).data(table).run();
-        List<String> command = ChildJvm.command(Program.class, "-verbose:class");
-        command.add(run.model().toString());
-        Path log = folder.resolve("log");
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
-        try {
-            assertThat(process.waitFor()).isZero();
-        } finally {
-            process.destroyForcibly();
-        }
-        assertThat(Files.readAllLines(log)).anyMatch(line -> line.contains(".JsonNode source"))
+        ChildJvm.Result result = ChildJvm.run(new ProcessBuilder(ChildJvm.command(Program.class, "-verbose:class")),
+                run.model().toString());
+        assertThat(result.exitCode()).as(result.errors()).isZero();
+        assertThat(result.output().lines()).anyMatch(line -> line.contains(".JsonNode source"))
                 .noneMatch(line -> line.contains(".DeserializerCache source"));
     }
 

@@ -22,15 +22,10 @@ class ManyRowsTest {
         List<String> command = ChildJvm.command(Program.class, "-Xmx" + System.getProperty("hone.rowHeap", "32m"),
                 "--add-modules=jdk.incubator.vector", "-XX:TieredStopAtLevel=" + (rows > 100_000 ? 4 : 1));
         String method = System.getProperty("hone.rowMethod", "sft");
-        command.addAll(List.of(method, "" + rows, folder.resolve("small").toString()));
-        Path log = folder.resolve("log");
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
-        try {
-            assertThat(process.waitFor()).as(Files.readString(log)).isZero();
-        } finally {
-            process.destroyForcibly();
-        }
-        assertThat(Files.readString(log)).contains("STOPPED after 3 of " + rows / 8 + " steps");
+        ChildJvm.Result result = ChildJvm.run(new ProcessBuilder(command), method, "" + rows,
+                folder.resolve("small").toString());
+        assertThat(result.exitCode()).as(result.errors()).isZero();
+        assertThat(result.output() + result.errors()).contains("STOPPED after 3 of " + rows / 8 + " steps");
         if (rows > 100_000) { return; }
         Program.main(new String[]{method, "" + rows, folder.resolve("large").toString()});
         assertThat(folder.resolve("small/checkpoint-3/model.safetensors"))

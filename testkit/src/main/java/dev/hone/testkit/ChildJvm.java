@@ -25,18 +25,22 @@ public final class ChildJvm {
         return command;
     }
 
-    /** Runs a program to its end. Fails the test if this takes more than a minute. */
+    /** Runs a program to its end. The test's time limit ends a program that hangs. */
     public static Result run(Class<?> program) throws IOException, InterruptedException {
+        return run(new ProcessBuilder(command(program)));
+    }
+
+    /** Runs a {@link #command} with its own options, folder or environment. */
+    public static Result run(ProcessBuilder builder, String... arguments) throws IOException, InterruptedException {
+        builder.command().addAll(List.of(arguments));
         Path output = Files.createTempFile("hone-child", ".out");
         Path errors = Files.createTempFile("hone-child", ".err");
-        Process process = new ProcessBuilder(command(program)).redirectOutput(output.toFile())
-                .redirectError(errors.toFile()).start();
+        Process process = builder.redirectOutput(output.toFile()).redirectError(errors.toFile()).start();
         try {
-            if (!process.waitFor(1, TimeUnit.MINUTES)) {
-                throw new AssertionError(program.getName() + " did not end in a minute. It printed: "
-                        + Files.readString(output) + Files.readString(errors));
-            }
-            return new Result(process.exitValue(), Files.readString(output), Files.readString(errors));
+            return new Result(process.waitFor(), Files.readString(output), Files.readString(errors));
+        } catch (InterruptedException timeLimit) {
+            throw new AssertionError("The program printed: " + Files.readString(output) + Files.readString(errors),
+                    timeLimit);
         } finally {
             process.destroyForcibly();
             Files.deleteIfExists(output);

@@ -7,4 +7,7 @@ import dev.hone.rollout.DecodingRules.BatchKey;
  *
  * @param salt a digest of the request's {@code cache_salt}; empty without one
  */
-record CacheKey(BatchKey batch, String salt) {}
+record CacheKey(BatchKey batch, String salt) {
+    /** Leaves out the batch, because drafts hash this key several times for each token. */
+    @Override public int hashCode() { return salt.hashCode(); }
+}

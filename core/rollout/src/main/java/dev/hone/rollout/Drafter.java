@@ -1,7 +1,9 @@
 package dev.hone.rollout;
 
 import module java.base;
-import dev.hone.rollout.EarlierAnswers.Successors;
+import dev.hone.rollout.draft.EarlierAnswers;
+import dev.hone.rollout.draft.EarlierAnswers.Successors;
+import dev.hone.rollout.draft.PassCosts;
 import dev.hone.rollout.sampling.LogitsProcessor;
 import dev.hone.tensor.ParallelFor;
 
@@ -25,7 +27,7 @@ final class Drafter {
     private static final int MOST_GUESSES = 256;
     private static final int SHARE_LEVELS = 4;
 
-    private final EarlierAnswers answers = new EarlierAnswers();
+    private final EarlierAnswers<CacheKey> answers = new EarlierAnswers<>();
     private final Map<Kind, Hits> hits = new HashMap<>();
     private final PassCosts costs = new PassCosts(MOST_PROPOSALS);
     private final LongSupplier clock;

@@ -24,7 +24,8 @@ final class GenerationRun implements AutoCloseable {
     private final Decoder model;
     private final EngineLimits limits;
     private final RequestQueue queue;
-    private final EngineMemory memory;
+    private final ParkedSequences parked;
+    private final Optional<Drafter> drafter;
     private final EngineLoad.Meter meter;
     private final int version;
     private final Map<BatchKey, RunningBatch> batches = new LinkedHashMap<>();
@@ -41,15 +42,17 @@ final class GenerationRun implements AutoCloseable {
      * @param int8 whether to compute with a copy of the weights in 8 bits
      * @param grows as in {@link RunningBatch}
      */
-    GenerationRun(Decoder model, EngineLimits limits, RequestQueue queue, EngineMemory memory,
-            EngineLoad.Meter meter, int version, Optional<Collective> led, boolean int8, boolean grows) {
+    GenerationRun(Decoder model, EngineLimits limits, RequestQueue queue, ParkedSequences parked,
+            Optional<Drafter> drafter, EngineLoad.Meter meter, int version, Optional<Collective> led, boolean int8,
+            boolean grows) {
         this.grows = grows;
         this.int8 = int8;
         this.led = led;
         this.model = model;
         this.limits = limits;
         this.queue = queue;
-        this.memory = memory;
+        this.parked = parked;
+        this.drafter = drafter;
         this.meter = meter;
         this.version = version;
         this.usual = Adapter.of(model);
@@ -81,9 +84,8 @@ final class GenerationRun implements AutoCloseable {
         if (wanted.isEmpty()) { return; }
         try {
             use(key);
-            batches.put(key,
-                    new RunningBatch(wanted, limits, queue, memory, version, grows, capacity -> slots(key, capacity),
-                            (slots, capacity) -> open(wanted.getFirst(), slots, capacity)));
+            batches.put(key, new RunningBatch(wanted, limits, queue, parked, drafter, version, grows,
+                    capacity -> slots(key, capacity), (slots, capacity) -> open(wanted.getFirst(), slots, capacity)));
         } catch (RuntimeException | Error failure) { // e.g. a guide with another vocabulary, or no memory
             wanted.forEach(row -> {
                 queue.left(row.result());
@@ -155,7 +157,7 @@ final class GenerationRun implements AutoCloseable {
     @Override public void close() {
         List<ActiveRow> unfinished = batches.values().stream().flatMap(batch -> batch.leave().stream()).toList();
         batches.clear();
-        memory.parked().forgetRequests();
+        parked.forgetRequests();
         layout.ifPresent(PrepackedWeights::close);
         use(BatchKey.PLAIN);
         queue.putBack(unfinished);

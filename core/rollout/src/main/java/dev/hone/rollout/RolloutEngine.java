@@ -405,9 +405,8 @@ public final class RolloutEngine {
     }
 
     private void run(Decoder part, EngineLimits most, BooleanSupplier until) {
-        try (GenerationRun run = new GenerationRun(part, most, queue, new EngineMemory(parked, drafter), meter,
-                version.get(), joint, int8,
-                onDevice && !most.readsAlone())) {
+        try (GenerationRun run = new GenerationRun(part, most, queue, parked, drafter, meter, version.get(), joint,
+                int8, onDevice && !most.readsAlone())) {
             run.run(until);
         }
     }

@@ -39,12 +39,13 @@ final class RunningBatch implements AutoCloseable {
      * @param affordable computes from the tokens per slot how many slots fit into memory
      * @param open creates the caches from the number of slots and the tokens per slot
      */
-    RunningBatch(List<ActiveRow> first, EngineLimits limits, RequestQueue queue, EngineMemory memory,
-            int version, boolean mayGrow, IntUnaryOperator affordable, BiFunction<Integer, Integer, SlotModels> open) {
+    RunningBatch(List<ActiveRow> first, EngineLimits limits, RequestQueue queue, ParkedSequences parked,
+            Optional<Drafter> drafter, int version, boolean mayGrow, IntUnaryOperator affordable,
+            BiFunction<Integer, Integer, SlotModels> open) {
         this.limits = limits;
         this.queue = queue;
-        this.parked = memory.parked();
-        this.drafter = memory.drafter();
+        this.parked = parked;
+        this.drafter = drafter;
         this.affordable = affordable;
         this.chooser = new TokenChooser(version);
         pending.addAll(first);

@@ -15,6 +15,8 @@ import dev.hone.rollout.RolloutEngine.EngineLimits;
 import dev.hone.rollout.constraint.GrammarConstraint;
 import dev.hone.rollout.constraint.JsonSchema;
 import dev.hone.rollout.constraint.TokenTexts;
+import dev.hone.rollout.draft.EarlierAnswers;
+import dev.hone.rollout.draft.PassCosts;
 import dev.hone.rollout.sampling.AllowedTokens;
 import dev.hone.rollout.sampling.Sampling;
 import dev.hone.tensor.DType;
@@ -186,7 +188,7 @@ class DrafterTest {
 
     @Test
     void earlierAnswersTakeBoundedMemoryAndKeepTheLatest() {
-        EarlierAnswers answers = new EarlierAnswers();
+        EarlierAnswers<CacheKey> answers = new EarlierAnswers<>();
         CacheKey key = new CacheKey(BatchKey.PLAIN, "");
         Random random = new Random(1);
         List<int[]> sequences = Stream.generate(() -> random.ints(500, 0, 1 << 20).toArray()).limit(40).toList();

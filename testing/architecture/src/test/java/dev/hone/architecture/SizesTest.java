@@ -5,8 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import module java.base;
 import org.junit.jupiter.api.Test;
 
-/** Limits on the size of files, methods and lines. */
+/** Limits on the size of packages, files, methods and lines. */
 class SizesTest {
+    private static final int PACKAGE = 40;
     private static final int FILE = 600;
     private static final int METHOD = 80;
     private static final int COLUMNS = 140;
@@ -24,6 +25,13 @@ class SizesTest {
         assertThat(SOURCES.stream().flatMap(source -> source.methods().stream()
                 .filter(method -> method.lines() > METHOD)
                 .map(method -> Project.name(source.file()) + ": " + method.name()))).isEmpty();
+    }
+
+    @Test
+    void packagesHaveFewFiles() {
+        assertThat(SOURCES.stream().collect(Collectors.groupingBy(source -> source.file().getParent())))
+                .allSatisfy((folder, files) -> assertThat(files.size()).as("files in %s", Project.name(folder))
+                        .isLessThanOrEqualTo(PACKAGE));
     }
 
     @Test

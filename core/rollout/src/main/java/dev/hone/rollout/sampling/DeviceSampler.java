@@ -19,8 +19,8 @@ import dev.hone.text.tokenizer.TokenSet;
 public record DeviceSampler(Sampling sampling, boolean keepsSupport) {
     /** Candidates beyond top-k, for the tokens whose score equals that of the last one. */
     private static final int TIES = 64;
-    /** The values that are read for each row: those of {@link Kernels#sample}, and whether candidates are missing. */
-    private static final int READ = 4;
+    /** The number of values that {@link Kernels#sample} returns for each row. */
+    private static final int READ = 3;
 
     public DeviceSampler(Sampling sampling) { this(sampling, false); }
 
@@ -49,7 +49,7 @@ public record DeviceSampler(Sampling sampling, boolean keepsSupport) {
     public List<Optional<Choice>> tryChoose(Tensor scores, List<Question> questions,
             List<Map<Integer, Double>> offsets) {
         try (Scope scope = Scope.open()) {
-            boolean shifts = penalises() || offsets.stream().anyMatch(row -> !row.isEmpty());
+            boolean shifts = sampling.penalises() || offsets.stream().anyMatch(row -> !row.isEmpty());
             Tensor policy = shifts ? scores.to(DType.FLOAT32) : scores;
             Tensor allowed = withoutBanned(shifts ? penalised(policy, questions, offsets) : policy, questions);
             boolean few = !sampling.greedy() && sampling.topK() > 0 && 2L * sampling.topK() + TIES < scores.size(1);
@@ -58,7 +58,7 @@ public record DeviceSampler(Sampling sampling, boolean keepsSupport) {
             List<TokenSet> supports = supports(draw, questions, (int) scores.size(1));
             List<Optional<Choice>> choices = new ArrayList<>();
             for (int row = 0; row < questions.size(); row++) {
-                boolean exact = sampling.unfiltered() && !penalises() && offsets.get(row).isEmpty()
+                boolean exact = sampling.unfiltered() && !sampling.penalises() && offsets.get(row).isEmpty()
                         && questions.get(row).isFree((int) scores.size(1));
                 choices.add(choice(draw.row(row), exact, supports.get(row)));
             }
@@ -66,19 +66,20 @@ public record DeviceSampler(Sampling sampling, boolean keepsSupport) {
         }
     }
 
-    private boolean penalises() { return sampling.repetitionPenalty() != 1; }
-
     /**
      * The result for all rows.
      *
+     * @param read the sampled values of each row; with {@code ids}, a further value is 1 if candidates are missing
      * @param kept [N, K] probabilities of the candidates after all filters; empty if there was no filter
      * @param ids [N, K] of the candidates; empty if they are the whole vocabulary
      */
     private record Draw(double[] read, Optional<Tensor> kept, Optional<Tensor> ids) {
-        double[] row(int row) { return Arrays.copyOfRange(read, READ * row, READ * (row + 1)); }
+        int width() { return ids.isPresent() ? READ + 1 : READ; }
+
+        double[] row(int row) { return Arrays.copyOfRange(read, width() * row, width() * (row + 1)); }
 
         boolean lacksCandidates() {
-            return IntStream.range(0, read.length / READ).anyMatch(row -> row(row)[READ - 1] > 0);
+            return ids.isPresent() && IntStream.range(0, read.length / width()).anyMatch(row -> row(row)[READ] > 0);
         }
     }
 
@@ -97,16 +98,10 @@ public record DeviceSampler(Sampling sampling, boolean keepsSupport) {
         }
         Tensor drawn = Kernels.of(policy.device()).sample(left, policy, sampling.temperature(),
                 questions.stream().mapToDouble(Question::uniform).toArray());
-        if (best.isEmpty()) { return new Draw(withoutFlags(drawn.toDoubles()), kept, ids); }
+        if (best.isEmpty()) { return new Draw(drawn.toDoubles(), kept, ids); }
         Tensor values = best.get().values();
         Tensor tied = values.narrow(1, sampling.topK() - 1L, 1).sub(last(values)).eq(0).to(DType.FLOAT64);
         return new Draw(Tensors.cat(List.of(drawn, tied), 1).toDoubles(), kept, ids); // the only transfer
-    }
-
-    private static double[] withoutFlags(double[] drawn) {
-        double[] read = new double[drawn.length / (READ - 1) * READ];
-        for (int i = 0; i < drawn.length; i++) { read[i + i / (READ - 1)] = drawn[i]; }
-        return read;
     }
 
     private static Tensor impossible(Tensor like, long... shape) {
@@ -133,7 +128,7 @@ public record DeviceSampler(Sampling sampling, boolean keepsSupport) {
         boolean[] whole = new boolean[questions.size()];
         for (int row = 0; row < whole.length; row++) {
             whole[row] = !keepsSupport || Double.isNaN(draw.row(row)[2])
-                    || sampling.unfiltered() && !penalises() && questions.get(row).banned().size(vocabulary) == 0;
+                    || sampling.unfiltered() && !sampling.penalises() && questions.get(row).banned().size(vocabulary) == 0;
         }
         if (IntStream.range(0, whole.length).allMatch(row -> whole[row])) {
             return Collections.nCopies(whole.length, TokenSet.ALL);
@@ -171,7 +166,7 @@ public record DeviceSampler(Sampling sampling, boolean keepsSupport) {
                     Tensors.of(shifts.build().toArray()).to(DType.FLOAT32).to(device));
         }
         places = seen.build().toArray();
-        if (penalises() && places.length > 0) { // a token that occurs twice gets the same value twice
+        if (sampling.penalises() && places.length > 0) { // a token that occurs twice gets the same value twice
             Tensor index = Tensors.of(places).to(device);
             Tensor before = flat.indexSelect(0, index);
             flat.indexCopyInPlace(0, index, before.mul(sampling.repetitionPenalty()).where(before.lt(0),

@@ -77,7 +77,7 @@ public record Sampler(Sampling sampling, boolean keepsSupport) {
         }
     }
 
-    public boolean penalises() { return sampling.repetitionPenalty() != 1; }
+    public boolean penalises() { return sampling.penalises(); }
 
     /** Chooses a token from a row of scores [V], without changing them. */
     public Choice choose(float[] scores, Question question) {

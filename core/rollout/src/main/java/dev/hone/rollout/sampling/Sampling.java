@@ -57,4 +57,6 @@ public record Sampling(double temperature, int topK, double topP, double minP, d
     public static void require(boolean holds, String name, Object found, String expected) {
         if (!holds) { throw new IllegalArgumentException(name + " is " + found + ", expected " + expected); }
     }
+
+    boolean penalises() { return repetitionPenalty != 1; }
 }

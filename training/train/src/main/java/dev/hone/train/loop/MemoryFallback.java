@@ -29,7 +29,11 @@ public final class MemoryFallback {
     }
 
     /** Applies the limit of the running pass to a further batch of its step. */
-    public static Batch limited(Batch batch) { return LIMIT.isBound() ? batch.limited(LIMIT.get()) : batch; }
+    public static Batch limited(Batch batch) { return limited(batch, LIMIT.orElse(Integer.MAX_VALUE)); }
+
+    private static Batch limited(Batch batch, int limit) {
+        return limit == Integer.MAX_VALUE ? batch : batch.limited(limit);
+    }
 
     /**
      * Runs a pass until it fits. All ranks call it together, and make the same changes.
@@ -40,7 +44,7 @@ public final class MemoryFallback {
      */
     <T> T run(String name, Batch whole, List<Parameter> parameters, Function<Batch, T> pass) {
         while (true) {
-            Batch batch = limit == Integer.MAX_VALUE ? whole : whole.limited(limit);
+            Batch batch = limited(whole, limit);
             Optional<T> result = attempt(name, batch, () -> ScopedValue.where(LIMIT, limit)
                     .call(() -> recomputes
                             ? ForwardOptions.recomputingAll(() -> pass.apply(batch))

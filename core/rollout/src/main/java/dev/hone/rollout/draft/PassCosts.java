@@ -1,4 +1,4 @@
-package dev.hone.rollout;
+package dev.hone.rollout.draft;
 
 /**
  * The time of a pass that checks proposals, relative to a pass without them. It is learned while the engine runs.
@@ -6,7 +6,7 @@ package dev.hone.rollout;
  * <p>The logarithm of a pass's time is the sum of a level, a term for having proposals, and a term for their number.
  * Each measurement corrects the level most, because the compiler, other processes and longer texts change all times.
  */
-final class PassCosts {
+public final class PassCosts {
     /** The cost of a further row before any measurement, and its least cost. */
     private static final double USUAL_ROW = 0.12;
     private static final double CHEAPEST_ROW = 0.03;
@@ -27,7 +27,7 @@ final class PassCosts {
     private double recentTokens = 1;
     private double recentCost = 1;
 
-    PassCosts(int mostProposals) { this.bySize = new double[mostProposals + 1]; }
+    public PassCosts(int mostProposals) { this.bySize = new double[mostProposals + 1]; }
 
     private double logCost(int proposals) {
         return proposals == 0 ? 0 : Math.log1p(USUAL_ROW * proposals) + drafting + bySize[proposals];
@@ -36,7 +36,7 @@ final class PassCosts {
     private double cost(int proposals) { return Math.max(Math.exp(logCost(proposals)), 1 + CHEAPEST_ROW * proposals); }
 
     /** Learns from a pass that has added this number of tokens. */
-    void add(int proposals, long nanos, int tokens) {
+    public void add(int proposals, long nanos, int tokens) {
         double measured = Math.log(Math.max(1, nanos)) - logCost(proposals);
         if (Double.isNaN(level)) { level = measured; }
         double error = Math.clamp(measured - level, -MOST_ERROR, MOST_ERROR);
@@ -56,7 +56,7 @@ final class PassCosts {
      *
      * @param chances for each proposal, the probability that it and all before it are accepted
      */
-    int best(double[] chances) {
+    public int best(double[] chances) {
         double speed = Math.max(1, recentTokens / recentCost);
         int best = 0;
         double bestGain = 0;

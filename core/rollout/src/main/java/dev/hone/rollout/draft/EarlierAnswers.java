@@ -1,16 +1,18 @@
-package dev.hone.rollout;
+package dev.hone.rollout.draft;
 
 import module java.base;
 
 /**
  * Counts which tokens have followed short sequences of tokens in earlier answers, as SuffixDecoding (arXiv 2411.04975)
  * does. The counts stay in memory. Those that were not used for the longest time are forgotten.
+ *
+ * @param <K> only answers with equal keys share their counts
  */
-final class EarlierAnswers {
+public final class EarlierAnswers<K> {
     /** The lengths of the counted sequences. */
-    static final List<Integer> LENGTHS = List.of(1, 2, 3, 5, 8);
+    public static final List<Integer> LENGTHS = List.of(1, 2, 3, 5, 8);
     /** Each takes about 150 bytes. */
-    static final int MOST_CONTEXTS = 1 << 16;
+    public static final int MOST_CONTEXTS = 1 << 16;
     /** Of a longer answer, only the beginning counts, so that it does not displace all others. */
     private static final int MOST_TOKENS = 1024;
 
@@ -20,8 +22,8 @@ final class EarlierAnswers {
     };
 
     /** @param tokens a hash; a collision can only cause a wrong proposal */
-    private record Context(CacheKey key, long tokens) {
-        static Context of(CacheKey key, int[] sequence, int end, int length) {
+    private record Context(Object key, long tokens) {
+        static Context of(Object key, int[] sequence, int end, int length) {
             long hash = length;
             for (int i = end - length; i < end; i++) {
                 hash = Long.rotateLeft((hash + sequence[i]) * 0x9E3779B97F4A7C15L, 31);
@@ -29,7 +31,7 @@ final class EarlierAnswers {
             return new Context(key, hash);
         }
 
-        @Override public int hashCode() { return Long.hashCode(tokens) + key.salt().hashCode(); }
+        @Override public int hashCode() { return Long.hashCode(tokens) + key.hashCode(); }
 
         @Override public boolean equals(Object other) {
             return other instanceof Context context && tokens == context.tokens && key.equals(context.key);
@@ -37,7 +39,7 @@ final class EarlierAnswers {
     }
 
     /** The two most frequent tokens after a context. A new token replaces the second one. */
-    static final class Successors {
+    public static final class Successors {
         /** Counts are halved here, so that recent answers weigh more. */
         private static final int MOST = 64;
 
@@ -48,13 +50,13 @@ final class EarlierAnswers {
         private int total;
 
         /** The most frequent token. */
-        int token() { return token; }
+        public int token() { return token; }
 
         /** How often this token has followed. */
-        int count() { return count; }
+        public int count() { return count; }
 
         /** How often any token has followed. */
-        int total() { return total; }
+        public int total() { return total; }
 
         private void add(int next) {
             if (next == token) {
@@ -79,7 +81,7 @@ final class EarlierAnswers {
     }
 
     /** Counts the tokens of a sequence from {@code first} on. */
-    void add(CacheKey key, int[] sequence, int first) {
+    public void add(K key, int[] sequence, int first) {
         for (int end = first; end < Math.min(sequence.length, first + MOST_TOKENS); end++) {
             for (int length : LENGTHS) {
                 if (length > end) { break; }
@@ -90,11 +92,11 @@ final class EarlierAnswers {
     }
 
     /** What has followed the {@code length} tokens before {@code end}. */
-    Optional<Successors> after(CacheKey key, int[] sequence, int end, int length) {
+    public Optional<Successors> after(K key, int[] sequence, int end, int length) {
         return length > end
                 ? Optional.empty()
                 : Optional.ofNullable(counts.get(Context.of(key, sequence, end, length)));
     }
 
-    int size() { return counts.size(); }
+    public int size() { return counts.size(); }
 }
