@@ -24,6 +24,8 @@
     <module>packaging/natives</module>
     <module>testkit</module>
     <module>core/config</module>
+    <module>core/decision</module>
+    <module>core/onnx</module>
     <module>core/hub</module>
     <module>core/text</module>
     <module>core/tensor</module>
@@ -36,6 +38,7 @@
     <module>training/train</module>
     <module>packaging/eval</module>
     <module>training/tracker</module>
+    <module>training/pipeline</module>
     <module>serve</module>
     <module>integrations/junit</module>
     <module>cli</module>
@@ -160,6 +163,8 @@
       <dependency><groupId>dev.hone</groupId><artifactId>hone-natives</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.hone</groupId><artifactId>hone-testkit</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.hone</groupId><artifactId>hone-config</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.hone</groupId><artifactId>hone-decision</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.hone</groupId><artifactId>hone-onnx</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.hone</groupId><artifactId>hone-hub</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.hone</groupId><artifactId>hone-text</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.hone</groupId><artifactId>hone-tensor</artifactId><version>${project.version}</version></dependency>
@@ -171,6 +176,7 @@
       <dependency><groupId>dev.hone</groupId><artifactId>hone-environment</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.hone</groupId><artifactId>hone-train</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.hone</groupId><artifactId>hone-tracker</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.hone</groupId><artifactId>hone-pipeline</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.hone</groupId><artifactId>hone-serve</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.hone</groupId><artifactId>hone-cli</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.hone</groupId><artifactId>hone-compat</artifactId><version>${project.version}</version></dependency>
@@ -289,7 +295,7 @@
           </properties>
           <trimStackTrace>false</trimStackTrace>
           <!-- No test asks the hub about a name; those about the hub have a server of their own. -->
-          <environmentVariables><HF_HUB_OFFLINE>1</HF_HUB_OFFLINE></environmentVariables>
+          <environmentVariables><HF_HUB_OFFLINE>1</HF_HUB_OFFLINE><ORT_DISABLE_TELEMETRY>1</ORT_DISABLE_TELEMETRY></environmentVariables>
         </configuration>
       </plugin>
       <plugin>

@@ -20,6 +20,8 @@
       <dependency><groupId>dev.hone</groupId><artifactId>hone-natives</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.hone</groupId><artifactId>hone-natives-cuda</artifactId><version>${project.version}</version><type>pom</type></dependency>
       <dependency><groupId>dev.hone</groupId><artifactId>hone-config</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.hone</groupId><artifactId>hone-decision</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.hone</groupId><artifactId>hone-onnx</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.hone</groupId><artifactId>hone-hub</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.hone</groupId><artifactId>hone-text</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.hone</groupId><artifactId>hone-tensor</artifactId><version>${project.version}</version></dependency>
@@ -33,6 +35,7 @@
       <dependency><groupId>dev.hone</groupId><artifactId>hone-eval</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.hone</groupId><artifactId>hone-junit</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.hone</groupId><artifactId>hone-tracker</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.hone</groupId><artifactId>hone-pipeline</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.hone</groupId><artifactId>hone-serve</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.hone</groupId><artifactId>hone-langchain4j</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.hone</groupId><artifactId>hone-spring-boot-starter</artifactId><version>${project.version}</version></dependency>

@@ -82,6 +82,7 @@
               <!-- All modules together: a class may move to another one, or leave its old name here. -->
               <newVersions>
                 <configurationFile><path>${project.basedir}/../../core/config/target/hone-config-${project.version}.jar</path></configurationFile>
+                <configurationFile><path>${project.basedir}/../../core/decision/target/hone-decision-${project.version}.jar</path></configurationFile>
                 <configurationFile><path>${project.basedir}/../../core/hub/target/hone-hub-${project.version}.jar</path></configurationFile>
                 <configurationFile><path>${project.basedir}/../../core/text/target/hone-text-${project.version}.jar</path></configurationFile>
                 <configurationFile><path>${project.basedir}/../../core/tensor/target/hone-tensor-${project.version}.jar</path></configurationFile>
@@ -93,6 +94,7 @@
                 <configurationFile><path>${project.basedir}/../../training/train/target/hone-train-${project.version}.jar</path></configurationFile>
                 <configurationFile><path>${project.basedir}/../../training/environment/target/hone-environment-${project.version}.jar</path></configurationFile>
                 <configurationFile><path>${project.basedir}/../../training/tracker/target/hone-tracker-${project.version}.jar</path></configurationFile>
+                <configurationFile><path>${project.basedir}/../../training/pipeline/target/hone-pipeline-${project.version}.jar</path></configurationFile>
                 <configurationFile><path>${project.basedir}/../../serve/target/hone-serve-${project.version}.jar</path></configurationFile>
                 <configurationFile><path>${project.basedir}/../../integrations/junit/target/hone-junit-${project.version}.jar</path></configurationFile>
                 <configurationFile><path>${project.basedir}/../../integrations/langchain4j/target/hone-langchain4j-${project.version}.jar</path></configurationFile>

@@ -48,6 +48,7 @@
       <testResource><directory>../../training/environment/target/test-classes</directory></testResource>
       <testResource><directory>../../training/train/target/test-classes</directory></testResource>
       <testResource><directory>../../training/tracker/target/test-classes</directory></testResource>
+      <testResource><directory>../../training/pipeline/target/test-classes</directory></testResource>
       <testResource><directory>../../serve/target/test-classes</directory></testResource>
       <testResource><directory>../../integrations/junit/target/test-classes</directory></testResource>
       <testResource><directory>../../cli/target/test-classes</directory></testResource>
