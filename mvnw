@@ -32,8 +32,9 @@
 set -euf
 [ "${MVNW_VERBOSE-}" != debug ] || set -x
 
-# Added for Hone: Maven compiles faster on JDK 25 than with that JDK as a toolchain.
-if jdk=$("$(dirname "$0")/hone" --print-jdk 2>/dev/null); then export JAVA_HOME="$jdk"; fi
+# Added for Hone: finds or fetches JDK 25.
+JAVA_HOME=$("$(dirname "$0")/hone" --print-jdk)
+export JAVA_HOME
 
 # OS specific support.
 native_path() { printf %s\\n "$1"; }

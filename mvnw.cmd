@@ -27,11 +27,17 @@
 @REM   MVNW_VERBOSE - true: enable verbose log; others: silence the output
 @REM ----------------------------------------------------------------------------
 
+@SETLOCAL
 @IF "%__MVNW_ARG0_NAME__%"=="" (SET __MVNW_ARG0_NAME__=%~nx0)
 @SET __MVNW_CMD__=
 @SET __MVNW_ERROR__=
 @SET __MVNW_PSMODULEP_SAVE=%PSModulePath%
 @SET PSModulePath=
+@REM Added for Hone: finds or fetches JDK 25. SETLOCAL and CALL keep the caller's JAVA_HOME.
+@SET __MVNW_JDK__=
+@FOR /F "usebackq delims=" %%J IN (`powershell -NoProfile -InputFormat None -ExecutionPolicy Bypass -File "%~dp0packaging\launcher\jdk.ps1"`) DO @SET "__MVNW_JDK__=%%J"
+@IF NOT DEFINED __MVNW_JDK__ EXIT /B 2
+@SET "JAVA_HOME=%__MVNW_JDK__%"
 @FOR /F "usebackq tokens=1* delims==" %%A IN (`powershell -noprofile "& {$scriptDir='%~dp0'; $script='%__MVNW_ARG0_NAME__%'; icm -ScriptBlock ([Scriptblock]::Create((Get-Content -Raw '%~f0'))) -NoNewScope}"`) DO @(
   IF "%%A"=="MVN_CMD" (set __MVNW_CMD__=%%B) ELSE IF "%%B"=="" (echo %%A) ELSE (echo %%A=%%B)
 )
@@ -40,7 +46,8 @@
 @SET __MVNW_ARG0_NAME__=
 @SET MVNW_USERNAME=
 @SET MVNW_PASSWORD=
-@IF NOT "%__MVNW_CMD__%"=="" ("%__MVNW_CMD__%" %*)
+@IF NOT "%__MVNW_CMD__%"=="" CALL "%__MVNW_CMD__%" %*
+@IF NOT "%__MVNW_CMD__%"=="" EXIT /B %ERRORLEVEL%
 @echo Cannot start maven from wrapper >&2 && exit /b 1
 @GOTO :EOF
 : end batch / begin powershell #>

@@ -21,6 +21,6 @@
   </fileSets>
   <files>
     <file><source>${maven.multiModuleProjectDirectory}/hone</source><fileMode>0755</fileMode></file>
-    <file><source>${project.basedir}/hone.cmd</source><lineEnding>dos</lineEnding></file>
+    <file><source>${maven.multiModuleProjectDirectory}/hone.cmd</source></file>
   </files>
 </assembly>

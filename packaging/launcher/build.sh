@@ -4,8 +4,6 @@
 # reads  ROOT (the clone), STATE (a folder for results), JDK, and the function say
 # sets   classes (the class path); HONE_CUDA_LIBS if it finds the user's CUDA libraries
 
-MODULES="core/config core/hub core/text core/tensor core/model core/rollout core/runtime training/objective
-    training/reward training/environment training/train training/tracker serve cli"
 LIBRARIES_MB=320
 LARGE="org/bytedeco org/duckdb ai/djl" # groups in a Maven repository
 TRIES=5
@@ -115,14 +113,16 @@ built() {
         return 1
     fi
     set -- "$ROOT/pom.xml"
-    for module in $MODULES; do set -- "$@" "$ROOT/$module/pom.xml" "$ROOT/$module/src/main"; done
+    for module in "$ROOT"/core/* "$ROOT"/training/* "$ROOT/packaging/natives" "$ROOT/serve" "$ROOT/cli"; do
+        set -- "$@" "$module/pom.xml" "$module/src/main"
+    done
     newer=$(find "$@" -type f -newer "$CLASSPATH_FILE" 2>/dev/null | head -n 1)
     [ -z "$newer" ]
 }
 
 # The Maven on the PATH if it is new enough, else the wrapper.
 maven() {
-    version=$(mvn --version 2>/dev/null | sed -n 's/^[^A]*Apache Maven \([0-9]*\)\.\([0-9]*\)\.\([0-9]*\).*/\1 \2 \3/p' | head -n 1)
+    version=$(JAVA_HOME=$JDK mvn --version 2>/dev/null | sed -n 's/^[^A]*Apache Maven \([0-9]*\)\.\([0-9]*\)\.\([0-9]*\).*/\1 \2 \3/p' | head -n 1)
     # shellcheck disable=SC2086
     set -- ${version:-0 0 0}
     if [ "$1" -gt 3 ] || { [ "$1" -eq 3 ] && { [ "$2" -gt 8 ] || { [ "$2" -eq 8 ] && [ "$3" -ge 6 ]; }; }; }; then
@@ -171,7 +171,7 @@ run_maven() {
 # Maven restarts an interrupted download. This resumes the large ones, if curl is installed and the repository needs no
 # password. Otherwise Maven tries again.
 resume_downloads() {
-    command -v curl >/dev/null && command -v sha1sum >/dev/null || return 0
+    command -v curl >/dev/null && sha1=$(command -v sha1sum || command -v shasum) || return 0
     awk '$2 == "Downloading" { open[$5] = 1 } $2 == "Downloaded" { delete open[$5] } END { for (each in open) print each }' \
         "$LOG" | while IFS= read -r address; do
         for group in $LARGE; do
@@ -186,18 +186,12 @@ resume_downloads() {
                 [ "$size" -gt "$had" ] || continue 2
             done
             sum=$(curl -fsSL --connect-timeout 20 "$address.sha1" | head -c 40)
-            case $(sha1sum "$part") in "$sum "*) mv "$part" "$place" ;; *) rm -f "$part" ;; esac
+            case $("$sha1" "$part") in "$sum "*) mv "$part" "$place" ;; *) rm -f "$part" ;; esac
         done
     done
 }
 
 build() {
-    case $(uname -sm) in
-        'Linux aarch64')
-            say "the libtorch that Hone uses is not made for Linux on arm64; expected Linux on x86-64, or macOS on arm64."
-            exit 2
-            ;;
-    esac
     if ! mkdir -p "$ROOT/cli/target" 2>/dev/null || ! [ -w "$ROOT/cli/target" ]; then
         say "$ROOT has to be built and cannot be written: run this once as its owner, or clone it to a folder of your own."
         exit 2
@@ -232,7 +226,7 @@ build() {
         say "a transfer broke off; going on, try $tries of $TRIES …"
         resume_downloads
     done
-    kill "$reporter" 2>/dev/null || true
+    { kill "$reporter" && wait "$reporter"; } 2>/dev/null || true # without wait, bash reports the signal
     if ! [ -s "$CLASSPATH_FILE" ]; then
         grep '^\[ERROR\]' "$LOG" | head -n 20 >&2 || tail -n 20 "$LOG" >&2
         if grep -q 'Could not transfer' "$LOG"; then

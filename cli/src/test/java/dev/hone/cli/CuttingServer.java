@@ -11,6 +11,10 @@ public record CuttingServer(HttpServer server, byte[] content, AtomicLong bytes)
     public static CuttingServer of(int size) throws IOException {
         byte[] content = new byte[size];
         new Random(1).nextBytes(content);
+        return of(content);
+    }
+
+    public static CuttingServer of(byte[] content) throws IOException {
         CuttingServer cutting = new CuttingServer(
                 HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0), content,
                 new AtomicLong());

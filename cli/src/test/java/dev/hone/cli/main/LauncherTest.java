@@ -18,7 +18,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 class LauncherTest {
     private static final List<String> TOOLS = List.of("sh", "sed", "head", "readlink", "dirname", "cat", "find", "grep",
-            "tail", "tee", "mkdir", "rm", "env", "uname", "du", "awk", "sleep", "mv", "wc", "sha1sum", "curl");
+            "tail", "tee", "mkdir", "rm", "env", "uname", "du", "awk", "sleep", "mv", "wc", "curl");
+    static final String SHELL = System.getProperty("hone.shell", "/bin/sh");
     private static final String BUILD = "packaging/launcher/build.sh";
     private static final String CUDA_LIBRARIES = "core/tensor/src/main/resources/dev/hone/tensor/cuda-libraries.txt";
     private static final String FAKE_JAVA = """
@@ -52,6 +53,8 @@ class LauncherTest {
                     .filter(Files::isExecutable).findFirst().orElseThrow();
             Files.createSymbolicLink(tools.resolve(tool), there);
         }
+        String sha1 = Files.exists(Path.of("/usr/bin/shasum")) ? "shasum" : "sha1sum"; // macOS has only the first
+        Files.createSymbolicLink(tools.resolve(sha1), Path.of("/usr/bin", sha1));
         for (String name : List.of("hone", BUILD, CUDA_LIBRARIES)) {
             Files.createDirectories(root.resolve(name).getParent());
             Files.copy(Clone.path(name), root.resolve(name));
@@ -63,7 +66,7 @@ class LauncherTest {
         Files.createDirectories(root.resolve("cli/target/classes"));
         writeClasspath(Instant.now());
         environment.putAll(Map.of("PATH", tools.toString(), "HOME", temporary.resolve("home").toString(),
-                "HONE_JDK_FOLDERS", "", "LC_ALL", "C.UTF-8"));
+                "HONE_JDK_FOLDERS", "", "HONE_JDK_DOWNLOAD", "false", "LC_ALL", "C.UTF-8"));
     }
 
     private Path source(String module) throws IOException {
@@ -104,7 +107,7 @@ class LauncherTest {
 
     private Ran run(Path script, Path folder, String... words) throws IOException, InterruptedException {
         ProcessBuilder builder = new ProcessBuilder(
-                Stream.concat(Stream.of("/bin/sh", script.toString()), Stream.of(words)).toList());
+                Stream.concat(Stream.of(SHELL, script.toString()), Stream.of(words)).toList());
         builder.environment().clear();
         builder.environment().putAll(environment);
         Path err = temporary.resolve("err.txt");
@@ -176,14 +179,50 @@ class LauncherTest {
     }
 
     @Test
-    void oldOnesArePassedOverAndTheVersionIsAskedWhereNoFileTellsIt() throws Exception {
+    void oldOnesArePassedOver() throws Exception {
         environment.put("JAVA_HOME", jdk("old", "1.8.0_402").toString());
         jdk("jdks/a", "17.0.9");
-        jdk("jdks/b", "");
+        jdk("jdks/b", "26.0.1");
         environment.put("HONE_JDK_FOLDERS", temporary.resolve("jdks/a") + " " + temporary.resolve("jdks/b"));
         Ran ran = hone("doctor");
         assertThat(ran.code()).isZero();
         assertThat(ran.out()).contains("jdks/b/bin/java");
+    }
+
+    private void tool(String name, String output) throws IOException {
+        Files.deleteIfExists(tools.resolve(name));
+        executable(Files.writeString(tools.resolve(name), "#!/bin/sh\necho " + output + "\n"));
+    }
+
+    /** Apple's stubs report the version of an installed JDK, but their folder has no file {@code release}. */
+    @Test
+    void applesStubIsNeverChosen() throws Exception {
+        tool("uname", "Darwin arm64");
+        Path stub = jdk("usr", "");
+        environment.put("PATH", stub.resolve("bin") + ":" + tools);
+        environment.put("JAVA_HOME", stub.toString());
+        assertThat(hone("--print-jdk").code()).isEqualTo(2);
+        Path real = jdk("temurin/Contents/Home", "25");
+        environment.put("HONE_JDK_FOLDERS", real.toString());
+        assertThat(hone("--print-jdk").out()).isEqualTo(real.toString());
+        environment.put("HONE_JAVA_HOME", stub.toString());
+        assertThat(hone("--print-jdk").code()).isEqualTo(2);
+    }
+
+    @Test
+    void appleSiliconGetsAJdkForArm64AlsoUnderRosetta() throws Exception {
+        tool("uname", "Darwin x86_64");
+        tool("sysctl", "1");
+        tool("sw_vers", "14.7");
+        for (String arch : List.of("x86_64", "aarch64")) {
+            Files.writeString(jdk(arch, "25").resolve("release"), "OS_ARCH=\"" + arch + "\"\n",
+                    StandardOpenOption.APPEND);
+        }
+        environment.put("JAVA_HOME", temporary.resolve("x86_64").toString());
+        environment.put("HONE_JDK_FOLDERS", temporary.resolve("aarch64").toString());
+        Ran ran = hone("version");
+        assertThat(ran.out()).contains("aarch64/bin/java");
+        assertThat(ran.err()).contains("this is macOS 14.7", "macOS 15 or newer");
     }
 
     @Test
@@ -263,15 +302,16 @@ class LauncherTest {
                 echo "$PWD/library.jar" > cli/target/classpath
                 """);
         assertThat(hone("version").err()).isEqualTo("a warning of the JVM\n");
-        Files.setLastModifiedTime(source("core/config"), FileTime.from(Instant.now().plusSeconds(5)));
+        Files.setLastModifiedTime(source("training/new"), FileTime.from(Instant.now().plusSeconds(5)));
         Ran again = hone("version");
         assertThat(again.code()).isZero();
-        assertThat(again.err()).contains("building again", "hone: building hone-text [3/9]");
+        assertThat(again.err()).contains("building again", "hone: building hone-text [3/9]")
+                .doesNotContain("Terminated");
         assertThat(again.out()).contains("<version>").doesNotContain("INFO");
         assertThat(Files.readString(root.resolve("mvn.txt"))).contains(
                 "-Dmaven.test.skip=true -P-checks ", " -pl cli -am process-test-classes",
                 "with " + temporary.resolve("good"));
-        source("core/config");
+        source("training/new");
         environment.put("HONE_BUILD_OPTS", "-Pcuda -Dx=y");
         assertThat(hone("version").err()).contains("building again");
         environment.remove("HONE_BUILD_OPTS");
