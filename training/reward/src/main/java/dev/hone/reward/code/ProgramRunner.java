@@ -15,9 +15,12 @@ final class ProgramRunner {
             "ComSpec",
             "PATHEXT", "JAVA_HOME", "VIRTUAL_ENV", "CONDA_PREFIX", "PYENV_ROOT", "PYTHONPATH", "DOCKER_HOST",
             "XDG_RUNTIME_DIR");
-    /** The system's own limits end a program even if Hone is gone: CPU time, size of a file, memory of a process. */
+    /**
+     * The system's own limits end a program even if Hone is gone: CPU time, size of a file, memory of a process. macOS
+     * rejects the last one.
+     */
     private static final String LIMITED = """
-            ulimit -c 0; ulimit -t "$1"; ulimit -f "$2"; ulimit -d "$3"; shift 3; exec "$@"
+            ulimit -c 0; ulimit -t "$1"; ulimit -f "$2"; ulimit -d "$3" 2>/dev/null; shift 3; exec "$@"
             """;
     private static final Path SHELL = Path.of("/bin/sh");
     private static final Optional<String> NEW_SESSION = find("setsid");
