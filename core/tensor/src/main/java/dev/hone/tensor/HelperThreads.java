@@ -1,5 +1,7 @@
 package dev.hone.tensor;
 
+import dev.hone.tensor.threads.Helpers;
+
 /** The Java threads that help with short loops. They start on demand and wait for more work between loops. */
 public final class HelperThreads {
     private HelperThreads() {}

@@ -1,6 +1,8 @@
 package dev.hone.tensor;
 
 import module java.base;
+import dev.hone.tensor.threads.Helpers;
+import dev.hone.tensor.threads.SharedLoop;
 import org.bytedeco.javacpp.Loader;
 
 /**

@@ -1,4 +1,4 @@
-package dev.hone.tensor;
+package dev.hone.tensor.threads;
 
 import module java.base;
 
@@ -7,7 +7,7 @@ import module java.base;
  * are not waited for if they are late: the caller then does all the work. So a step takes little longer if another
  * process or thread uses a processor for a moment.
  */
-final class Helpers {
+public final class Helpers {
     /** Helpers look for the next loop for this time before they sleep, because steps consist of many short loops. */
     private static final long ALERT_NANOS = 1_000_000;
     private static final int CHECKS = 64;
@@ -29,7 +29,7 @@ final class Helpers {
      * @param helpers maximum number of helpers
      * @return false if another thread has the helpers; the loop is not started then
      */
-    static boolean run(SharedLoop loop, int helpers) {
+    public static boolean run(SharedLoop loop, int helpers) {
         if (!BUSY.compareAndSet(false, true)) { return false; }
         try {
             while (THREADS.size() < helpers) { THREADS.add(new Helper(THREADS.size())); }
@@ -45,7 +45,7 @@ final class Helpers {
     }
 
     /** Ends the helpers, unless a loop is using them. The next loop starts new ones. */
-    static void release() {
+    public static void release() {
         if (!BUSY.compareAndSet(false, true)) { return; }
         try {
             THREADS.forEach(Helper::end);

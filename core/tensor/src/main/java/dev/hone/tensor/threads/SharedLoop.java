@@ -1,10 +1,10 @@
-package dev.hone.tensor;
+package dev.hone.tensor.threads;
 
 import module java.base;
 import org.jspecify.annotations.Nullable;
 
 /** A loop whose indices are taken by free threads. After an exception, the remaining indices are skipped. */
-final class SharedLoop implements Runnable {
+public final class SharedLoop implements Runnable {
     private static final ThreadLocal<Boolean> INSIDE = ThreadLocal.withInitial(() -> false);
     private static final int CHECKS = 64;
 
@@ -14,13 +14,13 @@ final class SharedLoop implements Runnable {
     private final AtomicInteger done = new AtomicInteger();
     private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
 
-    SharedLoop(int count, IntConsumer body) {
+    public SharedLoop(int count, IntConsumer body) {
         this.count = count;
         this.body = body;
     }
 
     /** Whether this thread runs a part of a loop. */
-    static boolean inside() { return INSIDE.get(); }
+    public static boolean inside() { return INSIDE.get(); }
 
     /** The part of one thread. Catches all exceptions, because they must not reach native code. */
     @Override public void run() {
@@ -42,7 +42,7 @@ final class SharedLoop implements Runnable {
      *
      * @throws RuntimeException the first exception from the body
      */
-    void finish() {
+    public void finish() {
         for (int i = 1; done.get() < count; i++) {
             if (i % CHECKS == 0) {
                 Thread.yield();

@@ -1,0 +1,5 @@
+/** The threads that run parallel loops. */
+@NullMarked
+package dev.hone.tensor.threads;
+
+import org.jspecify.annotations.NullMarked;
