@@ -38,7 +38,7 @@ enum ReportTrial {
             + " --max_completion_length 16 --reward length(target=200,unit=characters)"),
     GENERATION("generation", "log-prob", ""),
     /** The job of {@link #LORA} on two GPUs. */
-    RANKS("LoRA on 2 GPUs", "loss", "sft --train_mode lora --max_steps 20 --per_device_train_batch_size 4");
+    RANKS("LoRA on 2 GPUs", LORA.metric, LORA.command);
 
     private static final String COMMON = " --chat_template none --learning_rate 3e-4 --lora_dropout 0 --eval_split 0"
             + " --logging_steps 1 --save_steps 0 --samples 0 --verdict false";

@@ -26,12 +26,12 @@ public final class PackedMatrix implements QuantisedMatrix {
     private final Tensor tiles;
     private final boolean finite;
 
-    PackedMatrix(PackedLayout layout, MemorySegment structure, Tensor tiles, int[] order, boolean finite) {
+    PackedMatrix(PackedLayout layout, Tensor tiles, int[] order, boolean finite) {
         this.layout = layout;
         this.tiles = tiles;
         this.order = order;
         this.finite = finite;
-        this.structure = structure;
+        this.structure = layout.structure();
     }
 
     /** Fails while the matrix is closed or on another rank. */

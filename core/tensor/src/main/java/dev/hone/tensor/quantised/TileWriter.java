@@ -60,7 +60,7 @@ final class TileWriter {
 
     /** @param order as {@link PackedMatrix#order} */
     static PackedMatrix pack(PackedLayout layout, int[] order, RowSource source) {
-        return fill(layout, order, layout.tiles(), (memory, _, from, end) -> {
+        return fill(layout, order, layout.tiles(), (memory, from, end) -> {
             TileWriter writer = new TileWriter(layout);
             for (long index = from; index < end; index++) { writer.write(source, index, memory); }
             return writer.finite;
@@ -80,11 +80,13 @@ final class TileWriter {
         }
         int exponents = (layout.encoding() == Encoding.INT8 ? Encoding.FLOAT16 : layout.encoding()).exponents();
         int tasks = Math.clamp(rows.byteSize() / NATIVE_TASK_BYTES, 1, layout.tiles());
-        return Optional.of(fill(layout, new int[0], tasks, (memory, structure, from, end) -> {
+        MemorySegment structure = layout.structure();
+        return Optional.of(fill(layout, new int[0], tasks, (memory, from, end) -> {
             try (Arena arena = Arena.ofConfined()) {
                 MemorySegment infinite = arena.allocate(ValueLayout.JAVA_LONG);
                 kernels.get().pack(structure.address(), memory.address(), rows.address(), from, end, exponents,
                         infinite.address());
+                Reference.reachabilityFence(structure);
                 return infinite.get(ValueLayout.JAVA_LONG, 0) == 0;
             }
         }));
@@ -93,7 +95,7 @@ final class TileWriter {
     /** Writes a range of tiles, and returns whether their weights are finite. */
     @FunctionalInterface
     private interface TileRange {
-        boolean write(MemorySegment memory, MemorySegment structure, long from, long end);
+        boolean write(MemorySegment memory, long from, long end);
     }
 
     private static PackedMatrix fill(PackedLayout layout, int[] order, int mostTasks, TileRange range) {
@@ -102,13 +104,12 @@ final class TileWriter {
             MemorySegment memory = tiles.memory();
             CLibrary.preferHugePages(memory);
             AtomicBoolean finite = new AtomicBoolean(true);
-            MemorySegment structure = layout.structure();
             int tasks = Math.min(mostTasks, 2 * ParallelFor.threads());
             ParallelFor.each(tasks, task -> {
                 long from = (long) task * layout.tiles() / tasks;
-                if (!range.write(memory, structure, from, (task + 1L) * layout.tiles() / tasks)) { finite.set(false); }
+                if (!range.write(memory, from, (task + 1L) * layout.tiles() / tasks)) { finite.set(false); }
             });
-            return new PackedMatrix(layout, structure, Scope.release(tiles), order, finite.get());
+            return new PackedMatrix(layout, Scope.release(tiles), order, finite.get());
         }
     }
 
