@@ -138,7 +138,7 @@
          because tiny models only lose by waiting for a second one. -->
     <hone.jvm>-Dorg.bytedeco.javacpp.nopointergc=true -DOPT_OUT_TRACKING=true --enable-native-access=ALL-UNNAMED
       --add-modules=jdk.incubator.vector -Dhone.threads=1 -Djava.awt.headless=true -XX:+UseSerialGC -Xmx${hone.heap}
-      ${hone.compiler}</hone.jvm>
+      -Dhone.jvm.warning=false ${hone.compiler}</hone.jvm>
     <!-- Tests call much code a few thousand times, for which the optimising compiler took 40 % of their processor time. So it
          begins ten times later, but for kernels in Java, which are very slow without it. Classes that javac has just written
          need no verification. -->

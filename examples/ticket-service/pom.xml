@@ -18,6 +18,9 @@
     <spring-ai.version>2.1.1</spring-ai.version>
     <hone.version>0.1.0-SNAPSHOT</hone.version>
     <argLine>--add-modules=jdk.incubator.vector --enable-native-access=ALL-UNNAMED</argLine>
+    <spring-boot.run.jvmArguments>${argLine}</spring-boot.run.jvmArguments>
+    <!-- Otherwise spring-boot:run switches off the optimising compiler, which makes Hone much slower. -->
+    <spring-boot.run.optimizedLaunch>false</spring-boot.run.optimizedLaunch>
   </properties>
 
   <dependencies>

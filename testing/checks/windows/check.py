@@ -1,4 +1,4 @@
-"""Runs Hone with its Windows natives under Wine: the quickstart, and the quick tests of files and commands.
+"""Runs Hone with its Windows natives under Wine: the quickstart, and the quick tests of system, files and commands.
 
     apt-get install wine wine64 binutils-mingw-w64-x86-64
     ./mvnw -DskipTests package dependency:build-classpath -Dmdep.outputFile=target/test-classpath
@@ -17,7 +17,7 @@ from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
 CLONE = HERE.parents[2]
-TESTS = r"dev\.hone\.(config\.io|text\.data|train\.checkpoint|cli\.main|cli\.command)\..*Test"
+TESTS = r"dev\.hone\.(config\.io|text\.data|tensor\.(system|threads)|train\.checkpoint|cli\.(main|command))\..*Test"
 NATIVE = re.compile(r"(.*/repository)/(.+)/([^/]+)/([^/]+)/\3-\4-(linux-x86_64|linux_amd64)\.jar")
 OPTIONS = [
     "--enable-native-access=ALL-UNNAMED",
@@ -25,7 +25,6 @@ OPTIONS = [
     "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
     "-XX:+UseSerialGC",
     "-XX:ActiveProcessorCount=1",  # Wine cannot report the processors of a process
-    "-XX:TieredStopAtLevel=1",
     "-Djava.awt.headless=true",
     "-Djunit.jupiter.extensions.autodetection.enabled=true",
     "-Djunit.jupiter.execution.timeout.default=5m",
@@ -33,7 +32,7 @@ OPTIONS = [
 
 
 def built_classpath() -> list[str]:
-    modules = ["core/config", "core/text", "training/train", "cli"]
+    modules = ["core/config", "core/text", "core/tensor", "training/train", "cli"]
     entries = [str(CLONE / module / "target" / kind) for module in modules for kind in ("classes", "test-classes")]
     return entries + (CLONE / "testing/suite/target/test-classpath").read_text().strip().split(":")
 

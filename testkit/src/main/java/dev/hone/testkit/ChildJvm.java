@@ -7,7 +7,7 @@ public final class ChildJvm {
     /** The optimising compiler and the verification of classes cost a short process more time than they save. */
     public static final List<String> SHORT_LIVED = List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1",
             "-XX:MetaspaceSize=256m", "-XX:-UsePerfData", "-XX:+UnlockDiagnosticVMOptions",
-            "-XX:-BytecodeVerificationRemote");
+            "-XX:-BytecodeVerificationRemote", "-Dhone.jvm.warning=false");
 
     private ChildJvm() {}
 

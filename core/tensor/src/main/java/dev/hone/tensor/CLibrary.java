@@ -2,6 +2,8 @@ package dev.hone.tensor;
 
 import module java.base;
 import dev.hone.config.Internal;
+import dev.hone.tensor.system.NativeFunctions;
+import dev.hone.tensor.system.Platform;
 
 /** Functions of the C library that Java does not provide. They have no effect on systems that lack them. */
 public final class CLibrary {
@@ -11,35 +13,13 @@ public final class CLibrary {
     private static final int HUGE_PAGE = 14;
     /** The largest page size of any supported system: arm64 has pages of up to 64 KiB. */
     private static final long PAGE = 1 << 16;
-    private static final boolean LINUX = System.getProperty("os.name").toLowerCase(Locale.ROOT).contains("linux");
+    private static final boolean LINUX = Platform.HERE.system().equals(Platform.LINUX);
     private static final SymbolLookup SYSTEM = Linker.nativeLinker().defaultLookup();
+    private static final NativeFunctions C = NativeFunctions.of(SYSTEM);
     private static final int STANDARD_OUTPUT = 1;
     private static final ReentrantLock MUTED = new ReentrantLock();
-    /** Linking takes far longer than a call, and a model that loads makes hundreds of calls. */
-    private static final Map<FunctionDescriptor, MethodHandle> CALLERS = new ConcurrentHashMap<>();
 
     private CLibrary() {}
-
-    /** Calls a native function with addresses, ints and longs as arguments and an int as result. */
-    static int call(SymbolLookup library, String name, Object... arguments) {
-        MemoryLayout[] layouts = new MemoryLayout[arguments.length];
-        for (int i = 0; i < layouts.length; i++) {
-            layouts[i] = switch (arguments[i]) {
-                case Integer _ -> ValueLayout.JAVA_INT;
-                case Long _ -> ValueLayout.JAVA_LONG;
-                default -> ValueLayout.ADDRESS;
-            };
-        }
-        MethodHandle caller = CALLERS.computeIfAbsent(FunctionDescriptor.of(ValueLayout.JAVA_INT, layouts),
-                signature -> Linker.nativeLinker().downcallHandle(signature).asSpreader(Object[].class,
-                        layouts.length));
-        MemorySegment function = library.findOrThrow(name);
-        try {
-            return (int) caller.invokeExact(function, arguments);
-        } catch (Throwable e) {
-            throw new IllegalStateException(name + " could not be called", e);
-        }
-    }
 
     /**
      * Sets an environment variable for native libraries that are loaded later, unless the user has set it. An example
@@ -47,9 +27,13 @@ public final class CLibrary {
      * for Hone's own kernels.
      */
     public static void setDefault(String name, String value) {
-        if (System.getenv(name) != null || SYSTEM.find("setenv").isEmpty()) { return; }
+        if (System.getenv(name) != null) { return; }
         try (Arena arena = Arena.ofConfined()) {
-            call(SYSTEM, "setenv", arena.allocateFrom(name), arena.allocateFrom(value), 0);
+            if (SYSTEM.find("setenv").isPresent()) {
+                C.call("setenv", arena.allocateFrom(name), arena.allocateFrom(value), 0);
+            } else if (SYSTEM.find("_putenv_s").isPresent()) { // Windows
+                C.call("_putenv_s", arena.allocateFrom(name), arena.allocateFrom(value));
+            }
         }
     }
 
@@ -62,7 +46,7 @@ public final class CLibrary {
      * @return whether the C library supports this setting
      */
     public static boolean returnLargeBlocks(int from) {
-        return SYSTEM.find("mallopt").isPresent() && call(SYSTEM, "mallopt", MMAP_THRESHOLD, from) == 1;
+        return SYSTEM.find("mallopt").isPresent() && C.call("mallopt", MMAP_THRESHOLD, from) == 1;
     }
 
     /**
@@ -70,7 +54,7 @@ public final class CLibrary {
      * not shrink after a model is closed.
      */
     public static void returnFreed() {
-        if (SYSTEM.find("malloc_trim").isPresent()) { call(SYSTEM, "malloc_trim", 0L); }
+        if (SYSTEM.find("malloc_trim").isPresent()) { C.call("malloc_trim", 0L); }
     }
 
     /**
@@ -79,15 +63,15 @@ public final class CLibrary {
      */
     public static <T> T muted(Supplier<T> body) {
         if (SYSTEM.find("dup2").isEmpty() || !MUTED.tryLock()) { return body.get(); }
-        int kept = call(SYSTEM, "dup", STANDARD_OUTPUT);
+        int kept = C.call("dup", STANDARD_OUTPUT);
         try (Arena arena = Arena.ofConfined()) {
-            int nowhere = call(SYSTEM, "creat", arena.allocateFrom("/dev/null"), 0);
-            call(SYSTEM, "dup2", nowhere, STANDARD_OUTPUT);
-            call(SYSTEM, "close", nowhere);
+            int nowhere = C.call("creat", arena.allocateFrom("/dev/null"), 0);
+            C.call("dup2", nowhere, STANDARD_OUTPUT);
+            C.call("close", nowhere);
             return body.get();
         } finally {
-            call(SYSTEM, "dup2", kept, STANDARD_OUTPUT);
-            call(SYSTEM, "close", kept);
+            C.call("dup2", kept, STANDARD_OUTPUT);
+            C.call("close", kept);
             MUTED.unlock();
         }
     }
@@ -108,6 +92,6 @@ public final class CLibrary {
     private static void advise(MemorySegment mapped, int advice) {
         long start = (mapped.address() + PAGE - 1) / PAGE * PAGE;
         long end = (mapped.address() + mapped.byteSize()) / PAGE * PAGE;
-        if (LINUX && end > start) { call(SYSTEM, "madvise", MemorySegment.ofAddress(start), end - start, advice); }
+        if (LINUX && end > start) { C.call("madvise", MemorySegment.ofAddress(start), end - start, advice); }
     }
 }

@@ -4,6 +4,7 @@ import module java.base;
 import com.sun.management.HotSpotDiagnosticMXBean;
 import com.sun.management.VMOption;
 import dev.hone.config.Internal;
+import dev.hone.tensor.system.Processor;
 import java.lang.management.ManagementFactory;
 
 /**

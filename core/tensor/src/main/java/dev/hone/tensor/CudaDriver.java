@@ -1,6 +1,7 @@
 package dev.hone.tensor;
 
 import module java.base;
+import dev.hone.tensor.system.NativeCalls;
 import org.bytedeco.pytorch.global.torch;
 
 /** Information about CUDA devices, read from the driver because the CPU build of the binding does not provide it. */
@@ -32,8 +33,8 @@ final class CudaDriver {
         try (Arena arena = Arena.ofConfined()) {
             SymbolLookup driver = driver(arena);
             MemorySegment number = arena.allocate(ValueLayout.JAVA_INT);
-            CLibrary.call(driver, "cuInit", 0); // fails without a device
-            return CLibrary.call(driver, function, number) == 0
+            NativeCalls.call(driver, "cuInit", 0); // fails without a device
+            return NativeCalls.call(driver, function, number) == 0
                     ? OptionalInt.of(number.get(ValueLayout.JAVA_INT, 0))
                     : OptionalInt.empty();
         } catch (IllegalArgumentException absent) {
@@ -50,7 +51,7 @@ final class CudaDriver {
         try (Arena arena = Arena.ofConfined()) {
             SymbolLookup driver = driver(arena);
             MemorySegment bytes = arena.allocate(UUID_BYTES);
-            int error = CLibrary.call(driver, "cuInit", 0) | CLibrary.call(driver, "cuDeviceGetUuid_v2", bytes, device);
+            int error = NativeCalls.call(driver, "cuInit", 0) | NativeCalls.call(driver, "cuDeviceGetUuid_v2", bytes, device);
             if (error != 0) {
                 throw new IllegalStateException("cannot read the identity of device " + device + " from the CUDA"
                         + " driver: check that nvidia-smi lists it");
@@ -64,8 +65,8 @@ final class CudaDriver {
         try (Arena arena = Arena.ofConfined()) {
             SymbolLookup driver = driver(arena);
             MemorySegment name = arena.allocate(NAME_BYTES + 1);
-            CLibrary.call(driver, "cuInit", 0);
-            CLibrary.call(driver, "cuDeviceGetName", name, NAME_BYTES, device);
+            NativeCalls.call(driver, "cuInit", 0);
+            NativeCalls.call(driver, "cuDeviceGetName", name, NAME_BYTES, device);
             return name.getString(0);
         }
     }
@@ -76,9 +77,9 @@ final class CudaDriver {
             SymbolLookup driver = driver(arena);
             MemorySegment major = arena.allocate(ValueLayout.JAVA_INT);
             MemorySegment minor = arena.allocate(ValueLayout.JAVA_INT);
-            int begun = CLibrary.call(driver, "cuInit", 0);
-            int first = CLibrary.call(driver, "cuDeviceGetAttribute", major, MAJOR, device);
-            int second = CLibrary.call(driver, "cuDeviceGetAttribute", minor, MINOR, device);
+            int begun = NativeCalls.call(driver, "cuInit", 0);
+            int first = NativeCalls.call(driver, "cuDeviceGetAttribute", major, MAJOR, device);
+            int second = NativeCalls.call(driver, "cuDeviceGetAttribute", minor, MINOR, device);
             if (begun != 0 || first != 0 || second != 0) {
                 throw new IllegalStateException("cannot read the compute capability of device " + device + " from the"
                         + " CUDA driver (errors " + begun + ", " + first + ", " + second + "): check that nvidia-smi"
@@ -97,8 +98,8 @@ final class CudaDriver {
         try (Arena arena = Arena.ofConfined()) {
             SymbolLookup driver = driver(arena);
             MemorySegment bytes = arena.allocate(ValueLayout.JAVA_LONG);
-            int error = CLibrary.call(driver, "cuInit", 0)
-                    | CLibrary.call(driver, "cuDeviceTotalMem_v2", bytes, device);
+            int error = NativeCalls.call(driver, "cuInit", 0)
+                    | NativeCalls.call(driver, "cuDeviceTotalMem_v2", bytes, device);
             if (error != 0) {
                 throw new IllegalStateException("cannot read the memory size of device " + device + " from the CUDA"
                         + " driver: check that nvidia-smi lists it");
@@ -124,13 +125,13 @@ final class CudaDriver {
             MemorySegment context = arena.allocate(ValueLayout.ADDRESS);
             MemorySegment free = arena.allocate(ValueLayout.JAVA_LONG);
             MemorySegment total = arena.allocate(ValueLayout.JAVA_LONG);
-            int error = CLibrary.call(driver, "cuInit", 0);
+            int error = NativeCalls.call(driver, "cuInit", 0);
             // the primary context, which libtorch uses too
-            error |= CLibrary.call(driver, "cuDevicePrimaryCtxRetain", context, device);
-            error |= CLibrary.call(driver, "cuCtxPushCurrent_v2", context.get(ValueLayout.ADDRESS, 0));
-            error |= CLibrary.call(driver, "cuMemGetInfo_v2", free, total);
-            error |= CLibrary.call(driver, "cuCtxPopCurrent_v2", context);
-            error |= CLibrary.call(driver, "cuDevicePrimaryCtxRelease_v2", device);
+            error |= NativeCalls.call(driver, "cuDevicePrimaryCtxRetain", context, device);
+            error |= NativeCalls.call(driver, "cuCtxPushCurrent_v2", context.get(ValueLayout.ADDRESS, 0));
+            error |= NativeCalls.call(driver, "cuMemGetInfo_v2", free, total);
+            error |= NativeCalls.call(driver, "cuCtxPopCurrent_v2", context);
+            error |= NativeCalls.call(driver, "cuDevicePrimaryCtxRelease_v2", device);
             if (error != 0) {
                 throw new IllegalStateException("cannot read the free memory of device " + device + " from the CUDA"
                         + " driver: check that nvidia-smi lists it");

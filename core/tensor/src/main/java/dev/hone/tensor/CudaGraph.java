@@ -5,6 +5,7 @@ import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import module java.base;
+import dev.hone.tensor.system.NativeCalls;
 import org.bytedeco.javacpp.Pointer;
 import org.bytedeco.pytorch.PointerConsumer;
 import org.jspecify.annotations.Nullable;
@@ -115,12 +116,12 @@ final class CudaGraph implements AutoCloseable {
     /** Replaces a failed capture by a valid one, because libtorch resets its allocator only after a valid capture. */
     private void makeEndable(MemorySegment stream, Tensor number) {
         MemorySegment answer = arena.allocate(ADDRESS);
-        CLibrary.call(Functions.RUNTIME, "cudaStreamIsCapturing", stream, answer);
+        NativeCalls.call(Functions.RUNTIME, "cudaStreamIsCapturing", stream, answer);
         if (answer.get(JAVA_INT, 0) == INVALIDATED) {
-            CLibrary.call(Functions.RUNTIME, "cudaStreamEndCapture", stream, answer);
-            CLibrary.call(Functions.RUNTIME, "cudaStreamBeginCapture", stream, THREAD_LOCAL_MODE);
+            NativeCalls.call(Functions.RUNTIME, "cudaStreamEndCapture", stream, answer);
+            NativeCalls.call(Functions.RUNTIME, "cudaStreamBeginCapture", stream, THREAD_LOCAL_MODE);
         }
-        CLibrary.call(Functions.RUNTIME, "cudaGetLastError");
+        NativeCalls.call(Functions.RUNTIME, "cudaGetLastError");
         number.fill(0); // libtorch warns about an empty graph
     }
 

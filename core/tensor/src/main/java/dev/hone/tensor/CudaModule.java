@@ -7,9 +7,9 @@ import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import module java.base;
-
 import dev.hone.config.io.AtomicFiles;
 import dev.hone.config.io.Sha256;
+import dev.hone.tensor.system.NativeCalls;
 import org.bytedeco.pytorch.global.torch;
 
 /**
@@ -88,7 +88,7 @@ public final class CudaModule {
     }
 
     private void call(String function, Object... arguments) throws IOException {
-        int error = CLibrary.call(driver, function, arguments);
+        int error = NativeCalls.call(driver, function, arguments);
         if (error == OUT_OF_MEMORY) { throw failure(function, error); }
         if (error != 0) {
             throw new IOException("the driver refuses Hone's kernels (error " + error + " in " + function
@@ -136,20 +136,20 @@ public final class CudaModule {
                 .orElseThrow(() -> new IOException("libnvrtc.so.13 is missing" + remedy));
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment holder = arena.allocate(ADDRESS);
-            CLibrary.call(nvrtc, "nvrtcCreateProgram", holder, arena.allocateFrom(source),
+            NativeCalls.call(nvrtc, "nvrtcCreateProgram", holder, arena.allocateFrom(source),
                     arena.allocateFrom("kernels.cu"), 0, NULL, NULL);
             MemorySegment program = holder.get(ADDRESS, 0);
             MemorySegment options = arena.allocate(ADDRESS, 3);
             options.setAtIndex(ADDRESS, 0, arena.allocateFrom("-arch=sm_" + gpu.major() + gpu.minor()));
             options.setAtIndex(ADDRESS, 1, arena.allocateFrom("-default-device"));
             options.setAtIndex(ADDRESS, 2, arena.allocateFrom("--no-cache")); // the cache of the driver
-            boolean compiled = CLibrary.call(nvrtc, "nvrtcCompileProgram", program, 3, options) == 0;
+            boolean compiled = NativeCalls.call(nvrtc, "nvrtcCompileProgram", program, 3, options) == 0;
             String reader = compiled ? "nvrtcGetCUBIN" : "nvrtcGetProgramLog";
             MemorySegment size = arena.allocate(JAVA_LONG);
-            CLibrary.call(nvrtc, reader + "Size", program, size);
+            NativeCalls.call(nvrtc, reader + "Size", program, size);
             MemorySegment result = arena.allocate(size.get(JAVA_LONG, 0) + 1);
-            CLibrary.call(nvrtc, reader, program, result);
-            CLibrary.call(nvrtc, "nvrtcDestroyProgram", holder);
+            NativeCalls.call(nvrtc, reader, program, result);
+            NativeCalls.call(nvrtc, "nvrtcDestroyProgram", holder);
             if (compiled) { return result.toArray(JAVA_BYTE); }
             throw new IOException("NVRTC cannot compile for compute capability " + gpu + " ("
                     + result.getString(0).lines().findFirst().orElse("no reason given") + ")" + remedy);

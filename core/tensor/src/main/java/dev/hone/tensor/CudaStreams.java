@@ -1,6 +1,7 @@
 package dev.hone.tensor;
 
 import module java.base;
+import dev.hone.tensor.system.NativeCalls;
 import org.bytedeco.pytorch.global.torch;
 
 /** Runs work on other CUDA streams than the default one. */
@@ -76,7 +77,7 @@ public final class CudaStreams {
             String runtime = System.getProperty("os.name").startsWith("Windows")
                     ? "cudart64_13.dll"
                     : "libcudart.so.13";
-            int error = CLibrary.call(SymbolLookup.libraryLookup(runtime, arena), "cudaStreamCreateWithPriority",
+            int error = NativeCalls.call(SymbolLookup.libraryLookup(runtime, arena), "cudaStreamCreateWithPriority",
                     created,
                     NON_BLOCKING, 0);
             if (error != 0) { throw new IllegalStateException("cannot create a CUDA stream: error " + error); }

@@ -1,6 +1,8 @@
 package dev.hone.tensor;
 
 import module java.base;
+import dev.hone.tensor.system.JvmOptions;
+import dev.hone.tensor.system.Platform;
 import org.bytedeco.javacpp.ClassProperties;
 import org.bytedeco.javacpp.Loader;
 import org.bytedeco.openblas.global.openblas;
@@ -112,8 +114,10 @@ public final class Engine {
             Path cache = cache();
             boolean shipped = Engine.class.getResource("/org/bytedeco/pytorch/" + Loader.getPlatform() + "/"
                     + System.mapLibraryName("jnitorch")) != null;
-            return Optional.of(EngineException.of(failure, shipped, cache, cache.toFile().getUsableSpace()));
+            return Optional.of(EngineException.of(failure, Platform.HERE, shipped, cache,
+                    cache.toFile().getUsableSpace()));
         }
+        JvmOptions.warn();
         setThreads(usable(Math.max(1, Integer.getInteger("hone.threads", Machine.cores()))));
         torch.globalContext().setAllowBF16ReductionCuBLAS(false); // else partial sums of bf16 products are bf16
         torch.globalContext().setAllowFP16ReductionCuBLAS(false);
@@ -198,10 +202,10 @@ public final class Engine {
         setThreads(usable(count));
     }
 
-    /** OpenBLAS, which hone-runtime uses on Linux, has its own threads. */
+    /** OpenBLAS, which is used without MKL, has its own threads. */
     private static void setThreads(int count) {
         torch.set_num_threads(count);
-        if (Loader.getPlatform().startsWith("linux") && !mklShipped()) { openblas.blas_set_num_threads(count); }
+        if (!mklShipped()) { openblas.blas_set_num_threads(count); }
     }
 
     /** Versions and libraries, for {@code hone doctor} and the run manifest. */

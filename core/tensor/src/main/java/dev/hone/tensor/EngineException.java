@@ -2,6 +2,7 @@ package dev.hone.tensor;
 
 import module java.base;
 import dev.hone.config.HoneException;
+import dev.hone.tensor.system.Platform;
 
 /**
  * Thrown when libtorch cannot be loaded. The message names the missing requirement and a fix. Restart Hone afterwards.
@@ -21,12 +22,14 @@ public final class EngineException extends HoneException {
      * @param cache the folder for the unpacked libraries
      * @param free free bytes in that folder
      */
-    static EngineException of(Throwable failure, boolean shipped, Path cache, long free) {
+    static EngineException of(Throwable failure, Platform platform, boolean shipped, Path cache, long free) {
         String reasons = Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
                 .map(each -> String.valueOf(each.getMessage())).distinct().collect(Collectors.joining("; "));
         Matcher version = C_LIBRARY.matcher(reasons);
         String advice;
-        if (!shipped) {
+        if (platform.obstacle().isPresent()) {
+            advice = platform.obstacle().get();
+        } else if (!shipped) {
             advice = "Its libraries for this machine are not on the class path. Hone has them for Linux x86-64, macOS on"
                     + " arm64 and Windows: add the dependency dev.hone:hone-natives (dev.hone:hone contains it).";
         } else if (version.find()) {
@@ -43,7 +46,7 @@ public final class EngineException extends HoneException {
                     + " -Dorg.bytedeco.javacpp.cachedir=FOLDER (for the hone command: in HONE_JAVA_OPTS).";
         } else {
             advice = "Delete " + cache + ", then start again: the libraries are unpacked again. Hone runs on Linux"
-                    + " x86-64 with glibc 2.35 or newer, macOS on arm64, and Windows.";
+                    + " x86-64 with glibc 2.35 or newer, macOS 15 on arm64, and Windows.";
         }
         return new EngineException("libtorch did not load. " + advice + " (" + reasons + ")", failure);
     }

@@ -2,6 +2,7 @@ package dev.hone.tensor;
 
 import module java.base;
 import dev.hone.config.Internal;
+import dev.hone.tensor.system.SystemFiles;
 import org.bytedeco.javacpp.Loader;
 import org.bytedeco.pytorch.Context;
 
@@ -50,8 +51,8 @@ public record Gpu(boolean natives, boolean loaded, List<String> missing, Optiona
     /** Counts NVIDIA's display controllers in Linux's folder of PCI devices. */
     static int onBus(Path devices) {
         try (Stream<Path> all = Files.list(devices)) {
-            return (int) all.filter(device -> Machine.text(device.resolve("vendor")).startsWith("0x10de")
-                    && Machine.text(device.resolve("class")).startsWith("0x03")).count();
+            return (int) all.filter(device -> SystemFiles.text(device.resolve("vendor")).startsWith("0x10de")
+                    && SystemFiles.text(device.resolve("class")).startsWith("0x03")).count();
         } catch (IOException otherSystem) {
             return 0;
         }
@@ -138,7 +139,7 @@ public record Gpu(boolean natives, boolean loaded, List<String> missing, Optiona
     /** The version of NVIDIA's kernel module, such as 580.82.07; empty if the system does not show it. */
     @Internal
     public static Optional<String> driverRelease() {
-        return Pattern.compile("\\b\\d{3}\\.\\d+(\\.\\d+)?\\b").matcher(Machine.text(DRIVER_FILE)).results().findFirst()
+        return Pattern.compile("\\b\\d{3}\\.\\d+(\\.\\d+)?\\b").matcher(SystemFiles.text(DRIVER_FILE)).results().findFirst()
                 .map(MatchResult::group);
     }
 
@@ -162,7 +163,7 @@ public record Gpu(boolean natives, boolean loaded, List<String> missing, Optiona
     /** Identifies a GPU together with its driver and libraries. Any of them can change the results of an op. */
     public static String installation(Device gpu) {
         return String.join("\n", identifier(gpu), Capability.of(gpu).kernels(), cuda(CudaDriver.version().orElse(0)),
-                Machine.text(DRIVER_FILE), Engine.version(), Engine.build().libraries());
+                SystemFiles.text(DRIVER_FILE), Engine.version(), Engine.build().libraries());
     }
 
     /** Whether a device multiplies groups of rows in bfloat16 without the host, as compute capability 9.0 does. */

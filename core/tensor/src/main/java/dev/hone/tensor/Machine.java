@@ -1,9 +1,9 @@
 package dev.hone.tensor;
 
 import module java.base;
-import com.sun.management.OperatingSystemMXBean;
 import dev.hone.config.Internal;
-import java.lang.management.ManagementFactory;
+import dev.hone.tensor.system.Processor;
+import dev.hone.tensor.system.SystemFacts;
 
 /**
  * Hardware and software of the machine, read from the system and not measured.
@@ -37,30 +37,17 @@ public record Machine(int processors, String cpu, long memoryBytes, String os, S
      */
     public static boolean fastProcessor() { return Processor.HERE.isFast(); }
 
-    /** The instruction sets of an x86 processor, by their names in Linux; empty on other systems. */
+    /** The instruction sets of the processor, by their names in Linux; empty if they are unknown. */
     public static Set<String> instructions() { return Processor.HERE.flags(); }
 
-    /** Physical cores available to this process. Hyper-threads do not speed up matrix products. */
-    public static int cores() {
-        int logical = Runtime.getRuntime().availableProcessors();
-        return Math.max(1, Math.min(logical, logical / threadsPerCore()));
-    }
-
-    private static int threadsPerCore() {
-        Path siblings = Path.of("/sys/devices/system/cpu/cpu0/topology/thread_siblings_list");
-        try {
-            String text = Files.readString(siblings, StandardCharsets.US_ASCII).strip();
-            return text.contains(",") ? text.split(",").length : text.contains("-") ? 2 : 1;
-        } catch (IOException unknown) {
-            return 1;
-        }
-    }
+    /**
+     * Physical cores available to this process, on macOS and Windows without efficiency cores. Hyper-threads do not
+     * speed up matrix products.
+     */
+    public static int cores() { return SystemFacts.current().fastCores(Runtime.getRuntime().availableProcessors()); }
 
     /** Bytes of main memory available without swapping. */
-    public static long memoryAvailable() {
-        long free = kibibytes(Path.of("/proc/meminfo"), "MemAvailable", Runtime.getRuntime().freeMemory());
-        return Math.min(free, memory()); // the system may have more free memory than the container's limit
-    }
+    public static long memoryAvailable() { return SystemFacts.current().memory().available(); }
 
     /** Available memory of a device in bytes. */
     public static long memoryAvailable(Device device) {
@@ -73,46 +60,13 @@ public record Machine(int processors, String cpu, long memoryBytes, String os, S
     }
 
     /** Resident memory of this process in bytes; 0 if unknown. */
-    public static long resident() { return kibibytes(Path.of("/proc/self/status"), "VmRSS", 0); }
+    public static long resident() { return SystemFacts.current().resident().now(); }
 
-    public static long peakResident() { return kibibytes(Path.of("/proc/self/status"), "VmHWM", 0); }
+    public static long peakResident() { return SystemFacts.current().resident().peak(); }
 
     /** Bytes that this process can still fill before the system ends it, with swap space. Unlimited if unknown. */
     @Internal
-    public static long memoryLeft() {
-        Path info = Path.of("/proc/meminfo");
-        long free = kibibytes(info, "MemAvailable", -1);
-        long used = kibibytes(Path.of("/proc/self/status"), "RssAnon", 0);
-        return free < 0 ? Long.MAX_VALUE : Math.min(free, memory() - used) + kibibytes(info, "SwapFree", 0);
-    }
+    public static long memoryLeft() { return SystemFacts.current().memory().left(); }
 
-    private static long memory() {
-        return ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system
-                ? system.getTotalMemorySize()
-                : Runtime.getRuntime().maxMemory();
-    }
-
-    private static long kibibytes(Path file, String field, long otherwise) {
-        String value = field(file, field, "");
-        return value.endsWith(" kB") ? Long.parseLong(value.substring(0, value.length() - 3).strip()) << 10 : otherwise;
-    }
-
-    private static String field(Path file, String field, String otherwise) {
-        return field(text(file), field, otherwise);
-    }
-
-    /** The value after the colon in the first line that starts with the field name. */
-    static String field(String text, String field, String otherwise) {
-        return text.lines().filter(line -> line.startsWith(field) && line.contains(":")).findFirst()
-                .map(line -> line.substring(line.indexOf(':') + 1).strip()).orElse(otherwise);
-    }
-
-    /** Reads a system file; empty if it does not exist. */
-    static String text(Path file) {
-        try {
-            return Files.readString(file, StandardCharsets.ISO_8859_1);
-        } catch (IOException unknown) {
-            return "";
-        }
-    }
+    private static long memory() { return SystemFacts.current().memory().total(); }
 }

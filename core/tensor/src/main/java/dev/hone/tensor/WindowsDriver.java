@@ -1,6 +1,7 @@
 package dev.hone.tensor;
 
 import module java.base;
+import dev.hone.tensor.system.SystemFiles;
 
 /**
  * Keeps libtorch within the memory of a GPU under WSL 2. libtorch frees its cache when an allocation fails.
@@ -32,6 +33,6 @@ final class WindowsDriver {
     /** Containers under WSL 2 have its kernel, but not its variables. */
     private static boolean isPresent() {
         return System.getenv("WSL_DISTRO_NAME") != null
-                || Machine.text(Path.of("/proc/sys/kernel/osrelease")).toLowerCase(Locale.ROOT).contains("microsoft");
+                || SystemFiles.text(Path.of("/proc/sys/kernel/osrelease")).toLowerCase(Locale.ROOT).contains("microsoft");
     }
 }

@@ -3,6 +3,7 @@ package dev.hone.tensor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
+import dev.hone.tensor.system.Platform;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -17,8 +18,17 @@ class EngineExceptionTest {
             "true | 1000 | anything | Delete /cache"})
     void namesTheCauseAndTheWayOut(boolean shipped, long megabytes, String reason, String expected) {
         Throwable failure = new UnsatisfiedLinkError(GENERAL).initCause(new UnsatisfiedLinkError(reason));
-        assertThat(EngineException.of(failure, shipped, Path.of("/cache"), megabytes << 20))
+        assertThat(EngineException.of(failure, Platform.of("Linux", "amd64", "6.1"), shipped,
+                Path.of("/cache"), megabytes << 20))
                 .hasMessageStartingWith("libtorch did not load. ").hasMessageContaining(expected)
                 .hasMessageEndingWith("(" + GENERAL + "; " + reason + ")").hasCause(failure);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"Linux, aarch64, 6.1, --type onnx", "Mac OS X, x86_64, 15.1, use a JDK for arm64",
+            "Mac OS X, aarch64, 14.7, macOS 15", "Windows 11, aarch64, 10.0, JDK for x64", "AIX, ppc64, 7, aix-ppc64"})
+    void anUnsupportedPlatformIsNotToldToAddADependency(String name, String arch, String version, String expected) {
+        assertThat(EngineException.of(new UnsatisfiedLinkError(GENERAL), Platform.of(name, arch, version), false,
+                Path.of("/cache"), 0)).hasMessageContaining(expected).hasMessageNotContaining("hone-natives");
     }
 }

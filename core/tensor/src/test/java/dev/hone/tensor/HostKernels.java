@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.abort;
 
 import module java.base;
-
+import dev.hone.tensor.system.NativeCalls;
 import dev.hone.testkit.Clone;
 
 /** The CUDA kernels, compiled for the CPU. Tests that use them are skipped without g++. */
@@ -16,7 +16,7 @@ public final class HostKernels {
     public static synchronized CudaModule.Launcher launcher() {
         if (library == null) { library = compile(); }
         return (kernel, blocks, arguments) -> assertThat(
-                CLibrary.call(library, "hone_host_launch", Arena.ofAuto().allocateFrom(kernel), blocks, arguments, 0L))
+                NativeCalls.call(library, "hone_host_launch", Arena.ofAuto().allocateFrom(kernel), blocks, arguments, 0L))
                 .as(kernel).isZero();
     }
 

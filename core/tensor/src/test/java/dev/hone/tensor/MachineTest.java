@@ -3,6 +3,8 @@ package dev.hone.tensor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
+import dev.hone.tensor.system.Processor;
+import dev.hone.tensor.system.SystemFiles;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -14,8 +16,8 @@ class MachineTest {
     void theProcessorIsNamedWhereTheSystemTellsIt() throws IOException {
         Path cpuinfo = Files.writeString(folder.resolve("cpuinfo"),
                 "processor\t: 0\nmodel\t: 1\nmodel name\t: AMD EPYC 9B14: fast \n");
-        assertThat(Processor.parse(Machine.text(cpuinfo)).name()).isEqualTo("AMD EPYC 9B14: fast");
-        assertThat(Processor.parse(Machine.text(folder.resolve("none"))).name())
+        assertThat(Processor.parse(SystemFiles.text(cpuinfo)).name()).isEqualTo("AMD EPYC 9B14: fast");
+        assertThat(Processor.parse(SystemFiles.text(folder.resolve("none"))).name())
                 .isEqualTo(System.getProperty("os.arch"));
     }
 

@@ -11,7 +11,7 @@ public final class Helpers {
     /** Helpers look for the next loop for this time before they sleep, because steps consist of many short loops. */
     private static final long ALERT_NANOS = 1_000_000;
     private static final int CHECKS = 64;
-    private static final Work IDLE = new Work(new SharedLoop(0, index -> {}), 0, 0);
+    private static final Work IDLE = new Work(() -> {}, 0, 0, 0);
 
     private static final List<Helper> THREADS = new ArrayList<>();
     private static final AtomicBoolean BUSY = new AtomicBoolean();
@@ -21,7 +21,7 @@ public final class Helpers {
     private Helpers() {}
 
     /** @param number counts the loops from 1 */
-    private record Work(SharedLoop loop, int helpers, long number) {}
+    private record Work(Runnable part, int helpers, long number, long alertNanos) {}
 
     /**
      * Runs a loop on this thread and on free helpers.
@@ -29,13 +29,22 @@ public final class Helpers {
      * @param helpers maximum number of helpers
      * @return false if another thread has the helpers; the loop is not started then
      */
-    public static boolean run(SharedLoop loop, int helpers) {
+    public static boolean run(SharedLoop loop, int helpers) { return run(loop, loop, helpers, ALERT_NANOS); }
+
+    /**
+     * As {@link #run}, but the helpers sleep at once afterwards, because the threads of libtorch need the cores next.
+     *
+     * @param part runs the loop on one thread
+     */
+    static boolean runBetweenOps(SharedLoop loop, Runnable part, int helpers) { return run(loop, part, helpers, 0); }
+
+    private static boolean run(SharedLoop loop, Runnable part, int helpers, long alertNanos) {
         if (!BUSY.compareAndSet(false, true)) { return false; }
         try {
             while (THREADS.size() < helpers) { THREADS.add(new Helper(THREADS.size())); }
-            current = new Work(loop, helpers, ++started);
+            current = new Work(part, helpers, ++started, alertNanos);
             for (int i = 0; i < helpers; i++) { THREADS.get(i).wake(); }
-            loop.run();
+            part.run();
             loop.finish();
         } finally {
             current = IDLE; // keeps no data of the loop in memory
@@ -60,6 +69,7 @@ public final class Helpers {
         private final Thread thread;
         private volatile boolean asleep;
         private volatile boolean ended;
+        private long alertNanos = ALERT_NANOS;
 
         Helper(int number) {
             this.number = number;
@@ -84,7 +94,8 @@ public final class Helpers {
         }
 
         private long help(Work work) {
-            if (number < work.helpers) { work.loop.run(); }
+            if (number < work.helpers) { work.part.run(); }
+            alertNanos = work.alertNanos;
             return work.number;
         }
 
@@ -94,7 +105,7 @@ public final class Helpers {
             Work found = current;
             for (int i = 1; found.number <= last && !ended; i++) {
                 Thread.onSpinWait();
-                if (i % CHECKS == 0 && System.nanoTime() - begun > ALERT_NANOS) {
+                if (i % CHECKS == 0 && System.nanoTime() - begun > alertNanos) {
                     asleep = true;
                     if (current.number <= last && !ended) { LockSupport.park(this); }
                     asleep = false;

@@ -1,0 +1,43 @@
+package dev.hone.tensor.system;
+
+import module java.base;
+import java.lang.management.ManagementFactory;
+
+/** Finds JVM options that switch off the optimising compiler. Without it, the kernels in Java are very slow. */
+public final class JvmOptions {
+    private static final String SWITCH = "hone.jvm.warning";
+    private static final String STOP = "-XX:TieredStopAtLevel=";
+
+    private JvmOptions() {}
+
+    /** Logs the warning for this JVM, if there is one. Of several ranks on a machine, only the first does. */
+    public static void warn() {
+        if ("false".equals(System.getProperty(SWITCH)) || !System.getenv().getOrDefault("LOCAL_RANK", "0").equals("0")) {
+            return;
+        }
+        warning(ManagementFactory.getRuntimeMXBean().getInputArguments())
+                .ifPresent(text -> System.getLogger("dev.hone").log(System.Logger.Level.WARNING, text));
+    }
+
+    static Optional<String> warning(List<String> options) {
+        boolean tiered = last(options, "-XX:[+-]TieredCompilation", "-XX:-.*").isEmpty();
+        Optional<String> stop = last(options, STOP + ".*", STOP + "[0-3]").filter(_ -> tiered);
+        List<String> slow = Stream.of(stop, last(options, "-X(int|mixed|comp)", "-Xint"),
+                last(options, "-XX:[+-]UseCompiler", "-XX:-.*"),
+                last(options, "-XX:CompilationMode=.*", ".*=quick-only")).flatMap(Optional::stream).toList();
+        if (slow.isEmpty()) { return Optional.empty(); }
+        return Optional.of("the JVM's optimising compiler is off, which can make Hone ten times slower. Start the JVM"
+                + " without " + String.join(" and ", slow) + "."
+                + (stop.isPresent()
+                        ? " For spring-boot:run, add -Dspring-boot.run.optimizedLaunch=false. For Gradle's bootRun, set"
+                                + " optimizedLaunch = false. In IntelliJ IDEA, disable the launch optimization."
+                        : "")
+                + " -D" + SWITCH + "=false hides this warning.");
+    }
+
+    /** The JVM follows the last option of a kind. Returns it if it has the wanted form. */
+    private static Optional<String> last(List<String> options, String kind, String wanted) {
+        return options.reversed().stream().filter(Pattern.compile(kind).asMatchPredicate()).findFirst()
+                .filter(option -> option.matches(wanted));
+    }
+}

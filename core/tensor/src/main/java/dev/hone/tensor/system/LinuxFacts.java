@@ -1,0 +1,43 @@
+package dev.hone.tensor.system;
+
+import module java.base;
+
+/**
+ * Reads {@code proc} and {@code sys} below a root.
+ *
+ * @param total the JVM's figure for the memory, which includes the limit of a container
+ */
+record LinuxFacts(Path root, LongSupplier total) implements SystemFacts {
+    private static final String STATUS = "proc/self/status";
+
+    @Override public Memory memory() {
+        long all = total.getAsLong();
+        String info = read("proc/meminfo");
+        long free = bytes(info, "MemAvailable", -1);
+        if (free < 0) { return Memory.guessed(all); }
+        long used = bytes(read(STATUS), "RssAnon", 0);
+        return new Memory(all, Math.min(free, all), Math.min(free, all - used) + bytes(info, "SwapFree", 0));
+    }
+
+    @Override public Resident resident() {
+        String status = read(STATUS);
+        return new Resident(bytes(status, "VmRSS", 0), bytes(status, "VmHWM", 0));
+    }
+
+    @Override public Processor processor() { return Processor.parse(read("proc/cpuinfo")); }
+
+    @Override public int fastCores(int processors) {
+        String siblings = read("sys/devices/system/cpu/cpu0/topology/thread_siblings_list");
+        int threads = siblings.contains(",") ? siblings.split(",").length : siblings.contains("-") ? 2 : 1;
+        return Math.max(1, processors / threads);
+    }
+
+    @Override public ThreadPool threadPool() { return new ThreadPool(Pattern.compile("gomp"), true); }
+
+    private String read(String name) { return SystemFiles.text(root.resolve(name)); }
+
+    private static long bytes(String text, String field, long otherwise) {
+        String value = SystemFiles.field(text, field, "");
+        return value.endsWith(" kB") ? Long.parseLong(value.substring(0, value.length() - 3).strip()) << 10 : otherwise;
+    }
+}
