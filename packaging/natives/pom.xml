@@ -11,7 +11,7 @@
   </parent>
   <artifactId>hone-natives</artifactId>
   <name>hone-natives</name>
-  <description>libtorch for the processor: Linux on x86-64, macOS on arm64, Windows on x86-64. For Linux, also Hone's own kernels.</description>
+  <description>libtorch for the processor: Linux on x86-64, macOS on arm64, Windows on x86-64. Except for Windows, also Hone's own kernels.</description>
 
   <!-- Maven fetches the natives of this machine: a profile below names it three times. Gradle ignores profiles of other
        projects' poms, so it reads these values and fetches the natives of all three platforms. -->
@@ -55,6 +55,31 @@
       <id>natives-linux</id>
       <activation><os><name>linux</name></os></activation>
       <properties><natives.macos/><natives.windows/></properties>
+    </profile>
+    <profile>
+      <id>natives-macos</id>
+      <activation><os><family>mac</family></os></activation>
+      <properties><natives.linux/><natives.windows/></properties>
+    </profile>
+    <profile>
+      <id>natives-windows</id>
+      <activation><os><family>windows</family></os></activation>
+      <properties><natives.linux/><natives.macos/></properties>
+    </profile>
+    <!-- These two have no libtorch, so they fetch none. -->
+    <profile>
+      <id>natives-linux-arm64</id>
+      <activation><os><name>linux</name><arch>aarch64</arch></os></activation>
+      <properties><natives.linux/><natives.mkl/></properties>
+    </profile>
+    <profile>
+      <id>natives-intel-mac</id>
+      <activation><os><family>mac</family><arch>x86_64</arch></os></activation>
+      <properties><natives.macos/><natives.mkl/></properties>
+    </profile>
+    <profile>
+      <id>kernels</id>
+      <activation><os><family>!windows</family></os></activation>
       <build>
         <plugins>
           <plugin>
@@ -78,16 +103,6 @@
           </plugin>
         </plugins>
       </build>
-    </profile>
-    <profile>
-      <id>natives-macos</id>
-      <activation><os><family>mac</family></os></activation>
-      <properties><natives.linux/><natives.windows/></properties>
-    </profile>
-    <profile>
-      <id>natives-windows</id>
-      <activation><os><family>windows</family></os></activation>
-      <properties><natives.linux/><natives.macos/></properties>
     </profile>
   </profiles>
 </project>

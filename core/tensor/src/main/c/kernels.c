@@ -108,7 +108,11 @@ INLINE float total(floats x) {
     return sum;
 }
 
+#ifdef __aarch64__
+INLINE float inverse_root(float x) { return 1 / vsqrt_f64(vdup_n_f64(x))[0]; }
+#else
 INLINE float inverse_root(float x) { return 1 / _mm_sqrt_sd(_mm_setzero_pd(), _mm_set_sd(x))[0]; }
+#endif
 
 void hone_swiglu(const floats *x, floats *y, long rows, long width) {
     const long count = width / LANES;

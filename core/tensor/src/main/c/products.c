@@ -2,6 +2,7 @@
  * Products with a packed matrix. PackedLayout.java describes its memory, and MatrixKernels.java the functions.
  * They check no bounds, keep no state and allocate no memory.
  */
+#define REGISTER_PAIRS /* the 32 registers of NEON then hold the same blocks as the 16 of AVX2 */
 #include "vectors.h"
 
 enum { INT4, TABLE4, INT6, INT8, FLOAT8, FLOAT16, BFLOAT16, FLOAT32 };
@@ -142,6 +143,17 @@ static void widen(const Matrix *m, Strip s, long first, long count, float *to, l
 /* Transposes 8 × 8 numbers whose rows are TILE numbers apart. */
 INLINE void transpose(const float *from, float *to, long stride) {
     UNROLLED for (int column = 0; column < 8; column += 4, to += 4 * stride) {
+#ifdef __aarch64__
+        UNROLLED for (int half = 0; half < 8; half += 4) {
+            const float *row = from + half * TILE + column;
+            const float32x4x2_t even = vzipq_f32(vld1q_f32(row), vld1q_f32(row + 2 * TILE));
+            const float32x4x2_t odd = vzipq_f32(vld1q_f32(row + TILE), vld1q_f32(row + 3 * TILE));
+            UNROLLED for (int i = 0; i < 2; i++) {
+                vst1q_f32(to + 2 * i * stride + half, vzip1q_f32(even.val[i], odd.val[i]));
+                vst1q_f32(to + (2 * i + 1) * stride + half, vzip2q_f32(even.val[i], odd.val[i]));
+            }
+        }
+#else
         __m256 r[4];
         UNROLLED for (int i = 0; i < 4; i++) {
             const float *row = from + i * TILE + column;
@@ -153,6 +165,7 @@ INLINE void transpose(const float *from, float *to, long stride) {
         _mm256_storeu_ps(to + stride, _mm256_shuffle_ps(a, b, 0xee));
         _mm256_storeu_ps(to + 2 * stride, _mm256_shuffle_ps(c, d, 0x44));
         _mm256_storeu_ps(to + 3 * stride, _mm256_shuffle_ps(c, d, 0xee));
+#endif
     }
 }
 
@@ -240,6 +253,7 @@ static void store(const floats *sums, long rows, long columns, long adds, float 
 /* Exact products with many rows. DEPTH × WIDTH weights are widened into the cache once for all rows. */
 
 void hone_arrange(const char *x, long stride, long rows, long count, long size, char *to, long first) {
+    typedef long long piece __attribute__((vector_size(16), aligned(1), may_alias));
     const long padded_rows = (rows + FLOAT_ROWS - 1) / FLOAT_ROWS * FLOAT_ROWS;
     const long bytes = least(DEPTH, count - first) * size, padded = (bytes / size + UNIT - 1) / UNIT * UNIT * size;
     to += first * size * padded_rows;
@@ -248,7 +262,7 @@ void hone_arrange(const char *x, long stride, long rows, long count, long size, 
         char *place = to + row / FLOAT_ROWS * FLOAT_ROWS * padded + row % FLOAT_ROWS * 16;
         const long present = row < rows ? bytes : 0;
         for (long at = 0; at < padded; at += 16, place += 16 * FLOAT_ROWS) {
-            _mm_storeu_si128((void *)place, at + 16 <= present ? _mm_loadu_si128((void *)(from + at)) : _mm_setzero_si128());
+            *(piece *)place = at + 16 <= present ? *(const piece *)(from + at) : (piece){0};
             for (long i = 0; at + 16 > present && at + i < present; i++) place[i] = from[at + i];
         }
     }
@@ -387,6 +401,18 @@ void hone_round(const float *x, long rows, long inputs, long step, long most, ch
     for (long first = 0; first < inputs; first += step) {
         for (long row = 0; row < rows; row++, to += 2 * step + 8) {
             const float *from = x + row * inputs + first;
+#ifdef __aarch64__
+            float32x4_t large = vdupq_n_f32(0); /* these maxima keep a NaN */
+            for (long i = 0; i < step; i += 4) large = vmaxq_f32(large, vabsq_f32(vld1q_f32(from + i)));
+            const float largest = vmaxvq_f32(large), factor = largest > 1e-30f ? most / largest : 0;
+            int32x4_t sums = vdupq_n_s32(0);
+            for (long i = 0; i < step; i += 4) {
+                const int32x4_t four = vcvtnq_s32_f32(vld1q_f32(from + i) * factor);
+                sums += four;
+                vst1_s16((int16_t *)to + i, vqmovn_s32(four));
+            }
+            const float32x4_t sum = vcvtq_f32_s32(sums);
+#else
             __m256i large = _mm256_setzero_si256(), sums = large; /* as integers, NaN is the largest magnitude */
             for (long i = 0; i < step; i += 8) {
                 large = _mm256_max_epi32(large, _mm256_and_si256((__m256i)_mm256_loadu_ps(from + i), _mm256_set1_epi32(INT32_MAX)));
@@ -401,6 +427,7 @@ void hone_round(const float *x, long rows, long inputs, long step, long most, ch
                 _mm_storeu_si128((void *)(to + 2 * i), _mm_packs_epi32(_mm256_castsi256_si128(eight), _mm256_extracti128_si256(eight, 1)));
             }
             __m128 sum = _mm_cvtepi32_ps(_mm_add_epi32(_mm256_castsi256_si128(sums), _mm256_extracti128_si256(sums, 1)));
+#endif
             float *factors = (float *)(to + 2 * step);
             factors[0] = largest / most;
             factors[1] = factors[0] * (sum[0] + sum[1] + sum[2] + sum[3]);

@@ -1,8 +1,12 @@
 /*
  * The vectors of an instruction set. With EMULATED, they have 16 lanes but need only AVX2, so that any machine can test
- * the code for AVX-512.
+ * the code for AVX-512. With NEON, they have 4 lanes, or 8 in two registers if a file defines REGISTER_PAIRS.
  */
+#ifdef __aarch64__
+#include <arm_neon.h>
+#else
 #include <immintrin.h>
+#endif
 #include <stdint.h>
 
 #ifdef EMULATED
@@ -15,6 +19,8 @@
 
 #if defined __AVX512BW__ || defined EMULATED
 #define LANES 16
+#elif defined __aarch64__ && !defined REGISTER_PAIRS
+#define LANES 4
 #else
 #define LANES 8
 #endif
@@ -56,6 +62,49 @@ INLINE floats look_up(const float *table, ints index) { EACH_LANE(floats, table[
 INLINE ints look_up_bytes(const uint8_t *table, ints index) {
     for (int i = 0; i < 4 * LANES; i++) ((uint8_t *)&index)[i] = table[i / 16 * 16 + ((uint8_t *)&index)[i]];
     return index;
+}
+#elif defined __aarch64__ && LANES == 4
+INLINE floats all(float x) { return vdupq_n_f32(x); }
+INLINE floats fused(floats a, floats b, floats c) { return vfmaq_f32(c, a, b); }
+INLINE floats smaller(floats a, floats b) { return vminq_f32(a, b); }
+#elif defined __aarch64__
+#define LOW(x) __builtin_shufflevector(x, x, 0, 1, 2, 3)
+#define HIGH(x) __builtin_shufflevector(x, x, 4, 5, 6, 7)
+#define JOIN(low, high) __builtin_shufflevector(low, high, 0, 1, 2, 3, 4, 5, 6, 7)
+
+INLINE floats all(float x) { return (floats){x, x, x, x, x, x, x, x}; }
+INLINE ints all_words(word x) { return (ints){x, x, x, x, x, x, x, x}; }
+INLINE floats fused(floats a, floats b, floats c) {
+    return JOIN(vfmaq_f32(LOW(c), LOW(a), LOW(b)), vfmaq_f32(HIGH(c), HIGH(a), HIGH(b)));
+}
+INLINE floats smaller(floats a, floats b) { return JOIN(vminq_f32(LOW(a), LOW(b)), vminq_f32(HIGH(a), HIGH(b))); }
+INLINE ints load_bytes(const void *at) { return __builtin_convertvector(vmovl_s8(vld1_s8(at)), ints); }
+INLINE ints load_shorts(const void *at) { return __builtin_convertvector(vld1q_u16(at), ints); }
+INLINE floats load_float16(const void *at) {
+    const float16x8_t x = vreinterpretq_f16_u16(vld1q_u16(at));
+    return JOIN(vcvt_f32_f16(vget_low_f16(x)), vcvt_high_f32_f16(x));
+}
+
+/* All lanes of `a` are equal. */
+INLINE ints dot(ints sum, ints a, ints b) {
+    const int16x4_t two = (int16x4_t)vdup_n_s32(a[0]);
+    const int16x8_t even = vuzp1q_s16((int16x8_t)LOW(b), (int16x8_t)HIGH(b));
+    const int16x8_t odd = vuzp2q_s16((int16x8_t)LOW(b), (int16x8_t)HIGH(b));
+    int32x4_t low = vmlal_lane_s16(vmlal_lane_s16(LOW(sum), vget_low_s16(even), two, 0), vget_low_s16(odd), two, 1);
+    int32x4_t high = vmlal_high_lane_s16(vmlal_high_lane_s16(HIGH(sum), even, two, 0), odd, two, 1);
+    __asm__("" : "+w"(low), "+w"(high)); /* keeps the order of the sums, as on x86 */
+    return JOIN(low, high);
+}
+
+INLINE floats look_up(const float *table, ints index) {
+    const uint8x16x4_t bytes = vld1q_u8_x4((const uint8_t *)table);
+    const ints at = (index & 15) * 0x04040404 + 0x03020100;
+    return JOIN((float32x4_t)vqtbl4q_u8(bytes, (uint8x16_t)LOW(at)), (float32x4_t)vqtbl4q_u8(bytes, (uint8x16_t)HIGH(at)));
+}
+
+INLINE ints look_up_bytes(const uint8_t *table, ints index) {
+    const uint8x16_t bytes = vld1q_u8(table);
+    return JOIN((int32x4_t)vqtbl1q_u8(bytes, (uint8x16_t)LOW(index)), (int32x4_t)vqtbl1q_u8(bytes, (uint8x16_t)HIGH(index)));
 }
 #else
 #if LANES == 16
@@ -122,7 +171,7 @@ INLINE floats dot_bfloat16(floats sum, ints a, ints b) {
 
 /* As fused, and keeps the sum in its register. Otherwise the compiler moves sums around and runs out of registers. */
 INLINE floats accumulate(floats a, floats b, floats sum) {
-#ifdef EMULATED
+#if defined EMULATED || defined __aarch64__
     return fused(a, b, sum);
 #else
     __asm__("vfmadd231ps %2, %1, %0" : "+v"(sum) : "v"(a), "v"(b));

@@ -21,6 +21,7 @@ import dev.hone.tensor.Machine;
 import dev.hone.tensor.SelfTest;
 import dev.hone.tensor.collective.ProcessGroup;
 import dev.hone.tensor.natives.NativeKernels;
+import dev.hone.tensor.system.Platform;
 import dev.hone.train.report.RunManifest;
 import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
@@ -177,10 +178,11 @@ public final class DoctorCommand extends Command {
 
     static Finding kernels(NativeKernels.Choice choice) {
         boolean loaded = choice.library().isPresent();
-        boolean offered = System.getProperty("os.name", "").equals("Linux") && Machine.instructions().contains("avx2");
+        boolean offered = !NativeKernels.variants(Machine.instructions()).isEmpty();
+        String compiler = Platform.HERE.system().equals(Platform.MACOS) ? "run xcode-select --install" : "install gcc";
         return Finding.check("kernels", (loaded ? "native, for " : "Java, because ") + choice.text(),
                 loaded || !offered, "Generation is faster with the native kernels. Use a release archive,"
-                        + " or install gcc and run ./mvnw clean in the clone.");
+                        + " or " + compiler + " and run ./mvnw clean in the clone.");
     }
 
     private static Finding threads(Engine.EngineInfo engine) {

@@ -16,6 +16,9 @@ public final class KernelSets {
 
     private KernelSets() {}
 
+    /** Whether this process has C kernels, and its processor can run the emulated variant. */
+    public static boolean emulates() { return NativeKernels.isLoaded() && Machine.instructions().contains("avx2"); }
+
     /** The folder of classes that holds the emulated variant. */
     public static synchronized Path emulatedFolder() {
         if (folder != null) { return folder; }
@@ -35,7 +38,9 @@ public final class KernelSets {
     /** The variants by name; none if this process has no C kernels. */
     public static synchronized Map<String, MatrixKernels> all() {
         if (all != null) { return all; }
-        if (!NativeKernels.isLoaded()) { return Map.of(); }
+        if (!emulates()) {
+            return NativeKernels.matrices().map(only -> Map.of(NativeKernels.choice().text(), only)).orElse(Map.of());
+        }
         Map<String, MatrixKernels> found = new TreeMap<>();
         try (URLClassLoader resources = new URLClassLoader(new URL[]{emulatedFolder().toUri().toURL()},
                 KernelSets.class.getClassLoader())) {

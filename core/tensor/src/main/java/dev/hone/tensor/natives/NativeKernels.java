@@ -7,6 +7,8 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG;
 import module java.base;
 import dev.hone.tensor.Engine;
 import dev.hone.tensor.Machine;
+import dev.hone.tensor.system.Platform;
+import dev.hone.tensor.system.Processor;
 import jdk.incubator.vector.FloatVector;
 
 /**
@@ -16,9 +18,11 @@ import jdk.incubator.vector.FloatVector;
  * <p>The system property {@code hone.kernels=java} switches the library off, and the name of a variant selects it.
  */
 public final class NativeKernels {
-    private static final String FOLDER = "dev/hone/natives/linux-x86_64/";
+    private static final String FOLDER = "dev/hone/natives/" + Platform.HERE.name() + "/";
     private static final int WIDE_LANES = 16;
     private static final int LANES = 8;
+    private static final int NEON_LANES = 4;
+    private static final String NEON = "neon";
     /** The variant for tests, which has 16 lanes on any processor. */
     private static final String EMULATED = "emulated";
     private static final String WANTED = System.getProperty("hone.kernels", "native");
@@ -50,7 +54,16 @@ public final class NativeKernels {
     public static int lanes() {
         if (EMULATED.equals(WANTED)) { return WIDE_LANES; }
         if (Machine.vectors()) { return VectorApi.LANES; }
+        if (Machine.instructions().contains(Processor.NEON)) { return NEON_LANES; }
         return Machine.instructions().contains("avx512bw") && !WANTED.equals("avx2") ? WIDE_LANES : LANES;
+    }
+
+    private static int lanesOf(String variant) {
+        return switch (variant) {
+            case NEON -> NEON_LANES;
+            case "avx2" -> LANES;
+            default -> WIDE_LANES;
+        };
     }
 
     /** A JVM without the module {@code jdk.incubator.vector} cannot load this class. */
@@ -60,6 +73,7 @@ public final class NativeKernels {
 
     /** The variants of the library that a processor can run, the fastest last. */
     public static List<String> variants(Set<String> instructions) {
+        if (instructions.contains(Processor.NEON)) { return List.of(NEON); }
         if (!instructions.containsAll(List.of("avx2", "fma"))) { return List.of(); }
         long more = Stream.of("avx512bw", "avx512_vnni", "avx512_bf16").takeWhile(instructions::contains).count();
         return List.of("avx2", "avx512", "avx512vnni", "avx512bf16").subList(0, 1 + (int) more);
@@ -71,11 +85,11 @@ public final class NativeKernels {
      */
     public static Choice choose(String wanted, Set<String> instructions, int lanes, ClassLoader resources) {
         List<String> fitting = variants(instructions).stream()
-                .filter(variant -> lanes == (variant.equals("avx2") ? LANES : WIDE_LANES)).toList();
+                .filter(variant -> lanes == lanesOf(variant)).toList();
         if (fitting.contains(wanted) || wanted.equals(EMULATED)) { return open(wanted, resources); }
         if (!wanted.equals("native")) { return Choice.java("hone.kernels is " + wanted + ", not native"); }
         if (fitting.isEmpty()) {
-            return Choice.java("the native kernels need Linux, and AVX2 in the processor and the JVM");
+            return Choice.java("the native kernels need Apple silicon, or Linux with AVX2 in the processor and the JVM");
         }
         // an older compiler cannot build the newest variants
         return fitting.reversed().stream().map(variant -> open(variant, resources))
@@ -83,28 +97,33 @@ public final class NativeKernels {
                 .findFirst().orElseGet(() -> open(fitting.getLast(), resources));
     }
 
-    /** Loads a variant, which the processor must be able to run. */
+    /** Loads a variant, which the processor must be able to run, and checks one of its products. */
     public static Choice open(String variant, ClassLoader resources) {
-        try (InputStream bytes = resources.getResourceAsStream(FOLDER + "libhone-" + variant + ".so")) {
-            return bytes == null
-                    ? Choice.java("this build has no native kernels for " + variant + ", which need a C compiler")
-                    : new Choice(Optional.of(load(bytes)), variant);
+        String name = System.mapLibraryName("hone-" + variant);
+        try (InputStream bytes = resources.getResourceAsStream(FOLDER + name)) {
+            if (bytes == null) {
+                return Choice.java("this build has no native kernels for " + variant + ", which need a C compiler");
+            }
+            SymbolLookup library = load(bytes, name);
+            return ProductCheck.passes(new MatrixKernels(library))
+                    ? new Choice(Optional.of(library), variant)
+                    : Choice.java("a product of the native kernels for " + variant + " differs from that in Java");
         } catch (IOException | RuntimeException failure) {
             return Choice.java("the native kernels could not be loaded: " + failure.getMessage());
         }
     }
 
     /** Loads a copy from the folder of libtorch's files, because the system's temporary folder may not allow it. */
-    private static SymbolLookup load(InputStream bytes) throws IOException {
+    private static SymbolLookup load(InputStream bytes, String name) throws IOException {
         Path cache = Engine.cache();
         Path file = Files.createTempFile(
                 Files.isWritable(cache) ? cache : Path.of(System.getProperty("java.io.tmpdir")),
-                "hone-kernels", ".so");
+                null, name);
         try {
             Files.write(file, bytes.readAllBytes());
             SymbolLookup library = SymbolLookup.libraryLookup(file, Arena.global());
-            Stream.of("panels", "score", "mix", "exp", "attend")
-                    .forEach(name -> library.findOrThrow("hone_" + name));
+            Stream.of("score", "mix", "exp", "attend")
+                    .forEach(function -> library.findOrThrow("hone_" + function));
             return library;
         } finally {
             Files.delete(file);

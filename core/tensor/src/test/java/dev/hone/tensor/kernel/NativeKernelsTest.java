@@ -13,6 +13,7 @@ import dev.hone.tensor.Tensor;
 import dev.hone.tensor.kernel.VectorStepAttention.StepRows;
 import dev.hone.tensor.natives.NativeKernels;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class NativeKernelsTest {
     private static final int SHAPES = Integer.getInteger("hone.shapes", 40);
@@ -21,7 +22,7 @@ class NativeKernelsTest {
     /** Otherwise a broken build would only skip the other tests. */
     @Test
     void aMachineWithACompilerGetsTheLibrary() {
-        assumeTrue(Files.isExecutable(Path.of("/usr/bin/cc")) && Machine.instructions().containsAll(AVX2)
+        assumeTrue(Files.isExecutable(Path.of("/usr/bin/cc")) && !NativeKernels.variants(Machine.instructions()).isEmpty()
                 && System.getProperty("hone.kernels") == null);
         assertThat(NativeKernels.isLoaded()).as(NativeKernels.choice().text()).isTrue();
     }
@@ -35,9 +36,10 @@ class NativeKernelsTest {
                 .contains("for avx512bf16,");
         assertThat(reason(skylake, 16, null)).contains("for avx512,");
         assertThat(reason(newer, 8, null)).contains("for avx2,");
-        assertThat(reason(Set.of("avx"), 8, null)).contains("need Linux, and AVX2");
-        assertThat(reason(AVX2, 4, null)).contains("need Linux, and AVX2");
-        assertThat(reason(AVX2, 16, null)).contains("need Linux, and AVX2");
+        assertThat(reason(Set.of("fp", "asimd"), 4, null)).contains("for neon,");
+        assertThat(reason(Set.of("avx"), 8, null)).contains("Linux with AVX2");
+        assertThat(reason(AVX2, 4, null)).contains("Linux with AVX2");
+        assertThat(reason(AVX2, 16, null)).contains("Linux with AVX2");
         assertThat(NativeKernels.choose("java", AVX2, 8, getClass().getClassLoader()).library()).isEmpty();
     }
 
@@ -46,6 +48,17 @@ class NativeKernelsTest {
         assertThat(reason(AVX2, 8, new byte[0])).contains("could not be loaded");
         assertThat(reason(AVX2, 8, "no library".repeat(99).getBytes(StandardCharsets.UTF_8)))
                 .contains("could not be loaded");
+    }
+
+    @Test
+    void aLibraryWithAWrongProductIsNotUsed(@TempDir Path folder) throws Exception {
+        assumeTrue(NativeKernels.isLoaded() && Files.isExecutable(Path.of("/usr/bin/cc")));
+        Files.write(folder.resolve("idle.c"),
+                Stream.of("pack rows arrange panels direct round integers score mix exp attend".split(" "))
+                        .map(name -> "void hone_" + name + "(void) {}").toList());
+        assertThat(new ProcessBuilder("/usr/bin/cc", "-shared", "-o", "idle", "idle.c").directory(folder.toFile())
+                .start().waitFor()).isZero();
+        assertThat(reason(AVX2, 8, Files.readAllBytes(folder.resolve("idle")))).contains("differs from that in Java");
     }
 
     private static String reason(Set<String> instructions, int lanes, byte[] library) {

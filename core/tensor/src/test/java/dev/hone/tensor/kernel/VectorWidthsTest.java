@@ -46,7 +46,7 @@ class VectorWidthsTest {
                 (options + " -Dhone.threads=1 -Dhone.shapes=6").split(" "));
         StringJoiner path = new StringJoiner(File.pathSeparator).add(System.getProperty("java.class.path"));
         path.add(Path.of(LauncherFactory.class.getProtectionDomain().getCodeSource().getLocation().toURI()).toString());
-        if (NativeKernels.isLoaded()) { path.add(KernelSets.emulatedFolder().toString()); }
+        if (KernelSets.emulates()) { path.add(KernelSets.emulatedFolder().toString()); }
         command.set(command.indexOf("-cp") + 1, path.toString());
         Path log = folder.resolve("log");
         Process child = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
@@ -56,8 +56,8 @@ class VectorWidthsTest {
         } finally {
             child.destroyForcibly();
         }
-        assertThat(Files.readString(log))
-                .contains("C kernels: " + (NativeKernels.isLoaded() && !options.endsWith("java")));
+        boolean built = options.endsWith(KernelSets.EMULATED) ? KernelSets.emulates() : NativeKernels.isLoaded();
+        assertThat(Files.readString(log)).contains("C kernels: " + (built && !options.endsWith("java")));
     }
 
     /** Runs the tests and prints their failures. */

@@ -1,0 +1,36 @@
+package dev.hone.tensor.natives;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import module java.base;
+import dev.hone.tensor.quantised.ProductReference;
+import dev.hone.testkit.Clone;
+import org.junit.jupiter.api.Test;
+
+/** Compares each C kernel with plain Java. {@code testing/checks/arm64/kernels.sh} runs it for NEON, without libtorch. */
+class KernelReferenceTest {
+    @Test
+    void eachKernelGivesTheResultsOfTheReference() throws IOException {
+        assumeTrue(NativeKernels.isLoaded(), NativeKernels.choice().text());
+        String source = Files.readString(Clone.path("core/tensor/src/main/c/kernels.c"))
+                + Files.readString(Clone.path("core/tensor/src/main/c/products.c"));
+        assertThat(String.join(" ", compare().keySet())).contains(
+                Pattern.compile("void hone_(\\w+)").matcher(source).results().map(name -> name.group(1)).toList());
+    }
+
+    private static Map<String, Integer> compare() {
+        try (KernelBuffers buffers = new KernelBuffers()) {
+            ProductReference.check(NativeKernels.matrices().orElseThrow(), buffers);
+            for (int[] size : new int[][]{{1, 1}, {7, 3}, {37, 5}}) {
+                new LayerReference(buffers, size[0], size[1] * NativeKernels.lanes()).check();
+            }
+            return buffers.compared;
+        }
+    }
+
+    public static void main(String[] arguments) {
+        IO.println("kernels: " + NativeKernels.choice().text());
+        compare().forEach((kernel, values) -> IO.println(kernel + ": " + values + " values agree"));
+    }
+}

@@ -1,0 +1,94 @@
+package dev.hone.tensor.natives;
+
+import static dev.hone.tensor.natives.KernelBuffers.sum;
+
+import module java.base;
+
+/** Compares the functions of {@code kernels.c} with their formulas in float64. */
+record LayerReference(KernelBuffers buffers, int rows, int width) {
+    private static final double TOLERANCE = 3e-6;
+    private static final float EPSILON = 1e-5f;
+    private static final int TILE = 64;
+
+    void check() {
+        rowFunctions();
+        attend();
+        for (int group : new int[]{1, 5}) { tile(group); }
+    }
+
+    private void compare(String kernel, LongConsumer run, IntToDoubleFunction reference) {
+        MemorySegment y = buffers.allocate(4L * rows * width);
+        run.accept(y.address());
+        buffers.compare(kernel, y, TOLERANCE, reference);
+    }
+
+    private void rowFunctions() {
+        float[] x = buffers.numbers(2 * rows * width);
+        float[] w = buffers.numbers(2 * width);
+        long input = buffers.address(x);
+        long weight = buffers.address(w);
+        double[] means = new double[rows];
+        double[] squares = new double[rows];
+        Arrays.setAll(means, row -> sum(width, i -> x[row * width + i]) / width);
+        Arrays.setAll(squares, row -> sum(width, i -> Math.pow(x[row * width + i], 2)) / width + EPSILON);
+        compare("add", y -> LayerKernels.add(input, y, rows, width, weight, 0), i -> x[i] + w[i % width]);
+        compare("gelu", y -> LayerKernels.gelu(input, y, rows, width), i -> x[i] * normalCdf(x[i]));
+        compare("swiglu", y -> LayerKernels.swiglu(input, y, rows, width), i -> {
+            int gate = i + i / width * width;
+            return x[gate] / (1 + Math.exp(-x[gate])) * x[gate + width];
+        });
+        long inverses = buffers.allocate(4L * rows).address();
+        compare("rms_norm", y -> LayerKernels.rmsNorm(input, y, rows, width, weight, inverses, EPSILON),
+                i -> x[i] * w[i % width] / Math.sqrt(squares[i / width]));
+        compare("layer_norm", y -> LayerKernels.layerNorm(input, y, rows, width, weight, weight + 4L * width, EPSILON),
+                i -> (x[i] - means[i / width]) / Math.sqrt(squares[i / width] - Math.pow(means[i / width], 2))
+                        * w[i % width] + w[width + i % width]);
+        float[] powers = new float[rows * width];
+        x[1] = Float.NEGATIVE_INFINITY;
+        NativeKernels.Exponentials.write(x, 1, powers, 0, powers.length, 4, 0.5f);
+        buffers.compare("exp", MemorySegment.ofArray(powers), TOLERANCE, i -> Math.exp((x[i + 1] - 4) * 0.5));
+    }
+
+    /** Φ by its power series. */
+    private static double normalCdf(double x) {
+        double sum = 0;
+        double term = x;
+        for (int n = 3; n < 120; n += 2) {
+            sum += term;
+            term *= x * x / n;
+        }
+        return 0.5 + sum * Math.exp(-x * x / 2) / Math.sqrt(2 * Math.PI);
+    }
+
+    private void attend() {
+        float[] q = buffers.numbers(rows * width);
+        float[] k = buffers.numbers(rows * width);
+        float[] v = buffers.numbers(rows * width);
+        float scale = 0.03f;
+        double[] weights = new double[rows * rows];
+        Arrays.setAll(weights, n -> Math.exp(scale * sum(width, i -> q[n / rows * width + i] * k[n % rows * width + i])));
+        var head = new LayerKernels.Head(buffers.address(q), buffers.address(k), buffers.address(v), width, rows, width);
+        long scratch = buffers.allocate(4 * LayerKernels.scratch(rows, width)).address();
+        compare("attend", y -> LayerKernels.attend(head, scale, y, width, scratch),
+                i -> sum(rows, t -> weights[i / width * rows + t] * v[t * width + i % width])
+                        / sum(rows, t -> weights[i / width * rows + t]));
+    }
+
+    /** One tile of a cache with {@link #rows} tokens. Its numbers serve as keys and as values. */
+    private void tile(int group) {
+        float[] tile = buffers.numbers(TILE * width);
+        float[] queries = buffers.numbers(group * width);
+        float[] scores = new float[group * TILE];
+        float[] results = queries.clone();
+        NativeKernels.Tiles kernels = new NativeKernels.Tiles(width, group, TILE);
+        kernels.score(buffers.address(tile), rows, queries, scores, 0, 0);
+        for (int q = 0; q < group; q++) {
+            int query = q * width;
+            buffers.compare("score", MemorySegment.ofArray(scores).asSlice(4L * q * TILE, 4L * rows), TOLERANCE,
+                    t -> sum(width, i -> queries[query + i] * tile[i * TILE + t]));
+        }
+        kernels.mix(buffers.address(tile), rows, scores, 0, results, 0, 0);
+        buffers.compare("mix", MemorySegment.ofArray(results), TOLERANCE,
+                i -> queries[i] + sum(rows, t -> scores[i / width * TILE + t] * tile[t * width + i % width]));
+    }
+}
