@@ -10,7 +10,6 @@ import dev.hone.tensor.safetensors.SafetensorsFile;
 import dev.hone.testkit.Shared;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -67,10 +66,11 @@ class ReleasedRunsTest {
         }
     }
 
-    @Test
-    void aClassifierGivesItsStoredScores() throws IOException {
+    @ParameterizedTest
+    @CsvSource({"681f359d/classes-finished", "0714b485/encoder-finished"})
+    void aClassifierGivesItsStoredScores(String name) throws IOException {
         Path stored = stored();
-        Path run = stored.resolve("681f359d/classes-finished");
+        Path run = stored.resolve(name);
         Path five = Files.write(folder.resolve("five.csv"),
                 Files.readAllLines(stored.resolve("tickets.csv")).subList(0, 6));
         Cli cli = Cli.run("score", "--reward", run.resolve("model").toString(), "--data", five.toString(), "--dtype",
@@ -80,7 +80,10 @@ class ReleasedRunsTest {
         List<JsonNode> wanted = Files.readAllLines(run.resolve("scores.jsonl")).stream()
                 .map(JsonMapper.shared()::readTree).toList();
         assertThat(found).zipSatisfy(wanted, (row, expected) -> {
-            assertThat(row.get("label")).isEqualTo(expected.get("label"));
+            assertThat(row.propertyNames()).containsExactlyElementsOf(expected.propertyNames());
+            Stream.of("label", "declined", "token_count")
+                    .forEach(key -> assertThat(row.path(key).toString()).isEqualTo(expected.path(key).toString()));
+            assertThat(row.get("probability").asDouble()).isCloseTo(expected.get("probability").asDouble(), within(1e-5));
             expected.get("scores").forEachEntry((label, score) -> assertThat(row.get("scores").get(label).asDouble())
                     .isCloseTo(score.asDouble(), within(1e-5)));
         });

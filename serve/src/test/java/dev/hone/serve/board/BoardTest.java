@@ -125,6 +125,16 @@ class BoardTest {
     }
 
     @Test
+    void errorsAboutColumnsNameTheListsOfTheForm() throws IOException {
+        String rows = Files.writeString(folder.resolve("rows.csv"), "left,right\nsome words,more words\n").toString();
+        for (Map<String, String> settings : List.of(Map.of("model", "org/m", "data", rows),
+                Map.of("model", "org/m", "data", rows, "dataset_text_field", "other"))) {
+            assertThat(post("/board/start", form("a", settings)).at("/error/message").asString(""))
+                    .contains("left, right").endsWith(". Choose the columns from the lists.").doesNotContain("_field");
+        }
+    }
+
+    @Test
     void offersFilesAndRefusesMissingOnes() throws IOException {
         Path rows = Files.writeString(folder.resolve("rows.jsonl"), "{}");
         RunFixtures.run(folder.resolve("former"), 3, 0.1);

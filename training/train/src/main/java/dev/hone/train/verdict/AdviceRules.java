@@ -46,7 +46,7 @@ record AdviceRules(Findings result, Evidence evidence, JobSettings settings, Run
             return Advice
                     .of("Read the answers in the report, and correct the reward or the pairs before you train more.");
         }
-        Optional<Advice> simpler = alternativeAhead(CheckResult::failed);
+        Optional<Advice> simpler = alternativeAhead();
         if (simpler.isPresent()) { return simpler.get(); }
         if (result.failed(CheckName.CHANCE)) {
             return Advice.of("Check the labels of the data. If they are right, train on more rows or for more steps.");
@@ -56,19 +56,24 @@ record AdviceRules(Findings result, Evidence evidence, JobSettings settings, Run
             return slower();
         }
         if (result.failed(CheckName.FORGETTING)) { return lessForgetting(); }
-        return switch (result.outcome()) {
-            case SAME -> stronger();
-            case UNCHECKED -> moreRows();
-            default -> Advice.of("Confirm it on new data with hone "
-                    + (evidence.after().scored().isEmpty() ? "evaluate." : "score."));
-        };
+        if (isStalled()) { return stronger(); }
+        if (result.outcome() == Outcome.UNCHECKED) { return moreRows(); }
+        return Advice
+                .of("Confirm it on new data with hone " + (evidence.after().scored().isEmpty() ? "evaluate." : "score."));
     }
 
-    /** Recommends the alternative that is furthest ahead of the model, among some checks. */
-    private Optional<Advice> alternativeAhead(Predicate<CheckResult> counted) {
-        return result.checks().filter(counted)
-                .filter(check -> check.alternative().isPresent()
-                        && check.difference().filter(Difference::worsened).isPresent())
+    /** Whether the rows rule out a usual gain. */
+    private boolean isStalled() {
+        return result.outcome() == Outcome.SAME || result.outcome() == Outcome.UNCHECKED
+                && result.task().difference().filter(task -> !task.improved() && task.excludesUsualGain()).isPresent();
+    }
+
+    /** Recommends the alternative that is furthest ahead. Other failures and better settings come first. */
+    private Optional<Advice> alternativeAhead() {
+        return result.checks()
+                .filter(check -> check.alternative().isPresent() && check.difference().orElseThrow().worsened())
+                .filter(check -> check.failed() || result.checks().noneMatch(CheckResult::failed)
+                        && !(isStalled() && (evidence.after().task() == Metric.REWARD || asChosen().isPresent())))
                 .min(Comparator.comparingDouble(check -> check.difference().orElseThrow().gain()))
                 .flatMap(CheckResult::alternative).map(alternative -> Advice.of(alternative.recommendation()));
     }
@@ -130,10 +135,6 @@ record AdviceRules(Findings result, Evidence evidence, JobSettings settings, Run
         if (result.task().difference().isEmpty()) {
             return Advice.of("Compare the models with hone evaluate --before, on more rows or with another check.");
         }
-        Difference task = result.task().difference().get();
-        if (!task.improved() && task.excludesUsualGain()) { return stronger(); }
-        Optional<Advice> simpler = alternativeAhead(_ -> true);
-        if (simpler.isPresent()) { return simpler.get(); }
         return Advice.of(switch (evidence.rows()) {
             case FACTS -> "Ask for the facts in other words: write such questions into a file, and give it to hone"
                     + " evaluate or as --eval_data.";
@@ -150,15 +151,11 @@ record AdviceRules(Findings result, Evidence evidence, JobSettings settings, Run
             return Advice.of("The initial model already solves these rows. Add harder ones.");
         }
         long steps = history.lastStep();
-        if (task == Metric.REWARD) {
-            if (!KeyMetrics.needsHigherRate(history, steps)) {
-                return Advice.of(KeyMetrics.advice(history, steps, rate()));
-            }
-            return asChosen().orElseGet(this::moreSteps);
+        if (task == Metric.REWARD && !KeyMetrics.needsHigherRate(history, steps)) {
+            return Advice.of(KeyMetrics.advice(history, steps, rate()));
         }
-        return asChosen().or(() -> alternativeAhead(_ -> true)).orElseGet(() -> evidence.rows() == RowKind.HELD_OUT
-                ? Advice.of("Train on more rows.")
-                : moreSteps());
+        boolean fewRows = task != Metric.REWARD && evidence.rows() == RowKind.HELD_OUT;
+        return asChosen().orElseGet(() -> fewRows ? Advice.of("Train on more rows.") : moreSteps());
     }
 
     private Advice moreSteps() {

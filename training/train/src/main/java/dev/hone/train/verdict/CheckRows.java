@@ -34,26 +34,27 @@ record CheckRows(DataKind kind, RowKind source, List<Example> examples, List<Sam
             drawn = IntStream.of(drawn).flatMap(i -> IntStream.of(i, i ^ 1)).filter(i -> i < rows.size()).distinct()
                     .toArray();
         }
-        RowKind source = RowKind.TRAINED;
-        if (data.evaluation().isPresent()) {
-            int[] unseen = unseen(drawn, sample, data.trainingSamples());
-            source = unseen.length == 0 ? RowKind.COPIES : RowKind.HELD_OUT;
-            drawn = unseen.length == 0 ? drawn : unseen;
-        }
-        return new CheckRows(data.kind(), source, IntStream.of(drawn).mapToObj(rows.examples()::get).toList(),
-                IntStream.of(drawn).mapToObj(sample).toList(), data.trainingSamples(),
+        Selection kept = select(drawn, data.evaluation().isPresent(), sample, data.trainingSamples());
+        return new CheckRows(data.kind(), kept.source, kept.of(rows.examples()::get), kept.of(sample),
+                data.trainingSamples(),
                 settings.data().packing() ? settings.data().maxLength() : trainedTokens(data, settings, model));
     }
 
-    /** Returns the rows whose prompt is in no training row. */
-    static int[] unseen(int[] rows, IntFunction<Sample> sample, List<Sample> training) {
+    record Selection(RowKind source, int[] rows) {
+        <T> List<T> of(IntFunction<T> all) { return IntStream.of(rows).mapToObj(all).toList(); }
+    }
+
+    /** Leaves out the held-out rows whose prompt was trained, unless no other row remains. */
+    static Selection select(int[] rows, boolean heldOut, IntFunction<Sample> sample, List<Sample> training) {
+        if (!heldOut) { return new Selection(RowKind.TRAINED, rows); }
         Map<Integer, UUID> prompts = new HashMap<>();
         for (int row : rows) {
             PromptGroups.key(sample.apply(row)).ifPresent(prompt -> prompts.put(row, PromptGroups.digest(prompt)));
         }
         Set<UUID> unseen = PromptGroups.unseen(prompts.values(), training);
-        return IntStream.of(rows).filter(row -> !prompts.containsKey(row) || unseen.contains(prompts.get(row)))
+        int[] kept = IntStream.of(rows).filter(row -> !prompts.containsKey(row) || unseen.contains(prompts.get(row)))
                 .toArray();
+        return kept.length == 0 ? new Selection(RowKind.COPIES, rows) : new Selection(RowKind.HELD_OUT, kept);
     }
 
     private static double trainedTokens(TrainingData data, JobSettings settings, Backbone model) {

@@ -18,7 +18,7 @@ import dev.hone.rollout.sampling.AllowedTokens;
 import dev.hone.rollout.sampling.LogitsProcessor;
 import dev.hone.rollout.sampling.Sampling;
 import dev.hone.text.data.Passage;
-import dev.hone.text.template.ConversationRenderer;
+import dev.hone.text.encode.PromptEncoder;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -48,8 +48,7 @@ record ReplyWriter(Decoder policy, ModelText text, LogitsProcessor constraint, b
     /** The tokens of a prompt, up to the beginning of the reply. */
     int[] encode(Passage prompt) {
         if (prompt instanceof Passage.Dialogue dialogue && text.template().isPresent()) {
-            ConversationRenderer renderer = dialogue.renderer(ConversationRenderer.ofTexts(text.template().get()));
-            return text.tokenizer().encode(renderer.render(dialogue.messages(), true).text());
+            return new PromptEncoder(text.tokenizer(), text.template()).encode(dialogue);
         }
         return text.tokenizer().encodeWithSpecialTokens(prompt.text());
     }

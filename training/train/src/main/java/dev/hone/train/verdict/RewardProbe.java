@@ -62,14 +62,10 @@ final class RewardProbe implements TaskProbe {
         this.guard = guard;
         PromptText text = subject.text();
         List<PromptRow> all = text.evaluation().isEmpty() ? text.training() : text.evaluation();
-        int[] drawn = CheckBudget.draw(all.size());
-        int[] unseen = text.evaluation().isEmpty()
-                ? new int[0]
-                : CheckRows.unseen(drawn, i -> all.get(i).prompt(), training());
-        this.source = text.evaluation().isEmpty()
-                ? RowKind.TRAINED
-                : unseen.length == 0 ? RowKind.COPIES : RowKind.HELD_OUT;
-        this.prompts = IntStream.of(unseen.length == 0 ? drawn : unseen).mapToObj(all::get).toList();
+        CheckRows.Selection kept = CheckRows.select(CheckBudget.draw(all.size()), !text.evaluation().isEmpty(),
+                i -> all.get(i).prompt(), training());
+        this.source = kept.source();
+        this.prompts = kept.of(all::get);
         this.promptTokens = prompts.stream().mapToInt(row -> row.ids().length).average().orElse(1);
         this.trainedPromptTokens = promptTokens / subject.samples();
         this.limit = subject.collector().sampling().settings().maxCompletionLength();

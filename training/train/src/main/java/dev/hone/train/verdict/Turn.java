@@ -5,6 +5,7 @@ import dev.hone.text.Message;
 import dev.hone.text.Role;
 import dev.hone.text.data.Passage;
 import dev.hone.text.data.Sample;
+import dev.hone.text.template.PromptedReply;
 import dev.hone.text.template.ReplyFormat;
 import dev.hone.text.template.ReplyParts;
 
@@ -24,10 +25,8 @@ record Turn(Passage prompt, Optional<ReplyParts> answer) {
         List<Turn> turns = new ArrayList<>();
         if (all && row.prompt() instanceof Passage.Dialogue dialogue) {
             List<Message> messages = dialogue.messages();
-            for (int i = 1; i < messages.size(); i++) {
-                Role asker = messages.get(i - 1).role();
-                if (messages.get(i).role() == Role.ASSISTANT && messages.get(i).isTrained() && asker != Role.ASSISTANT
-                        && asker != Role.SYSTEM) {
+            for (int i : PromptedReply.trained(messages)) {
+                if (messages.get(i).isTrained() && messages.get(i - 1).role() != Role.SYSTEM) {
                     turns.add(new Turn(dialogue.with(messages.subList(0, i)),
                             Optional.of(parts(messages.get(i), format))));
                 }
