@@ -98,7 +98,8 @@ class ClassifierCommandsTest {
                 "Commonest confusions", "probably wrong");
         assertThat(score(data).getFirst().path("declined").isBoolean()).isTrue();
         assertThat(evaluate(data)).contains("answered share");
-        assertThat(classify(Map.of("input", List.of(" "))).at("/0/declined").asBoolean()).isTrue();
+        JsonNode blank = classify(Map.of("input", List.of(" "))).path(0);
+        assertThat(blank.path("declined").asBoolean()).isTrue();
 
         LocalClassifier classifier = open();
         try (classifier) {
@@ -107,6 +108,7 @@ class ClassifierCommandsTest {
                     .endsWith(classifier.answer(texts.getLast()));
             assertThat(classifier.confidentAnswers(texts)).contains(Optional.of("x"));
             assertThat(classifier.confidentAnswer("")).isEmpty();
+            assertThat(classifier.probabilities(" ").get("x")).isCloseTo(blank.at("/probs/0").asDouble(), within(1e-4));
             assertThat(classifier.predict("a ".repeat(500)).truncated()).isTrue();
             assertThatThrownBy(() -> classifier.requireFits("a ".repeat(500)))
                     .isInstanceOf(PromptTooLongException.class);

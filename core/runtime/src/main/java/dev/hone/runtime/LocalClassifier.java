@@ -2,14 +2,15 @@ package dev.hone.runtime;
 
 import module java.base;
 import dev.hone.config.Internal;
+import dev.hone.decision.EnumClasses;
 import dev.hone.model.ModelException;
-import dev.hone.model.head.ClassifierSpec;
 import dev.hone.rollout.RequestEvents;
 import dev.hone.rollout.chat.PromptTooLongException;
 import dev.hone.rollout.constraint.AnswerType;
 import dev.hone.rollout.constraint.TrainedAnswers;
 import dev.hone.runtime.classify.TextClassifier;
 import dev.hone.tensor.HelperThreads;
+import dev.hone.text.data.Sample;
 
 /**
  * A model with one output for each named class. It is thread-safe, and computes calls that wait at the same time
@@ -21,11 +22,8 @@ import dev.hone.tensor.HelperThreads;
  */
 public class LocalClassifier implements AutoCloseable {
     /** The constants of an enum by Jackson's names and by Java's. */
-    private static final ClassValue<SequencedMap<String, ?>> CONSTANTS = new ClassValue<>() {
-        @Override protected SequencedMap<String, ?> computeValue(Class<?> type) {
-            return AnswerType.of(type, new TrainedAnswers(Optional.empty(), true)).constants();
-        }
-    };
+    private static final EnumClasses ENUMS = new EnumClasses(
+            type -> AnswerType.of(type, new TrainedAnswers(Optional.empty(), true)).constants(), ModelException::new);
 
     /** Other threads get their turn after this many texts. */
     private static final int BATCH = 256;
@@ -70,7 +68,7 @@ public class LocalClassifier implements AutoCloseable {
 
     /** {@link #confidentAnswer(String)} as a constant; see {@link #probabilities(String, Class)}. */
     public <E extends Enum<E>> Optional<E> confidentAnswer(String text, Class<E> type) {
-        return confidentAnswer(text).map(name -> constant(name, type));
+        return confidentAnswer(text).map(name -> ENUMS.constant(name, type));
     }
 
     /** All labels of a text, if the classifier was trained with several. Otherwise its only class. */
@@ -83,7 +81,7 @@ public class LocalClassifier implements AutoCloseable {
 
     /** {@link #answers(List)} as constants; see {@link #probabilities(String, Class)}. */
     public <E extends Enum<E>> List<E> answers(List<String> texts, Class<E> type) {
-        return predict(texts).stream().map(each -> constants(each, type).firstEntry().getKey()).toList();
+        return probabilities(texts).stream().map(each -> ENUMS.probabilities(each, type).firstEntry().getKey()).toList();
     }
 
     /** The {@link #confidentAnswer(String)} of each text, computed in batches. */
@@ -106,29 +104,7 @@ public class LocalClassifier implements AutoCloseable {
      * @throws ModelException if a class has no constant
      */
     public <E extends Enum<E>> SequencedMap<E, Double> probabilities(String text, Class<E> type) {
-        return constants(predict(text), type);
-    }
-
-    private static <E extends Enum<E>> SequencedMap<E, Double> constants(Prediction prediction, Class<E> type) {
-        SequencedMap<E, Double> sorted = new LinkedHashMap<>();
-        prediction.probabilities()
-                .forEach((name, probability) -> sorted.merge(constant(name, type), probability, Double::sum));
-        Stream.of(type.getEnumConstants()).forEach(constant -> sorted.putIfAbsent(constant, 0.0));
-        return sorted;
-    }
-
-    private static <E extends Enum<E>> E constant(String name, Class<E> type) {
-        SequencedMap<String, ?> constants = CONSTANTS.get(type);
-        List<String> names = List.copyOf(constants.keySet());
-        int index = TextClassifier.index(names, name);
-        if (index < 0) {
-            index = TextClassifier.index(names, name.replaceAll("(?U)\\W+", " ").strip().replace(' ', '_'));
-        }
-        if (index < 0) {
-            throw new ModelException(
-                    type.getSimpleName() + " has no constant for the model's class " + name + ": add one");
-        }
-        return type.cast(Objects.requireNonNull(constants.get(names.get(index))));
+        return ENUMS.probabilities(probabilities(text), type);
     }
 
     /** @throws IllegalArgumentException if the classifier reads pairs */
@@ -136,7 +112,7 @@ public class LocalClassifier implements AutoCloseable {
 
     /** The result for each text, in their order and computed in batches. */
     public List<Prediction> predict(List<String> texts) {
-        return compute(texts.stream().map(text -> new TextClassifier.Texts("", text)).toList(), false);
+        return compute(texts.stream().map(Sample::document).toList(), false);
     }
 
     /** @throws IllegalArgumentException unless the classifier was trained on pairs of texts */
@@ -151,16 +127,16 @@ public class LocalClassifier implements AutoCloseable {
                     first.size() + " first texts and " + second.size() + " second ones: expected equally many");
         }
         return compute(IntStream.range(0, first.size())
-                .mapToObj(i -> new TextClassifier.Texts(first.get(i), second.get(i))).toList(), true);
+                .mapToObj(i -> TextClassifier.row(first.get(i), second.get(i))).toList(), true);
     }
 
     /** @throws PromptTooLongException if the classifier would not read the whole text */
     public void requireFits(String text) {
         requireOpen();
-        model.requireFits(new TextClassifier.Texts("", text));
+        model.requireFits(text);
     }
 
-    private List<Prediction> compute(List<TextClassifier.Texts> texts, boolean pairs) {
+    private List<Prediction> compute(List<Sample> texts, boolean pairs) {
         long start = System.nanoTime();
         try {
             requireOpen();
@@ -171,9 +147,8 @@ public class LocalClassifier implements AutoCloseable {
             }
             List<Prediction> predictions = new ArrayList<>();
             for (int from = 0; from < texts.size(); from += BATCH) {
-                for (TextClassifier.Scored scored : score(texts.subList(from, Math.min(texts.size(), from + BATCH)))) {
-                    predictions.add(prediction(scored, texts.get(predictions.size()).text()));
-                }
+                score(texts.subList(from, Math.min(texts.size(), from + BATCH)))
+                        .forEach(scored -> predictions.add(published(scored.prediction())));
             }
             texts.forEach(_ -> events.answered(start, 0, 0));
             return List.copyOf(predictions);
@@ -183,7 +158,7 @@ public class LocalClassifier implements AutoCloseable {
         }
     }
 
-    private List<TextClassifier.Scored> score(List<TextClassifier.Texts> texts) {
+    private List<TextClassifier.Scored> score(List<Sample> texts) {
         try {
             return model.score(texts);
         } catch (CancellationException closing) {
@@ -194,15 +169,9 @@ public class LocalClassifier implements AutoCloseable {
 
     private void requireOpen() { if (closed) { throw new IllegalStateException("the classifier is closed"); } }
 
-    private Prediction prediction(TextClassifier.Scored scored, String text) {
-        ClassifierSpec spec = model.spec();
-        double[] scores = scored.scores();
-        double[] found = spec.probabilities(scores);
-        SequencedMap<String, Double> sorted = new LinkedHashMap<>();
-        IntStream.range(0, found.length).boxed().sorted(Comparator.comparingDouble(k -> -scores[k]))
-                .forEach(k -> sorted.put(classes().get(k), found[k]));
-        return new Prediction(sorted.firstEntry().getKey(), spec.labels(scores).stream().map(classes()::get).toList(),
-                spec.confidence(scores), spec.declines(scores, text), scored.cut(), sorted);
+    private static Prediction published(dev.hone.decision.Prediction found) {
+        return new Prediction(found.answer(), found.labels(), found.confidence(), found.declined(), found.truncated(),
+                new LinkedHashMap<>(found.probabilities()));
     }
 
     /** Whether {@link #close} has not been called. It does not wait for a running batch. */

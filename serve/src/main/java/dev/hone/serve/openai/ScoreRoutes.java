@@ -1,9 +1,11 @@
 package dev.hone.serve.openai;
 
 import module java.base;
+import dev.hone.decision.Prediction;
 import dev.hone.model.ModelException;
 import dev.hone.model.head.ClassifierSpec;
 import dev.hone.model.head.ScoreMeaning;
+import dev.hone.runtime.classify.TextClassifier;
 import dev.hone.serve.ApiException;
 import dev.hone.serve.Fields;
 import dev.hone.serve.Json;
@@ -255,19 +257,18 @@ record ScoreRoutes(ServedModels models) {
         if (!pairs) { return first.stream().map(Sample::document).toList(); }
         List<String> second = texts(body, PAIR);
         if (first.size() != second.size()) { throw body.wrong(PAIR, first.size() + " texts, as in input"); }
-        return IntStream.range(0, first.size())
-                .mapToObj(i -> Sample.document(second.get(i)).withPrompt(new Passage.Plain(first.get(i)))).toList();
+        return IntStream.range(0, first.size()).mapToObj(i -> TextClassifier.row(first.get(i), second.get(i))).toList();
     }
 
     private static Map<String, Object> result(ScoringModel model, int index, double[] scores, Sample text,
             boolean activated) {
         Arrays.stream(scores).forEach(ScoreRoutes::finite);
-        int best = IntStream.range(0, scores.length).reduce((a, b) -> scores[b] > scores[a] ? b : a).orElseThrow();
-        Map<String, Object> result = Json.object("index", index, "label", model.labels().get(best), "probs",
-                activated ? model.probabilities(scores) : scores, "num_classes", scores.length);
         ClassifierSpec spec = model.classifier();
-        if (spec.multiLabel()) { result.put("labels", spec.labels(scores).stream().map(model.labels()::get).toList()); }
-        if (spec.threshold() > 0) { result.put("declined", spec.declines(scores, text.answers().getFirst().text())); }
+        Prediction found = TextClassifier.predict(spec, model.labels(), scores, text, false);
+        Map<String, Object> result = Json.object("index", index, "label", found.answer(), "probs",
+                activated ? model.probabilities(scores) : scores, "num_classes", scores.length);
+        if (spec.multiLabel()) { result.put("labels", found.labels()); }
+        if (spec.threshold() > 0) { result.put("declined", found.declined()); }
         return result;
     }
 }

@@ -11,6 +11,7 @@ import dev.hone.model.head.ScoreConfig;
 import dev.hone.model.head.ScoreMeaning;
 import dev.hone.model.head.SharedBatches;
 import dev.hone.rollout.ModelText;
+import dev.hone.runtime.classify.TextClassifier;
 import dev.hone.text.DataException;
 import dev.hone.text.Message;
 import dev.hone.text.data.DataKind;
@@ -130,7 +131,8 @@ public final class ScoringModel implements AutoCloseable {
 
     private Example encode(ExampleEncoder chosen, int room, Passage prompt, Passage answer) {
         if (classifier().isKnown()) {
-            return chosen.encode(classifier().input(prompt, answer, tokenizer, room).sample(), DataKind.GRADED);
+            return chosen.encode(TextClassifier.input(classifier(), prompt, answer, tokenizer, room).sample(),
+                    DataKind.GRADED);
         }
         if (!judgesSteps()) { return chosen.encode(Sample.labelled(prompt, answer, Label.SCORE, 0), DataKind.GRADED); }
         String text = answer instanceof Passage.Plain plain ? plain.text() : answer.messages().getLast().content();

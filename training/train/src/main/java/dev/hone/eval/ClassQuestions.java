@@ -1,6 +1,7 @@
 package dev.hone.eval;
 
 import module java.base;
+import dev.hone.decision.ClassSpelling;
 import dev.hone.model.head.ClassifierSpec;
 import dev.hone.runtime.classify.TextClassifier;
 import dev.hone.text.DataException;
@@ -48,7 +49,7 @@ final class ClassQuestions {
         for (Sample sample : read.part(Mixture.heldOut(data.parts(), read.samples())).samples()) {
             List<String> labels = new ArrayList<>();
             for (String name : names.written(sample)) {
-                int index = TextClassifier.index(classifier.classes(), name);
+                int index = ClassSpelling.index(classifier.classes(), name);
                 if (index < 0) { unknown.add(ClassNames.excerpt(name)); }
                 labels.add(index < 0 ? name : classifier.classes().get(index));
             }
@@ -84,17 +85,17 @@ final class ClassQuestions {
 
     static Answers answer(List<Question> questions, TextClassifier classifier) {
         ClassifierSpec spec = classifier.spec();
-        List<double[]> scores = classifier.score(questions.stream().map(question -> {
+        List<TextClassifier.Scored> scored = classifier.score(questions.stream().map(question -> {
             String first = spec.readsPairs() ? question.facts().getOrDefault(FIRST, "") : "";
-            return new TextClassifier.Texts(first,
+            return TextClassifier.row(first,
                     first.isEmpty() ? question.text() : question.text().substring(first.length() + 1));
-        }).toList()).stream().map(TextClassifier.Scored::scores).toList();
+        }).toList());
         List<double[]> known = new ArrayList<>();
         List<List<Integer>> targets = new ArrayList<>();
         for (int i = 0; i < questions.size(); i++) {
             if (questions.get(i).expected().isEmpty()) { continue; }
             String expected = questions.get(i).expected().getFirst();
-            known.add(scores.get(i));
+            known.add(scored.get(i).scores());
             targets.add((spec.multiLabel() ? Stream.of(expected.split(BETWEEN)) : Stream.of(expected))
                     .filter(name -> !name.equals(NO_LABEL)).map(classifier.classes()::indexOf).sorted().toList());
         }
@@ -105,11 +106,8 @@ final class ClassQuestions {
             figures.putAll(results.figures());
         } else if (spec.threshold() > 0) {
             figures.put("answered_share",
-                    scores.stream().filter(row -> spec.confidence(row) >= spec.threshold()).count()
-                            / (double) scores.size());
+                    scored.stream().filter(row -> !row.prediction().declined()).count() / (double) scored.size());
         }
-        return new Answers(scores.stream()
-                .map(row -> answer(spec.labels(row).stream().map(classifier.classes()::get).toList())).toList(),
-                figures);
+        return new Answers(scored.stream().map(row -> answer(row.prediction().labels())).toList(), figures);
     }
 }

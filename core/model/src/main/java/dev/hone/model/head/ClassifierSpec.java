@@ -33,9 +33,6 @@ public record ClassifierSpec(boolean multiLabel, ClassColumns columns, String se
     /** A threshold that no confidence reaches. */
     public static final double DECLINES_ALL = 2;
 
-    /** The tokens of a row that are reserved for its begin and end. */
-    public static final int SPECIAL_TOKENS = KeptTexts.SPECIAL_TOKENS;
-
     static final String KEY = "score_classifier";
     private static final String PROBLEM = "problem_type";
     private static final String MULTI_LABEL = "multi_label_classification";
@@ -124,13 +121,7 @@ public record ClassifierSpec(boolean multiLabel, ClassColumns columns, String se
 
     public double[] probabilities(double[] scores) { return rule().probabilities(scores); }
 
-    public static double[] softmax(double[] scores, double temperature) { return DecisionRule.softmax(scores, temperature); }
-
-    public static double lead(double[] scores) { return DecisionRule.lead(scores); }
-
     public List<Integer> labels(double[] scores) { return rule().labels(scores); }
 
     public double confidence(double[] scores) { return rule().confidence(scores); }
-
-    public boolean declines(double[] scores, String text) { return rule().declines(scores, text); }
 }

@@ -1,6 +1,9 @@
 package dev.hone.runtime.classify;
 
 import module java.base;
+import dev.hone.decision.ClassSpelling;
+import dev.hone.decision.KeptTexts;
+import dev.hone.decision.Prediction;
 import dev.hone.model.AdapterFolder;
 import dev.hone.model.HubConfig;
 import dev.hone.model.ModelException;
@@ -15,13 +18,19 @@ import dev.hone.rollout.ModelText;
 import dev.hone.rollout.chat.PromptTooLongException;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
-import dev.hone.text.data.ClassNames;
 import dev.hone.text.data.DataKind;
+import dev.hone.text.data.Passage;
+import dev.hone.text.data.Sample;
 import dev.hone.text.encode.EncodeOptions;
 import dev.hone.text.encode.Encoded;
+import dev.hone.text.encode.Example;
 import dev.hone.text.encode.ExampleEncoder;
+import dev.hone.text.tokenizer.Tokenizer;
 
-/** A model that scores named classes for a text. Any thread can use it; calls that wait at the same time are computed together. */
+/**
+ * Predicts the classes of texts, for programs, commands and the server. It is thread-safe. Calls that wait at the same
+ * time are computed together.
+ */
 public final class TextClassifier implements AutoCloseable {
     private static final int SCORED_TOGETHER = 1024;
 
@@ -47,18 +56,26 @@ public final class TextClassifier implements AutoCloseable {
         }
         CompletableFuture<ModelText> reading = CompletableFuture.supplyAsync(() -> ModelText.open(folder, ""),
                 task -> Thread.ofPlatform().name("hone-tokenizer").daemon().start(task));
-        this.model = weights.get();
+        RewardModel model = weights.get();
+        ModelText text;
         try {
-            this.text = await(reading);
+            text = await(reading);
         } catch (RuntimeException | Error failure) {
             model.close();
             throw failure;
         }
-        this.window = Families.window(text.folder(), model.classifier().window(model.backbone().longest()));
+        this(model, text, Families.window(text.folder(), model.classifier().window(model.backbone().longest())),
+                SCORED_TOGETHER);
+    }
+
+    /** For an open model. A caller that closes the model itself ends with {@link #stop}. */
+    public TextClassifier(RewardModel model, ModelText text, int window, int batchTokens) {
+        this.model = model;
+        this.text = text;
+        this.window = window;
         this.encoder = model.encoder(text.tokenizer(), text.template(), EncodeOptions.of(window));
         this.classes = model.labelNames();
-        this.batches = new SharedBatches<>(new RewardScorer(model, SCORED_TOGETHER)::score, Encoded::length,
-                SCORED_TOGETHER);
+        this.batches = new SharedBatches<>(new RewardScorer(model, batchTokens)::score, Encoded::length, batchTokens);
     }
 
     /** Waits for a result, or throws the exception of the other thread. */
@@ -83,13 +100,7 @@ public final class TextClassifier implements AutoCloseable {
         return ScoreConfig.scores(config) ? ScoreConfig.meaning(config).classes() : List.of();
     }
 
-    /** The index of a class, or -1. If no name is equal, case and blanks do not matter. */
-    public static int index(List<String> classes, String name) {
-        if (classes.contains(name)) { return classes.indexOf(name); }
-        String key = ClassNames.key(name);
-        return IntStream.range(0, classes.size()).filter(k -> ClassNames.key(classes.get(k)).equals(key)).findFirst()
-                .orElse(-1);
-    }
+    public static int index(List<String> classes, String name) { return ClassSpelling.index(classes, name); }
 
     /** How the classifier in a folder reads texts; {@link ClassifierSpec#NONE} for other folders. */
     public static ClassifierSpec spec(Path folder) {
@@ -102,37 +113,54 @@ public final class TextClassifier implements AutoCloseable {
 
     public ClassifierSpec spec() { return model.classifier(); }
 
-    /** A text, or two of them. @param first empty for a single text */
-    public record Texts(String first, String text) {}
-
-    /** @param cut whether the text has lost its end */
-    public record Scored(double[] scores, boolean cut) {}
-
-    /** Scores texts in batches. */
-    public List<Scored> score(List<Texts> texts) {
-        List<ClassifierSpec.Input> inputs = texts.stream().map(this::input).toList();
-        List<double[]> scores = await(
-                batches.submit(inputs.stream().map(input -> encoder.encode(input.sample(), DataKind.GRADED).sequence(0))
-                        .toList()));
-        return IntStream.range(0, inputs.size()).mapToObj(i -> new Scored(scores.get(i), inputs.get(i).cut())).toList();
+    /** The row of a text or a pair. @param first empty for a single text */
+    public static Sample row(String first, String text) {
+        return Sample.document(text).withPrompt(new Passage.Plain(first));
     }
 
-    private ClassifierSpec.Input input(Texts texts) {
-        // A decoder cannot score a row without tokens.
-        String read = texts.text().isBlank() && spec().isKnown() ? "." : texts.text();
-        return spec().input(texts.first(), read, text.tokenizer(), window);
+    /** @param tokens of the text as the model has read it */
+    public record Scored(Prediction prediction, double[] scores, int tokens) {}
+
+    /** Scores the first answer of each row, in batches. */
+    public List<Scored> score(List<Sample> rows) {
+        List<ClassifierSpec.Input> inputs = rows.stream().map(this::input).toList();
+        List<Example> encoded = IntStream.range(0, rows.size())
+                .mapToObj(i -> encoder.encode(inputs.get(i).sample().at(rows.get(i).origin()), DataKind.GRADED)).toList();
+        List<double[]> scores = await(batches.submit(encoded.stream().map(row -> row.sequence(0)).toList()));
+        return IntStream.range(0, rows.size())
+                .mapToObj(i -> new Scored(predict(spec(), classes, scores.get(i), rows.get(i), inputs.get(i).cut()),
+                        scores.get(i), encoded.get(i).answerLength(0)))
+                .toList();
+    }
+
+    private ClassifierSpec.Input input(Sample row) {
+        return input(spec(), row.prompt(), row.answers().getFirst(), text.tokenizer(), window);
+    }
+
+    /** The step before the model, for a caller with its own batches: cuts and joins the texts as the training did. */
+    public static ClassifierSpec.Input input(ClassifierSpec spec, Passage first, Passage text, Tokenizer tokenizer,
+            int window) {
+        return spec.input(first, spec.isKnown() ? new Passage.Plain(KeptTexts.nonBlank(text.text())) : text, tokenizer,
+                window);
+    }
+
+    /** The step after the model, for a caller with its own batches. */
+    public static Prediction predict(ClassifierSpec spec, List<String> classes, double[] scores, Sample row,
+            boolean cut) {
+        return spec.rule().predict(classes, scores, row.answers().getFirst().text(), cut);
     }
 
     /** @throws PromptTooLongException if the model would not read the whole text */
-    public void requireFits(Texts texts) {
-        if (!input(texts).cut()) { return; }
-        int tokens = text.tokenizer().encode(texts.first() + texts.text()).length;
-        throw new PromptTooLongException(tokens + ClassifierSpec.SPECIAL_TOKENS, window);
+    public void requireFits(String whole) {
+        if (!input(Sample.document(whole)).cut()) { return; }
+        throw new PromptTooLongException(text.tokenizer().encode(whole).length + KeptTexts.SPECIAL_TOKENS, window);
     }
 
     /** Waits for the running calls. Later ones get a {@link CancellationException}. */
+    public void stop() { batches.close(); }
+
     @Override public void close() {
-        batches.close();
+        stop();
         model.close();
     }
 }

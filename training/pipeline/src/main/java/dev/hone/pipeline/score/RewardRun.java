@@ -3,7 +3,7 @@ package dev.hone.pipeline.score;
 import module java.base;
 import dev.hone.config.Checks;
 import dev.hone.config.io.Notice;
-import dev.hone.config.io.RowList;
+import dev.hone.decision.Prediction;
 import dev.hone.model.ModelException;
 import dev.hone.model.family.Families;
 import dev.hone.model.head.ClassifierSpec;
@@ -13,9 +13,9 @@ import dev.hone.model.head.ScoreMeaning;
 import dev.hone.model.hub.WeightFormat;
 import dev.hone.pipeline.io.LoadedModel;
 import dev.hone.pipeline.io.Results;
-import dev.hone.runtime.classify.Calibration;
+import dev.hone.runtime.classify.TextClassifier.Scored;
+import dev.hone.runtime.classify.TextClassifier;
 import dev.hone.text.DataException;
-import dev.hone.text.data.ClassColumns;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Dataset;
 import dev.hone.text.data.DialogueFormat;
@@ -46,7 +46,7 @@ public final class RewardRun {
     private final RewardScorer scorer;
     private final List<String> labels;
     private final boolean bins;
-    private final List<String> summary = new ArrayList<>();
+    private final Consumer<String> notes;
 
     /**
      * Scores all data and prints a summary.
@@ -61,13 +61,12 @@ public final class RewardRun {
                 .done();
         try (LoadedModel<RewardModel> model = LoadedModel.reward(files, format, settings.chatTemplate(),
                 settings.chatTemplateKwargs(), settings.scorerInput(), notes)) {
-            RewardRun run = new RewardRun(model, data, settings, files.text());
+            RewardRun run = new RewardRun(model, data, settings, files.text(), notes);
             if (data.kind() == DataKind.PREFERENCES) {
                 run.pairs(labelled, results);
             } else {
                 run.texts(labelled, results);
             }
-            run.summary.forEach(notes);
         }
     }
 
@@ -80,9 +79,8 @@ public final class RewardRun {
         LabelledSettings labelled = LabelledSettings.defaults();
         try (LoadedModel<RewardModel> model = LoadedModel.reward(files, WeightFormat.AUTO, settings.chatTemplate(),
                 settings.chatTemplateKwargs(), settings.scorerInput(), notes)) {
-            RewardRun run = new RewardRun(model, pairs, settings, files.text());
+            RewardRun run = new RewardRun(model, pairs, settings, files.text(), notes);
             RewardQuality quality = run.pairs(labelled, results);
-            run.summary.forEach(notes);
             SpoiledWins spoiled = SpoiledWins.of(run.scorer, run.encoder(labelled), pairs.dataset().samples(),
                     SpoiledWins.MOST_ANSWERS, () -> {});
             notes.accept(spoiled.render());
@@ -90,7 +88,9 @@ public final class RewardRun {
         }
     }
 
-    private RewardRun(LoadedModel<RewardModel> model, RewardData data, ScoreSettings settings, Path text) {
+    private RewardRun(LoadedModel<RewardModel> model, RewardData data, ScoreSettings settings, Path text,
+            Consumer<String> notes) {
+        this.notes = notes;
         this.model = model;
         this.data = data;
         this.spec = model.model().classifier();
@@ -122,19 +122,19 @@ public final class RewardRun {
                     pair.rejectedLength()));
         });
         RewardQuality quality = RewardQuality.of(scored);
-        summary.add(left(pairs.counts()));
-        summary.addAll(quality.render().lines().toList());
-        data.lists().ifPresent(lists -> summary.add(rankings(lists, labelled)));
-        quality.warnings().forEach(warning -> summary.add(Notice.warning("result", warning).line()));
+        notes.accept(left(pairs.counts()));
+        quality.render().lines().forEach(notes);
+        data.lists().ifPresent(lists -> rankings(lists, labelled));
+        quality.warnings().forEach(warning -> Notice.warning("result", warning).sendTo(notes));
         return quality;
     }
 
     /** A list can be unusable although its pair is not, for example because a third answer is too long. */
-    private String rankings(Dataset lists, LabelledSettings labelled) {
+    private void rankings(Dataset lists, LabelledSettings labelled) {
         try {
-            return RankingQuality.of(scorer, encoder(labelled).encode(lists, DataKind.RANKED).examples()).render();
+            notes.accept(RankingQuality.of(scorer, encoder(labelled).encode(lists, DataKind.RANKED).examples()).render());
         } catch (DataException unusable) {
-            return Notice.warning("data", "the order of whole lists was not measured: " + unusable.getMessage()).line();
+            Notice.warning("data", "the order of whole lists was not measured: " + unusable.getMessage()).sendTo(notes);
         }
     }
 
@@ -157,7 +157,7 @@ public final class RewardRun {
 
     private void texts(LabelledSettings labelled, Results results) {
         if (spec.isKnown()) {
-            classes(labelled, results);
+            classes(results);
             return;
         }
         EncodedDataset texts = encoder(labelled).encode(data.dataset(), DataKind.GRADED);
@@ -170,47 +170,47 @@ public final class RewardRun {
             numbers[number] = scorer.meaning().number(score);
             int length = texts.examples().get(number).answerLength(0);
             lengths[number] = length;
-            results.write(json(number, texts.origins().get(number), score, length));
+            Sample row = data.dataset().samples().get(texts.places()[number]);
+            results.write(json(number, row.origin(),
+                    new Scored(TextClassifier.predict(spec, labels, score, row, false), score, length)));
         });
-        summary.add(left(texts.counts()));
-        if (bins) { summary.add("score: " + spread(numbers, lengths)); }
+        notes.accept(left(texts.counts()));
+        if (bins) { notes.accept("score: " + spread(numbers, lengths)); }
         for (int label = 0; label < all.length; label++) {
-            summary.add(labels.get(label) + ": " + spread(all[label], lengths));
+            notes.accept(labels.get(label) + ": " + spread(all[label], lengths));
         }
     }
 
-    /** Cuts and joins the texts as the training of the classifier did. */
-    private void classes(LabelledSettings labelled, Results results) {
+    private void classes(Results results) {
         List<Sample> rows = data.dataset().samples();
         if (spec.readsPairs() && rows.getFirst().prompt().isBlank()) {
             throw new DataException(
                     rows.getFirst().origin() + ": found one text, but the classifier reads pairs: name both"
                             + " columns with --columns prompt=FIRST,completion=SECOND");
         }
-        List<Sample> inputs = new RowList<>();
-        BitSet cut = new BitSet();
-        for (Sample row : rows) {
-            ClassifierSpec.Input input = spec.input(row.prompt(), row.answers().getFirst(), model.tokenizer(), window);
-            cut.set(inputs.size(), input.cut());
-            inputs.add(input.sample().at(row.origin()));
+        int cut = 0;
+        int declined = 0;
+        TextClassifier classifier = new TextClassifier(model.model(), model.text(), window, scorer.microbatchTokens());
+        try {
+            for (int row = 0; row < rows.size();) {
+                for (Scored scored : classifier.score(rows.subList(row, Math.min(rows.size(), row + ROWS)))) {
+                    Origin origin = rows.get(row).origin();
+                    requireFinite(scored.scores(), origin);
+                    results.write(json(row++, origin, scored));
+                    cut += scored.prediction().truncated() ? 1 : 0;
+                    declined += scored.prediction().declined() ? 1 : 0;
+                }
+            }
+        } finally {
+            classifier.stop();
         }
-        EncodedDataset texts = encoder(labelled)
-                .encode(new Dataset(inputs, data.dataset().schema(), data.dataset().skipped()), DataKind.GRADED);
-        BitSet declined = new BitSet();
-        score(texts, 1, (number, scores) -> {
-            int place = texts.places()[number];
-            Map<String, Object> json = json(number, texts.origins().get(number), scores.getFirst(),
-                    texts.examples().get(number).answerLength(0));
-            declined.set(number, spec.declines(scores.getFirst(), ClassColumns.text(rows.get(place))));
-            if (spec.threshold() > 0) { json.put("declined", declined.get(number)); }
-            if (cut.get(place)) { json.put("truncated", true); }
-            results.write(json);
-        });
-        summary.add(left(texts.counts()) + Results.remark(cut.cardinality(), "texts were cut to " + window + " tokens")
-                + Results.remark(declined.cardinality(), "texts were declined"));
+        notes.accept(left(rows.size(), "") + Results.remark(cut, "texts were cut to " + window + " tokens")
+                + Results.remark(declined, "texts were declined"));
     }
 
-    private Map<String, Object> json(int row, Origin origin, double[] score, int tokens) {
+    private Map<String, Object> json(int row, Origin origin, Scored scored) {
+        double[] score = scored.scores();
+        Prediction found = scored.prediction();
         Map<String, Object> json = Results.row("row", row, "source", origin.toString());
         if (score.length == 1 || bins) { json.put("score", scorer.meaning().number(score)); }
         if (score.length > 1) {
@@ -218,15 +218,15 @@ public final class RewardRun {
             IntStream.range(0, score.length).forEach(label -> scores.put(labels.get(label), score[label]));
             boolean sentences = spec.isKnown() && labels.stream().anyMatch(name -> name.length() > LONGEST_NAME);
             if (!sentences) { json.put("scores", scores); }
-            int best = Calibration.best(score);
-            json.put("label", labels.get(best));
-            if (!scorer.meaning().classes().isEmpty()) { json.put("probability", spec.probabilities(score)[best]); }
-            if (spec.multiLabel()) {
-                json.put("labels", spec.labels(score).stream().map(labels::get).toList());
-                json.put("confidence", spec.confidence(score));
+            json.put("label", found.answer());
+            if (!scorer.meaning().classes().isEmpty()) {
+                json.put("probability", Collections.max(found.probabilities().values()));
             }
+            if (spec.multiLabel()) { json.putAll(Results.row("labels", found.labels(), "confidence", found.confidence())); }
         }
-        json.put("token_count", tokens);
+        json.put("token_count", scored.tokens());
+        if (spec.threshold() > 0) { json.put("declined", found.declined()); }
+        if (found.truncated()) { json.put("truncated", true); }
         return json;
     }
 
@@ -253,13 +253,15 @@ public final class RewardRun {
     }
 
     private String left(EncodedDataset.Counts counts) {
-        List<String> bad = data.dataset().skipped().examples();
-        return String.format(Locale.ROOT, "%,d rows (%s)", counts.samples() - counts.tooLong() - counts.equal(),
-                data.dataset().schema().describe())
-                + Results.remark(counts.shortened(),
-                        "prompts were truncated at their start to fit " + window + " tokens")
-                + Results.remark(counts.tooLong(), "did not fit and were skipped")
-                + Results.remark(counts.equal(), "pairs of equal answers were skipped") + Results.remark(
-                        data.dataset().skipped().rows(), "rows were skipped: " + bad.stream().findFirst().orElse(""));
+        return left(counts.samples() - counts.tooLong() - counts.equal(),
+                Results.remark(counts.shortened(), "prompts were truncated at their start to fit " + window + " tokens")
+                        + Results.remark(counts.tooLong(), "did not fit and were skipped")
+                        + Results.remark(counts.equal(), "pairs of equal answers were skipped"));
+    }
+
+    private String left(long rows, String remarks) {
+        Dataset read = data.dataset();
+        return String.format(Locale.ROOT, "%,d rows (%s)", rows, read.schema().describe()) + remarks + Results.remark(
+                read.skipped().rows(), "rows were skipped: " + read.skipped().examples().stream().findFirst().orElse(""));
     }
 }

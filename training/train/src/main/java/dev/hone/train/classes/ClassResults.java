@@ -2,9 +2,9 @@ package dev.hone.train.classes;
 
 import module java.base;
 import dev.hone.config.io.RowList;
+import dev.hone.decision.DecisionRule;
 import dev.hone.model.head.ClassifierSpec;
 import dev.hone.model.head.RewardScorer;
-import dev.hone.runtime.classify.Calibration;
 import dev.hone.text.data.Label;
 import dev.hone.text.encode.Example;
 
@@ -15,6 +15,9 @@ import dev.hone.text.encode.Example;
  * @param targets the ascending indices of each row's labels; -1 for a label that the model lacks
  */
 public record ClassResults(ClassifierSpec spec, List<double[]> scores, List<List<Integer>> targets) {
+    private static final int BINS = 15;
+    private static final double MOST_TEMPERATURE = 20;
+
     /** The labels of an encoded row. */
     public static List<Integer> targets(Map<Label, List<Double>> numbers) {
         return numbers.getOrDefault(Label.CLASSES, numbers.getOrDefault(Label.SCORE, List.of())).stream()
@@ -55,34 +58,49 @@ public record ClassResults(ClassifierSpec spec, List<double[]> scores, List<List
 
     /** The temperature with the lowest loss. Each of several labels counts as a choice between two classes. */
     public double temperature() {
-        if (!spec.multiLabel()) {
-            return Calibration.temperature(scores, targets.stream().mapToInt(List::getFirst).toArray());
-        }
+        if (!spec.multiLabel()) { return temperature(scores, row -> targets.get(row).getFirst()); }
         int width = scores.getFirst().length;
-        return Calibration.temperature(
-                RowList.derived(size() * width, i -> new double[]{0, scores.get(i / width)[i % width]}),
-                IntStream.range(0, size() * width).map(i -> targets.get(i / width).contains(i % width) ? 1 : 0)
-                        .toArray());
+        return temperature(RowList.derived(size() * width, i -> new double[]{0, scores.get(i / width)[i % width]}),
+                i -> targets.get(i / width).contains(i % width) ? 1 : 0);
+    }
+
+    /**
+     * Temperature scaling (arXiv 1706.04599). As in Platt scaling, 1 / (rows + 2) of each target is uniform. So rows
+     * without a mistake do not lead to certainty.
+     */
+    private static double temperature(List<double[]> scores, IntUnaryOperator target) {
+        double smoothing = 1.0 / (scores.size() + 2);
+        return bisect(1 / MOST_TEMPERATURE, MOST_TEMPERATURE, tried -> {
+            double slope = 0;
+            for (int row = 0; row < scores.size(); row++) {
+                double[] logits = scores.get(row);
+                double[] shares = DecisionRule.softmax(logits, tried);
+                slope -= (1 - smoothing) * logits[target.applyAsInt(row)];
+                for (int k = 0; k < logits.length; k++) {
+                    slope += (shares[k] - smoothing / logits.length) * logits[k];
+                }
+            }
+            return slope > 0;
+        });
+    }
+
+    /** Finds the only minimum of a loss, on a logarithmic scale. */
+    private static double bisect(double low, double high, DoublePredicate tooLow) {
+        if (high / low <= 1.0001) { return low; }
+        double middle = Math.sqrt(low * high);
+        return tooLow.test(middle) ? bisect(middle, high, tooLow) : bisect(low, middle, tooLow);
     }
 
     /** The slope of the {@link ClassifierSpec} whose confidences fit these rows best. Its targets are smoothed as Platt's. */
     public double slope() {
-        double[] leads = scores.stream().mapToDouble(ClassifierSpec::lead).toArray();
+        double[] leads = scores.stream().mapToDouble(DecisionRule::lead).toArray();
         double[] rights = IntStream.range(0, size())
                 .mapToDouble(row -> (isRight(row) ? size() + 1.0 : 1.0) / (size() + 2)).toArray();
-        double low = 0.1;
-        double high = 100;
-        while (high / low > 1.0001) { // the loss is convex
-            double middle = Math.sqrt(low * high);
-            ClassResults tried = with(spec.withSlope(middle));
-            if (IntStream.range(0, size()).mapToDouble(row -> (tried.confidence(row) - rights[row]) * leads[row])
-                    .sum() > 0) {
-                high = middle;
-            } else {
-                low = middle;
-            }
-        }
-        return low;
+        return bisect(0.1, 100, slope -> {
+            ClassResults tried = with(spec.withSlope(slope));
+            return IntStream.range(0, size()).mapToDouble(row -> (tried.confidence(row) - rights[row]) * leads[row])
+                    .sum() <= 0;
+        });
     }
 
     /** The mean cross-entropy at the best temperature. Scores that are only larger do not lower it. */
@@ -102,9 +120,13 @@ public record ClassResults(ClassifierSpec spec, List<double[]> scores, List<List
         return loss;
     }
 
+    /** The mean gap between confidence and accuracy, in bins of confidence. */
     public double calibrationError() {
-        return Calibration.error(IntStream.range(0, size()).mapToObj(row -> new double[]{confidence(row)}).toList(),
-                IntStream.range(0, size()).map(row -> isRight(row) ? 0 : -1).toArray());
+        double[] gaps = new double[BINS];
+        for (int row = 0; row < size(); row++) {
+            gaps[Math.min(BINS - 1, (int) (confidence(row) * BINS))] += confidence(row) - (isRight(row) ? 1 : 0);
+        }
+        return Arrays.stream(gaps).map(Math::abs).sum() / size();
     }
 
     /** The F1 over all pairs of a row and a label. */
