@@ -61,4 +61,17 @@ public @interface Setting {
      * plug-ins. Empty if other entries are mistakes.
      */
     String others() default "";
+
+    /** Whether the value may change when a run resumes, although the rest of its record determines the result. */
+    @Internal
+    boolean freeOnResume() default false;
+
+    /**
+     * The conditions under which the setting has an effect in a training. A run warns of the first one that it fails.
+     * The forms are {@code KEY}, {@code KEY VALUE}, {@code KEY above N}, {@code KEY below N},
+     * {@code KEY other than A, B} and {@code a run without KEY}. A condition on a key that the method lacks is met.
+     * A name in capitals is a fact about the run, which the trainer's {@code UnusedSettings} defines.
+     */
+    @Internal
+    String[] needs() default {};
 }

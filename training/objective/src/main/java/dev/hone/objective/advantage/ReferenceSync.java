@@ -9,14 +9,18 @@ import dev.hone.config.SettingGroup;
  */
 @SettingGroup("Reference model updates")
 public record ReferenceSync(
-        @Setting(value = "false", doc = "Update the reference model from the policy (TR-DPO).")
+        @Setting(value = "false", needs = {"reference_free false", "REFERENCE_LOSS"}, doc = "Update the reference"
+                + " model from the policy (TR-DPO).")
         boolean syncRefModel,
-        @Setting(value = "0.6", above = 0, max = 1, doc = "Share of the policy's weights in each update.")
+        @Setting(value = "0.6", above = 0, max = 1, needs = {
+                "sync_ref_model true", "REFERENCE_LOSS"}, doc = "Share of the policy's weights in each update.")
         double refModelMixupAlpha,
-        @Setting(value = "512", min = 1, doc = "Steps between updates of the reference model.")
+        @Setting(value = "512", min = 1, needs = {"sync_ref_model true", "REFERENCE_LOSS"}, doc = "Steps between"
+                + " updates of the reference model.")
         int refModelSyncSteps,
-        @Setting(value = "false", doc = "Update the reference model from the policy's average (weight_averaging ema or"
-                + " bema) instead of its current weights. With ref_model_mixup_alpha 1, it becomes this average.")
+        @Setting(value = "false", needs = "REFERENCE_LOSS", doc = "Update the reference model from the policy's"
+                + " average (weight_averaging ema or bema) instead of its current weights. With ref_model_mixup_alpha"
+                + " 1, it becomes this average.")
         boolean refModelFromAverage) {
     /** Updates from the current weights. */
     public ReferenceSync(boolean syncRefModel, double refModelMixupAlpha, int refModelSyncSteps) {

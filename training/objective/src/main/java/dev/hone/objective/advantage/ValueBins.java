@@ -24,8 +24,8 @@ public record ValueBins(
         @Setting(value = "", doc = "Minimum and maximum of the bins; they must cover every return, including the KL"
                 + " penalty.")
         List<Double> valueRange,
-        @Setting(value = "0.75", above = 0, doc = "Standard deviation of the Gaussian around a return, in bin"
-                + " widths.")
+        @Setting(value = "0.75", above = 0, needs = "value_bins", doc = "Standard deviation of the Gaussian around a"
+                + " return, in bin widths.")
         double valueSigma) {
     /** A single value for each state. */
     public static final ValueBins NONE = new ValueBins(0, List.of(), 0.75);

@@ -37,7 +37,8 @@ public record Gkd(
         @Setting(value = "0", min = 0, doc = "Compare only the k most probable tokens at each position; 0 = the"
                 + " whole vocabulary.")
         int lossTopK,
-        @Setting(value = "true", doc = "With loss_top_k: keep all other tokens as one class.")
+        @Setting(value = "true", needs = "loss_top_k above 0", doc = "With loss_top_k: keep all other tokens as one"
+                + " class.")
         boolean lossAddTail) implements Objective<TeacherInputs> {
     /** Keeps the logarithm finite if both probabilities are 0 in float32. */
     private static final double IMPROBABLE = 1e-38;

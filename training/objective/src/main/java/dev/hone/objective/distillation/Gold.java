@@ -52,20 +52,20 @@ public record Gold(
         double uldDistillationWeight,
         @Setting(value = "0", min = 0, doc = "κ, weight of the cross-entropy on the completions.")
         double uldCrossentropyWeight,
-        @Setting(value = "0.5", min = 0, max = 1, doc = "With uld_use_hybrid_loss: divergence on common tokens,"
-                + " as beta in hone gkd.")
+        @Setting(value = "0.5", min = 0, max = 1, needs = "uld_use_hybrid_loss true", doc = "With uld_use_hybrid_loss:"
+                + " divergence on common tokens, as beta in hone gkd.")
         double beta,
-        @Setting(min = 0, doc = "With uld_use_hybrid_loss: weight of the common tokens. Default: their share of"
-                + " the teacher's vocabulary.")
+        @Setting(min = 0, needs = "uld_use_hybrid_loss true", doc = "With uld_use_hybrid_loss: weight of the common"
+                + " tokens. Default: their share of the teacher's vocabulary.")
         Optional<Double> uldHybridMatchedWeight,
-        @Setting(min = 0, doc = "With uld_use_hybrid_loss: weight of the other tokens. Default: their share of"
-                + " the teacher's vocabulary.")
+        @Setting(min = 0, needs = "uld_use_hybrid_loss true", doc = "With uld_use_hybrid_loss: weight of the other"
+                + " tokens. Default: their share of the teacher's vocabulary.")
         Optional<Double> uldHybridUnmatchedWeight,
         @Setting(value = "none", doc = "Map tokens by their text (X-Token): p_kl maps the student's probabilities to"
                 + " the teacher's tokens; h_kl compares unmapped tokens by sorted probabilities; none = no map.")
         XToken xtokenLossType,
-        @Setting(value = "8192", min = 0, doc = "With xtoken_loss_type h_kl: number of unmapped tokens to"
-                + " compare by sorted probabilities; 0 = all.")
+        @Setting(value = "8192", min = 0, needs = "xtoken_loss_type h_kl", doc = "With xtoken_loss_type h_kl: number"
+                + " of unmapped tokens to compare by sorted probabilities; 0 = all.")
         int xtokenUncommonTopk) implements AlignedObjective {
     private static final double LEAST = 1e-8;
     private static final double LEAST_MEAN = 1e-30;

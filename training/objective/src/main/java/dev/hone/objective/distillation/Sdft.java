@@ -27,9 +27,11 @@ public record Sdft(
         @Setting(value = "0.5", min = 0, max = 1, doc = "Divergence between student and teacher, as beta in"
                 + " hone gkd; must be 1 with sampled_token.")
         double distillationAlpha,
-        @Setting(value = "100", min = 1, doc = "Number of tokens that topk_logits compares.")
+        @Setting(value = "100", min = 1, needs = "distillation_mode topk_logits", doc = "Number of tokens that"
+                + " topk_logits compares.")
         int distillationTopk,
-        @Setting(value = "false", doc = "With topk_logits: keep all other tokens as one class.")
+        @Setting(value = "false", needs = "distillation_mode topk_logits", doc = "With topk_logits: keep all other"
+                + " tokens as one class.")
         boolean distillationAddTail,
         @Setting(value = "2", above = 0, doc = "Maximum importance weight π/π_old of a token.")
         double distillationIsClip) implements Objective<TeacherInputs> {

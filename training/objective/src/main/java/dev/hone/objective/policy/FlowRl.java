@@ -29,8 +29,8 @@ public record FlowRl(
         @Setting(value = "15", above = 0, doc = "β, scale of the rewards in the target distribution: larger"
                 + " values prefer the best completions more strongly.")
         double flowrlBeta,
-        @Setting(value = "0.2", above = 0, below = 1, doc = "Clip range of a reused completion's importance"
-                + " weight: 1 ± epsilon.")
+        @Setting(value = "0.2", above = 0, below = 1, needs = "CLIPPING", doc = "Clip range of a reused completion's"
+                + " importance weight: 1 ± epsilon.")
         double epsilon) implements Objective<RolloutInputs> {
     public FlowRl { Checks.ranges(FlowRl.class, flowrlBeta, epsilon).done(); }
 

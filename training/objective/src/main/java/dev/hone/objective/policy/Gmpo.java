@@ -24,9 +24,9 @@ import dev.hone.tensor.Tensor;
  */
 @SettingGroup("Objective: geometric-mean policy optimisation")
 public record Gmpo(
-        @Setting(value = "0.4", above = 0, doc = "Clip range of a token's log-ratio: ± epsilon.")
+        @Setting(value = "0.4", above = 0, needs = "CLIPPING", doc = "Clip range of a token's log-ratio: ± epsilon.")
         double epsilon,
-        @Setting(value = "", above = 0, doc = "Upper clip range. Default: epsilon.")
+        @Setting(value = "", above = 0, needs = "CLIPPING", doc = "Upper clip range. Default: epsilon.")
         Optional<Double> epsilonHigh,
         @Setting(value = "0", min = 0, doc = "Weight of the KL penalty; 0 = no penalty.")
         double beta,

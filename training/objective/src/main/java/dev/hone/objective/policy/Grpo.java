@@ -29,41 +29,48 @@ public record Grpo(
         GrpoLoss lossType,
         @Setting(value = "token", doc = "Level of the importance ratios.")
         ImportanceLevel importanceSamplingLevel,
-        @Setting(value = "0.2", above = 0, below = 1, doc = "Clip range of the importance ratio: 1 ± epsilon.")
+        @Setting(value = "0.2", above = 0, below = 1, needs = {
+                "loss_type other than sapo, vespo, cispo", "CLIPPING"}, doc = "Clip range of the importance ratio: 1 ±"
+                + " epsilon.")
         double epsilon,
-        @Setting(value = "", above = 0, doc = "Upper clip range; with cispo the maximum ratio itself. Default: epsilon.")
+        @Setting(value = "", above = 0, needs = {
+                "loss_type other than sapo, vespo, spo", "CLIPPING"}, doc = "Upper clip range; with cispo the maximum"
+                + " ratio itself. Default: epsilon.")
         Optional<Double> epsilonHigh,
-        @Setting(value = "", above = 1, doc = "Maximum importance ratio of tokens with a negative advantage (arXiv"
-                + " 2505.07291).")
+        @Setting(value = "", above = 1, needs = "CLIPPING", doc = "Maximum importance ratio of tokens with a negative"
+                + " advantage (arXiv 2505.07291).")
         Optional<Double> delta,
         @Setting(value = "0", min = 0, doc = "Weight of the KL penalty; 0 = no penalty.")
         double beta,
-        @Setting(value = "true", doc = "Multiply the KL penalty by the importance ratio (arXiv 2512.02556).")
+        @Setting(value = "true", needs = "beta above 0", doc = "Multiply the KL penalty by the importance ratio (arXiv"
+                + " 2512.02556).")
         boolean useBiasCorrectionKl,
         @Setting(value = "1", above = 0, max = 1, doc = "Limit the policy loss, but not the KL penalty, to this share"
                 + " of the step's tokens with the highest entropy (arXiv 2506.01939).")
         double topEntropyQuantile,
-        @Setting(value = "", min = 0, doc = "Leave completions with a negative advantage out of the policy loss if"
-                + " their mean of log π_old - log π exceeds this (arXiv 2512.02556).")
+        @Setting(value = "", min = 0, needs = "OFF_POLICY", doc = "Leave completions with a negative advantage out of"
+                + " the policy loss if their mean of log π_old - log π exceeds this (arXiv 2512.02556).")
         Optional<Double> offPolicyMaskThreshold,
         @Setting(value = "0", min = 0, doc = "Weight of the entropy bonus.")
         double entropyCoef,
-        @Setting(value = "1", above = 0, doc = "Temperature of sapo for positive advantages.")
+        @Setting(value = "1", above = 0, needs = "loss_type sapo", doc = "Temperature of sapo for positive advantages.")
         double sapoTemperaturePos,
-        @Setting(value = "1.05", above = 0, doc = "Temperature of sapo for all other advantages.")
+        @Setting(value = "1.05", above = 0, needs = "loss_type sapo", doc = "Temperature of sapo for all other"
+                + " advantages.")
         double sapoTemperatureNeg,
-        @Setting(value = "2", min = 0, doc = "k of vespo for advantages of at least 0.")
+        @Setting(value = "2", min = 0, needs = "loss_type vespo", doc = "k of vespo for advantages of at least 0.")
         double vespoKPos,
-        @Setting(value = "3", above = 0, doc = "λ of vespo for advantages of at least 0.")
+        @Setting(value = "3", above = 0, needs = "loss_type vespo", doc = "λ of vespo for advantages of at least 0.")
         double vespoLambdaPos,
-        @Setting(value = "3", min = 0, doc = "k of vespo for negative advantages.")
+        @Setting(value = "3", min = 0, needs = "loss_type vespo", doc = "k of vespo for negative advantages.")
         double vespoKNeg,
-        @Setting(value = "2", above = 0, doc = "λ of vespo for negative advantages.")
+        @Setting(value = "2", above = 0, needs = "loss_type vespo", doc = "λ of vespo for negative advantages.")
         double vespoLambdaNeg,
         @Setting(value = "0", min = 0, doc = "Add alpha times a token's entropy to its advantage (arXiv"
                 + " 2506.14758, eq. 5); the authors use 0.4.")
         double entropyAdvantageAlpha,
-        @Setting(value = "2", above = 1, doc = "Limit this addition to the absolute advantage divided by kappa.")
+        @Setting(value = "2", above = 1, needs = "entropy_advantage_alpha above 0", doc = "Limit this addition to the"
+                + " absolute advantage divided by kappa.")
         double entropyAdvantageKappa) implements Objective<RolloutInputs> {
     /** Levels of the importance ratio π/π_old. */
     public enum ImportanceLevel {

@@ -18,13 +18,15 @@ import dev.hone.objective.advantage.Statistics;
 public record Lagrangian(
         @Setting(value = "0", doc = "Maximum mean cost per episode.")
         double threshold,
-        @Setting(value = "1", above = 0, doc = "Initial value of the multiplier λ.")
+        @Setting(value = "1", above = 0, needs = "a run without cost_penalty", doc = "Initial value of the multiplier"
+                + " λ.")
         double lambdaInit,
-        @Setting(value = "10", above = 0, doc = "Maximum value of λ.")
+        @Setting(value = "10", above = 0, needs = "a run without cost_penalty", doc = "Maximum value of λ.")
         double lambdaMax,
-        @Setting(value = "0.1", above = 0, doc = "Learning rate of log λ.")
+        @Setting(value = "0.1", above = 0, needs = "a run without cost_penalty", doc = "Learning rate of log λ.")
         double lambdaLr,
-        @Setting(value = "0", min = 0, doc = "Steps before the first update of λ.")
+        @Setting(value = "0", min = 0, needs = "a run without cost_penalty", doc = "Steps before the first update of"
+                + " λ.")
         int lambdaUpdateDelaySteps,
         @Setting(value = "128", min = 1, doc = "Number of recent episodes whose mean cost is compared with"
                 + " threshold.")

@@ -37,8 +37,8 @@ import dev.hone.tensor.Tensor;
  */
 @SettingGroup("Objective: proximal policy optimisation")
 public record Ppo(
-        @Setting(value = "0.2", above = 0, below = 1, doc = "Clip range of a token's importance ratio: 1 ±"
-                + " cliprange.")
+        @Setting(value = "0.2", above = 0, below = 1, needs = "OFF_POLICY", doc = "Clip range of a token's importance"
+                + " ratio: 1 ± cliprange.")
         double cliprange,
         @Setting(value = "0.2", above = 0, doc = "Maximum change of a value from the critic's previous"
                 + " prediction.")
@@ -47,8 +47,8 @@ public record Ppo(
         double vfCoef,
         @Setting(value = "0", min = 0, doc = "Weight of the entropy bonus.")
         double entropyCoef,
-        @Setting(value = "10", above = 1, doc = "Skip a micro-batch if its mean importance ratio is above this"
-                + " value.")
+        @Setting(value = "10", above = 1, needs = "OFF_POLICY", doc = "Skip a micro-batch if its mean importance ratio"
+                + " is above this value.")
         double ratioThreshold) implements Objective<RolloutInputs> {
     public Ppo { Checks.ranges(Ppo.class, cliprange, cliprangeValue, vfCoef, entropyCoef, ratioThreshold).done(); }
 

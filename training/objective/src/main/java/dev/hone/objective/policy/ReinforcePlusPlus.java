@@ -26,9 +26,10 @@ import dev.hone.tensor.Tensor;
  */
 @SettingGroup("Objective: REINFORCE++")
 public record ReinforcePlusPlus(
-        @Setting(value = "0.2", above = 0, below = 1, doc = "Clip range of a token's importance ratio: 1 ± epsilon.")
+        @Setting(value = "0.2", above = 0, below = 1, needs = "CLIPPING", doc = "Clip range of a token's importance"
+                + " ratio: 1 ± epsilon.")
         double epsilon,
-        @Setting(value = "", above = 0, doc = "Upper clip range. Default: epsilon.")
+        @Setting(value = "", above = 0, needs = "CLIPPING", doc = "Upper clip range. Default: epsilon.")
         Optional<Double> epsilonHigh,
         @Setting(value = "0", min = 0, doc = "Weight of the entropy bonus.")
         double entropyCoef) implements Objective<RolloutInputs> {

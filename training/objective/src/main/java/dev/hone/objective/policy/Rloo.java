@@ -28,10 +28,10 @@ import dev.hone.tensor.Tensor;
  */
 @SettingGroup("Objective: REINFORCE leave-one-out")
 public record Rloo(
-        @Setting(value = "0.2", above = 0, below = 1, doc = "Clip range of a completion's importance ratio: 1 ±"
-                + " epsilon.")
+        @Setting(value = "0.2", above = 0, below = 1, needs = "CLIPPING", doc = "Clip range of a completion's"
+                + " importance ratio: 1 ± epsilon.")
         double epsilon,
-        @Setting(value = "", above = 0, doc = "Upper clip range. Default: epsilon.")
+        @Setting(value = "", above = 0, needs = "CLIPPING", doc = "Upper clip range. Default: epsilon.")
         Optional<Double> epsilonHigh) implements Objective<RolloutInputs> {
     public Rloo { Checks.ranges(Rloo.class, epsilon, epsilonHigh).done(); }
 

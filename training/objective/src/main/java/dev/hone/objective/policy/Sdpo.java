@@ -33,22 +33,31 @@ import dev.hone.tensor.Tensor;
 public record Sdpo(
         @Setting(value = "1", min = 0, max = 1, doc = "λ, weight of the self-distillation loss.")
         double distillationWeight,
-        @Setting(value = "sampled_token", doc = "Tokens at which policy and teacher are compared.")
+        @Setting(value = "sampled_token", needs = "distillation_weight above 0", doc = "Tokens at which policy and"
+                + " teacher are compared.")
         Mode distillationMode,
-        @Setting(value = "1", min = 0, max = 1, doc = "Divergence between policy and teacher, as beta in hone"
-                + " gkd; must be 1 with sampled_token.")
+        @Setting(value = "1", min = 0, max = 1, needs = "distillation_weight above 0", doc = "Divergence between"
+                + " policy and teacher, as beta in hone gkd; must be 1 with sampled_token.")
         double distillationAlpha,
-        @Setting(value = "100", min = 1, doc = "Number of tokens that topk_logits compares.")
+        @Setting(value = "100", min = 1, needs = {
+                "distillation_mode topk_logits", "distillation_weight above 0"}, doc = "Number of tokens that"
+                + " topk_logits compares.")
         int distillationTopk,
-        @Setting(value = "false", doc = "With topk_logits: keep all other tokens as one class.")
+        @Setting(value = "false", needs = {
+                "distillation_mode topk_logits", "distillation_weight above 0"}, doc = "With topk_logits: keep all"
+                + " other tokens as one class.")
         boolean distillationAddTail,
-        @Setting(value = "2", above = 0, doc = "Maximum importance weight π/π_old of a token.")
+        @Setting(value = "2", above = 0, needs = "distillation_weight above 0", doc = "Maximum importance weight"
+                + " π/π_old of a token.")
         double distillationIsClip,
-        @Setting(value = "dapo", doc = "Average of the clipped policy loss: dapo, grpo, bnpo, dr_grpo or luspo.")
+        @Setting(value = "dapo", needs = "distillation_weight below 1", doc = "Average of the clipped policy loss:"
+                + " dapo, grpo, bnpo, dr_grpo or luspo.")
         GrpoLoss lossType,
-        @Setting(value = "0.2", above = 0, below = 1, doc = "Clip range of the importance ratio: 1 ± epsilon.")
+        @Setting(value = "0.2", above = 0, below = 1, needs = {
+                "distillation_weight below 1", "CLIPPING"}, doc = "Clip range of the importance ratio: 1 ± epsilon.")
         double epsilon,
-        @Setting(value = "", above = 0, doc = "Upper clip range. Default: epsilon.")
+        @Setting(value = "", above = 0, needs = {"distillation_weight below 1", "CLIPPING"}, doc = "Upper clip range."
+                + " Default: epsilon.")
         Optional<Double> epsilonHigh) implements TaughtObjective {
     public Sdpo {
         Checks.ranges(Sdpo.class, distillationWeight, distillationMode, distillationAlpha, distillationTopk,

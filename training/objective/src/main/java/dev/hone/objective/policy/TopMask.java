@@ -25,9 +25,10 @@ public record TopMask(
         @Setting(value = "0.9", above = 0, max = 1, aliases = "top_mask_p", doc = "Share of the mask policy's"
                 + " probability that the allowed tokens cover; 1 = no mask.")
         double topMask,
-        @Setting(value = "100", min = 1, doc = "Minimum number of allowed tokens.")
+        @Setting(value = "100", min = 1, needs = "top_mask below 1", doc = "Minimum number of allowed tokens.")
         int minTokensToKeep,
-        @Setting(value = "20", min = 1, doc = "Generations between updates of the mask policy.")
+        @Setting(value = "20", min = 1, needs = "top_mask below 1", doc = "Generations between updates of the mask"
+                + " policy.")
         int targetUpdateIterations) {
     public TopMask { Checks.ranges(TopMask.class, topMask, minTokensToKeep, targetUpdateIterations).done(); }
 

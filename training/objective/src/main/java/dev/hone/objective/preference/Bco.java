@@ -33,9 +33,9 @@ public record Bco(
         @Setting(value = "false", doc = "Weight undesirable rows by how likely their prompts are among the desirable"
                 + " rows (underlying-distribution matching).")
         boolean densityRatio,
-        @Setting(value = "0.5", min = 0, doc = "Minimum weight with density_ratio.")
+        @Setting(value = "0.5", min = 0, needs = "density_ratio true", doc = "Minimum weight with density_ratio.")
         double minDensityRatio,
-        @Setting(value = "10", above = 0, doc = "Maximum weight with density_ratio.")
+        @Setting(value = "10", above = 0, needs = "density_ratio true", doc = "Maximum weight with density_ratio.")
         double maxDensityRatio) implements UnpairedObjective {
     public Bco {
         Checks.ranges(Bco.class, beta, densityRatio, minDensityRatio, maxDensityRatio)

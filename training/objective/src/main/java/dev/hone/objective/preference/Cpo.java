@@ -39,7 +39,7 @@ public record Cpo(
         double labelSmoothing,
         @Setting(value = "1", min = 0, doc = "Weight of the cross-entropy on the chosen completions.")
         double cpoAlpha,
-        @Setting(value = "0.5", doc = "Target reward margin of simpo.")
+        @Setting(value = "0.5", needs = "loss_type simpo", doc = "Target reward margin of simpo.")
         double simpoGamma,
         @Setting(value = "0", doc = "α of AlphaPO, the shape of the reward; 0 = the log-prob itself.")
         double alpha) implements PreferenceObjective {

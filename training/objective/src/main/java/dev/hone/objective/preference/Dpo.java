@@ -40,11 +40,12 @@ public record Dpo(
         double labelSmoothing,
         @Setting(value = "reverse_kl", doc = "Divergence between policy and reference model.")
         FDivergence fDivergenceType,
-        @Setting(value = "0.5", doc = "α of alpha_divergence.")
+        @Setting(value = "0.5", needs = "f_divergence_type alpha_divergence", doc = "α of alpha_divergence.")
         double fAlphaDivergenceCoef,
-        @Setting(value = "0.05", above = 0, doc = "Temperature of discopop.")
+        @Setting(value = "0.05", above = 0, needs = "loss_type discopop", doc = "Temperature of discopop.")
         double discopopTau,
-        @Setting(value = "50", min = 0, doc = "λ of dpop, the penalty for chosen completions that become less likely.")
+        @Setting(value = "50", min = 0, needs = "loss_type dpop", doc = "λ of dpop, the penalty for chosen completions"
+                + " that become less likely.")
         double dpopLambda,
         @Setting(value = "", min = 0, max = 1, doc = "LD-DPO: factor for the log-probs of tokens beyond the"
                 + " length of the shorter completion.")

@@ -35,7 +35,7 @@ public record Tpo(
         double labelSmoothing,
         @Setting(value = "1", min = 0, doc = "Weight of the cross-entropy on the gold completions.")
         double tpoAlpha,
-        @Setting(value = "0.5", doc = "Target reward margin of tpo_l.")
+        @Setting(value = "0.5", needs = "loss_type tpo_l", doc = "Target reward margin of tpo_l.")
         double tpoLGamma) implements PreferenceObjective {
     /** Forms of the pair loss. */
     public enum LossType {

@@ -39,7 +39,7 @@ public final class RewardObjectives {
             double centerRewardsCoefficient,
             @Setting(value = "0", min = 0, doc = "λ, weight of the mean squared score; 0.001 is common.")
             double rewardL2,
-            @Setting(value = "0", min = 0, max = 0.5, doc = "Assumed share of wrong labels.")
+            @Setting(value = "0", min = 0, max = 0.5, needs = "STEPS", doc = "Assumed share of wrong labels.")
             double labelSmoothing) implements Objective<ScorePairInputs> {
         public PairwiseReward {
             Checks.ranges(PairwiseReward.class, centerRewardsCoefficient, rewardL2, labelSmoothing).done();
@@ -102,7 +102,7 @@ public final class RewardObjectives {
     public record RankedReward(
             @Setting(value = "0.001", min = 0, doc = "Weight of the mean squared score.")
             double rewardL2,
-            @Setting(value = "0", min = 0, max = 0.5, doc = "Assumed share of wrong orders.")
+            @Setting(value = "0", min = 0, max = 0.5, needs = "STEPS", doc = "Assumed share of wrong orders.")
             double labelSmoothing) implements Objective<RankedInputs> {
         public RankedReward { Checks.ranges(RankedReward.class, rewardL2, labelSmoothing).done(); }
 
@@ -179,7 +179,8 @@ public final class RewardObjectives {
     public record BinnedReward(
             @Setting(value = "5", min = 2, max = 1000, doc = "Number of score bins; labels start at 0.")
             int rewardBins,
-            @Setting(value = "0", min = 0, below = 1, doc = "Share of the uniform distribution in the target.")
+            @Setting(value = "0", min = 0, below = 1, needs = "STEPS", doc = "Share of the uniform distribution in the"
+                    + " target.")
             double labelSmoothing) implements ClassObjective {
         public BinnedReward { Checks.ranges(BinnedReward.class, rewardBins, labelSmoothing).done(); }
 

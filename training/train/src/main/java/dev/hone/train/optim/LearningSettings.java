@@ -10,36 +10,39 @@ import dev.hone.config.SettingGroup;
 /** Settings of the optimizer and the learning rate schedule, named as in transformers' TrainingArguments. */
 @SettingGroup("Optimizer and learning rate")
 public record LearningSettings(
-        @Setting(value = "2e-5", min = 0, max = 1000, doc = "Peak learning rate. With train_mode lora or qlora, the"
-                + " default is ten times as high.")
+        @Setting(value = "2e-5", min = 0, max = 1000, needs = "STEPS", doc = "Peak learning rate. With train_mode lora"
+                + " or qlora, the default is ten times as high.")
         double learningRate,
         @Setting(value = "adamw", doc = "Optimizer: adamw (also adamw_torch, adamw_torch_fused), adamw_8bit"
                 + " (also adamw_bnb_8bit, paged_adamw_8bit), schedule_free_adamw, muon, adam, sgd, adafactor, lion,"
                 + " rmsprop, adagrad or adopt_atan2.")
         String optim,
-        @Setting(value = "false", doc = "Keep the optimizer state in a memory-mapped file in --out, which can exceed RAM"
-                + " (CPU), or in the regular host memory, where the CPU updates it (CUDA). Slower, same result.")
+        @Setting(value = "false", freeOnResume = true, doc = "Keep the optimizer state in a memory-mapped file in"
+                + " --out, which can exceed RAM (CPU), or in the regular host memory, where the CPU updates it (CUDA)."
+                + " Slower, same result.")
         boolean optimOffload,
-        @Setting(value = "0", min = 0, doc = "Weight decay of matrices and embeddings, not of biases and norms.")
+        @Setting(value = "0", min = 0, needs = "STEPS", doc = "Weight decay of matrices and embeddings, not of biases"
+                + " and norms.")
         double weightDecay,
-        @Setting(value = "0.9", min = 0, below = 1, doc = "Decay rate of the first moment (adamw, adam, lion,"
-                + " adopt_atan2).")
+        @Setting(value = "0.9", min = 0, below = 1, needs = "MOMENTS", doc = "Decay rate of the first moment (adamw,"
+                + " adam, lion, adopt_atan2).")
         double adamBeta1,
-        @Setting(value = "0.999", min = 0, below = 1, doc = "Decay rate of the second moment (adamw, adam,"
-                + " lion, adopt_atan2).")
+        @Setting(value = "0.999", min = 0, below = 1, needs = "MOMENTS", doc = "Decay rate of the second moment"
+                + " (adamw, adam, lion, adopt_atan2).")
         double adamBeta2,
-        @Setting(value = "1e-8", above = 0, doc = "Added to the square root of the second moment.")
+        @Setting(value = "1e-8", above = 0, needs = "EPSILON", doc = "Added to the square root of the second moment.")
         double adamEpsilon,
-        @Setting(value = "0", min = 0, below = 1, doc = "Momentum of sgd.")
+        @Setting(value = "0", min = 0, below = 1, needs = "optim sgd", doc = "Momentum of sgd.")
         double momentum,
-        @Setting(value = "false", doc = "Use Nesterov momentum with sgd.")
+        @Setting(value = "false", needs = "optim sgd", doc = "Use Nesterov momentum with sgd.")
         boolean nesterov,
         @Setting(value = "linear", doc = "Learning rate schedule.")
         Schedule.Kind lrSchedulerType,
-        @Setting(value = "0", min = 0, doc = "Steps in which the learning rate rises from 0; below 1, a share"
-                + " of all steps.")
+        @Setting(value = "0", min = 0, needs = "WARMUP", doc = "Steps in which the learning rate rises from 0; below"
+                + " 1, a share of all steps.")
         double warmupSteps,
-        @Setting(value = "0", min = 0, max = 1, doc = "Warmup as a share of all steps, if warmup_steps is 0.")
+        @Setting(value = "0", min = 0, max = 1, needs = {"WARMUP", "warmup_steps 0"}, doc = "Warmup as a share of all"
+                + " steps, if warmup_steps is 0.")
         double warmupRatio,
         @Setting(doc = "Schedule options, such as min_lr_rate (cosine_with_min_lr), num_cycles, or num_decay_steps"
                 + " (warmup_stable_decay).")
@@ -56,7 +59,8 @@ public record LearningSettings(
         @Setting(value = "0", min = 0, doc = "Random layers to train at a time, with embeddings and heads (LISA, arXiv"
                 + " 2403.17919); 0 = all.")
         int lisaActivatedLayers,
-        @Setting(value = "20", min = 1, doc = "Steps after which LISA selects new layers.")
+        @Setting(value = "20", min = 1, needs = "lisa_activated_layers", doc = "Steps after which LISA selects new"
+                + " layers.")
         int lisaIntervalSteps,
         @Setting(value = "none", doc = "Also save an average of the weights, as model-averaged/: ema, or bema (with bias"
                 + " correction, arXiv 2508.00180).")

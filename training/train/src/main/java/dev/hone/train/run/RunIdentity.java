@@ -2,6 +2,7 @@ package dev.hone.train.run;
 
 import module java.base;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import dev.hone.config.Config;
 import dev.hone.config.ConfigException;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.ConfigWriter;
@@ -40,12 +41,6 @@ record RunIdentity(Map<String, Object> settings, Map<String, Object> data, Map<S
         Map<String, Object> arithmetic, long totalSteps, long microbatchTokens, Optional<String> date,
         Optional<Boolean> sharesPrefixes, Optional<DataPosition> position) {
     static final String FILE = Checkpoint.RUN;
-    private static final Set<String> FREE_WHILE_TRAINING = Set.of("per_device_train_batch_size",
-            "gradient_accumulation_steps", "num_train_epochs", "max_steps", "microbatch_tokens",
-            "gradient_checkpointing", "gradient_checkpointing_layers", "activation_offloading", "max_skipped_steps",
-            "optim_offload", "sharding", "context_parallel_size", "model_placement", "tensor_parallel_size",
-            "samplers", "sampler_weights", "sampler_format", "sampler_token_env", "sampler_timeout",
-            "sampler_request_timeout", "sampler_concurrency", "sampler_tolerance", "stop_on_collapse");
     private static final String ROWS_PER_STEP = "per_device_train_batch_size x gradient_accumulation_steps";
     private static final String ORDER = "shuffle_dataset";
     private static final List<String> STEP_SIZE = List.of(ROWS_PER_STEP, "num_generations", "num_iterations",
@@ -62,15 +57,21 @@ record RunIdentity(Map<String, Object> settings, Map<String, Object> data, Map<S
     static RunIdentity of(JobSettings run, Map<String, Object> content, long totalSteps, long microbatchTokens) {
         Map<String, Object> settings = new LinkedHashMap<>();
         settings.put(ROWS_PER_STEP, run.training().rowsPerStep());
-        settings.putAll(ConfigWriter.toMap(run.training(), run.learning()));
+        Stream.of(run.training(), run.learning()).forEach(record -> settings.putAll(values(record, false)));
         settings.putAll(run.adapter().identity());
-        run.own().forEach(record -> settings.putAll(ConfigWriter.toMap(record)));
-        settings.keySet().removeAll(FREE_WHILE_TRAINING);
+        run.own().forEach(record -> settings.putAll(values(record, false)));
         settings.put(ORDER, run.data().shuffleDataset());
         Map<String, Object> data = new LinkedHashMap<>(ConfigWriter.toMap(run.data()));
         data.remove(ORDER);
         return new RunIdentity(settings, data, content, RunArithmetic.identity(run.model()), totalSteps,
                 microbatchTokens, Optional.empty(), Optional.of(true), Optional.empty());
+    }
+
+    /** The values that may change on resume, or the others. */
+    private static Map<String, Object> values(Record record, boolean free) {
+        Map<String, Object> values = ConfigWriter.toMap(record);
+        Config.declarations(record).forEach((key, each) -> { if (each.freeOnResume() != free) { values.remove(key); } });
+        return values;
     }
 
     /** Adds the digests of the model files to the digests of the rows. */
@@ -125,8 +126,7 @@ record RunIdentity(Map<String, Object> settings, Map<String, Object> data, Map<S
         @SuppressWarnings("unchecked") // the class of a record instance
         Class<R> type = (Class<R>) now.getClass();
         ConfigReader reader = ConfigReader.of(List.of(type));
-        Map<String, Object> values = ConfigWriter.toMap(now);
-        values.keySet().retainAll(FREE_WHILE_TRAINING);
+        Map<String, Object> values = values(now, true);
         stored.forEach((key, value) -> { if (reader.knows(key)) { values.put(key, value); } });
         return reader.bind(values, "").get(type);
     }

@@ -30,7 +30,7 @@ public record AdapterSettings(
         int loraR,
         @Setting(value = "32", above = 0, doc = "The adapter's output is multiplied by lora_alpha / lora_r.")
         double loraAlpha,
-        @Setting(value = "0.05", min = 0, below = 1, doc = "Dropout on the adapter's input.")
+        @Setting(value = "0.05", min = 0, below = 1, needs = "DROPOUT", doc = "Dropout on the adapter's input.")
         double loraDropout,
         @Setting(value = "all-linear", doc = "Modules with an adapter: name endings (q_proj,v_proj), re: with a"
                 + " regular expression for complete names, or all-linear for all projections except the head and expert"

@@ -36,24 +36,26 @@ public record ComparisonSettings(
     /** Questions that the model answers at each evaluation during training. */
     @SettingGroup("Questions during training")
     public record Questions(
-            @Setting(names = Setting.Names.DATASET, doc = "Questions with expected answers for each evaluation."
-                    + " metric_for_best_model can name their scores, such as eval_exact_match.")
+            @Setting(names = Setting.Names.DATASET, needs = "eval_strategy other than no", doc = "Questions with"
+                    + " expected answers for each evaluation. metric_for_best_model can name their scores, such as"
+                    + " eval_exact_match.")
             List<String> evalQuestions,
             @Setting(doc = "Checks of these answers, as in reward of hone evaluate. Default: exact_match, without"
                     + " eval_metrics and a judge.")
             List<String> evalReward,
             @Setting(doc = "Text metrics of these answers, as in metrics of hone evaluate, such as bleu or rouge_l.")
             List<String> evalMetrics,
-            @Setting(value = "256", min = 1, doc = "Maximum tokens per answer.")
+            @Setting(value = "256", min = 1, needs = "eval_questions", doc = "Maximum tokens per answer.")
             int evalMaxCompletionLength,
             @Setting(names = Setting.Names.MODEL, doc = "Chat model that compares these answers with those of the model"
                     + " before training. The metric is eval_win_rate.")
             Optional<Path> evalJudge,
             @Setting(doc = "Address of an OpenAI-compatible API to use instead of eval_judge.")
             String evalJudgeUrl,
-            @Setting(doc = "Name of the model at eval_judge_url.")
+            @Setting(needs = "eval_judge_url", doc = "Name of the model at eval_judge_url.")
             String evalJudgeName,
-            @Setting(doc = "Environment variable with the token for eval_judge_url; empty = none.")
+            @Setting(needs = "eval_judge_url", doc = "Environment variable with the token for eval_judge_url; empty ="
+                    + " none.")
             String evalJudgeTokenEnv) {
         public Questions {
             evalQuestions = List.copyOf(evalQuestions);

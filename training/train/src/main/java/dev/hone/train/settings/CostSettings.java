@@ -17,8 +17,8 @@ public record CostSettings(
         @Setting(value = "", min = 0, doc = "Use the reward R - cost_penalty * C with a single critic. Default:"
                 + " a multiplier that adapts to threshold, with a separate critic for costs.")
         Optional<Double> costPenalty,
-        @Setting(names = Setting.Names.MODEL, doc = "Initial model of a separate cost critic, such as the cost model."
-                + " Default: as critic_init says.")
+        @Setting(names = Setting.Names.MODEL, needs = "critic separate", doc = "Initial model of a separate cost"
+                + " critic, such as the cost model. Default: as critic_init says.")
         Optional<Path> costValueModel,
         @Setting(value = "false", doc = "Measure costs in standard deviations, so that the limit works in any unit."
                 + " false = the formulas of Safe-RLHF. New runs default to true.")

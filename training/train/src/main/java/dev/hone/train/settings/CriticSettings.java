@@ -13,8 +13,8 @@ public record CriticSettings(
         @Setting(value = "separate", doc = "separate = a second model; shared = a value head on the policy's hidden"
                 + " states.")
         Kind critic,
-        @Setting(names = Setting.Names.MODEL, doc = "Initial model of a separate critic, such as the reward model."
-                + " Default: as critic_init says.")
+        @Setting(names = Setting.Names.MODEL, needs = "critic separate", doc = "Initial model of a separate critic,"
+                + " such as the reward model. Default: as critic_init says.")
         Optional<Path> valueModel,
         @Setting(value = "0", min = 0, doc = "Top layers of the policy that a shared critic copies and trains"
                 + " separately.")
@@ -29,17 +29,18 @@ public record CriticSettings(
                 + " large hidden states, a random head starts with values far from 0. New runs with a shared"
                 + " critic default to zero.")
         HeadStart valueHeadInit,
-        @Setting(value = "policy", doc = "Start of a separate critic without value_model. policy = the policy's model"
-                + " with a new head. auto = the reward or cost model, if it has the policy's family and tokenizer and is"
-                + " not larger. New runs default to auto.")
+        @Setting(value = "policy", needs = {"critic separate", "NEW_CRITIC"}, doc = "Start of a separate critic"
+                + " without value_model. policy = the policy's model with a new head. auto = the reward or cost model,"
+                + " if it has the policy's family and tokenizer and is not larger. New runs default to auto.")
         Start criticInit,
         @Setting(value = "0", min = 0, max = 1000, doc = "Peak learning rate of the critics; 0 = learning_rate. New runs"
                 + " that do not set learning_rate default to 1e-5, with LoRA to 1e-4.")
         double criticLearningRate,
         @Setting(value = "0", min = 0, doc = "Steps at the start in which only the critics learn.")
         int criticWarmupSteps,
-        @Setting(value = "false", doc = "Apply max_grad_norm to the policy and to each critic alone, so that a critic's"
-                + " error does not shrink the policy's gradient. New runs default to true.")
+        @Setting(value = "false", needs = "max_grad_norm above 0", doc = "Apply max_grad_norm to the policy and to"
+                + " each critic alone, so that a critic's error does not shrink the policy's gradient. New runs"
+                + " default to true.")
         boolean clipCriticSeparately) {
     private static final String SHARED_HEAD = "A separate critic has the score head of its model; set critic shared.";
 

@@ -69,17 +69,19 @@ public record DataSettings(
         @Setting(value = "false", doc = "Pack several rows into one sequence of max_length tokens. Attention"
                 + " does not cross row boundaries.")
         boolean packing,
-        @Setting(value = "bfd", doc = "bfd = best fit, truncating long rows; bfd_split = best fit, splitting long rows;"
-                + " wrapped = concatenate all rows and cut every max_length tokens.")
+        @Setting(value = "bfd", needs = "packing true", doc = "bfd = best fit, truncating long rows; bfd_split = best"
+                + " fit, splitting long rows; wrapped = concatenate all rows and cut every max_length tokens.")
         dev.hone.text.encode.Packing packingStrategy,
         @Setting(value = "true", doc = "Shuffle the rows in each epoch.")
         boolean shuffleDataset,
         @Setting(doc = "Columns, message fields or labels to write before each reply, such as quality, so that you can"
                 + " request them when generating. length is computed from the reply.")
         List<String> properties,
-        @Setting(value = "0.5", min = 0, below = 1, doc = "Probability of leaving out a property.")
+        @Setting(value = "0.5", min = 0, below = 1, needs = "properties", doc = "Probability of leaving out a"
+                + " property.")
         double propertyDropout,
-        @Setting(doc = "Folder in which the relative paths of images begin; empty = the folder of the data file.")
+        @Setting(needs = "IMAGES", doc = "Folder in which the relative paths of images begin; empty = the folder of"
+                + " the data file.")
         Optional<Path> imageFolder,
         @Setting(value = "any", doc = "Images that rows may have, for a model that sees: any = files, web addresses and"
                 + " embedded data; embedded = only data in the rows; none = columns with images are not used.")

@@ -11,5 +11,6 @@ import dev.hone.config.SettingGroup;
  */
 @SettingGroup("Reference model")
 public record FrozenReference(
-        @Setting(names = Setting.Names.MODEL, doc = "Reference model. Default: the model before the first step.")
+        @Setting(names = Setting.Names.MODEL, needs = "REFERENCE", doc = "Reference model. Default: the model before"
+                + " the first step.")
         Optional<Path> refModel) {}

@@ -124,12 +124,13 @@ public record JobSettings(ModelSettings model, DataSettings data, TrainingSettin
     /** Minimum number of rows in a step: two if the objective compares rows. */
     public int leastRows() { return objective().needs().contains(Need.WHOLE_STEP) ? 2 : 1; }
 
-    public Map<String, Object> toMap() {
-        List<Record> all = new ArrayList<>(List.of(model, data, training, learning, adapter));
-        all.addAll(own);
-        all.add(run);
-        return ConfigWriter.toMap(all.toArray(Record[]::new));
+    @Internal
+    public List<Record> records() {
+        return Stream.of(List.<Record>of(model, data, training, learning, adapter), own, List.<Record>of(run))
+                .flatMap(List::stream).toList();
     }
+
+    public Map<String, Object> toMap() { return ConfigWriter.toMap(records()); }
 
     @Internal
     public ScoreSettings.HeadFit headFit() {

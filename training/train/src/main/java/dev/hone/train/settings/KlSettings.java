@@ -10,11 +10,11 @@ public record KlSettings(
         @Setting(value = "0.05", min = 0, aliases = {
                 "init_kl_coef", "beta"}, doc = "Weight of the KL penalty in the rewards; 0 = no penalty.")
         double klCoef,
-        @Setting(value = "0", min = 0, doc = "Target KL divergence from the reference model, in nats per completion, to"
-                + " which kl_coef adapts; 0 = constant kl_coef.")
+        @Setting(value = "0", min = 0, needs = "kl_coef above 0", doc = "Target KL divergence from the reference"
+                + " model, in nats per completion, to which kl_coef adapts; 0 = constant kl_coef.")
         double klTarget,
-        @Setting(value = "10000", above = 0, doc = "Completions over which kl_coef changes by 20 %, if the KL"
-                + " divergence is at least 20 % off target.")
+        @Setting(value = "10000", above = 0, needs = {"kl_coef above 0", "kl_target"}, doc = "Completions over which"
+                + " kl_coef changes by 20 %, if the KL divergence is at least 20 % off target.")
         double klHorizon,
         @Setting(value = "0", min = 0, doc = KlSettings.LIMIT)
         double klLimit) {
@@ -32,8 +32,8 @@ public record KlSettings(
     /** The measurement of the KL divergence, which all methods on rewards have. */
     @SettingGroup("KL metric")
     public record KlMetric(
-            @Setting(value = "0", min = 0, doc = "Completions of each generation on which objective/kl is measured,"
-                    + " unless kl_limit or a penalty measures all. 0 = none, which can save the reference model."
-                    + " New runs default to 8.")
+            @Setting(value = "0", min = 0, needs = "SAMPLED_KL", doc = "Completions of each generation on which"
+                    + " objective/kl is measured, unless kl_limit or a penalty measures all. 0 = none, which can save"
+                    + " the reference model. New runs default to 8.")
             int klSamples) {}
 }

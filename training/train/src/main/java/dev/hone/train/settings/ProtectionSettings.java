@@ -6,12 +6,13 @@ import dev.hone.config.SettingGroup;
 /** How a run on rewards keeps its policy from degenerating. */
 @SettingGroup("Protection")
 public record ProtectionSettings(
-        @Setting(value = "0", min = 0, doc = "Penalty for completions that are cut off, or much longer, shorter or more"
-                + " repetitive than usual, in standard deviations of the first rewards. Usual are the answers that the"
-                + " reward model was trained on, or else the first completions. 0 = none.")
+        @Setting(value = "0", min = 0, needs = "NO_ENVIRONMENT", doc = "Penalty for completions that are cut off, or"
+                + " much longer, shorter or more repetitive than usual, in standard deviations of the first rewards."
+                + " Usual are the answers that the reward model was trained on, or else the first completions. 0 ="
+                + " none.")
         double outlierPenalty,
-        @Setting(value = "false", doc = "End the run when its completions collapse, and save the last healthy weights"
-                + " as the model.")
+        @Setting(value = "false", freeOnResume = true, doc = "End the run when its completions collapse, and save the"
+                + " last healthy weights as the model.")
         boolean stopOnCollapse) {
     /** The {@code outlier_penalty} that Hone chooses and advises. */
     public static final double USUAL_PENALTY = 2;

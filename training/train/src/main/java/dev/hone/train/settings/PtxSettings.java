@@ -13,9 +13,10 @@ public record PtxSettings(
         @Setting(names = Setting.Names.DATASET, doc = "Demonstrations to train on in each step, in the format of hone"
                 + " sft.")
         List<String> ptxData,
-        @Setting(value = "1", above = 0, doc = "Weight of their loss, which is in nats per trained token.")
+        @Setting(value = "1", above = 0, needs = "ptx_data", doc = "Weight of their loss, which is in nats per trained"
+                + " token.")
         double ptxCoef,
-        @Setting(value = "8", min = 1, doc = "Demonstrations per step.")
+        @Setting(value = "8", min = 1, needs = "ptx_data", doc = "Demonstrations per step.")
         int ptxBatchSize) {
     public PtxSettings { ptxData = List.copyOf(ptxData); }
 }

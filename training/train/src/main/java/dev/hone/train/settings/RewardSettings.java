@@ -37,8 +37,8 @@ public record RewardSettings(
         boolean scaleRewardsRunning,
         @Setting(names = Setting.Names.DATASET, doc = "Preference pairs that test the reward model before training.")
         List<String> gateData,
-        @Setting(value = "0.6", above = 0, max = 1, doc = "Training starts only if the reward model orders at least"
-                + " this share of gate_data correctly.")
+        @Setting(value = "0.6", above = 0, max = 1, needs = "gate_data", doc = "Training starts only if the reward"
+                + " model orders at least this share of gate_data correctly.")
         double gateAccuracy) {
     public RewardSettings {
         reward = List.copyOf(reward);

@@ -47,9 +47,9 @@ public record RolloutSettings(
         @Setting(value = "1", min = 1, aliases = "num_ppo_epochs", doc = "Passes over the completions of a"
                 + " generation.")
         int numIterations,
-        @Setting(value = "0", min = 0, doc = "Limit for the policy's change within a generation, as half the mean"
-                + " squared log-ratio per token. Above 1.5 times the limit, the step and the rest of the generation"
-                + " are skipped. 0 = no limit.")
+        @Setting(value = "0", min = 0, needs = {"RATIOS", "OFF_POLICY"}, doc = "Limit for the policy's change within a"
+                + " generation, as half the mean squared log-ratio per token. Above 1.5 times the limit, the step and"
+                + " the rest of the generation are skipped. 0 = no limit.")
         double generationKlLimit,
         @Setting(value = "false", doc = "Leave out completions that max_completion_length has truncated.")
         boolean maskTruncatedCompletions,
@@ -58,8 +58,9 @@ public record RolloutSettings(
         @Setting(value = "0", min = 0, doc = "Number of earlier groups to keep, by largest advantage. They replace new"
                 + " groups whose rewards are all equal. 0 = off.")
         int replayBufferSize,
-        @Setting(value = "1", min = 1, aliases = "vllm_tensor_parallel_size", doc = "Devices that split each layer"
-                + " during generation, if the model does not fit on one. Changes memory and speed, not the result.")
+        @Setting(value = "1", min = 1, aliases = "vllm_tensor_parallel_size", freeOnResume = true, doc = "Devices that"
+                + " split each layer during generation, if the model does not fit on one. Changes memory and speed,"
+                + " not the result.")
         int tensorParallelSize,
         @Setting(value = "true", doc = "Write every completion with its rewards to rollouts.jsonl.")
         boolean logCompletions) {
@@ -102,7 +103,8 @@ public record RolloutSettings(
                     + " importance_sampling_cap are truncated or masked. Default: token_truncate with max_staleness,"
                     + " samplers or int8_rollouts, otherwise none.")
             Optional<Correction> importanceSamplingMode,
-            @Setting(value = "3", above = 0, aliases = "importance_sampling_clip_max", doc = "Maximum importance weight.")
+            @Setting(value = "3", above = 0, aliases = {
+                    "importance_sampling_clip_max"}, needs = "IMPORTANCE", doc = "Maximum importance weight.")
             double importanceSamplingCap,
             @Setting(value = "false", doc = "Sample with a copy of the weights in 8 bits, on a CPU."
                     + " Importance weights correct the difference. Evaluations use the exact weights.")
@@ -134,18 +136,20 @@ public record RolloutSettings(
             @Setting(doc = "Environment of the episodes: a Java class, a .java file, a ws:// address (OpenEnv),"
                     + " mcp:COMMAND, mcp:URL, tools, agent:COMMAND or agents:PORT. docs/agents.md describes them.")
             Optional<String> environment,
-            @Setting(value = "10", min = 1, doc = "Maximum replies per episode.")
+            @Setting(value = "10", min = 1, needs = "ENVIRONMENT", doc = "Maximum replies per episode.")
             int maxTurns,
-            @Setting(value = "20", min = 0, aliases = "max_tool_calling_iterations", doc = "Maximum tool calls per"
-                    + " episode.")
+            @Setting(value = "20", min = 0, aliases = {
+                    "max_tool_calling_iterations"}, needs = "ENVIRONMENT", doc = "Maximum tool calls per episode.")
             int maxToolCalls,
-            @Setting(value = "4000", min = 1, doc = "Tool results are cut to this many characters.")
+            @Setting(value = "4000", min = 1, needs = "ENVIRONMENT", doc = "Tool results are cut to this many"
+                    + " characters.")
             int maxToolResult,
-            @Setting(value = "30", above = 0, doc = "Maximum seconds per tool call or other step of the environment.")
+            @Setting(value = "30", above = 0, needs = "ENVIRONMENT", doc = "Maximum seconds per tool call or other"
+                    + " step of the environment.")
             double toolTimeout,
-            @Setting(value = "600", above = 0, doc = "Maximum seconds per episode.")
+            @Setting(value = "600", above = 0, needs = "ENVIRONMENT", doc = "Maximum seconds per episode.")
             double episodeTimeout,
-            @Setting(value = "64", min = 1, doc = "Maximum number of open environments.")
+            @Setting(value = "64", min = 1, needs = "ENVIRONMENT", doc = "Maximum number of open environments.")
             int maxEnvironments) {
         public Environment {
             environment.ifPresent(name -> new Checks().require(!name.isBlank(), "environment", name, "a name").done());

@@ -16,8 +16,8 @@ public record RunSettings(
         @Setting(value = "false", aliases = "resume_from_checkpoint", doc = "Continue from the latest valid"
                 + " checkpoint in --out.")
         boolean resume,
-        @Setting(value = "false", doc = "Resume even if settings or data have changed since the checkpoint, which"
-                + " changes the result.")
+        @Setting(value = "false", needs = "resume true", doc = "Resume even if settings or data have changed since the"
+                + " checkpoint, which changes the result.")
         boolean resumeAnyway,
         @Setting(value = "false", aliases = "overwrite_output_dir", doc = "Delete an earlier run's files in --out and"
                 + " start again. Other files stay.")
@@ -34,8 +34,8 @@ public record RunSettings(
         @Setting(value = "steps", doc = "When to write checkpoints: every save_steps, after each epoch, or only at the"
                 + " end and on Ctrl-C (no). The best checkpoint is always written.")
         Rhythm saveStrategy,
-        @Setting(value = "500", min = 0, doc = "Steps between checkpoints; below 1, a share of the run; 0 ="
-                + " same as save_strategy no.")
+        @Setting(value = "500", min = 0, needs = "save_strategy steps", doc = "Steps between checkpoints; below 1, a"
+                + " share of the run; 0 = same as save_strategy no.")
         double saveSteps,
         @Setting(value = "2", min = 1, doc = "Checkpoints to keep, in addition to the best one.")
         int saveTotalLimit,
@@ -46,29 +46,32 @@ public record RunSettings(
         @Setting(value = "steps", doc = "When to write mean metrics to metrics.jsonl: every logging_steps, after each"
                 + " epoch, or only at the first and last step (no).")
         Rhythm loggingStrategy,
-        @Setting(value = "10", above = 0, doc = "Steps between rows of metrics.jsonl; below 1, a share of the"
-                + " run.")
+        @Setting(value = "10", above = 0, needs = "LOGGING", doc = "Steps between rows of metrics.jsonl; below 1, a"
+                + " share of the run.")
         double loggingSteps,
-        @Setting(aliases = "evaluation_strategy", doc = "When to evaluate. Default: every eval_steps if set, otherwise"
-                + " after each epoch.")
+        @Setting(aliases = "evaluation_strategy", needs = "EVALUATION", doc = "When to evaluate. Default: every"
+                + " eval_steps if set, otherwise after each epoch.")
         Optional<Rhythm> evalStrategy,
-        @Setting(value = "0", min = 0, doc = "Steps between evaluations; below 1, a share of the run; 0 ="
-                + " logging_steps.")
+        @Setting(value = "0", min = 0, needs = {"EVALUATION", "eval_strategy steps"}, doc = "Steps between"
+                + " evaluations; below 1, a share of the run; 0 = logging_steps.")
         double evalSteps,
-        @Setting(value = "true", doc = "Evaluate before the first step.")
+        @Setting(value = "true", needs = "EVALUATION", doc = "Evaluate before the first step.")
         boolean evalOnStart,
-        @Setting(doc = "Metric that selects the best checkpoint, such as eval_reward. Default: eval_loss, or the reward"
-                + " if the policy generates completions.")
+        @Setting(needs = "EVALUATION", doc = "Metric that selects the best checkpoint, such as eval_reward. Default:"
+                + " eval_loss, or the reward if the policy generates completions.")
         Optional<String> metricForBestModel,
-        @Setting(doc = "Whether higher values of metric_for_best_model are better. Default: true, unless its name"
-                + " ends with loss or perplexity, or is ter.")
+        @Setting(needs = {"EVALUATION", "metric_for_best_model"}, doc = "Whether higher values of"
+                + " metric_for_best_model are better. Default: true, unless its name ends with loss or perplexity, or"
+                + " is ter.")
         Optional<Boolean> greaterIsBetter,
-        @Setting(value = "0", min = 0, doc = "Stop after this many evaluations without a better"
+        @Setting(value = "0", min = 0, needs = "EVALUATION", doc = "Stop after this many evaluations without a better"
                 + " metric_for_best_model; 0 = never.")
         int earlyStoppingPatience,
-        @Setting(value = "0", min = 0, doc = "Minimum gain over the best value that resets early_stopping_patience.")
+        @Setting(value = "0", min = 0, needs = {"EVALUATION", "early_stopping_patience"}, doc = "Minimum gain over the"
+                + " best value that resets early_stopping_patience.")
         double earlyStoppingThreshold,
-        @Setting(value = "true", doc = "Save the weights of the best evaluation, if any, instead of the last weights.")
+        @Setting(value = "true", needs = "EVALUATION", doc = "Save the weights of the best evaluation, if any, instead"
+                + " of the last weights.")
         boolean loadBestModelAtEnd,
         @Setting(value = "1", doc = "Share of the weights' change to save, above 0 and up to 1; less reduces forgetting."
                 + " auto chooses it by measuring. With --resume, a finished run saves another share.")
@@ -81,7 +84,7 @@ public record RunSettings(
         @Setting(files = true, doc = "File with the JSON schema of the answers. The verdict constrains the model to"
                 + " it, as your program will. The schema is saved with the model.")
         Optional<Path> answerSchema,
-        @Setting(value = "3", min = 0, doc = "Number of answers that the verdict shows.")
+        @Setting(value = "3", min = 0, needs = "VERDICT", doc = "Number of answers that the verdict shows.")
         int samples,
         @Setting(doc = "Fail after saving the model unless the verdict is better, or another one in this list:"
                 + " better, mixed, same, unchecked.")
@@ -95,17 +98,18 @@ public record RunSettings(
         @Setting(names = Setting.Names.MODEL, doc = "A further model with the same tokenizer to compare with, in"
                 + " verdict-baseline.json. A pipeline gives its first model to its last training.")
         Optional<Path> verdictBaseline,
-        @Setting(value = "30", above = 0, doc = "Seconds that the verdict may plan to use, if that is more than a"
-                + " fifth of the run. More time checks more rows.")
+        @Setting(value = "30", above = 0, needs = "CHECKS", doc = "Seconds that the verdict may plan to use, if that"
+                + " is more than a fifth of the run. More time checks more rows.")
         double verdictTime,
-        @Setting(value = "true", doc = "Write TensorBoard event files.")
+        @Setting(value = "true", needs = "report_to other than none", doc = "Write TensorBoard event files.")
         boolean tensorboard,
         @Setting(doc = "Experiment trackers: mlflow, wandb, trackio; all = every configured one; none = no TensorBoard"
                 + " files either.")
         List<String> reportTo,
-        @Setting(doc = "Project or experiment in the trackers. Default: hone, or the tracker's environment variable.")
+        @Setting(needs = "TRACKER", doc = "Project or experiment in the trackers. Default: hone, or the tracker's"
+                + " environment variable.")
         Optional<String> project,
-        @Setting(doc = "Run name in the trackers. Default: the name of --out.")
+        @Setting(needs = "TRACKER", doc = "Run name in the trackers. Default: the name of --out.")
         Optional<String> runName) {
     private static final Pattern TIME = Pattern.compile("(\\d{1,5}(?:\\.\\d+)?) ?(s|min|m|h|d) ?");
 

@@ -10,26 +10,32 @@ import dev.hone.reward.judge.HttpService;
 /** Inference servers that generate the completions for training. */
 @SettingGroup("Samplers")
 public record SamplerSettings(
-        @Setting(doc = "Addresses of vLLM, SGLang or hone serve, such as http://host:8000. They generate the"
-                + " completions for training and get the new weights. docs/cluster.md says how to start them.")
+        @Setting(freeOnResume = true, doc = "Addresses of vLLM, SGLang or hone serve, such as http://host:8000. They"
+                + " generate the completions for training and get the new weights. docs/cluster.md says how to start"
+                + " them.")
         List<String> samplers,
-        @Setting(doc = "Folder through which new weights reach the samplers. They must see it under the same path."
-                + " Default: sampler-weights in out.")
+        @Setting(freeOnResume = true, doc = "Folder through which new weights reach the samplers. They must see it"
+                + " under the same path. Default: sampler-weights in out.")
         Optional<Path> samplerWeights,
-        @Setting(doc = "Send new weights as an adapter, or as a model into which an adapter is merged. Default:"
-                + " adapter with train_mode lora, and with qlora on a quantised folder; otherwise model.")
+        @Setting(freeOnResume = true, doc = "Send new weights as an adapter, or as a model into which an adapter is"
+                + " merged. Default: adapter with train_mode lora, and with qlora on a quantised folder; otherwise"
+                + " model.")
         Optional<Format> samplerFormat,
-        @Setting(doc = "Environment variable with the samplers' API key (bearer token); empty = no key.")
+        @Setting(freeOnResume = true, doc = "Environment variable with the samplers' API key (bearer token); empty ="
+                + " no key.")
         String samplerTokenEnv,
-        @Setting(value = "300", above = 0, doc = "Seconds to wait if no sampler answers. Then the run ends with a"
-                + " checkpoint.")
+        @Setting(value = "300", above = 0, freeOnResume = true, needs = "samplers", doc = "Seconds to wait if no"
+                + " sampler answers. Then the run ends with a checkpoint.")
         double samplerTimeout,
-        @Setting(value = "1800", above = 0, doc = "Maximum seconds for one completion, or for loading weights.")
+        @Setting(value = "1800", above = 0, freeOnResume = true, needs = "samplers", doc = "Maximum seconds for one"
+                + " completion, or for loading weights.")
         double samplerRequestTimeout,
-        @Setting(value = "128", min = 1, doc = "Maximum number of parallel requests to each sampler.")
+        @Setting(value = "128", min = 1, freeOnResume = true, needs = "samplers", doc = "Maximum number of parallel"
+                + " requests to each sampler.")
         int samplerConcurrency,
-        @Setting(above = 0, doc = "Largest mean difference between the log-probs of a sampler and the trainer with"
-                + " the same weights, in nats per token. Default: 0.2, or less if the model's log-probs hardly vary.")
+        @Setting(above = 0, freeOnResume = true, doc = "Largest mean difference between the log-probs of a sampler and"
+                + " the trainer with the same weights, in nats per token. Default: 0.2, or less if the model's"
+                + " log-probs hardly vary.")
         Optional<Double> samplerTolerance) {
     /** The form in which samplers get new weights. */
     public enum Format {

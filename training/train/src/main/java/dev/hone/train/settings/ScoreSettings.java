@@ -26,7 +26,8 @@ public record ScoreSettings(
         @Setting(above = 0, below = 1, doc = "Classifiers: decline unsure texts, so that the others have this accuracy,"
                 + " such as 0.95.")
         Optional<Double> targetAccuracy,
-        @Setting(value = "0.95", min = 0.5, below = 1, doc = "Probability with which target_accuracy holds on new texts.")
+        @Setting(value = "0.95", min = 0.5, below = 1, needs = "target_accuracy", doc = "Probability with which"
+                + " target_accuracy holds on new texts.")
         double targetConfidence,
         @Setting(min = 0, max = 1, doc = "Classifiers: decline texts below this confidence, without a promise. 0 = a FAQ"
                 + " declines no text.")

@@ -16,12 +16,12 @@ public record TeacherServer(
         String teacherName,
         @Setting(doc = "Environment variable with the server's API key (bearer token); empty = no key.")
         String teacherTokenEnv,
-        @Setting(value = "60", above = 0, doc = "Seconds before a request is retried.")
+        @Setting(value = "60", above = 0, needs = "teacher_url", doc = "Seconds before a request is retried.")
         double teacherTimeout,
-        @Setting(value = "5", min = 0, max = 100, doc = "Number of retries; the wait doubles each time. After"
-                + " the last one the run ends with a checkpoint.")
+        @Setting(value = "5", min = 0, max = 100, needs = "teacher_url", doc = "Number of retries; the wait doubles"
+                + " each time. After the last one the run ends with a checkpoint.")
         int teacherRetries,
-        @Setting(value = "8", min = 1, doc = "Maximum number of parallel requests.")
+        @Setting(value = "8", min = 1, needs = "teacher_url", doc = "Maximum number of parallel requests.")
         int teacherConcurrency) {
     private static final int MOST_BYTES = 256 << 20;
 

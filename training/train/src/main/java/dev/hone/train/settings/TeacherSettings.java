@@ -17,9 +17,11 @@ public record TeacherSettings(
                 + " teacher, which must have the student's tokenizer. Default: the initial model itself, with"
                 + " privileged_context in its prompt.")
         Optional<Path> teacherModel,
-        @Setting(value = "auto", doc = "Number type of the teacher; auto = same as the student.")
+        @Setting(value = "auto", needs = "a run without teacher_url", doc = "Number type of the teacher; auto = same"
+                + " as the student.")
         ComputeDType teacherDtype,
-        @Setting(value = "none", doc = "Format of the teacher's weights; nf4, int8 and stored are as in quantisation.")
+        @Setting(value = "none", needs = "a run without teacher_url", doc = "Format of the teacher's weights; nf4,"
+                + " int8 and stored are as in quantisation.")
         Quantisation.Kind teacherQuantisation,
         @Setting(value = "0", min = 0, doc = "Compare the teacher's k most probable tokens, and the rest as one class;"
                 + " 0 = all. The values are cached, so the teacher needs no memory during training; this requires"
@@ -32,13 +34,13 @@ public record TeacherSettings(
         @Setting(value = "0.5", min = 0, max = 1, doc = "Share of the steps on the student's completions (on-policy);"
                 + " the other steps use the data's.")
         double lmbda,
-        @Setting(value = "false", doc = "In the other steps, train on the teacher's completions (sequence-level"
-                + " distillation).")
+        @Setting(value = "false", needs = "lmbda below 1", doc = "In the other steps, train on the teacher's"
+                + " completions (sequence-level distillation).")
         boolean seqKd,
-        @Setting(value = "0.9", above = 0, doc = "Sampling temperature.")
+        @Setting(value = "0.9", above = 0, needs = "GENERATION", doc = "Sampling temperature.")
         double temperature,
-        @Setting(value = "128", min = 1, aliases = "max_completion_length", doc = "Maximum tokens per generated"
-                + " completion.")
+        @Setting(value = "128", min = 1, aliases = "max_completion_length", needs = "GENERATION", doc = "Maximum"
+                + " tokens per generated completion.")
         int maxNewTokens,
         @Setting(doc = "Column that only the teacher sees, such as a hint or the solution.")
         String privilegedContext,
@@ -48,7 +50,8 @@ public record TeacherSettings(
         @Setting(value = "0", min = 0, max = 1, doc = "Without teacher_model: share of the student's weights in each"
                 + " update of the teacher; 0 = a fixed teacher.")
         double teacherUpdateRate,
-        @Setting(value = "1", min = 1, doc = "Steps between updates of the teacher.")
+        @Setting(value = "1", min = 1, needs = "teacher_update_rate above 0", doc = "Steps between updates of the"
+                + " teacher.")
         int teacherSyncSteps,
         @Setting(value = "1", min = 1, doc = "Steps that use the same generated completions.")
         int numIterations) {

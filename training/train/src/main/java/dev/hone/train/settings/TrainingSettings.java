@@ -8,21 +8,24 @@ import dev.hone.config.SettingGroup;
 /** Number and size of the steps, regularisation, memory use and parallelism. */
 @SettingGroup("Steps")
 public record TrainingSettings(
-        @Setting(value = "8", min = 1, doc = "Rows per step, multiplied by gradient_accumulation_steps. Several"
-                + " devices share these rows.")
+        @Setting(value = "8", min = 1, freeOnResume = true, needs = "STEPS", doc = "Rows per step, multiplied by"
+                + " gradient_accumulation_steps. Several devices share these rows.")
         int perDeviceTrainBatchSize,
-        @Setting(value = "1", min = 1, doc = "Factor for the rows per step; equivalent to one large batch.")
+        @Setting(value = "1", min = 1, freeOnResume = true, doc = "Factor for the rows per step; equivalent to one"
+                + " large batch.")
         int gradientAccumulationSteps,
-        @Setting(value = "3", above = 0, doc = "Passes over the data; can be a fraction.")
+        @Setting(value = "3", above = 0, freeOnResume = true, needs = {"EPOCHS", "STEPS"}, doc = "Passes over the"
+                + " data; can be a fraction.")
         double numTrainEpochs,
-        @Setting(value = "-1", min = -1, doc = "Number of steps; -1 = use num_train_epochs.")
+        @Setting(value = "-1", min = -1, freeOnResume = true, needs = "STEPS", doc = "Number of steps; -1 = use"
+                + " num_train_epochs.")
         long maxSteps,
         @Setting(value = "1", min = 0, doc = "Maximum gradient norm; 0 = no clipping.")
         double maxGradNorm,
         @Setting(value = "0", min = 0, doc = "Strength of the noise on embeddings (NEFTune, arXiv 2310.05914); 0 = off.")
         double neftuneNoiseAlpha,
-        @Setting(min = 0, doc = "Mixture of experts: weight of the load-balancing loss; 0 = off. Default: the model's"
-                + " value.")
+        @Setting(min = 0, needs = "EXPERTS", doc = "Mixture of experts: weight of the load-balancing loss; 0 = off."
+                + " Default: the model's value.")
         Optional<Double> routerAuxLossCoef,
         @Setting(doc = "Turn off the model's dropout and lora_dropout. Default: true, except for sft.")
         Optional<Boolean> disableDropout,
@@ -31,34 +34,37 @@ public record TrainingSettings(
         Optional<Double> residualDropout,
         @Setting(value = "42", doc = "Seed of row order, dropout and noise.")
         long seed,
-        @Setting(value = "0", min = 0, doc = "Tokens per forward pass; 0 = chosen to fit the memory. Changes memory and"
-                + " speed, not the result, except for dropout masks and the load-balancing loss of experts.")
+        @Setting(value = "0", min = 0, freeOnResume = true, doc = "Tokens per forward pass; 0 = chosen to fit the"
+                + " memory. Changes memory and speed, not the result, except for dropout masks and the load-balancing"
+                + " loss of experts.")
         int microbatchTokens,
-        @Setting(value = "auto", aliases = "activation_checkpointing", doc = "Recompute layers in the backward pass"
-                + " to save memory; feed_forward recomputes only the feed-forward blocks.")
+        @Setting(value = "auto", aliases = "activation_checkpointing", freeOnResume = true, doc = "Recompute layers in"
+                + " the backward pass to save memory; feed_forward recomputes only the feed-forward blocks.")
         Recompute gradientCheckpointing,
-        @Setting(value = "-1", min = -1, doc = "Layers to recompute completely, starting at the lowest trained one; -1"
-                + " = set by gradient_checkpointing. auto recomputes as few layers as the memory allows.")
+        @Setting(value = "-1", min = -1, freeOnResume = true, doc = "Layers to recompute completely, starting at the"
+                + " lowest trained one; -1 = set by gradient_checkpointing. auto recomputes as few layers as the"
+                + " memory allows.")
         int gradientCheckpointingLayers,
-        @Setting(value = "false", doc = "Keep the inputs of recomputed layers in a memory-mapped file (CPU) or"
-                + " page-locked host memory (CUDA). Slower, same result.")
+        @Setting(value = "false", freeOnResume = true, doc = "Keep the inputs of recomputed layers in a memory-mapped"
+                + " file (CPU) or page-locked host memory (CUDA). Slower, same result.")
         boolean activationOffloading,
         @Setting(value = "false", aliases = "optimizer_in_bwd", doc = "Update each layer during the backward"
                 + " pass and free its gradients at once. Requires gradient_accumulation_steps 1, microbatch_tokens 0"
                 + " and max_grad_norm 0.")
         boolean optimFusedBackward,
-        @Setting(value = "none", doc = "Distribute over the devices: zero1 = optimizer state; zero2 = also gradients;"
-                + " zero3 = also weights. Changes memory and speed, not the result.")
+        @Setting(value = "none", freeOnResume = true, needs = "RANKS", doc = "Distribute over the devices: zero1 ="
+                + " optimizer state; zero2 = also gradients; zero3 = also weights. Changes memory and speed, not the"
+                + " result.")
         ForecastSettings.Sharding sharding,
-        @Setting(value = "1", min = 1, doc = "Devices that split each sequence, for long rows. Changes memory and"
-                + " speed, not the result.")
+        @Setting(value = "1", min = 1, freeOnResume = true, doc = "Devices that split each sequence, for long rows."
+                + " Changes memory and speed, not the result.")
         int contextParallelSize,
-        @Setting(doc = "RL methods: the models of each device, such as policy+reference,critic+reward; empty = all"
-                + " models on each. Each such group of devices processes the same rows. Changes memory and speed, not"
-                + " the result.")
+        @Setting(freeOnResume = true, needs = "RANKS", doc = "RL methods: the models of each device, such as"
+                + " policy+reference,critic+reward; empty = all models on each. Each such group of devices processes"
+                + " the same rows. Changes memory and speed, not the result.")
         List<String> modelPlacement,
-        @Setting(value = "3", min = 1, doc = "Stop after this many consecutive steps with a non-finite loss or"
-                + " gradient.")
+        @Setting(value = "3", min = 1, freeOnResume = true, doc = "Stop after this many consecutive steps with a"
+                + " non-finite loss or gradient.")
         int maxSkippedSteps) {
     /** Below this number of steps, a small learning rate hardly changes a model. */
     private static final long FEW_STEPS = 20;

@@ -3,6 +3,8 @@ package dev.hone.train.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
+import dev.hone.config.Config;
+import dev.hone.config.Descriptions;
 import dev.hone.config.io.Notice;
 import dev.hone.objective.registry.Objectives;
 import dev.hone.train.choice.TrainingChoice;
@@ -41,6 +43,8 @@ class UnusedSettingsTest {
             grpo    | --max_turns 3                   | --environment tools
             grpo    | --importance_sampling_cap 2     | --max_staleness 1
             ppo     | --kl_horizon 100                | --kl_target 6
+            grpo    | --use_bias_correction_kl true   | --beta 0.1
+            grpo    | --epsilon_high 0.5              | --loss_type cispo
             ppo     | --ptx_coef 2                    | --ptx_data more
             gkd     | --teacher_retries 2             | --teacher_url http://localhost/v1
             """)
@@ -56,6 +60,18 @@ class UnusedSettingsTest {
     void someMethodsCannotLimitTheirChange(String method) {
         assertThat(warnings(settings(method, "--generation_kl_limit 0.1 --num_iterations 2"), PLAIN)).singleElement()
                 .asString().contains("generation_kl_limit has no effect", "Use kl_limit");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            gkd     | --seq_kd true                    | --lmbda 1             | lmbda below 1
+            ppo-lag | --lambda_lr 0.5                  | --cost_penalty 0      | a run without cost_penalty
+            dpo     | --ref_model other                | --reference_free true | reference_free false
+            grpo    | --epsilon 0.1 --num_iterations 2 | --loss_type vespo     | loss_type other than sapo
+            """)
+    void anotherSettingCanRemoveTheEffect(String method, String setting, String other, String need) {
+        assertThat(warnings(settings(method, setting), PLAIN)).isEmpty();
+        assertThat(warnings(settings(method, setting + " " + other), PLAIN)).singleElement().asString().contains(need);
     }
 
     @Test
@@ -89,14 +105,22 @@ class UnusedSettingsTest {
     }
 
     @Test
-    void everyConditionNamesRealSettings() {
+    void everyConditionNamesAFactOrARealSettingAndValue() {
         Set<String> unknown = new TreeSet<>();
+        Set<String> known = new HashSet<>();
         for (Objectives.Entry method : Objectives.commands()) {
-            new UnusedSettings(RunPlan.of(settings(method.name(), "--seed 1")), PLAIN).conditions()
-                    .forEach(condition -> unknown.addAll(condition.keys()));
+            JobSettings job = settings(method.name(), "--seed 1");
+            known.addAll(new UnusedSettings(RunPlan.of(job), PLAIN).facts.keySet());
+            Map<String, String> help = Descriptions.byKey(Methods.reader(method));
+            for (String need : job.records().stream().flatMap(record -> Config.declarations(record).values().stream())
+                    .flatMap(setting -> Stream.of(setting.needs())).toList()) {
+                Matcher parts = UnusedSettings.CONDITION.matcher(need);
+                boolean real = parts.matches() && help.containsKey(parts.group(2))
+                        && Stream.ofNullable(parts.group(4)).flatMap(text -> Stream.of(text.split(", "))).allMatch(
+                                value -> value.matches("true|false|\\d") || help.get(parts.group(2)).contains(value));
+                (real ? known : unknown).add(need);
+            }
         }
-        assertThat(unknown).isNotEmpty();
-        Objectives.commands().forEach(method -> unknown.removeIf(Methods.reader(method)::knows));
-        assertThat(unknown).isEmpty();
+        assertThat(unknown).isNotEmpty().isSubsetOf(known);
     }
 }
