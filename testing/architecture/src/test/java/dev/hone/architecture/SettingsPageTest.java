@@ -4,22 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
 import dev.hone.cli.main.Main;
+import dev.hone.config.ConfigReader;
 import dev.hone.config.Descriptions;
 import dev.hone.config.SettingGroup;
-import dev.hone.objective.advantage.ReferenceSync;
-import dev.hone.train.settings.ComparisonSettings;
-import dev.hone.train.settings.CostSettings;
-import dev.hone.train.settings.CriticSettings;
+import dev.hone.objective.registry.Objectives;
 import dev.hone.train.settings.JobSettings;
-import dev.hone.train.settings.KlSettings;
-import dev.hone.train.settings.LabelledSettings;
-import dev.hone.train.settings.PtxSettings;
-import dev.hone.train.settings.ReferenceSettings;
-import dev.hone.train.settings.RewardSettings;
-import dev.hone.train.settings.RolloutSettings;
-import dev.hone.train.settings.SamplerSettings;
-import dev.hone.train.settings.TeacherServer;
-import dev.hone.train.settings.TeacherSettings;
+import dev.hone.train.settings.Methods;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -61,14 +51,29 @@ class SettingsPageTest {
 
                 This page is generated from the code.
                 """;
-        List<Class<? extends Record>> types = new ArrayList<>(JobSettings.types(List.of()));
-        types.addAll(List.of(LabelledSettings.class, ReferenceSettings.class, ReferenceSync.class,
-                TeacherSettings.class, TeacherServer.class, RolloutSettings.class, RewardSettings.class,
-                KlSettings.class, KlSettings.KlMetric.class, CriticSettings.class, CostSettings.class,
-                PtxSettings.class,
-                ComparisonSettings.Questions.class, RolloutSettings.Environment.class,
-                RolloutSettings.Asynchronous.class, SamplerSettings.class));
-        return text + tables(types);
+        Set<Class<? extends Record>> types = new LinkedHashSet<>(JobSettings.types(List.of()));
+        for (Objectives.Entry method : Objectives.commands()) { // its page has the objective and the extra settings
+            Methods.settings(method).stream()
+                    .filter(type -> type != method.type() && !method.extraSettings().contains(type))
+                    .forEach(types::add);
+        }
+        return text + tables(types.stream()
+                .filter(type -> types.stream().noneMatch(other -> other != type && keys(other).containsAll(keys(type))))
+                .toList());
+    }
+
+    private static List<String> keys(Class<? extends Record> type) { return ConfigReader.of(List.of(type)).keys(); }
+
+    @Test
+    void eachSettingOfAMethodIsOnAPage() {
+        String page = text();
+        for (Objectives.Entry method : Objectives.commands()) {
+            List<String> shared = new ArrayList<>(Methods.reader(method).keys());
+            shared.removeAll(keys(method.type()));
+            method.extraSettings().forEach(type -> shared.removeAll(keys(type)));
+            assertThat(shared).as(method.name()).allMatch(key -> page.contains("| `" + key + "` |"));
+        }
+        assertThat(page).contains("`outlier_penalty`", "`target_accuracy`", "`imitation_share`");
     }
 
     private static String tables(List<? extends Class<? extends Record>> types) {

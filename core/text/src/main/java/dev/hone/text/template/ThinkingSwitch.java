@@ -6,7 +6,7 @@ import dev.hone.text.TemplateException;
 
 /** The variable with which a chat template requests reasoning or a direct answer. */
 public final class ThinkingSwitch {
-    private static final List<String> NAMES = List.of("enable_thinking", "thinking");
+    public static final List<String> NAMES = List.of("enable_thinking", "thinking");
 
     private ThinkingSwitch() {}
 

@@ -3,11 +3,13 @@ package dev.hone.train.choice;
 import module java.base;
 import dev.hone.config.io.RowList;
 import dev.hone.objective.ClassObjective;
+import dev.hone.objective.registry.MethodKind;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Sample;
 import dev.hone.text.encode.Example;
 import dev.hone.text.encode.Packed;
 import dev.hone.text.template.ChatTemplate;
+import dev.hone.text.template.ThinkingSwitch;
 import dev.hone.train.data.Mixture;
 import dev.hone.train.data.NamedClasses;
 import dev.hone.train.data.PromptRow;
@@ -19,6 +21,7 @@ import dev.hone.train.plan.RunPlan;
 import dev.hone.train.settings.DataSettings;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.LabelledSettings;
+import dev.hone.train.settings.ScoreSettings;
 
 /**
  * The size of a run's data in rows and tokens. It is read as the run reads it, but large data is measured on a sample.
@@ -49,7 +52,10 @@ record RowLengths(int rows, int heldOut, double tokens, double shared, double tr
                 : Optional.empty();
         TrainingData data = classes.isPresent()
                 ? TrainingData.classes(classes.get(), job.text(), job.data(), labelled)
-                : TrainingData.load(kind(plan), job.text(), job.data(), labelled, reads);
+                : plan.kind() == MethodKind.REWARD_MODEL
+                        ? TrainingData.forScores(kind(plan), job.text(), job.data(), labelled, reads,
+                                ScoreSettings.reading(job).input())
+                        : TrainingData.load(kind(plan), job.text(), job.data(), labelled, reads);
         List<Example> units = data.units(job.data());
         SampleOrder order = data.order();
         int rows = job.data().packing()
@@ -108,7 +114,7 @@ record RowLengths(int rows, int heldOut, double tokens, double shared, double tr
 
     private static boolean reasons(Optional<ChatTemplate> template, DataSettings data) {
         return template.filter(each -> each.replyFormat().mentionsReasoning(each.source())).isPresent()
-                && !"false".equalsIgnoreCase(data.chatTemplateKwargs().get("enable_thinking"));
+                && ThinkingSwitch.NAMES.stream().map(data.chatTemplateKwargs()::get).noneMatch("false"::equalsIgnoreCase);
     }
 
     /** The lengths after truncation. */

@@ -1,6 +1,7 @@
 package dev.hone.train.task;
 
 import module java.base;
+import dev.hone.config.io.RowList;
 import dev.hone.objective.registry.Supervision;
 import dev.hone.text.data.ClassColumns;
 import dev.hone.text.data.ClassNames;
@@ -46,9 +47,7 @@ public record Task(Supervision supervision, Optional<ClassColumns> columns, Answ
      */
     static Task of(Supervision supervision, Optional<ClassColumns> columns, List<Sample> samples, int[] epoch,
             DataSettings data, RunSettings.TaskKind kind, Optional<JsonNode> schema) {
-        int count = Math.min(epoch.length, SAMPLE);
-        List<Sample> sample = IntStream.range(0, count)
-                .mapToObj(i -> samples.get(epoch[(int) ((long) i * epoch.length / count)])).toList();
+        List<Sample> sample = RowList.spaced(RowList.part(samples, epoch), SAMPLE);
 
         AnswerForm form = supervision == Supervision.CLASSES ? AnswerForm.LABELS : AnswerForm.of(sample);
         AnswerForm answers = schema.isPresent() && !form.isSpecialist() ? AnswerForm.STRUCTURED : form;
@@ -61,10 +60,10 @@ public record Task(Supervision supervision, Optional<ClassColumns> columns, Answ
         };
         long different = sample.stream().map(row -> row.prompt().isBlank() ? row.answers() : row.prompt()).distinct()
                 .count();
-        boolean splittable = count > 0 && epoch.length == samples.size()
+        boolean splittable = !sample.isEmpty() && epoch.length == samples.size()
                 && data.parts().stream().allMatch(DataPart::isWhole);
         return new Task(supervision, columns, answers, schema, facts, Math.max(1, epoch.length),
-                splittable ? (int) (different * epoch.length / count) : 0, sample, classes);
+                splittable ? (int) (different * epoch.length / sample.size()) : 0, sample, classes);
     }
 
     /** Describes the rows that a method has read for its training. */

@@ -176,4 +176,18 @@ class SettingRulesTest {
         assertThat(chosen).containsEntry("head_fit", headFit);
         assertThat(chosen.containsKey("eval_split")).isEqualTo(headFit.equals("first"));
     }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            http(url=http://localhost/score, learned=true) | true
+            http(url=http://localhost/score)               | false
+            implicit(path=tuned, reference=base)           | true
+            model(scorer):0.5, numeric_match               | true
+            regex(pattern="model(s)")                      | false
+            """)
+    void everyLearnedRewardGetsTheProtectionsOfARewardModel(String reward, boolean learned) {
+        Task task = task(Supervision.REWARD, 500, AnswerForm.LONG);
+        assertThat(SettingRules.choose(task, SMALL, Map.of("reward", List.of(reward)), true)).isEqualTo(SettingRules
+                .choose(task, SMALL, learned ? Map.of("reward_model", "scorer") : Map.of(), true));
+    }
 }

@@ -3,6 +3,7 @@ package dev.hone.train.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
+import dev.hone.config.Config;
 import dev.hone.config.io.Notice;
 import dev.hone.objective.registry.Objectives;
 import dev.hone.objective.registry.Supervision;
@@ -10,6 +11,7 @@ import dev.hone.tensor.DType;
 import dev.hone.tensor.collective.Collective;
 import dev.hone.testkit.Golden;
 import dev.hone.train.choice.MainSettings;
+import dev.hone.train.choice.RlhfStage;
 import dev.hone.train.choice.RunEstimate;
 import dev.hone.train.choice.TimeBudget;
 import dev.hone.train.choice.TrainingChoice;
@@ -55,9 +57,13 @@ class TrainingChoiceTest {
     }
 
     private static TrainingChoice choose(List<String> words, double gigabytes, double gigaflops) {
+        return Launcher.choose(words, List.of(), site(gigabytes, gigaflops));
+    }
+
+    private static TrainingChoice.Site site(double gigabytes, double gigaflops) {
         Hardware device = new Hardware("the device", false, gigabytes * 1e9, gigabytes * 1e9, DType.BFLOAT16, 1, 1e9,
                 () -> new ForecastSpeed(gigaflops * 1e9, 0.5, 1e10, "given"));
-        return Launcher.choose(words, List.of(), new TrainingChoice.Site(config -> config, _ -> device));
+        return new TrainingChoice.Site(config -> config, _ -> device);
     }
 
     private static JobSettings job(TrainingChoice choice, List<String> words) {
@@ -99,12 +105,12 @@ class TrainingChoiceTest {
     void aModelThatReasonsGetsLongCompletions() throws IOException {
         Path template = Files.writeString(folder.resolve("thinking.jinja"),
                 "{% for m in messages %}{{ m.content }}{% endfor %}{% if add_generation_prompt %}<think>{% endif %}");
-        for (String thinking : List.of("true", "false")) {
+        for (String thinking : List.of("enable_thinking=true", "enable_thinking=false", "thinking=false")) {
             List<String> words = words(SHORT_ROW, 8,
-                    "--reward exact_match --chat_template_kwargs enable_thinking=" + thinking);
+                    "--reward exact_match --chat_template_kwargs " + thinking);
             words.set(words.indexOf("chatml"), template.toString());
             assertThat(choose(words, 80, 100).settings().get("max_completion_length"))
-                    .isEqualTo(thinking.equals("true") ? 4096 : null);
+                    .isEqualTo(thinking.endsWith("true") ? 4096 : null);
         }
     }
 
@@ -170,5 +176,18 @@ class TrainingChoiceTest {
     void aRateForLoraOnAllWeightsGetsAWarning(String flags, boolean warns) throws IOException {
         List<String> words = words(SHORT_ROW, 8, flags);
         assertThat(MainSettings.loraRate(job(choose(words, 16, 100), words)).isPresent()).isEqualTo(warns);
+    }
+
+    @Test
+    void theStageOfRlhfIsAnInputAndAdviceKeepsItsChoices() throws IOException {
+        List<String> words = words(SHORT_ROW, 200, "--logging_steps 5 --reward_model " + model("scorer", 64));
+        Objectives.Entry grpo = Objectives.find("grpo").orElseThrow();
+        TrainingChoice choice = TrainingChoice.of(grpo, new RlhfStage.Policy(40), reader -> reader.parse(words),
+                site(16, 100));
+        assertThat(choice.settings()).containsEntry("max_steps", 24).containsEntry("outlier_penalty", 4.0)
+                .containsEntry("max_completion_length", 64).doesNotContainKeys("logging_steps", "ptx_coef");
+        Config stage = choice.methodReader().parse(words).with(choice.settings(), RlhfStage.ORIGIN);
+        assertThat(TrainingChoice.changes(JobSettings.of(stage, Methods.settings(grpo)), choice.task())).isEmpty();
+        assertThat(TrainingChoice.changes(job(choice, words), choice.task())).containsEntry("max_steps", 36);
     }
 }
