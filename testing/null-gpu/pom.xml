@@ -18,7 +18,7 @@
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <!-- 3.5 GB that all clones share -->
-    <null-gpu.folder>${user.home}/.cache/hone/null-gpu</null-gpu.folder>
+    <null-gpu.folder>${env.HOME}/.cache/hone/null-gpu</null-gpu.folder>
   </properties>
 
   <dependencies>

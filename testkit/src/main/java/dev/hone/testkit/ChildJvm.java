@@ -26,12 +26,12 @@ public final class ChildJvm {
     }
 
     /** Runs a program to its end. The test's time limit ends a program that hangs. */
-    public static Result run(Class<?> program) throws IOException, InterruptedException {
+    public static Result run(Class<?> program) throws IOException {
         return run(new ProcessBuilder(command(program)));
     }
 
     /** Runs a {@link #command} with its own options, folder or environment. */
-    public static Result run(ProcessBuilder builder, String... arguments) throws IOException, InterruptedException {
+    public static Result run(ProcessBuilder builder, String... arguments) throws IOException {
         builder.command().addAll(List.of(arguments));
         Path output = Files.createTempFile("hone-child", ".out");
         Path errors = Files.createTempFile("hone-child", ".err");

@@ -7,6 +7,7 @@ import module java.base;
 import dev.hone.cli.command.DoctorReport.Part;
 import dev.hone.cli.main.Main;
 import dev.hone.testkit.ChildJvm;
+import dev.hone.testkit.ClassArchive;
 import dev.hone.testkit.Clone;
 import dev.hone.testkit.Golden;
 import org.junit.jupiter.api.Tag;
@@ -40,7 +41,7 @@ class DoctorReportTest {
     @Test
     @EnabledOnOs(OS.LINUX)
     void theNotebookPrintsAReportAlthoughOnePartIsKilled(@TempDir Path folder) throws Exception {
-        String java = ChildJvm.command(Main.class, "--add-modules=jdk.incubator.vector", "-Dhone.threads=1").stream()
+        String java = ClassArchive.addTo(ChildJvm.command(Main.class, "--add-modules=jdk.incubator.vector", "-Dhone.threads=1")).stream()
                 .map(word -> "'" + word + "'").collect(Collectors.joining(" "));
         Path launcher = Files.writeString(Files.createDirectory(folder.resolve("hone")).resolve("hone"),
                 "#!/bin/sh\nexec " + java + " \"$@\" --model '" + MODEL + "'\n");

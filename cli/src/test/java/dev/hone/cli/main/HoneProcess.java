@@ -6,6 +6,7 @@ import module java.base;
 import dev.hone.tensor.WithReferenceKernels;
 import dev.hone.tensor.natives.NativeKernels;
 import dev.hone.testkit.ChildJvm;
+import dev.hone.testkit.ClassArchive;
 import org.awaitility.Awaitility;
 
 /** {@code hone} as a process of its own, so that it can be signalled and limited as a user's is; killed when closed. */
@@ -37,9 +38,9 @@ public final class HoneProcess implements AutoCloseable {
         List<String> command = new ArrayList<>(before);
         String kernels = WithReferenceKernels.PROPERTY;
         String same = System.getProperty(kernels, NativeKernels.isLoaded() ? "native" : "java"); // kernels round differently
-        command.addAll(ChildJvm.command(program, "-D" + kernels + "=" + same,
+        command.addAll(ClassArchive.addTo(ChildJvm.command(program, "-D" + kernels + "=" + same,
                 "--sun-misc-unsafe-memory-access=allow", "--add-modules=jdk.incubator.vector",
-                "-Djava.awt.headless=true", "-Dhone.threads=1"));
+                "-Djava.awt.headless=true", "-Dhone.threads=1")));
         command.addAll(args);
         return new HoneProcess(new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile())
                 .start(), log);

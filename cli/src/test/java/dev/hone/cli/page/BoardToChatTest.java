@@ -12,6 +12,8 @@ import dev.hone.serve.openai.SmallServer;
 import dev.hone.serve.pages.TestBrowser;
 import dev.hone.text.template.ChatTemplate;
 import dev.hone.train.report.RunVerdict;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,6 +21,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** From a data file to a chat with the trained model, only with the browser. */
 @Tag("slow")
 class BoardToChatTest {
+    @AutoClose
+    private static TestBrowser browser;
+
     private static final String ROW = """
             {"messages": [{"role": "user", "content": "Hi"}, {"role": "assistant", "content": "Hello"}]}""";
 
@@ -41,12 +46,14 @@ class BoardToChatTest {
         page.locator("[data-key=" + key + "] input").fill(value);
     }
 
+    @BeforeAll
+    static void openBrowser() { browser = TestBrowser.open(); }
+
     @Test
     void aUserPicksFilesStopsResumesAndChats() throws IOException {
         Path base = SmallServer.folder(Files.createDirectory(folder.resolve("base")));
         Path data = Files.write(folder.resolve("greetings.jsonl"), Collections.nCopies(16, ROW));
-        try (TestBrowser browser = TestBrowser.open();
-                RunningCommand board = RunningCommand.start("board", folder.resolve("runs").toString(), "--files",
+        try (RunningCommand board = RunningCommand.start("board", folder.resolve("runs").toString(), "--files",
                         folder.toString(), "--port", "0", "--dtype", "fp32")) {
             Page page = browser.page(1280, ColorScheme.LIGHT);
             page.navigate(board.address());
@@ -93,8 +100,7 @@ class BoardToChatTest {
         Path base = SmallServer.folder(Files.createDirectory(folder.resolve("base")));
         Path pairs = Files.writeString(folder.resolve("pairs.csv"), "prompt,chosen,rejected\n"
                 + IntStream.range(0, 60).mapToObj(i -> "Hi " + i + ",Yes,Go away now\n").collect(Collectors.joining()));
-        try (TestBrowser browser = TestBrowser.open();
-                RunningCommand board = RunningCommand.start("board", folder.resolve("runs").toString(), "--files",
+        try (RunningCommand board = RunningCommand.start("board", folder.resolve("runs").toString(), "--files",
                         folder.toString(), "--port", "0")) {
             Page page = browser.page(1280, ColorScheme.LIGHT);
             page.navigate(board.address());
@@ -124,8 +130,7 @@ class BoardToChatTest {
                 + IntStream.range(0, 12).mapToObj(i -> i + ";" + MARKUP + i + ";Hello\n")
                         .collect(Collectors.joining()));
         Path questions = Files.writeString(folder.resolve("test.csv"), "question,answer\nHi 20,Hello\nHi 21,Hello\n");
-        try (TestBrowser browser = TestBrowser.open();
-                RunningCommand board = RunningCommand.start("board", folder.resolve("runs").toString(), "--files",
+        try (RunningCommand board = RunningCommand.start("board", folder.resolve("runs").toString(), "--files",
                         folder.toString(), "--port", "0")) {
             Page page = browser.page(390, ColorScheme.LIGHT);
             page.navigate(board.address());

@@ -7,6 +7,7 @@ import module java.base;
 import dev.hone.cli.main.Main;
 import dev.hone.tensor.Device;
 import dev.hone.testkit.ChildJvm;
+import dev.hone.testkit.ClassArchive;
 import dev.hone.testkit.ExitCode;
 import dev.hone.testkit.Golden;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
@@ -85,9 +86,9 @@ final class NullDevice implements BeforeAllCallback {
 
     static Process start(Class<?> main, List<String> words, Map<String, String> environment, boolean compares, Path log)
             throws IOException {
-        List<String> command = ChildJvm.command(main, "--add-modules=jdk.incubator.vector", "-Xmx1g",
+        List<String> command = ClassArchive.addTo(ChildJvm.command(main, "--add-modules=jdk.incubator.vector", "-Xmx1g",
                 "-Dhone.threads=1", "-Dhone.gpu.compare=" + compares, "-XX:ErrorFile=" + log + ".crash",
-                "-Dorg.bytedeco.javacpp.cachedir=" + FOLDER.resolve("cache"));
+                "-Dorg.bytedeco.javacpp.cachedir=" + FOLDER.resolve("cache")));
         // quantising and hashing 13 GB need the optimising compiler
         if (Boolean.getBoolean("null-gpu.large")) { command.remove("-XX:TieredStopAtLevel=1"); }
         command.addAll(words);
