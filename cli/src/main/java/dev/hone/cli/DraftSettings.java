@@ -7,7 +7,6 @@ import dev.hone.config.SettingGroup;
 import dev.hone.model.AdapterFolder;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.head.QValueHeads;
-import dev.hone.model.hub.DTypeChoice;
 import dev.hone.model.hub.Models;
 import dev.hone.model.hub.WeightFormat;
 import dev.hone.pipeline.io.LoadedModel;
@@ -49,8 +48,7 @@ public record DraftSettings(
                 .done();
         return Resources.opening(open -> {
             TextGenerator generator = open.add(plain.get());
-            Decoder draft = open.add(Models.decoder(folder, DTypeChoice.type(files.dtype(), folder, files.place()),
-                    files.place(), WeightFormat.AUTO));
+            Decoder draft = open.add(Models.decoder(folder, files.computed(folder), files.place(), WeightFormat.AUTO));
             return generator.withDraft(draft, numAssistantTokens.orElse(USUAL_TOKENS));
         });
     }

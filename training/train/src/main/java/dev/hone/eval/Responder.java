@@ -4,7 +4,6 @@ import module java.base;
 import dev.hone.config.Checks;
 import dev.hone.config.io.Notice;
 import dev.hone.model.backbone.Decoder;
-import dev.hone.model.hub.DTypeChoice;
 import dev.hone.model.hub.Models;
 import dev.hone.reward.RewardInput;
 import dev.hone.reward.RewardScores;
@@ -73,8 +72,7 @@ record Responder(ModelSettings model, DataSettings data, ComparisonSettings sett
         }
         Asked asked = asked(folder, notes);
         notes.accept(Evaluation.name(folder) + " answers " + asked.questions().size() + " prompts");
-        try (Decoder policy = Models.decoder(folder, DTypeChoice.type(model.dtype(), folder, model.place()),
-                model.place(), settings.quantisation())) {
+        try (Decoder policy = Models.decoder(folder, model.computed(folder), model.place(), settings.quantisation())) {
             Answered main = answered(policy, asked);
             Map<String, Answered> further = new LinkedHashMap<>();
             decodings.forEach((name, decoding) -> {
@@ -87,8 +85,7 @@ record Responder(ModelSettings model, DataSettings data, ComparisonSettings sett
 
     /** The answer of a classifier is its most probable class, or its labels. */
     private Answered classified(Path folder, Consumer<String> notes) {
-        try (TextClassifier classifier = new TextClassifier(folder,
-                DTypeChoice.type(model.dtype(), folder, model.place()), model.place())) {
+        try (TextClassifier classifier = new TextClassifier(folder, model.computed(folder), model.place())) {
             Asked asked = asked(ClassQuestions.read(data, classifier, evaluation.groupBy()), notes);
             List<Question> questions = asked.questions();
             notes.accept(Evaluation.name(folder) + " classifies " + questions.size() + " texts");

@@ -2,6 +2,7 @@ package dev.hone.train.settings;
 
 import module java.base;
 import dev.hone.config.ConfigException;
+import dev.hone.config.Internal;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
 import dev.hone.model.AdapterFolder;
@@ -47,5 +48,9 @@ public record ModelSettings(
     }
 
     /** The data type for the model on the device. */
-    public DType computed() { return DTypeChoice.type(dtype, model, place()); }
+    public DType computed() { return computed(model); }
+
+    /** The data type for another model on the same device. */
+    @Internal
+    public DType computed(Path folder) { return DTypeChoice.type(dtype, folder, place()); }
 }
