@@ -7,6 +7,7 @@ import dev.hone.tensor.Tensor;
 import dev.hone.tensor.gguf.GgufFile;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
@@ -33,7 +34,10 @@ public enum GgufArchitecture {
     /** Qwen 2 with rotary positions for the rows and columns of images. */
     QWEN2VL("qwen2vl", "qwen2", Trait.SQUARE_QUERIES),
     /** Qwen 3 with rotary positions for the rows and columns of images. */
-    QWEN3VL("qwen3vl", "qwen3");
+    QWEN3VL("qwen3vl", "qwen3"),
+    /** Also Granite 4, if it has only the layers of Granite 3. */
+    GRANITE("granite", "granite", Trait.ADJACENT_PAIRS, Trait.BIASES),
+    GRANITE_HYBRID("granitehybrid", "granitemoehybrid", Trait.ADJACENT_PAIRS, Trait.BIASES, Trait.EXPERTS);
 
     /** What llama.cpp expects in the files of some architectures. */
     public enum Trait {
@@ -62,7 +66,7 @@ public enum GgufArchitecture {
         Optional<String> inFile(String family, String name);
     }
 
-    private static final JsonMapper JSON = new JsonMapper();
+    private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
     private static final String NAME = "general.architecture";
     private static final String WORDS = "token_embd.weight";
     private static final String EXPERT_COUNT = "expert_count";
@@ -111,6 +115,14 @@ public enum GgufArchitecture {
     @Internal
     public GgufArchitecture withImagePositions() { return this == QWEN2 ? QWEN2VL : this == QWEN3 ? QWEN3VL : this; }
 
+    /** The architecture in which a model of this one is written. */
+    @Internal
+    public GgufArchitecture simplest(ModelSpec spec) {
+        return this == GRANITE_HYBRID && GraniteGguf.isPlain(spec) ? GRANITE : this;
+    }
+
+    private boolean isGranite() { return this == GRANITE || this == GRANITE_HYBRID; }
+
     private static boolean isTransposed(String name) { return IN_OUT.matcher(name).matches(); }
 
     private boolean isGemma() { return this == GEMMA2 || this == GEMMA3; }
@@ -120,6 +132,7 @@ public enum GgufArchitecture {
             case QWEN35, QWEN35MOE -> Optional.of(MixedGguf.QWEN35);
             case LFM2 -> Optional.of(MixedGguf.LFM2);
             case GEMMA4 -> Optional.of(MixedGguf.GEMMA4);
+            case GRANITE_HYBRID -> Optional.of(MixedGguf.GRANITE);
             default -> Optional.empty();
         };
     }
@@ -132,8 +145,15 @@ public enum GgufArchitecture {
                 .toArray();
     }
 
+    /** As {@link #shapeInFile(String, long[])}, also for tensors whose shape depends on the configuration. */
+    @Internal
+    public static long[] shapeInFile(String name, long[] shape, HubConfig config) {
+        return GraniteGguf.isMatrixInFile(name) ? GraniteGguf.matrix(name, shape[0], config) : shapeInFile(name, shape);
+    }
+
     /** The reverse of {@link #shapeInFile}. */
     public static long[] shapeInFolder(String name, long[] shape) {
+        if (GraniteGguf.isMatrixInFile(name) && shape.length == 2) { return new long[]{shape[0] * shape[1]}; }
         if (isTransposed(name) && shape.length == 2) { return new long[]{shape[1], shape[0]}; }
         int omitted = MixedGguf.omittedAxis(name);
         if (omitted < 0 || shape.length != omitted + 1) { return shape; }
@@ -206,11 +226,14 @@ public enum GgufArchitecture {
     }
 
     private Tensor changed(String name, Tensor values, HubConfig config, boolean toFile) {
-        if (mixed().isPresent()) { return Scope.tidy(() -> mixed().get().changed(name, values, config, toFile)); }
+        boolean keys = name.contains(".k_proj.");
+        boolean reordered = has(Trait.ADJACENT_PAIRS) && (keys || name.contains(".q_proj."));
+        if (mixed().isPresent() && !reordered) {
+            return Scope.tidy(() -> mixed().get().changed(name, values, config, toFile));
+        }
         if (isGemma() && name.endsWith("norm.weight")) { return values.add(toFile ? 1 : -1); }
         if (isTransposed(name)) { return Scope.tidy(() -> values.t().contiguous()); }
-        boolean keys = name.contains(".k_proj.");
-        if (!has(Trait.ADJACENT_PAIRS) || !keys && !name.contains(".q_proj.")) { return values; }
+        if (!reordered) { return values; }
         int all = config.count("num_attention_heads");
         long heads = keys ? config.count("num_key_value_heads", all) : all;
         long half = values.size(0) / heads / 2;
@@ -244,7 +267,7 @@ public enum GgufArchitecture {
      */
     public ObjectNode config(ObjectNode keys, Map<String, long[]> shapes, Function<String, List<Double>> factors) {
         String family = families.getFirst();
-        ObjectNode config = JSON.createObjectNode().put("model_type", family);
+        ObjectNode config = JSON.objectNode().put("model_type", family);
         config.set("architectures", DefaultConfigs.of(family).path("architectures"));
         Function<String, JsonNode> key = name -> withoutPredictionLayers(keys, name);
         new TreeMap<>(KEYS)
@@ -252,7 +275,7 @@ public enum GgufArchitecture {
         if (config.path("sliding_window").asInt(-1) == 0) { removeWindow(config); }
         config.put("vocab_size", Objects.requireNonNull(shapes.get(WORDS))[0]);
         config.put("tie_word_embeddings", !shapes.containsKey("output.weight"));
-        config.put("attention_bias", shapes.containsKey("blk.0.attn_output.bias"));
+        config.put("attention_bias", shapes.keySet().stream().anyMatch(name -> name.endsWith(".attn_output.bias")));
         config.put("mlp_bias", shapes.containsKey("blk.0.ffn_up.bias"));
         for (String role : List.of("bos", "eos")) {
             JsonNode id = keys.path("tokenizer.ggml." + role + "_token_id");
@@ -269,6 +292,8 @@ public enum GgufArchitecture {
         int size = known.count("head_dim",
                 Math.max(1, known.count("hidden_size") / known.count("num_attention_heads")));
         if (isGemma()) { config.put("query_pre_attn_scalar", scoreScale(known, size)); }
+        if (isGranite()) { GraniteGguf.scaleConfig(config, key, size); }
+        if (this == GRANITE) { GraniteGguf.requireRotary(key); }
         if (this == GEMMA3) { // older files omit these; llama.cpp uses the same defaults
             if (!config.has("rope_theta")) { config.put("rope_theta", 1e6); }
             if (!config.has("rope_local_base_freq")) { config.put("rope_local_base_freq", 1e4); }
@@ -289,9 +314,9 @@ public enum GgufArchitecture {
         int blocks = keys.path(title + "." + BLOCKS).asInt(0);
         int layers = blocks - Math.max(0, keys.path(title + "." + PREDICTION_LAYERS).asInt(0));
         if (layers == blocks) { return value; }
-        if (name.equals(BLOCKS)) { return JSON.getNodeFactory().numberNode(layers); }
+        if (name.equals(BLOCKS)) { return JSON.numberNode(layers); }
         return value.isArray() && value.size() == blocks
-                ? JSON.createArrayNode().addAll(value.valueStream().limit(Math.max(0, layers)).toList())
+                ? JSON.arrayNode().addAll(value.valueStream().limit(Math.max(0, layers)).toList())
                 : value;
     }
 
@@ -314,13 +339,13 @@ public enum GgufArchitecture {
     }
 
     private void expertConfig(ObjectNode config, Function<String, JsonNode> key) {
-        boolean onlyExperts = this == MIXTRAL || this == GPT_OSS;
+        boolean onlyExperts = this == MIXTRAL || this == GPT_OSS || this == GRANITE_HYBRID;
         config.put(onlyExperts ? "num_local_experts" : "num_experts", key.apply(EXPERT_COUNT).asInt(0))
                 .put(this == GEMMA4 ? "top_k_experts" : "num_experts_per_tok", key.apply("expert_used_count").asInt(0));
         int width = MixedGguf.ofLayer(key.apply("expert_feed_forward_length"), 0);
         if (width > 0) { config.put(onlyExperts ? "intermediate_size" : "moe_intermediate_size", width); }
         int shared = key.apply("expert_shared_feed_forward_length").asInt(0);
-        if (shared > 0) { config.put("shared_expert_intermediate_size", shared); }
+        if (shared > 0) { config.put(isGranite() ? "shared_intermediate_size" : "shared_expert_intermediate_size", shared); }
         if (this == GEMMA4) { config.put("enable_moe_block", true); }
         if (this == QWEN3MOE) { config.put("norm_topk_prob", true); }
     }
@@ -361,8 +386,8 @@ public enum GgufArchitecture {
     public ObjectNode keys(ModelSpec spec) {
         requireSupported(spec);
         ModelSpec.Attention attention = spec.attention();
-        ObjectNode keys = JSON.createObjectNode().put(NAME, title);
-        BiConsumer<String, Object> put = (key, value) -> keys.set(title + "." + key, JSON.valueToTree(value));
+        ObjectNode keys = JSON.objectNode().put(NAME, title);
+        BiConsumer<String, Object> put = (key, value) -> keys.set(title + "." + key, JsonMapper.shared().valueToTree(value));
         put.accept("context_length", spec.size().positions());
         put.accept("embedding_length", spec.size().hidden());
         put.accept(BLOCKS, spec.size().layers());
@@ -399,6 +424,7 @@ public enum GgufArchitecture {
             put.accept("rope.scaling_beta", (float) scale.beta()); // Ollama's name
             put.accept(GgufRope.WINDOW, scale.window());
         }
+        if (isGranite()) { GraniteGguf.scaleKeys(spec, put); }
         mixed().ifPresent(mixed -> mixed.keys(spec, put));
         return keys;
     }

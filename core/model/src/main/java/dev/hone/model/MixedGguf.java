@@ -9,7 +9,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** What the GGUF files of mixed stacks have beyond the keys and tensors that all architectures share. */
 enum MixedGguf {
-    QWEN35, LFM2, GEMMA4;
+    QWEN35, LFM2, GEMMA4, GRANITE;
 
     private static final String KEY_HEADS = "attention.head_count_kv";
     private static final String RECURRENT = "attention.recurrent_layers";
@@ -24,16 +24,17 @@ enum MixedGguf {
         return name.endsWith(".shared_expert_gate.weight") ? 0 : -1;
     }
 
-    /** Converts the values of a tensor with its Hugging Face name. */
+    /** Converts the values of a tensor with its Hugging Face name. For A_log, GGUF stores −exp(A_log). */
     Tensor changed(String name, Tensor values, HubConfig config, boolean toFile) {
         Tensor converted = this == QWEN35 ? qwen(name, values, config, toFile) : values;
-        if (omittedAxis(name) < 0) { return converted; }
+        if (name.endsWith(".A_log")) { converted = toFile ? converted.exp().neg() : converted.neg().log(); }
+        if (omittedAxis(name) < 0 && !GraniteGguf.isMatrixInFile(name)) { return converted; }
         return converted.reshape(toFile
-                ? GgufArchitecture.shapeInFile(name, converted.shape())
+                ? GgufArchitecture.shapeInFile(name, converted.shape(), config)
                 : GgufArchitecture.shapeInFolder(name, converted.shape()));
     }
 
-    /** GGUF stores the norms' factors and −exp(A), and orders the value heads so that the key heads repeat. */
+    /** GGUF stores the norms' factors, and orders the value heads so that the key heads repeat. */
     private static Tensor qwen(String name, Tensor values, HubConfig config, boolean toFile) {
         if (name.endsWith("norm.weight")) {
             return name.contains(".linear_attn.") ? values : values.add(toFile ? 1 : -1);
@@ -48,9 +49,7 @@ enum MixedGguf {
         Tensor heads = rows.narrow(0, first, rows.size(0) - first);
         Tensor moved = heads.reshape(toFile ? keyHeads : each, toFile ? each : keyHeads, -1).transpose(0, 1)
                 .reshape(heads.shape());
-        Tensor all = Tensors.cat(List.of(rows.narrow(0, 0, first), moved), 0).transpose(0, axis).contiguous();
-        if (!name.endsWith("A_log")) { return all; }
-        return toFile ? all.exp().neg() : all.neg().log();
+        return Tensors.cat(List.of(rows.narrow(0, 0, first), moved), 0).transpose(0, axis).contiguous();
     }
 
     /** Adds the keys of this architecture, without its prefix. */
@@ -76,6 +75,7 @@ enum MixedGguf {
         } else {
             put.accept(KEY_HEADS, keyHeads);
         }
+        if (this == GRANITE) { GraniteGguf.hybridKeys(spec, put); }
         if (this == GEMMA4) { gemmaKeys(spec, mixed, put); }
     }
 
@@ -133,15 +133,24 @@ enum MixedGguf {
                 }
             }
             case LFM2 -> {
-                ArrayNode kinds = config.putArray("layer_types");
-                key.apply(KEY_HEADS).forEach(heads -> kinds.add(heads.asInt(0) == 0 ? "conv" : FULL));
-                config.put("num_key_value_heads",
-                        key.apply(KEY_HEADS).valueStream().mapToInt(heads -> heads.asInt(0)).max().orElse(0))
-                        .put("conv_L_cache", key.apply("shortconv.l_cache").asInt(3))
+                layerTypes(config, key, "conv");
+                config.put("conv_L_cache", key.apply("shortconv.l_cache").asInt(3))
                         .put("block_auto_adjust_ff_dim", false).set("norm_eps", config.get("rms_norm_eps"));
             }
             case GEMMA4 -> gemmaConfig(config, key, tensors, divisors.get());
+            case GRANITE -> {
+                layerTypes(config, key, "linear_attention");
+                GraniteGguf.hybridConfig(config, key, tensors);
+            }
         }
+    }
+
+    /** @param other the type of the layers without key heads */
+    private static void layerTypes(ObjectNode config, Function<String, JsonNode> key, String other) {
+        ArrayNode kinds = config.putArray("layer_types");
+        key.apply(KEY_HEADS).forEach(heads -> kinds.add(heads.asInt(0) == 0 ? other : FULL));
+        config.put("num_key_value_heads",
+                key.apply(KEY_HEADS).valueStream().mapToInt(heads -> heads.asInt(0)).max().orElse(0));
     }
 
     private static void gemmaConfig(ObjectNode config, Function<String, JsonNode> key, Set<String> tensors,

@@ -15,12 +15,15 @@ public final class GgufNames {
     private static final Pattern PLACE = Pattern.compile(INDEX);
     private static final String BLOCK = "blk.%d.";
     private static final String WEIGHT = ".weight";
+    private static final Pattern JOINT = Pattern
+            .compile("(\\.experts\\.[^.]+\\.|\\.shared_mlp\\.)(?:gate_up_proj|input_linear)");
     private static final Pattern NUMBER = Pattern.compile("(?<=\\.)\\d+(?=\\.)");
     /** The tensors of state mixers, which have the same names in all families. */
     private static final String MIXERS = """
             attn_qkv.weight=in_proj_qkv.weight attn_gate.weight=in_proj_z.weight ssm_beta.weight=in_proj_b.weight
             ssm_alpha.weight=in_proj_a.weight ssm_conv1d.weight=conv1d.weight ssm_a=A_log ssm_dt.bias=dt_bias
-            ssm_norm.weight=norm.weight ssm_out.weight=out_proj.weight""";
+            ssm_norm.weight=norm.weight ssm_out.weight=out_proj.weight ssm_in.weight=in_proj.weight
+            ssm_conv1d.bias=conv1d.bias ssm_d=D""";
     private static final String CONVOLUTION = """
             shortconv.conv.weight=conv.weight shortconv.in_proj.weight=in_proj.weight
             shortconv.out_proj.weight=out_proj.weight""";
@@ -63,7 +66,9 @@ public final class GgufNames {
         modules(List.of("attn_q_norm", "attn_k_norm"), prefix, layer.headNorms());
         module(BLOCK + "attn_output", prefix + layer.output());
         network("", prefix, layer.inner());
-        layer.inner().experts().ifPresent(experts -> experts(prefix, experts));
+        // without experts, Granite's dense network has the name of its shared expert
+        boolean dense = config.json().path("num_local_experts").asInt(1) == 0;
+        layer.inner().experts().filter(_ -> !dense).ifPresent(experts -> experts(prefix, experts));
         if (!layer.stateMixer().isEmpty()) {
             pairs(convolves ? CONVOLUTION : MIXERS, BLOCK, prefix + layer.stateMixer());
         }
@@ -74,12 +79,8 @@ public final class GgufNames {
     private void experts(String prefix, TensorNames.Experts experts) {
         module(BLOCK + "ffn_gate_inp", prefix + experts.router());
         List<String> in = experts.each().in();
-        if (in.size() == 1) { // files have gate and up as one tensor or as two
-            module(BLOCK + "ffn_gate_up_exps", prefix + in.getFirst());
-            in = List.of(in.getFirst().replace(ExpertLayout.GATE_UP, "gate_proj"),
-                    in.getFirst().replace(ExpertLayout.GATE_UP, "up_proj"));
-        }
-        network("_exps", prefix, new TensorNames.Inner(in, experts.each().out()));
+        if (in.size() == 1) { module(BLOCK + "ffn_gate_up_exps", prefix + in.getFirst()); }
+        network("_exps", prefix, experts.each());
         if (!experts.shared().in().isEmpty()) {
             network("_shexp", prefix, experts.shared());
             module(BLOCK + "ffn_gate_inp_shexp", prefix + experts.sharedGate());
@@ -87,9 +88,16 @@ public final class GgufNames {
     }
 
     private void network(String ending, String prefix, TensorNames.Inner inner) {
-        if (inner.in().size() == 2) { module(BLOCK + "ffn_gate" + ending, prefix + inner.in().getFirst()); }
-        module(BLOCK + "ffn_up" + ending, prefix + inner.in().getLast());
+        List<String> in = inner.in().stream().flatMap(name -> separated(prefix + name).stream()).toList();
+        if (in.size() == 2) { module(BLOCK + "ffn_gate" + ending, in.getFirst()); }
+        module(BLOCK + "ffn_up" + ending, in.getLast());
         module(BLOCK + "ffn_down" + ending, prefix + inner.out());
+    }
+
+    /** The names of gate and up, if files can store the halves of this tensor separately; else only its own name. */
+    public static List<String> separated(String name) {
+        Matcher joint = JOINT.matcher(name);
+        return joint.find() ? List.of(joint.replaceFirst("$1gate_proj"), joint.replaceFirst("$1up_proj")) : List.of(name);
     }
 
     private void modules(List<String> roles, String prefix, List<String> modules) {

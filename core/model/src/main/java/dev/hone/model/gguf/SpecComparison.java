@@ -16,11 +16,19 @@ final class SpecComparison {
 
     /** Throws an exception if the file's keys do not describe the same computation as the model. */
     static void requireSame(ModelSpec spec, ModelSpec read) {
-        difference("model", spec, read).findFirst().ifPresent(difference -> {
+        difference("model", withLayerList(spec), withLayerList(read)).findFirst().ifPresent(difference -> {
             throw new ModelException(
                     "llama.cpp would give different results, because GGUF cannot express " + difference + ": expected"
                             + " the standard architecture of the model's family");
         });
+    }
+
+    /** A plain transformer equals a mixed stack of the same layers. */
+    private static ModelSpec withLayerList(ModelSpec spec) {
+        if (!(spec.architecture() instanceof ModelSpec.Architecture.Transformer)) { return spec; }
+        return new ModelSpec(new ModelSpec.Architecture.Mixed(spec.layers(), false, Optional.empty()), spec.size(),
+                spec.attention(), spec.feedForward(), spec.norm(), spec.embedding(), spec.multipliers(), spec.dropout(),
+                spec.initialDeviation());
     }
 
     private static Stream<String> difference(String name, Object original, Object exported) {
@@ -50,7 +58,9 @@ final class SpecComparison {
                 && IntStream.range(0, some.length).allMatch(i -> near(some[i], others[i]));
     }
 
-    private static boolean near(double one, double other) { return Math.abs(one - other) <= ROUNDING * Math.abs(one); }
+    private static boolean near(double one, double other) {
+        return one == other || Double.isFinite(one) && Math.abs(one - other) <= ROUNDING * Math.abs(one);
+    }
 
     private static Object value(RecordComponent part, Object of) {
         try {

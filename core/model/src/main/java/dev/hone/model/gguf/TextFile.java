@@ -6,7 +6,6 @@ import dev.hone.model.HubConfig;
 import dev.hone.model.HubFolder;
 import dev.hone.model.ModelException;
 import dev.hone.model.ModelSpec;
-import dev.hone.model.family.ExpertLayout;
 import dev.hone.model.family.Families;
 import dev.hone.model.family.GgufNames;
 import dev.hone.model.family.StoredNames;
@@ -32,10 +31,10 @@ public final class TextFile {
      * @param tensors in float32, with the experts of a layer in their order
      * @throws ModelException if the file would describe another computation
      */
-    public TextFile(HubConfig config, GgufArchitecture architecture, List<SafetensorsEntry> tensors) {
+    public TextFile(HubConfig config, GgufArchitecture ofFamily, List<SafetensorsEntry> tensors) {
         this.config = config;
-        this.architecture = architecture;
         this.spec = Families.decoder(config).spec().apply(config);
+        this.architecture = ofFamily.simplest(spec);
         this.keys = architecture.keys(spec);
         Map<String, List<Double>> factors = new TreeMap<>(GgufArchitecture.factors(spec));
         factors.forEach((name, values) -> parts.put(name,
@@ -48,7 +47,7 @@ public final class TextFile {
             parts.computeIfAbsent(name, any -> new ArrayList<>()).add(tensor);
         }
         parts.forEach((name, all) -> {
-            long[] shape = GgufArchitecture.shapeInFile(all.getFirst().name(), all.getFirst().shape());
+            long[] shape = GgufArchitecture.shapeInFile(all.getFirst().name(), all.getFirst().shape(), config);
             LongStream experts = names.isStacked(name) ? LongStream.of(all.size()) : LongStream.empty();
             shapes.put(name, LongStream.concat(experts, LongStream.of(shape)).toArray());
         });
@@ -62,10 +61,9 @@ public final class TextFile {
     }
 
     private Stream<SafetensorsEntry> withSeparateGate(SafetensorsEntry tensor) {
-        boolean joint = tensor.name().contains(".experts.") && tensor.name().contains(ExpertLayout.GATE_UP);
-        if (!joint || architecture.has(GgufArchitecture.Trait.JOINT_EXPERTS)) { return Stream.of(tensor); }
-        return Stream.of(rows(tensor, tensor.name().replace(ExpertLayout.GATE_UP, "gate_proj"), 0, 2),
-                rows(tensor, tensor.name().replace(ExpertLayout.GATE_UP, "up_proj"), 1, 2));
+        List<String> names = GgufNames.separated(tensor.name());
+        if (names.size() == 1 || architecture.has(GgufArchitecture.Trait.JOINT_EXPERTS)) { return Stream.of(tensor); }
+        return Stream.of(rows(tensor, names.getFirst(), 0, 2), rows(tensor, names.getLast(), 1, 2));
     }
 
     /** One of several equal ranges of a tensor's rows. */

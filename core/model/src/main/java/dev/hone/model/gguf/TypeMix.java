@@ -14,8 +14,8 @@ import dev.hone.tensor.gguf.GgmlType;
 public record TypeMix(GgmlType usual, boolean medium) {
     static final String WORDS = "token_embd.weight";
     static final String HEAD = "output.weight";
-    /** Routers, convolutions and positions. */
-    private static final Pattern EXACT = Pattern.compile("ffn_gate_inp|conv1d|conv\\.conv|position_embd");
+    /** Routers, convolutions, positions, and norms with several groups. */
+    private static final Pattern EXACT = Pattern.compile("ffn_gate_inp|conv1d|conv\\.conv|position_embd|ssm_norm");
     private static final Pattern VALUES = Pattern.compile("blk\\.\\d+\\.attn_(v|qkv)\\.weight");
 
     /** @param shapes of all tensors of the file, by their GGUF names */

@@ -49,6 +49,8 @@ class GgufExportTest {
              "sliding_attention": {"rope_type": "default", "rope_theta": 100.0}}""";
     private static final Map<String, String> QWEN_EXPERTS = Map.of("linear_num_key_heads", "2", "num_experts", "5",
             "num_experts_per_tok", "2", "moe_intermediate_size", "32", "shared_expert_intermediate_size", "64");
+    private static final Map<String, String> GRANITE = Map.of("attention_multiplier", "0.1", "embedding_multiplier", "3",
+            "residual_multiplier", "0.6", "logits_scaling", "0.8");
 
     @TempDir
     Path folder;
@@ -76,11 +78,43 @@ class GgufExportTest {
                 Arguments.of("gemma4_text", Map.of("enable_moe_block", "true", "num_experts", "5", "top_k_experts", "2",
                         "moe_intermediate_size", "32", "global_head_dim", "64", "hidden_size_per_layer_input", "0",
                         "sliding_window", "8", "rope_parameters", ROPES)),
+                Arguments.of("granite", GRANITE), Arguments.of("granitemoehybrid", granite("attention", 0, "rope")),
+                Arguments.of("granitemoehybrid", granite("mamba", 0, "nope")),
+                Arguments.of("granitemoehybrid", granite("mamba", 5, "rope")),
                 Arguments.of("lfm2", Map.of("block_multiple_of", "32")),
                 Arguments.of("gemma4_text", Map.of("layer_types",
                         "[\"sliding_attention\", \"full_attention\", \"sliding_attention\", \"full_attention\"]",
                         "num_kv_shared_layers", "2", "use_double_wide_mlp", "true", "global_head_dim", "64",
                         "hidden_size_per_layer_input", "32", "sliding_window", "8", "rope_parameters", ROPES)));
+    }
+
+    private static Map<String, String> granite(String mixer, int experts, String positions) {
+        Map<String, String> keys = new TreeMap<>(GRANITE);
+        keys.putAll(Map.of("layer_types", "[\"%1$s\", \"attention\", \"%1$s\", \"attention\"]".formatted(mixer),
+                "num_local_experts", "" + experts, "position_embedding_type", '"' + positions + '"',
+                "shared_intermediate_size", "64", "mamba_n_heads", "8", "mamba_d_head", "32", "mamba_n_groups", "2",
+                "mamba_d_state", "16"));
+        return keys;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"attention, granite", "mamba, granitehybrid"})
+    void aGraniteFileHasSeparateGatesAndBecomesAFolderAgain(String mixer, String architecture) {
+        Path file = folder.resolve(architecture + ".gguf");
+        GgufExport.write(model("granitemoehybrid", 128, granite(mixer, 0, "rope")), file, Kind.Q8_0);
+        try (GgufFile read = GgufFile.open(file)) {
+            assertThat(read.metadata().path(architecture + ".logit_scale").floatValue()).isEqualTo(0.8f);
+            assertThat(read.tensors()).extracting(GgufFile.Entry::name).contains("blk.0.ffn_gate.weight");
+        }
+        Path extracted = GgufFolder.of(file);
+        Path saved = folder.resolve("saved");
+        try (Decoder model = Models.decoder(extracted, DType.FLOAT32, Device.CPU, Quantisation.NONE)) {
+            ModelFolder.save(model, saved, ModelFolder.Format.of(DType.FLOAT32));
+            HubFolder.copyCompanions(extracted, saved);
+            assertThat(ModelProbe.measure(extracted).mismatch(ModelProbe.measure(saved))).isEmpty();
+        } finally {
+            HubFolder.remove(extracted);
+        }
     }
 
     @ParameterizedTest
