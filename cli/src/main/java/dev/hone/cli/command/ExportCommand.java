@@ -3,6 +3,7 @@ package dev.hone.cli.command;
 import module java.base;
 import dev.hone.cli.Command;
 import dev.hone.cli.Terminal;
+import dev.hone.config.Checks;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
 import dev.hone.config.io.Notice;
@@ -11,9 +12,14 @@ import dev.hone.model.HubConfig;
 import dev.hone.model.hub.GgufExport;
 import dev.hone.pipeline.io.LoadedModel;
 import dev.hone.rollout.ModelText;
+import dev.hone.train.verdict.ExportCheck;
+import dev.hone.train.verdict.NoVerdictException;
 
 /** {@code hone export}: writes a model as a GGUF file for llama.cpp and programs based on it. */
 public final class ExportCommand extends Command {
+    /** A larger mean difference of the log-probs changes a token's probability by more than a third. */
+    private static final double HARMLESS_DIFFERENCE = 0.3;
+
     @SettingGroup("Export")
     record Settings(
             @Setting(names = Setting.Names.MODEL, required = true, doc = "Folder of the model, or of an adapter,"
@@ -28,7 +34,12 @@ public final class ExportCommand extends Command {
             boolean images,
             @Setting(value = "true", doc = "Convert the chat template to a TEMPLATE in the Modelfile. Without one,"
                     + " Ollama 0.30 or newer runs the model's own template.")
-            boolean ollamaTemplate) {}
+            boolean ollamaTemplate,
+            @Setting(value = "100", doc = "Compare a GGUF file with the model on at most this many held-out rows of"
+                    + " its run; 0 skips the comparison.")
+            int checkRows) {
+        Settings { new Checks().require(checkRows >= 0, "check_rows", checkRows, "0 or more").done(); }
+    }
 
     public ExportCommand() { super("export", List.of(Settings.class)); }
 
@@ -52,10 +63,38 @@ public final class ExportCommand extends Command {
         } catch (IOException e) {
             throw new UncheckedIOException(modelfilePath + " cannot be written: " + e, e);
         }
+        check(settings, text, report.written().difference(), terminal)
+                .ifPresent(doubt -> terminal.note(Notice.warning("export", doubt + remedy(settings)).line()));
         terminal.result("file:   " + settings.out());
         report.projector()
                 .ifPresent(file -> terminal.result("images: " + file + " (--mmproj of llama.cpp)"));
         terminal.result("ollama: ollama create NAME -f " + modelfilePath);
         return 0;
+    }
+
+    /** Returns the reason to doubt that the file does the model's task. */
+    private static Optional<String> check(Settings settings, ModelText text, double difference, Terminal terminal) {
+        if (settings.checkRows() > 0) {
+            try {
+                ExportCheck check = new ExportCheck(settings.model(), text, settings.checkRows());
+                terminal.note("comparing file and model on " + check.rows() + " held-out rows (--check_rows)");
+                ExportCheck.Result result = check.compare(settings.out());
+                terminal.note(result.figures());
+                return Optional.of("the file often answers differently from the model").filter(_ -> !result.agrees());
+            } catch (NoVerdictException impossible) {
+                terminal.note("the file's answers were not checked: " + impossible.getMessage()
+                        + ". Compare them with hone evaluate --model FILE --before MODEL");
+            }
+        }
+        return Optional.of("rounding has changed the log-probs so much that the file may answer worse than the model")
+                .filter(_ -> difference > HARMLESS_DIFFERENCE);
+    }
+
+    private static String remedy(Settings settings) {
+        return switch (settings.type()) {
+            case F16 -> ": use the model's folder instead";
+            case Q8_0 -> ": export it with --type f16";
+            default -> ": export it with --type q8_0";
+        };
     }
 }

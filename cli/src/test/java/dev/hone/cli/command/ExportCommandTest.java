@@ -115,6 +115,32 @@ class ExportCommandTest {
         }
     }
 
+    /** The model has large random weights, so that rounding them to 4 bits changes its choices. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void theFileIsComparedWithTheModelOnTheHeldOutRowsOfItsRun(boolean labels) throws IOException {
+        Path base = folder.resolve("base");
+        Cli.run("new", "--out", base.toString(), "--tokenizer", BASE.toString(), "--hidden_size", "256",
+                "--num_hidden_layers", "1", "--num_attention_heads", "2", "--config",
+                "initializer_range=0.1,tie_word_embeddings=false");
+        Path data = Files.write(folder.resolve("a.jsonl"), IntStream.range(0, 40)
+                .mapToObj(i -> "{\"prompt\": \"%d?\", \"completion\": \"%s\"}".formatted(i,
+                        labels ? i % 2 == 0 ? " even" : " odd" : (" it is " + i + " and so on.").repeat(9)))
+                .toList());
+        Cli.run("sft", "--model", base.toString(), "--data", data.toString(), "--out", folder.resolve("run").toString(),
+                "--max_steps", "1", "--chat_template", "none", "--eval_split", "0.3", "--verdict_time", "1");
+        BiFunction<String, String, String> export = (type, rows) -> Cli.run("export", "--model",
+                folder.resolve("run/model").toString(), "--out", folder.resolve("m.gguf").toString(), "--type", type,
+                "--check_rows", rows).err();
+        assertThat(export.apply("q4_k", "8")).contains("8 held-out rows", "often answers differently", "--type q8_0",
+                labels ? "right answers: model" : "chooses the model's next token");
+        if (labels) { return; }
+        assertThat(export.apply("f16", "8")).contains("next token").doesNotContain("answers differently");
+        Files.writeString(folder.resolve("run/held-out.json"), "{");
+        assertThat(export.apply("f16", "8")).contains("were not checked", "held-out.json is damaged");
+        assertThat(export.apply("f16", "0")).doesNotContain("held-out");
+    }
+
     @Test
     void whatLlamaCppDoesNotComputeIsRefusedBeforeAnythingIsWritten() throws IOException {
         refused("bloom", "model_type is bloom, expected a family that Hone exports as GGUF: llama, mistral");

@@ -75,6 +75,9 @@ public record RunFolder(Path root) {
     /** The answers of the verdict's check that became worse. */
     public Path worseAnswers() { return root.resolve("worse-answers.json"); }
 
+    /** The held-out prompts on which an export is compared with the model. */
+    public Path heldOut() { return root.resolve("held-out.json"); }
+
     public Path warnings() { return root.resolve("warnings.jsonl"); }
 
     public Path rollouts() { return root.resolve("rollouts.jsonl"); }
@@ -94,7 +97,7 @@ public record RunFolder(Path root) {
     public Path episodes() { return root.resolve("episodes"); }
 
     private List<Path> files() {
-        return List.of(metrics(), report(), verdict(), worseAnswers(), rollouts(), warnings(),
+        return List.of(metrics(), report(), verdict(), worseAnswers(), heldOut(), rollouts(), warnings(),
                 root.resolve(CheckpointFolder.BEST),
                 manifest());
     }

@@ -101,7 +101,10 @@ record RunFinish(PreparedRun run, TrainedRun trained, RunHost host) {
         String subtitle = settings.model().model() + " on " + String.join(", ", settings.data().data());
         boolean checked = trained.saves() && settings.run().hasVerdict();
         WorseAnswers worse = run.check().worseAnswers();
-        if (checked) { worse.write(folder.root()); }
+        if (checked) {
+            worse.write(folder.root());
+            run.check().writeHeldOut(folder.root());
+        }
         if (trained.saves()) { verdict.write(folder.root()); }
         if (checked) { verdict.lines().forEach(host.notices()); }
         report.page(recipe.title(), checked ? verdict.headline() : changed, subtitle, verdict, worse, measured.tables())

@@ -153,6 +153,7 @@ final class RunPreparation<M extends Model> {
         manifest.write(folder.manifest(), host.method());
         RunVerdict.removeOfBaseline(folder.root());
         RunFiles.remove(folder.worseAnswers());
+        RunFiles.remove(folder.heldOut());
         host.listener().logWarnings(folder, settings.run().resume());
         if (Files.exists(folder.verdict())) {
             RunVerdict.unchecked("the resumed run has not ended").write(folder.root());

@@ -32,6 +32,10 @@ public final class AnswerMatch {
         this.labels = labels;
     }
 
+    AnswerForm form() { return form; }
+
+    List<String> labels() { return labels; }
+
     static AnswerMatch of(Task task) {
         return new AnswerMatch(task.answers(), task.answers() != AnswerForm.LABELS
                 ? List.of()

@@ -94,6 +94,8 @@ final class PolicyProbe implements TaskProbe {
     @Override
     public RowKind rows() { return rows.source() == RowKind.TRAINED && task.facts() ? RowKind.FACTS : rows.source(); }
 
+    @Override public HeldOutQuestions questions() { return questions.stored(metric == Metric.EXACT, limit); }
+
     @Override public double trainedTokens() { return rows.trained(); }
 
     @Override public void plan(CheckBudget budget) {

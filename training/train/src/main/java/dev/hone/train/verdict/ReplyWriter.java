@@ -115,7 +115,7 @@ record ReplyWriter(Decoder policy, ModelText text, LogitsProcessor constraint, b
         return IntStream.concat(IntStream.of(ids), IntStream.of(text.tokenizer().encode(more))).toArray();
     }
 
-    private List<Rollout> generate(List<int[]> prompts, List<Integer> limits, Sampling sampling) {
+    List<Rollout> generate(List<int[]> prompts, List<Integer> limits, Sampling sampling) {
         if (prompts.isEmpty()) { return List.of(); }
         RolloutEngine engine = new RolloutEngine(policy, text.tokenizer()::decodeWithoutSpecialTokens);
         StoppingCriteria stop = text.stop(List.of());

@@ -43,6 +43,8 @@ final class RowQuestions {
     private record Question(int index, Sample row, Turn turn, int[] ids, List<ReplyParts> answers, int tokens) {
         /** Leaves room for other spacing. */
         int room() { return tokens + tokens / 8 + 6; }
+
+        int limit(int most) { return Math.min(most, room() + Math.max(PREAMBLE_TOKENS, room() / 2)); }
     }
 
     /** @param allTurns whether the earlier replies of a dialogue are trained too */
@@ -107,6 +109,11 @@ final class RowQuestions {
                 * Math.max(1, questions.size()) / asked;
     }
 
+    HeldOutQuestions stored(boolean graded, int limit) {
+        return HeldOutQuestions.of(graded, match.form(), match.labels(),
+                questions.stream().map(each -> HeldOutQuestions.Question.of(each.ids(), each.limit(limit), each.answers())));
+    }
+
     /** The questions of the first rows. */
     private List<Question> first(int count) {
         int last = questions.stream().mapToInt(Question::index).distinct().limit(count).max().orElse(-1);
@@ -122,7 +129,7 @@ final class RowQuestions {
     private List<Measurement.Reply> ask(ReplyWriter model, List<Question> asked, List<int[]> prompts, int limit,
             Sampling sampling) {
         List<Rollout> rollouts = model.replies(prompts,
-                asked.stream().map(each -> Math.min(limit, each.room() + Math.max(PREAMBLE_TOKENS, each.room() / 2)))
+                asked.stream().map(each -> each.limit(limit))
                         .toList(),
                 sampling);
         List<Measurement.Reply> all = new ArrayList<>();

@@ -59,6 +59,7 @@ public final class RunCheck {
     private Optional<Asked> tuning = Optional.empty();
     private String reason = "the verdict is switched off";
     private WorseAnswers worse = WorseAnswers.NONE;
+    private HeldOutQuestions heldOut = HeldOutQuestions.NONE;
     private BooleanSupplier stop = () -> false;
     private double allowedSeconds;
     private long begun;
@@ -104,6 +105,7 @@ public final class RunCheck {
     }
 
     private Start start(TaskProbe probe, Recipe.Reading reading, long steps) {
+        if (probe.rows() == RowKind.HELD_OUT) { heldOut = probe.questions(); }
         ParameterCount count = ParameterCount.of(policy.backbone().config());
         double head = policy instanceof RewardModel
                 ? 0
@@ -290,6 +292,9 @@ public final class RunCheck {
 
     /** The answers that {@link #end} has found to be worse than before. */
     public WorseAnswers worseAnswers() { return worse; }
+
+    /** Stores the held-out prompts for {@link ExportCheck}, if the run has some. */
+    public void writeHeldOut(Path run) { heldOut.write(run); }
 
     /** Whether the run has quantised the user's model, so that its initial weights are no longer the user's. */
     private boolean isRounded() {

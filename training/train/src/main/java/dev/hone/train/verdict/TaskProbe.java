@@ -37,6 +37,9 @@ interface TaskProbe {
 
     RowKind rows();
 
+    /** The prompts of the {@link #rows}, if the model generates text. */
+    default HeldOutQuestions questions() { return HeldOutQuestions.NONE; }
+
     /** The mean number of tokens that the run computes for a row. */
     double trainedTokens();
 
