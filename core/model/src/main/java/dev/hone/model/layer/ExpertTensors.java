@@ -18,7 +18,8 @@ import dev.hone.tensor.safetensors.TensorInfo;
 public final class ExpertTensors {
     private static final Pattern STACKED = Pattern.compile(
             "(.*\\.)(?:experts\\.(gate_up_proj|up_proj|down_proj)(_bias)?|(?<=moe\\.)(input|output)_linear\\.weight)");
-    private static final Pattern GATE = Pattern.compile("(.*\\.experts\\.\\d+\\.)gate_proj(\\.weight|\\.bias)");
+    private static final Pattern GATE = Pattern
+            .compile("(.*\\.(?:experts\\.\\d+|shared_mlp)\\.)gate_proj(\\.weight|\\.bias)");
     private static final Pattern PER_EXPERT = Pattern
             .compile("(.*\\.)experts\\.\\d+\\.(gate_up_proj|down_proj)\\.(weight|bias)");
 
@@ -82,7 +83,8 @@ public final class ExpertTensors {
         long[] shape = stored.info(gate).shape();
         if (shape.length == 0 || !stored.contains(up) || !Arrays.equals(shape, stored.info(up).shape())) { return; }
         shape[0] *= 2;
-        all.put(prefix + ExpertLayout.GATE_UP + ending, new Derived(stored.info(gate).dtype(), shape,
+        String joint = prefix.endsWith(".shared_mlp.") ? "input_linear" : ExpertLayout.GATE_UP; // Granite's name
+        all.put(prefix + joint + ending, new Derived(stored.info(gate).dtype(), shape,
                 List.of(gate, up), () -> Tensors.cat(List.of(stored.read(gate), stored.read(up)), 0),
                 device -> joinedCodes(stored.blocks(gate, device), stored.blocks(up, device))));
     }

@@ -78,9 +78,7 @@ class GgufExportTest {
                 Arguments.of("gemma4_text", Map.of("enable_moe_block", "true", "num_experts", "5", "top_k_experts", "2",
                         "moe_intermediate_size", "32", "global_head_dim", "64", "hidden_size_per_layer_input", "0",
                         "sliding_window", "8", "rope_parameters", ROPES)),
-                Arguments.of("granite", GRANITE), Arguments.of("granitemoehybrid", granite("attention", 0, "rope")),
-                Arguments.of("granitemoehybrid", granite("mamba", 0, "nope")),
-                Arguments.of("granitemoehybrid", granite("mamba", 5, "rope")),
+                Arguments.of("granite", GRANITE),
                 Arguments.of("lfm2", Map.of("block_multiple_of", "32")),
                 Arguments.of("gemma4_text", Map.of("layer_types",
                         "[\"sliding_attention\", \"full_attention\", \"sliding_attention\", \"full_attention\"]",
@@ -98,13 +96,16 @@ class GgufExportTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"attention, granite", "mamba, granitehybrid"})
-    void aGraniteFileHasSeparateGatesAndBecomesAFolderAgain(String mixer, String architecture) {
-        Path file = folder.resolve(architecture + ".gguf");
-        GgufExport.write(model("granitemoehybrid", 128, granite(mixer, 0, "rope")), file, Kind.Q8_0);
+    @CsvSource({"attention, 0, rope, granite", "mamba, 0, nope, granitehybrid", "mamba, 5, rope, granitehybrid"})
+    void aGraniteFileHasSeparateGatesAndBecomesAFolderAgain(String mixer, int experts, String positions,
+            String architecture) {
+        Path file = folder.resolve("granitemoehybrid.gguf");
+        assertThat(GgufExport.write(model("granitemoehybrid", 128, granite(mixer, experts, positions)), file, Kind.F16)
+                .difference()).isLessThan(0.01);
         try (GgufFile read = GgufFile.open(file)) {
             assertThat(read.metadata().path(architecture + ".logit_scale").floatValue()).isEqualTo(0.8f);
-            assertThat(read.tensors()).extracting(GgufFile.Entry::name).contains("blk.0.ffn_gate.weight");
+            assertThat(read.tensors()).extracting(GgufFile.Entry::name)
+                    .contains(experts == 0 ? "blk.0.ffn_gate.weight" : "blk.0.ffn_gate_shexp.weight");
         }
         Path extracted = GgufFolder.of(file);
         Path saved = folder.resolve("saved");
