@@ -28,10 +28,9 @@ import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.gguf.GgmlType;
 import dev.hone.tensor.safetensors.SafetensorsEntry;
-import dev.hone.text.Message;
-import dev.hone.text.TemplateException;
 import dev.hone.text.image.ImageProcessor;
 import dev.hone.text.template.ChatTemplate;
+import dev.hone.text.template.ThinkingSwitch;
 import dev.hone.text.tokenizer.Tokenizer;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -226,17 +225,9 @@ public final class GgufExport {
         return keys;
     }
 
-    /** Both programs define {@code enable_thinking} themselves, which overrides a default in the template. */
+    /** Both programs set the switch themselves, which overrides a default in the template. */
     private static boolean switchesReasoningOff(ChatTemplate template) {
-        if (!template.source().contains("enable_thinking")) { return false; }
-        Function<Map<String, Object>, String> prompt = variables -> template
-                .render(List.of(Message.user("Question")), new ChatTemplate.Options(true, false, List.of(), variables))
-                .text();
-        try {
-            return !prompt.apply(Map.of()).equals(prompt.apply(Map.of("enable_thinking", true)));
-        } catch (TemplateException refused) {
-            return false;
-        }
+        return ThinkingSwitch.isNeeded(template, ThinkingSwitch.of(template).orElse("enable_thinking"), true);
     }
 
     private void warnOfLosses(TextFile language) {
