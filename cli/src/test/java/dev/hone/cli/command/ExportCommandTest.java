@@ -123,12 +123,12 @@ class ExportCommandTest {
         Cli.run("new", "--out", base.toString(), "--tokenizer", BASE.toString(), "--hidden_size", "256",
                 "--num_hidden_layers", "1", "--num_attention_heads", "2", "--config",
                 "initializer_range=0.1,tie_word_embeddings=false");
-        Path data = Files.write(folder.resolve("a.jsonl"), IntStream.range(0, 40)
-                .mapToObj(i -> "{\"prompt\": \"%d?\", \"completion\": \"%s\"}".formatted(i,
-                        labels ? i % 2 == 0 ? " even" : " odd" : (" it is " + i + " and so on.").repeat(9)))
-                .toList());
-        Cli.run("sft", "--model", base.toString(), "--data", data.toString(), "--out", folder.resolve("run").toString(),
-                "--max_steps", "1", "--chat_template", "none", "--eval_split", "0.3", "--verdict_time", "1");
+        String row = labels ? "%d?, %s" : "%d?, %s, no";
+        Path data = Files.write(folder.resolve("a.csv"),
+                Stream.concat(Stream.of(labels ? "prompt,completion" : "prompt,chosen,rejected"),
+                        IntStream.range(0, 40).mapToObj(i -> row.formatted(i, i % 2 == 0 ? "even" : "odd"))).toList());
+        Cli.run(labels ? "sft" : "dpo", "--model", base.toString(), "--data", data.toString(), "--out", folder.resolve("run").toString(),
+                "--max_steps", "1", "--chat_template", "none", "--eval_split", "0.3", "--verdict_time", "0.001", "--dtype", "fp32");
         BiFunction<String, String, String> export = (type, rows) -> Cli.run("export", "--model",
                 folder.resolve("run/model").toString(), "--out", folder.resolve("m.gguf").toString(), "--type", type,
                 "--check_rows", rows).err();
