@@ -23,6 +23,13 @@
     <dependency><groupId>dev.hone</groupId><artifactId>hone-testkit</artifactId><scope>test</scope></dependency>
     <dependency><groupId>dev.hone</groupId><artifactId>hone-tensor</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>dev.hone</groupId><artifactId>hone-serve</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>dev.hone</groupId><artifactId>hone-onnx</artifactId><version>${project.version}</version><scope>test</scope></dependency>
+    <dependency>
+      <groupId>dev.langchain4j</groupId><artifactId>langchain4j-onnx-scoring</artifactId><version>1.17.2-beta27</version><scope>test</scope>
+      <!-- It runs on the libraries of hone-onnx. -->
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency><groupId>dev.langchain4j</groupId><artifactId>langchain4j-core</artifactId><version>1.24.0</version><scope>test</scope></dependency>
     <dependency><groupId>com.microsoft.playwright</groupId><artifactId>playwright</artifactId><scope>test</scope></dependency>
   </dependencies>
 

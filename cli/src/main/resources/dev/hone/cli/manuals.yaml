@@ -507,13 +507,15 @@ merge:
     - hone merge --model adapters/chat --base models/base --out models/chat --save_dtype bf16
 
 export:
-  summary: write a model as a GGUF file for llama.cpp and Ollama
-  usage: '--model DIR --out FILE.gguf [--type f16 | q8_0 | q6_k | q5_k_m | q4_k_m | q4_k]'
+  summary: write a model for llama.cpp, Ollama or ONNX Runtime
+  usage: '--model DIR --out PATH [--type f16 | q8_0 | q6_k | q5_k_m | q4_k_m | q4_k | onnx]'
   purpose: |
-    Writes one file with weights, tokenizer and chat template; an adapter is merged first. Hone then reads the
+    Writes a GGUF file with weights, tokenizer and chat template; an adapter is merged first. Hone then reads the
     file and compares its log-probs with the model's. If they differ, the file is deleted. Models that llama.cpp
     would compute or tokenize differently are refused. A Modelfile for ollama create is written next to the file.
-    A model that sees also gets mmproj-FILE.gguf.
+    A model that sees also gets mmproj-FILE.gguf. If the run has stored held-out rows, file and model answer them,
+    and Hone advises a larger type if they disagree.
+    With --type onnx, an encoder that classifies or scores becomes a folder for the library hone-onnx.
   examples:
     - hone export --model runs/chat/model --out chat.gguf
     - hone export --model models/base --out base-small.gguf --type q4_k_m

@@ -9,36 +9,49 @@ import dev.hone.config.SettingGroup;
 import dev.hone.config.io.Notice;
 import dev.hone.model.GgufArchitecture;
 import dev.hone.model.HubConfig;
+import dev.hone.model.ModelException;
 import dev.hone.model.hub.GgufExport;
+import dev.hone.model.hub.OnnxExport;
 import dev.hone.pipeline.io.LoadedModel;
 import dev.hone.rollout.ModelText;
 import dev.hone.train.verdict.ExportCheck;
 import dev.hone.train.verdict.NoVerdictException;
 
-/** {@code hone export}: writes a model as a GGUF file for llama.cpp and programs based on it. */
+/** {@code hone export}: writes a model as a GGUF file for llama.cpp, or as a folder for ONNX Runtime. */
 public final class ExportCommand extends Command {
     /** A larger mean difference of the log-probs changes a token's probability by more than a third. */
     private static final double HARMLESS_DIFFERENCE = 0.3;
+    private static final int CHECK_ROWS = 100;
+
+    /** The constants of {@link GgufExport.Kind}, and ONNX. */
+    enum Type { F16, Q8_0, Q4_K, Q4_K_M, Q5_K_M, Q6_K, ONNX }
 
     @SettingGroup("Export")
     record Settings(
             @Setting(names = Setting.Names.MODEL, required = true, doc = "Folder of the model, or of an adapter,"
                     + " which is merged into its base.")
             Path model,
-            @Setting(required = true, doc = "GGUF file to write; an existing file is replaced.")
+            @Setting(required = true, doc = "GGUF file or ONNX folder to write; an earlier export is replaced.")
             Path out,
             @Setting(value = "q8_0", doc = "Format of the matrices, from the largest to the smallest: f16, q8_0, q6_k,"
-                    + " q5_k_m, q4_k_m. q4_k has 4.5 bits per weight in all layers.")
-            GgufExport.Kind type,
+                    + " q5_k_m, q4_k_m. q4_k has 4.5 bits per weight in all layers. onnx is for encoders that classify or score.")
+            Type type,
             @Setting(value = "true", doc = "Also write the projector file of a model that sees.")
             boolean images,
             @Setting(value = "true", doc = "Convert the chat template to a TEMPLATE in the Modelfile. Without one,"
                     + " Ollama 0.30 or newer runs the model's own template.")
             boolean ollamaTemplate,
-            @Setting(value = "100", doc = "Compare a GGUF file with the model on at most this many held-out rows of"
+            @Setting(value = "" + CHECK_ROWS, doc = "Compare a GGUF file with the model on at most this many held-out rows of"
                     + " its run; 0 skips the comparison.")
             int checkRows) {
-        Settings { new Checks().require(checkRows >= 0, "check_rows", checkRows, "0 or more").done(); }
+        Settings {
+            boolean gguf = type != Type.ONNX;
+            String unset = "no value with type onnx, because it is a setting of GGUF files";
+            new Checks().require(checkRows >= 0, "check_rows", checkRows, "0 or more")
+                    .require(gguf || checkRows == CHECK_ROWS, "check_rows", checkRows, unset)
+                    .require(gguf || images, "images", images, unset)
+                    .require(gguf || ollamaTemplate, "ollama_template", ollamaTemplate, unset).done();
+        }
     }
 
     public ExportCommand() { super("export", List.of(Settings.class)); }
@@ -46,11 +59,25 @@ public final class ExportCommand extends Command {
     @Override public int run(Call call, Terminal terminal) {
         Settings settings = call.get(Settings.class);
         LoadedModel.requireFolder(settings.model());
+        return settings.type() == Type.ONNX ? onnx(settings, terminal) : gguf(settings, terminal);
+    }
+
+    private static int onnx(Settings settings, Terminal terminal) {
+        OnnxExport.Written written = OnnxExport.write(settings.model(), settings.out());
+        terminal.note(String.format(Locale.ROOT, "%.1f MB in fp32, without rounding; %s", written.bytes() / 1e6, written.input()));
+        terminal.result("folder: " + settings.out());
+        terminal.result("java:   " + (written.classifies() ? "OnnxClassifier" : "OnnxScorer") + ".open(folder), of dev.hone:hone-onnx");
+        return 0;
+    }
+
+    private static int gguf(Settings settings, Terminal terminal) {
+        if (OnnxExport.accepts(settings.model())) {
+            throw new ModelException(settings.model() + " has an encoder, but GGUF is for language models: export it with --type onnx");
+        }
         GgufArchitecture architecture = GgufArchitecture.of(HubConfig.read(settings.model()));
         ModelText text = ModelText.open(settings.model(), "");
-        GgufExport.Report report = GgufExport.write(settings.model(), settings.out(), settings.type(),
-                text.endTokens(),
-                settings.images());
+        GgufExport.Report report = GgufExport.write(settings.model(), settings.out(),
+                GgufExport.Kind.valueOf(settings.type().name()), text.endTokens(), settings.images());
         terminal.note(String.format(Locale.ROOT, "%.1f MB; log-probs of tokens differ from the %s by %.4f on average",
                 report.written().bytes() / 1e6, report.stored() ? "run's" : "model's", report.written().difference()));
         Modelfile modelfile = Modelfile.of(settings.out(), report.projector(), text, architecture,

@@ -397,12 +397,18 @@ public final class RewardModel implements Model {
     private Tensor hidden(Tape tape, TokenBatch rows, ForwardOptions options) {
         ForwardOptions embedded = roles.map(table -> options.with((on, x, all) -> on.add(x,
                 table.rows(on, TokenBatch.index(roles(all.packed()), backbone.device()))))).orElse(options);
+        return backbone instanceof Encoder encoder && readsTokenTypes()
+                        ? encoder.hidden(tape, rows, embedded, types(rows.packed()))
+                        : backbone.hidden(tape, rows, embedded);
+    }
+
+    /** Whether the second text of a pair has its own token type. */
+    @Internal
+    public boolean readsTokenTypes() {
         // Cross-encoders without a recorded input get their pair from a chat template.
         boolean pairs = classifier.readsPairs() || input.format() == ScorerInput.Format.PAIR
                 || input.format() == ScorerInput.Format.TEMPLATE && ScoreConfig.readsPairs(backbone.config());
-        return backbone instanceof Encoder encoder && pairs && backbone.spec().embedding().tokenTypes() > 1
-                        ? encoder.hidden(tape, rows, embedded, types(rows.packed()))
-                        : backbone.hidden(tape, rows, embedded);
+        return pairs && backbone.spec().embedding().tokenTypes() > 1;
     }
 
     /**
