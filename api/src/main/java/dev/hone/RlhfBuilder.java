@@ -1,18 +1,13 @@
 package dev.hone;
 
-import dev.hone.cli.Terminal;
-import dev.hone.cli.main.Main;
-import dev.hone.cli.pipeline.Rlhf;
-import dev.hone.cli.pipeline.RlhfSettings;
 import dev.hone.config.Config;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.io.Log;
-import dev.hone.train.choice.TrainingChoice;
+import dev.hone.pipeline.Overrides;
+import dev.hone.pipeline.rlhf.Rlhf;
+import dev.hone.pipeline.rlhf.RlhfSettings;
 import dev.hone.train.report.RunListener;
 import dev.hone.train.run.RunSummary;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -112,17 +107,14 @@ public final class RlhfBuilder implements Configurable<RlhfBuilder> {
         Map<String, Object> values = inputs.settings(inputs.write(checked.out()));
         Config config = config(values);
         values.keySet().removeIf(READER::knows);
-        Rlhf rlhf = new Rlhf(config, TrainingChoice.flags(values), Main.COMMANDS, Log.NOTICES);
-
         ProgressLog log = new ProgressLog(getClass());
+        Rlhf rlhf = new Rlhf(config, Overrides.of(values), Log.NOTICES);
         List<RunListener> listeners = new ArrayList<>(List.of(log));
         observers.forEach(observer -> listeners.add(log.notifying(observer)));
-        PrintStream silent = new PrintStream(OutputStream.nullOutputStream());
         return new Training(log, stop -> {
             RunSummary summary = BuilderNames.in(getClass(),
-                    () -> rlhf.write().run(Terminal.of(InputStream.nullInputStream(), silent, silent), stop,
-                            listeners));
-            return new Trained(checked.out(), summary, BuilderNames.reword(summary.verdict(), getClass()));
+                    () -> rlhf.write().run(listeners, stop).requireComplete().summary());
+            return new Trained(checked.out(), summary, BuilderNames.verdict(summary, getClass()));
         });
     }
 

@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import module java.base;
 import dev.hone.eval.GateException;
+import dev.hone.model.StoredManifest;
 import dev.hone.tensor.ComputeDType;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,6 +42,42 @@ class RlhfBuilderTest {
         try (LanguageModel model = LanguageModel.open(run.model())) {
             assertThat(model.answer("Where is order 1?", Trained.End.class)).isIn((Object[]) Trained.End.values());
         }
+    }
+
+    @Test
+    void theWarningsOfTheGateAreLogged() {
+        List<Preference> contradictory = Tiny.orders(60).stream().map(Tiny.Order::question)
+                .flatMap(text -> Stream.of(Preference.of(text, "soon", "gone"), Preference.of(text, "gone", "soon")))
+                .toList();
+        List<String> warnings = new CopyOnWriteArrayList<>();
+        Logger logger = Logger.getLogger("dev.hone");
+        logger.setFilter(entry -> entry.getLevel().equals(Level.WARNING) && warnings.add(entry.getMessage()));
+        try {
+            RlhfBuilder builder = builder(60).preferences(contradictory).with("gate_accuracy", "0.9")
+                    .with("max_steps", 1).with("verdict", false);
+            assertThatThrownBy(builder::run).isInstanceOf(GateException.class);
+            warnings.clear(); // only the gate runs again
+            assertThatThrownBy(builder::run).isInstanceOf(GateException.class);
+        } finally {
+            logger.setFilter(null);
+        }
+        assertThat(warnings).anyMatch(text -> text.startsWith("the accuracy could be chance"));
+    }
+
+    @Test
+    void valuesKeepTheirTypesAndTheirOrigins() throws IOException {
+        Map<String, String> variables = Map.of("note", "one, two");
+        RlhfBuilder builder = builder(5).with("sft.chat_template_kwargs", variables).with("verdict", false);
+        assertThatThrownBy(builder::run).isInstanceOf(GateException.class);
+        Path file = folder.resolve("pipeline.yaml");
+        Files.writeString(file, Files.readString(file).replace("save_steps: 0.2", "save_steps: 0.5"));
+        assertThatThrownBy(builder::run).isInstanceOf(GateException.class);
+
+        StoredManifest manifest = StoredManifest.read(folder.resolve("sft"));
+        assertThat(manifest.settings()).containsEntry("chat_template_kwargs", variables);
+        assertThat(manifest.origins()).containsEntry("learning_rate", "chosen by hone rlhf");
+        assertThat(Stream.of("max_steps", "save_steps").map(manifest.origins()::get))
+                .allMatch(origin -> origin.contains("pipeline.yaml:"));
     }
 
     @Test

@@ -3,6 +3,7 @@ package dev.hone.cli;
 import module java.base;
 import dev.hone.config.Descriptions;
 import dev.hone.config.Nearest;
+import dev.hone.pipeline.io.Results;
 import dev.hone.pipeline.stage.Stage;
 
 /** All commands. */
@@ -38,11 +39,7 @@ public record Commands(List<Command> all) {
     public List<Stage> stages() { return all.stream().flatMap(command -> command.stage().stream()).toList(); }
 
     /** A command line, quoted for a shell. */
-    public static String typed(List<String> words) {
-        return words.stream()
-                .map(word -> word.matches("[\\w@%+=:,./-]+") ? word : "'" + word.replace("'", "'\\''") + "'")
-                .collect(Collectors.joining(" "));
-    }
+    public static String typed(List<String> words) { return Results.commandLine(words); }
 
     /** The text of {@code hone help}: the everyday commands. */
     public String shortHelp() { return Manual.overview(); }

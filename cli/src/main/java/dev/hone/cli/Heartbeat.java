@@ -63,11 +63,11 @@ public final class Heartbeat implements AutoCloseable {
     }
 
     /** Runs work during which other processes print to the same streams. It does not count as silence. */
-    public static int pausedDuring(Terminal terminal, IntSupplier work) {
-        if (!(terminal.err() instanceof Watched watched)) { return work.getAsInt(); }
+    public static <T> T pausedDuring(Terminal terminal, Supplier<T> work) {
+        if (!(terminal.err() instanceof Watched watched)) { return work.get(); }
         watched.heartbeat.pause(true);
         try {
-            return work.getAsInt();
+            return work.get();
         } finally {
             watched.heartbeat.pause(false);
         }

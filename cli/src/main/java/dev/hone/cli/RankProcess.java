@@ -3,6 +3,7 @@ package dev.hone.cli;
 import module java.base;
 import dev.hone.config.Checks;
 import dev.hone.config.ConfigException;
+import dev.hone.pipeline.rank.RankProcesses;
 import dev.hone.tensor.Engine;
 import dev.hone.tensor.Machine;
 import dev.hone.tensor.collective.Collective;
@@ -18,9 +19,9 @@ import dev.hone.tensor.collective.Rank;
  */
 public record RankProcess(Optional<Rank> rank, boolean launched) {
     /** Exit code of a rank that ended because another one failed. */
-    public static final int LOST_PEER = 4;
+    public static final int LOST_PEER = RankProcesses.LOST_PEER;
     /** The system property that {@code hone launch} sets. */
-    public static final String LAUNCHED = "hone.launched";
+    public static final String LAUNCHED = RankProcesses.LAUNCHED;
     private static final Duration ARRIVAL = Duration.ofMinutes(10);
 
     /** @throws dev.hone.config.ConfigException if the environment is incomplete */
@@ -35,13 +36,6 @@ public record RankProcess(Optional<Rank> rank, boolean launched) {
         } catch (ConfigException invalid) {
             return true; // the command reports the mistake
         }
-    }
-
-    /** @throws ConfigException on Windows, whose natives lack Gloo, which connects the ranks */
-    public static void requireTransport(int ranks) {
-        new Checks().require(!System.getProperty("os.name", "").startsWith("Windows"), "devices", ranks,
-                "a single process on Windows, where libtorch cannot connect ranks",
-                "Run the command without hone launch, or run Hone on Linux, for example in WSL 2.").done();
     }
 
     /** Index of this rank's device on its host. */
@@ -60,7 +54,7 @@ public record RankProcess(Optional<Rank> rank, boolean launched) {
                         : "Each row is split among this number of devices.")
                 .done();
         if (rank.isEmpty()) { return Collective.ALONE; }
-        requireTransport(size);
+        RankProcesses.requireTransport(size);
         int neighbours = rank.get().localSize();
         if (neighbours > 1) { Engine.threads(Math.max(1, Math.min(Engine.threads(), Machine.cores() / neighbours))); }
         return ProcessGroup.join(rank.get(), ARRIVAL, contextSize);

@@ -81,14 +81,15 @@ public record Terminal(BufferedReader in, PrintStream out, PrintStream err, bool
     public void result(String line) { out.println(line); }
 
     /** A table of results, whose columns are the keys of the first row. */
-    public void table(List<Map<String, String>> rows) {
+    public void table(List<Map<String, String>> rows) { table(rows, false); }
+
+    public void table(List<Map<String, String>> rows, boolean leftAligned) {
         List<String> columns = rows.stream().limit(1).flatMap(row -> row.keySet().stream()).toList();
         Map<String, Integer> widths = new HashMap<>();
-        columns.forEach(column -> widths.put(column, Math.max(column.length(),
+        columns.forEach(column -> widths.put(column, Math.max(Math.max(1, column.length()),
                 rows.stream().mapToInt(row -> row.getOrDefault(column, "").length()).max().orElse(0))));
         Function<Function<String, String>, String> line = cells -> columns.stream()
-                .map(column -> " ".repeat(widths.getOrDefault(column, 0) - cells.apply(column).length())
-                        + cells.apply(column))
+                .map(column -> ((leftAligned ? "%-" : "%") + widths.get(column) + "s").formatted(cells.apply(column)))
                 .collect(Collectors.joining("  ")).stripTrailing();
         result(line.apply(column -> column));
         rows.forEach(row -> result(line.apply(column -> row.getOrDefault(column, ""))));

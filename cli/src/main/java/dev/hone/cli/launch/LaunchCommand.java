@@ -3,16 +3,15 @@ package dev.hone.cli.launch;
 import module java.base;
 import dev.hone.cli.Command;
 import dev.hone.cli.Commands;
-import dev.hone.cli.RankProcess;
 import dev.hone.cli.Terminal;
 import dev.hone.config.Config;
 import dev.hone.config.ConfigException;
 import dev.hone.config.Problem;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
+import dev.hone.pipeline.rank.RankProcesses;
 import dev.hone.pipeline.stage.TrainingStage;
 import dev.hone.train.report.Interrupts;
-import dev.hone.train.settings.RunSettings;
 
 /** {@code hone launch}: trains on several devices of this host, with one process for each. */
 public final class LaunchCommand extends Command {
@@ -25,13 +24,7 @@ public final class LaunchCommand extends Command {
                     + " failed.")
             int maxRestarts) {}
 
-    private final String main;
-
-    /** @param main main class of the ranks' processes */
-    public LaunchCommand(String main) {
-        super("launch", List.of(Settings.class));
-        this.main = main;
-    }
+    public LaunchCommand() { super("launch", List.of(Settings.class)); }
 
     /** The flags before the first other word. */
     @Override public List<String> arguments(List<String> words) {
@@ -42,18 +35,15 @@ public final class LaunchCommand extends Command {
 
     @Override public int run(Call call, Terminal terminal) {
         Settings settings = call.get(Settings.class);
-        RankProcess.requireTransport(settings.devices());
+        RankProcesses.requireTransport(settings.devices());
         List<String> rest = call.words().subList(1, call.words().size());
         List<String> method = named(rest.subList(arguments(rest).size(), rest.size()), call.commands(),
                 settings.devices(), terminal);
         Config config = config(method, call.commands());
-        Path out = config.get(RunSettings.class).out();
-        List<String> gpus = RankProcesses.gpus(settings.devices(),
-                config.toMap().values().stream().map(String::valueOf).toList());
         try (Interrupts interrupts = Interrupts.listen(signal -> {})) {
             for (int restart = 0;; restart++) {
-                try (RankProcesses ranks = RankProcesses.start(main, settings.devices(),
-                        restart == 0 ? method : resumed(method), out, gpus)) {
+                try (RankProcesses ranks = RankProcesses.start(settings.devices(),
+                        restart == 0 ? method : resumed(method), config)) {
                     RankProcesses.End end = ranks.await(interrupts::requested);
                     if (!end.died() || interrupts.requested()) { return interrupts.exitCode().orElse(end.code()); }
                     terminal.note(end.reason());

@@ -32,10 +32,10 @@ import dev.hone.cli.launch.LaunchCommand;
 import dev.hone.cli.page.AnnotateCommand;
 import dev.hone.cli.page.BoardCommand;
 import dev.hone.cli.pipeline.PipelineCommand;
-import dev.hone.cli.pipeline.RecipeCommand;
 import dev.hone.cli.pipeline.RlhfCommand;
-import dev.hone.cli.pipeline.SweepCommand;
 import dev.hone.cli.quickstart.QuickstartCommand;
+import dev.hone.cli.recipe.RecipeCommand;
+import dev.hone.cli.sweep.SweepCommand;
 import dev.hone.config.Config;
 import dev.hone.model.hub.Models;
 import dev.hone.objective.registry.Objectives;
@@ -54,7 +54,7 @@ public final class Main {
     public static final Commands COMMANDS = new Commands(Stream.of(
             Stream.of(new QuickstartCommand()),
             Objectives.commands().stream().map(TrainCommand::new),
-            Stream.of(new InferredCommand(), new LaunchCommand(Main.class.getName()), new GateCommand(),
+            Stream.of(new InferredCommand(), new LaunchCommand(), new GateCommand(),
                     new EvaluateCommand(), new BenchmarkCommand(),
                     new CompareCommand(),
                     new RlhfCommand(), new PipelineCommand(), new RecipeCommand(), new SweepCommand(),

@@ -4,8 +4,8 @@ import module java.base;
 import dev.hone.cli.Command;
 import dev.hone.cli.Terminal;
 import dev.hone.config.ConfigReader;
-import dev.hone.train.loop.RunLoop;
-import dev.hone.train.report.Interrupts;
+import dev.hone.pipeline.rlhf.Rlhf;
+import dev.hone.pipeline.rlhf.RlhfSettings;
 
 /** {@code hone rlhf}: SFT, a reward model and reinforcement learning, from people's preferences. */
 public final class RlhfCommand extends Command {
@@ -15,19 +15,15 @@ public final class RlhfCommand extends Command {
 
     @Override public List<String> bare(List<String> words) { return List.of("preferences"); }
 
-    @Override
-    public List<String> arguments(List<String> words) { return Overrides.select(words, reader(), true); }
+    @Override public List<String> arguments(List<String> words) { return StageFlags.select(words, reader(), true); }
 
     /** The file keeps the names of models on the hub, which the call's settings no longer have. */
     @Override public int run(Call call, Terminal terminal) {
         List<String> words = call.words().subList(1, call.words().size());
-
-        Rlhf rlhf = new Rlhf(reader().parse(arguments(words), bare(words)), Overrides.select(words, reader(), false),
-                call.commands(), terminal::note).write();
+        Rlhf rlhf = new Rlhf(reader().parse(arguments(words), bare(words)), StageFlags.parse(words, reader()),
+                terminal::note).write();
         if (call.get(RlhfSettings.class).writeOnly()) { return 0; }
-        try (Interrupts interrupts = terminal.listen()) {
-            boolean stopped = rlhf.run(terminal, interrupts::requested, List.of()).end() == RunLoop.End.INTERRUPTED;
-            return stopped ? interrupts.exitCode().orElse(1) : 0;
-        }
+        PipelineOutput output = new PipelineOutput(terminal);
+        return output.run(stop -> rlhf.run(call.commands().stages(), output, stop));
     }
 }

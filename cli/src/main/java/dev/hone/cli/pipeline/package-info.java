@@ -1,4 +1,4 @@
-/** Pipelines and sweeps. */
+/** The commands that run pipelines, and their output. */
 @NullMarked
 package dev.hone.cli.pipeline;
 

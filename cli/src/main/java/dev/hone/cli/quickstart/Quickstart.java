@@ -5,14 +5,16 @@ import dev.hone.cli.Chat;
 import dev.hone.cli.Command;
 import dev.hone.cli.Terminal;
 import dev.hone.cli.TextGenerator;
-import dev.hone.cli.pipeline.Pipeline;
-import dev.hone.cli.pipeline.PipelineCommand;
-import dev.hone.cli.pipeline.PipelineStage;
-import dev.hone.cli.pipeline.PipelineState;
 import dev.hone.config.ConfigException;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.Problem;
 import dev.hone.model.hub.WeightFormat;
+import dev.hone.pipeline.Pipeline;
+import dev.hone.pipeline.PipelinePlan;
+import dev.hone.pipeline.PipelineRun;
+import dev.hone.pipeline.PipelineSettings;
+import dev.hone.pipeline.PipelineStage;
+import dev.hone.pipeline.StageResult;
 import dev.hone.pipeline.io.Results;
 import dev.hone.pipeline.io.WeightSettings;
 import dev.hone.pipeline.stage.Stage;
@@ -76,11 +78,14 @@ final class Quickstart implements Pipeline.Listener {
         files.writeBase();
         converse();
         files.write(settings.seed(), this::size, settings.overwrite());
-        Map<String, Object> words = new LinkedHashMap<>(Map.of("file", files.stages().toString(), "resume",
-                !settings.overwrite()));
-        if (settings.overwrite()) { words.put("from", "base" + ANSWERS); }
-        int code = new Pipeline(ConfigReader.record(PipelineCommand.Settings.class, words), terminal, call).run(this);
-        return code == 0 && terminal.interactive() ? chat() : code;
+        PipelineSettings selection = new PipelineSettings(files.stages(), !settings.overwrite(),
+                Optional.of("base" + ANSWERS).filter(_ -> settings.overwrite()), Optional.empty(), List.of());
+        Pipeline pipeline = new Pipeline(selection, new PipelinePlan(files.stages(), call.commands().stages()),
+                call.words(), terminal::note);
+        try (Interrupts interrupts = terminal.listen()) {
+            if (!pipeline.run(this, interrupts::requested, this::finish)) { return interrupts.exitCode().orElse(1); }
+        }
+        return terminal.interactive() ? chat() : 0;
     }
 
     /** The folder, or another one if it has a quickstart of an older version. */
@@ -143,13 +148,14 @@ final class Quickstart implements Pipeline.Listener {
         return terminal.steps();
     }
 
-    @Override public void ended(PipelineStage stage, Optional<PipelineState.Entry> entry, String state) {
-        Map<String, Double> numbers = entry.map(PipelineState.Entry::numbers).orElse(Map.of());
+    @Override public void ended(StageResult result) {
+        PipelineStage stage = result.stage();
+        Map<String, Double> numbers = result.numbers();
         if (!stage.name().endsWith(ANSWERS)) {
-            seconds = entry.map(PipelineState.Entry::seconds).orElse(0.0);
+            seconds = result.seconds();
             Optional.ofNullable(numbers.get("eval_accuracy")).ifPresent(accuracy -> terminal.result(String.format(
                     Locale.ROOT, "  orders %.0f %% of 300 held-out pairs correctly", 100 * accuracy)));
-            best = stage.command().makes() == Stage.Makes.POLICY && !state.equals("stopped")
+            best = stage.kind().makes() == Stage.Makes.POLICY && result.state() != StageResult.State.STOPPED
                     ? stage.model()
                     : best;
             return;
@@ -172,11 +178,13 @@ final class Quickstart implements Pipeline.Listener {
         return answers;
     }
 
-    @Override public void finished(Optional<PipelineStage> stopped) {
+    /** @return false if the user has stopped a stage */
+    private boolean finish(PipelineRun run) {
+        Optional<PipelineStage> stopped = run.stopped();
         if (stopped.isPresent()) {
             terminal.note("\nStopped in the stage " + stopped.get().name() + ". Continue: ./hone quickstart --out "
                     + files.root() + "\nChat with the current model: ./hone chat --model " + best);
-            return;
+            return false;
         }
         terminal.result(String.format(Locale.ROOT, "%n%-9s %-" + (BAR + 7) + "s %-" + (BAR + 7) + "s %s", "stage",
                 "correct answers", "cheerful answers", "time"));
@@ -185,6 +193,7 @@ final class Quickstart implements Pipeline.Listener {
         report();
         terminal.result("\nreport:   " + files.report() + "\nmodel:    " + model()
                 + "\ncommands: " + files.stages() + " (set your own model and data in it, then run ./hone pipeline)");
+        return true;
     }
 
     private static String bar(double share) {

@@ -6,6 +6,9 @@ import module java.base;
 import dev.hone.cli.Runs;
 import dev.hone.cli.main.Cli;
 import dev.hone.cli.main.Main;
+import dev.hone.pipeline.PipelinePlan;
+import dev.hone.pipeline.PipelineStage;
+import dev.hone.pipeline.PipelineState;
 import dev.hone.train.report.RunVerdict;
 import dev.hone.train.report.WorseAnswers;
 import org.junit.jupiter.api.BeforeEach;
@@ -131,7 +134,7 @@ class PipelineCommandTest {
     @Test
     void theTextOfATemplateNamesNoFiles() throws IOException {
         Path file = file(stage("sft", "rows.jsonl", "chat_template: '" + folder + "/{{ messages[0].content }}'"));
-        PipelineStage stage = new PipelinePlan(file, Main.COMMANDS).stages().getFirst();
+        PipelineStage stage = new PipelinePlan(file, Main.COMMANDS.stages()).stages().getFirst();
         String digest = stage.digest(Map.of());
         write("unrelated.jsonl", "{}");
         assertThat(stage.digest(Map.of())).isEqualTo(digest);
@@ -140,7 +143,7 @@ class PipelineCommandTest {
     @Test
     void aSheetChangesWithItsWorkbook() throws IOException {
         write("faq.xlsx", "old");
-        PipelineStage stage = new PipelinePlan(file(stage("sft", "faq.xlsx#Prices")), Main.COMMANDS).stages()
+        PipelineStage stage = new PipelinePlan(file(stage("sft", "faq.xlsx#Prices")), Main.COMMANDS.stages()).stages()
                 .getFirst();
         String digest = stage.digest(Map.of());
         write("faq.xlsx", "new");
@@ -243,13 +246,14 @@ class PipelineCommandTest {
     void aStageOfAVersionWithFewerSettingsStaysDone() throws IOException {
         Path file = file(stage("sft", "rows.jsonl", "max_steps: 1"));
         ended(run(file));
-        PipelineStage stage = new PipelinePlan(file, Main.COMMANDS).stages().getFirst();
+        PipelineStage stage = new PipelinePlan(file, Main.COMMANDS.stages()).stages().getFirst();
         PipelineState state = PipelineState.read(folder.resolve("out"));
         PipelineState.Entry entry = state.find(stage).orElseThrow();
         Map<String, String> settings = new TreeMap<>(entry.settings());
         assertThat(settings.remove("property_dropout")).isNotNull();
         assertThat(settings.replace("logging_steps", "10")).isEqualTo("10.0");
-        state.put(stage, new PipelineState.Entry("done", stage.digest(settings, Map.of()), 1, Map.of(), settings));
+        state.put(stage, new PipelineState.Entry("done", stage.digest(settings, Map.of(), Map.of()), 1, Map.of(),
+                settings, Map.of()));
         assertThat(run(file, "--resume").err()).contains("[1/1] sft: already done");
         Cli changed = run(file(stage("sft", "rows.jsonl", "max_steps: 1", "property_dropout: 0.25")));
         assertThat(changed.err()).contains("sft: runs again, because property_dropout changed");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import module java.base;
 import dev.hone.cli.main.Cli;
 import dev.hone.cli.main.Main;
+import dev.hone.pipeline.PipelinePlan;
 import dev.hone.pipeline.io.Results;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -41,7 +42,7 @@ class RlhfFileTest {
     private PipelinePlan plan(Path preferences, String... more) {
         Cli cli = rlhf(preferences, more);
         assertThat(cli.code()).as(cli.err()).isZero();
-        return new PipelinePlan(folder.resolve("out/pipeline.yaml"), Main.COMMANDS);
+        return new PipelinePlan(folder.resolve("out/pipeline.yaml"), Main.COMMANDS.stages());
     }
 
     private List<JsonNode> rows(String name) {

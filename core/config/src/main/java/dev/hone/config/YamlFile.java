@@ -256,6 +256,23 @@ public final class YamlFile {
             this.place = place;
         }
 
+        /** The values of a program. As in flags, a single value gets the type of its setting. */
+        @Internal
+        public static Section of(Map<String, ?> values, String place) {
+            return new Section(values.entrySet().stream().map(each -> {
+                Value value = Value.of(each.getValue());
+                return new Raw(each.getKey().replace('-', '_'),
+                        value instanceof Value.Scalar scalar ? Value.loose(scalar.text()) : value, place);
+            }).toList(), place);
+        }
+
+        /** Gives a key the value and the place that {@code name} has in another section. */
+        @Internal
+        public Section with(String key, Section other, String name) {
+            return new Section(Stream.concat(without(key).raws.stream(),
+                    other.find(name).map(raw -> new Raw(key, raw.value(), raw.where())).stream()).toList(), place);
+        }
+
         List<Raw> raws() { return raws; }
 
         public String place() { return place; }

@@ -55,6 +55,13 @@ public final class Results implements AutoCloseable {
         return count == 0 ? "" : "; " + count + " " + description;
     }
 
+    /** A command line, quoted for a shell. */
+    public static String commandLine(List<String> words) {
+        return words.stream()
+                .map(word -> word.matches("[\\w@%+=:,./-]+") ? word : "'" + word.replace("'", "'\\''") + "'")
+                .collect(Collectors.joining(" "));
+    }
+
     public void write(Map<String, ?> row) {
         String line = RowImages.line(row);
         if (writer.isEmpty()) {

@@ -20,7 +20,9 @@ public interface Stage {
     }
 
     /** The result of a stage: whether it finished, and its metrics by name. */
-    record Outcome(boolean finished, Map<String, Double> numbers) {}
+    record Outcome(boolean finished, Map<String, Double> numbers) {
+        public static final Outcome UNFINISHED = new Outcome(false, Map.of());
+    }
 
     /** The value of {@code command} in a pipeline file. */
     String name();

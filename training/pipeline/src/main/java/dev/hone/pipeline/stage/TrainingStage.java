@@ -6,6 +6,7 @@ import dev.hone.config.ConfigReader;
 import dev.hone.objective.registry.MethodKind;
 import dev.hone.objective.registry.Objectives;
 import dev.hone.train.loop.RunLoop;
+import dev.hone.train.run.Launcher;
 import dev.hone.train.run.Recipes;
 import dev.hone.train.run.RunSummary;
 import dev.hone.train.run.TrainingJob;
@@ -28,7 +29,7 @@ public record TrainingStage(Objectives.Entry method) implements Stage {
     @Override public void requireData(Config config) { Recipes.requireData(job(config)); }
 
     @Override public Outcome perform(Config config, TrainingJob.RunContext context) {
-        RunSummary summary = Recipes.job(job(config), context).run();
+        RunSummary summary = Launcher.of(method, config).run(context);
         return new Outcome(summary.end() != RunLoop.End.INTERRUPTED, summary.metrics());
     }
 

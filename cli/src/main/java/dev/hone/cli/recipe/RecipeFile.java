@@ -1,0 +1,76 @@
+package dev.hone.cli.recipe;
+
+import module java.base;
+import dev.hone.config.io.AtomicFiles;
+
+/**
+ * A pipeline file that ships with Hone.
+ *
+ * @param time measured processor time of the laptop size; empty if it has not run yet
+ * @param memory peak of the measured run; without one, an estimate
+ * @param gpus devices of the paper size; empty if there is no such size
+ */
+record RecipeFile(String name, String summary, Optional<String> time, String memory, String gpus) {
+    static final List<RecipeFile> ALL = resource("recipes.txt").lines().filter(line -> !line.startsWith("#"))
+            .map(line -> line.split(" *\\| *", -1))
+            .map(cells -> new RecipeFile(cells[0], cells[4], Optional.of(cells[1]).filter(time -> !time.isEmpty()),
+                    cells[2], cells[3]))
+            .toList();
+
+    /** Recipes that make their own data. Each entry fills the folder {@code NAME-data}. */
+    private static final Map<String, Consumer<Path>> DATA = Map.of("arithmetic", Sums::write, "pictures",
+            Shapes::write, "preferences", Reviews::write, "stack-llama", Reviews::write, "hh-rlhf", Advice::writePairs,
+            "instruct-gpt", Advice::writeRankings, "safe-rlhf", Advice::writeComparisons);
+
+    /** Recipes that make their data from published files. */
+    private static final Map<String, Sources> SOURCES = Map.of("restaurants",
+            new Sources(Restaurants.FILES, Restaurants::write));
+
+    /** @param writer gets the folder with these files, and the folder {@code NAME-data} */
+    private record Sources(List<PublishedFile> files, BiConsumer<Path, Path> writer) {}
+
+    enum Size {
+        LAPTOP, PAPER
+    }
+
+    String fileName(Size size) { return name + (size == Size.PAPER ? "-paper" : "") + ".yaml"; }
+
+    boolean has(Size size) { return size == Size.LAPTOP || !gpus.isEmpty(); }
+
+    /** Whether the recipe makes its data from published files. */
+    boolean hasSources() { return SOURCES.containsKey(name); }
+
+    /**
+     * Writes the data that the laptop size makes itself into {@code parent}. An existing folder stays as it is.
+     *
+     * @param sources a folder with the published files; without one, they are fetched
+     */
+    void writeData(Path parent, Optional<Path> sources, Consumer<String> notes) {
+        Path folder = parent.resolve(name + "-data");
+        Sources published = SOURCES.get(name);
+        Consumer<Path> writer = published == null
+                ? DATA.get(name)
+                : place -> PublishedFile.use(published.files, sources,
+                        parent.resolve(name + "-sources.tmp"), notes, files -> published.writer.accept(files, place));
+        if (writer == null || Files.exists(folder, LinkOption.NOFOLLOW_LINKS)) { return; }
+        Path unfinished = parent.resolve(name + "-data.tmp");
+        writer.accept(unfinished);
+        try {
+            AtomicFiles.rename(unfinished, folder);
+        } catch (IOException failure) {
+            throw AtomicFiles.unwritable(folder, failure);
+        }
+        notes.accept("the data of the recipe are in " + folder);
+    }
+
+    String text(Size size) { return resource(fileName(size)); }
+
+    private static String resource(String file) {
+        String resource = "/dev/hone/cli/recipes/" + file;
+        try (InputStream text = RecipeFile.class.getResourceAsStream(resource)) {
+            return new String(Objects.requireNonNull(text, resource).readAllBytes(), StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

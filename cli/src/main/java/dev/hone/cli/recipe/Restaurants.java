@@ -1,0 +1,96 @@
+package dev.hone.cli.recipe;
+
+import module java.base;
+import dev.hone.config.ConfigReader;
+import dev.hone.pipeline.io.Results;
+import dev.hone.pipeline.rlhf.Preferences;
+import dev.hone.pipeline.rlhf.StageRows;
+import dev.hone.text.data.Passage;
+import dev.hone.text.data.Sample;
+import dev.hone.text.data.file.DataFiles;
+import dev.hone.text.data.file.Row;
+import dev.hone.text.data.file.RowReader;
+import dev.hone.train.data.HeldOutPrompts;
+import dev.hone.train.settings.DataSettings;
+
+/**
+ * The data of the recipe {@code restaurants}: descriptions of restaurants from the E2E data set (Novikova, Dušek and
+ * Rieser, arXiv 1706.09254; CC BY-SA 4.0), and people's ratings of the systems in its challenge (Dušek,
+ * Novikova and Rieser, arXiv 1901.07931). The columns about the raters are never written.
+ */
+final class Restaurants {
+    private static final String AUTHORS = "https://raw.githubusercontent.com/tuetschek/";
+    private static final PublishedFile DESCRIPTIONS = new PublishedFile(
+            URI.create(AUTHORS + "e2e-dataset/ab0d967dd5729ce455ef14ba9ffafc456a335264/devset.csv"),
+            "fc26b78cdb849c80545f513b223d1e051138b43882eeb79e3eb153e689c864f9");
+    private static final PublishedFile RATINGS = new PublishedFile(
+            URI.create(AUTHORS + "e2e-eval/412dcfd59a6152161228077b351ec8eeed2b439e/human_ratings/quality.csv"),
+            "677bf7e1580ff83959edcef5a04364fd2266843ddf9d536946b6eeea365f4fea");
+    static final List<PublishedFile> FILES = List.of(DESCRIPTIONS, RATINGS);
+
+    private static final int DEMONSTRATIONS = 600;
+    private static final int PAIRS = 1000;
+    private static final int HELD_OUT_PAIRS = 100;
+    private static final int TEST_PROMPTS = 150;
+    private static final int ANSWERS = 5;
+    /** On the scale from 0 to 100, smaller differences are mostly noise. */
+    private static final double LEAST_DIFFERENCE = 20;
+
+    private Restaurants() {}
+
+    /** Writes the rows of the stages, and test prompts that none of them has. */
+    static void write(Path sources, Path folder) {
+        RecipeRows draws = new RecipeRows(folder);
+        Set<Sample> rated = new LinkedHashSet<>();
+        read(sources.resolve(RATINGS.name()), row -> rated.addAll(pairs(row)));
+        List<Passage> prompts = rated.stream().map(Sample::prompt).distinct().toList();
+        List<Passage> test = draws.sample(prompts, Math.min(TEST_PROMPTS, prompts.size() / 4));
+        draws.write("test", test, test.size(),
+                prompt -> Results.row("prompt", prompt.text(), "check", RestaurantCheck.of(prompt.text())));
+
+        List<Sample> written = new ArrayList<>();
+        read(sources.resolve(DESCRIPTIONS.name()),
+                row -> written
+                        .add(new Sample(prompt(row), List.of(Passage.assistant(row.text("ref").strip())), Map.of())));
+        List<Sample> pairs = draws.sample(without(rated, test), PAIRS);
+        DataSettings split = ConfigReader.record(DataSettings.class,
+                Map.of("data", List.of(RATINGS.name()), "eval_split", Math.min(HELD_OUT_PAIRS, pairs.size() / 5)));
+        StageRows rows = new StageRows(folder, new HeldOutPrompts(pairs, split));
+        rows.demonstrations(draws.sample(without(written, test), DEMONSTRATIONS), false);
+        rows.preferences(new Preferences(pairs, pairs), Optional.empty());
+    }
+
+    private static List<Sample> without(Collection<Sample> rows, List<Passage> prompts) {
+        Set<Passage> excluded = Set.copyOf(prompts);
+        return rows.stream().filter(row -> !excluded.contains(row.prompt())).toList();
+    }
+
+    private static void read(Path file, Consumer<Row> each) {
+        try (RowReader rows = DataFiles.open(file, false)) {
+            for (Optional<Row> row = rows.next(); row.isPresent(); row = rows.next()) { each.accept(row.get()); }
+        }
+    }
+
+    /** A line break separates the facts from their description. */
+    private static Passage prompt(Row row) { return Passage.user(row.text("mr").strip() + "\n"); }
+
+    /** The pairs among the answers that one person has rated side by side. */
+    private static List<Sample> pairs(Row row) {
+        List<Sample> pairs = new ArrayList<>();
+        for (int better = 1; better <= ANSWERS; better++) {
+            for (int worse = 1; worse <= ANSWERS; worse++) {
+                String chosen = row.optionalText("ref" + better).strip();
+                String rejected = row.optionalText("ref" + worse).strip();
+                if (rating(row, better) - rating(row, worse) >= LEAST_DIFFERENCE && !chosen.equals(rejected)
+                        && !chosen.isEmpty() && !rejected.isEmpty()) {
+                    pairs.add(Sample.pair(prompt(row), Passage.assistant(chosen), Passage.assistant(rejected)));
+                }
+            }
+        }
+        return pairs;
+    }
+
+    private static double rating(Row row, int answer) {
+        return row.optionalNumber("quality" + answer).orElse(Double.NaN);
+    }
+}

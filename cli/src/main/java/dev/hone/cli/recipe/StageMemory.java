@@ -1,0 +1,40 @@
+package dev.hone.cli.recipe;
+
+import module java.base;
+import dev.hone.cli.ModelNames;
+import dev.hone.config.Config;
+import dev.hone.model.hub.Models;
+import dev.hone.objective.registry.Objectives;
+import dev.hone.pipeline.PipelinePlan;
+import dev.hone.pipeline.PipelineStage;
+import dev.hone.train.memory.Forecast;
+import dev.hone.train.memory.Hardware;
+import dev.hone.train.memory.StepShape;
+import dev.hone.train.plan.RunPlan;
+import dev.hone.train.settings.ForecastSettings.DeviceKind;
+import dev.hone.train.settings.JobSettings;
+import dev.hone.train.settings.Methods;
+
+/**
+ * The least memory that a training stage needs on each device, by the estimate of {@code hone plan}. A run reaches it
+ * with small micro-batches and recomputed layers, which it selects itself if memory is short.
+ */
+record StageMemory(String stage, int devices, double bytes) {
+    /** Estimates all training stages. Only the configurations of their models are downloaded. */
+    static List<StageMemory> of(PipelinePlan plan, DeviceKind device, Consumer<String> notes) {
+        List<StageMemory> all = new ArrayList<>();
+        for (PipelineStage stage : plan.stages().stream().filter(PipelineStage::makesModel).toList()) {
+            Config config = ModelNames.configurations(plan.provisional(stage), Models.names(notes));
+            JobSettings settings = JobSettings.of(config,
+                    Methods.settings(Objectives.find(stage.kind().name()).orElseThrow()));
+            RunPlan run = RunPlan.of(settings);
+            int devices = plan.devices(stage);
+            Hardware hardware = Hardware.of(device, settings.model(), devices).thrifty();
+            all.add(new StageMemory(stage.name(), devices,
+                    Forecast.of(run, hardware, StepShape.limits(run)).peak().total()));
+        }
+        return all;
+    }
+
+    String gigabytes() { return String.format(Locale.ROOT, "%.1f GB", bytes / 1e9); }
+}

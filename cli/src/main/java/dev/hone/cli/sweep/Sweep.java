@@ -1,0 +1,124 @@
+package dev.hone.cli.sweep;
+
+import module java.base;
+import dev.hone.cli.Failure;
+import dev.hone.cli.Terminal;
+import dev.hone.cli.sweep.SweepState.Trial;
+import dev.hone.config.ConfigException;
+import dev.hone.config.Problem;
+import dev.hone.config.YamlFile.Section;
+import dev.hone.pipeline.PipelineStage;
+import dev.hone.pipeline.stage.Stage;
+import dev.hone.train.checkpoint.RunFolder;
+import dev.hone.train.report.Interrupts;
+import dev.hone.train.report.RunHistory;
+import dev.hone.train.run.TrainingJob;
+
+/**
+ * Runs the trials of a sweep. After each part of the run, the best trials continue from their checkpoints, so their
+ * results equal uninterrupted runs.
+ */
+final class Sweep {
+    private final SweepPlan plan;
+    private final Terminal terminal;
+    private final List<String> words;
+    private final List<PipelineStage> stages;
+    private final List<Double> parts;
+    private SweepState state;
+
+    /** A mistake of the user that is detected only after the first measurement. */
+    private static final class UnknownMetricException extends RuntimeException {
+        UnknownMetricException(String message) { super(message); }
+    }
+
+    /** @throws ConfigException if the folder contains another sweep, or if --resume is missing */
+    Sweep(SweepPlan plan, Terminal terminal, List<String> words) {
+        this.plan = plan;
+        this.terminal = terminal;
+        this.words = words;
+        this.stages = plan.stages();
+        this.parts = plan.parts();
+        String shared = stages.getFirst().digest(Map.of()) + " " + parts.size() + " " + plan.metrics();
+        SweepState fresh = new SweepState("", plan.trials().values().stream()
+                .map(values -> new Trial(values, shared, List.of(), 0, "")).toList());
+        Optional<SweepState> before = SweepState.read(plan.run().out());
+        if (before.isPresent() && plan.run().overwrite()) {
+            IntStream.rangeClosed(1, before.get().trials().size())
+                    .mapToObj(number -> plan.run().out().resolve(SweepPlan.TRIAL + number)).filter(Files::isDirectory)
+                    .forEach(folder -> RunFolder.open(folder).clear());
+        } else if (before.isPresent() && !(before.get().same(fresh) && plan.run().resume())) {
+            boolean same = before.get().same(fresh);
+            throw new ConfigException(new Problem("out", same ? "a sweep" : "a sweep with other settings or data",
+                    same ? "--resume to continue it" : "the same settings and data, or another folder",
+                    plan.run().out().toString(),
+                    "--overwrite starts again and deletes its trials."));
+        }
+        this.state = before.filter(each -> !plan.run().overwrite()).orElse(fresh);
+    }
+
+    int run() {
+        try (Interrupts interrupts = terminal.listen()) {
+            List<Integer> left = IntStream.range(0, stages.size()).boxed().toList();
+            for (int part = 0; part < parts.size(); part++) {
+                int most = Math.ceilDiv(left.size(), part == 0 ? 1 : plan.settings().reductionFactor());
+                left = state.ranked(left, part, plan.settings().direction()).stream().limit(most).sorted().toList();
+                for (int trial : left) {
+                    if (state.trials().get(trial).results().size() <= part) { pass(trial, part, interrupts); }
+                    if (interrupts.requested()) {
+                        terminal.note("stopped in trial " + (trial + 1) + "; run the same command with --resume to"
+                                + " continue");
+                        return interrupts.exitCode().orElse(1);
+                    }
+                }
+            }
+        }
+        return new SweepReport(plan, state).print(terminal);
+    }
+
+    /** Runs a trial to the end of a part. */
+    private void pass(int number, int part, Interrupts interrupts) {
+        PipelineStage stage = stages.get(number);
+        Trial before = state.trials().get(number);
+        double share = parts.get(part);
+        terminal.note(String.format(Locale.ROOT, "%n[trial %d of %d%s] %s", number + 1, stages.size(),
+                share < 1 ? String.format(Locale.ROOT, ", to %.0f %% of the run", 100 * share) : "",
+                before.describe()));
+        Section section = stage.section().with(SweepPlan.STOP_AT, Double.toString(share < 1 ? share : 0)).with("resume",
+                Boolean.toString(stage.hasCheckpoint()));
+        long begun = System.nanoTime();
+        List<Double> results = new ArrayList<>(before.results());
+        String failure = "";
+        String metric = state.metric();
+        try {
+            Stage.Outcome outcome = stage.kind().perform(
+                    stage.kind().reader().bind(section, stage.shared()),
+                    new TrainingJob.RunContext(words, number == 0 && part == 0 ? terminal.err() : terminal.steps(),
+                            interrupts::requested));
+            if (interrupts.requested() && !outcome.finished()) { return; }
+            metric = metric(outcome.numbers().keySet());
+            double result = metric.startsWith("eval_")
+                    ? outcome.numbers().getOrDefault(metric, Double.NaN)
+                    : RunHistory.read(new RunFolder(stage.folder()).metrics()).recent(metric);
+            if (Double.isFinite(result)) {
+                results.addAll(Collections.nCopies(outcome.finished() ? parts.size() - part : 1, result));
+            } else {
+                failure = metric + " is " + result;
+            }
+        } catch (UnknownMetricException wrong) {
+            throw wrong;
+        } catch (RuntimeException | OutOfMemoryError failed) {
+            new Failure(failed).report(terminal.err(), System.getenv());
+            failure = String.valueOf(failed.getMessage()).lines().findFirst().orElse("");
+        }
+        if (!failure.isEmpty()) { terminal.note("trial " + (number + 1) + " failed; the other trials continue"); }
+        state = state.with(metric, number, new Trial(before.settings(), before.shared(), results,
+                before.seconds() + (System.nanoTime() - begun) / 1e9, failure));
+        state.write(plan.run().out());
+    }
+
+    private String metric(Set<String> measured) {
+        return plan.metrics().stream().filter(measured::contains).findFirst()
+                .orElseThrow(() -> new UnknownMetricException("metric: found " + String.join(" or ", plan.metrics())
+                        + ", expected a metric of these runs: " + String.join(", ", measured)));
+    }
+}

@@ -1,0 +1,85 @@
+package dev.hone.cli.pipeline;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import module java.base;
+import dev.hone.cli.main.Cli;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What a second run of a pipeline does with its finished stages. */
+@Tag("slow")
+class FinishedStagesTest {
+    @TempDir
+    Path folder;
+
+    private Cli run(String stages) throws IOException {
+        String file = "out: DIR/out\nmodel: " + Cli.MODEL + """
+
+                data: DIR/rows.jsonl
+                dtype: fp32
+                chat_template: none
+                samples: 0
+                verdict: false
+                tensorboard: false
+                max_steps: 1
+                per_device_train_batch_size: 2
+                stages:
+                """ + stages;
+        write("rows.jsonl", "{'prompt': 'Say #', 'completion': ' It is.'}");
+        Cli cli = Cli.run("pipeline",
+                Files.writeString(folder.resolve("pipeline.yaml"), file.replace("DIR", folder.toString())).toString());
+        assertThat(cli.code()).as(cli.err()).isZero();
+        return cli;
+    }
+
+    private void write(String name, String row) throws IOException {
+        Files.write(folder.resolve(name),
+                IntStream.range(0, 4).mapToObj(i -> row.replace('\'', '"').replace("#", "" + i)).toList());
+    }
+
+    @Test
+    void aStageAndItsSuccessorsRunAgainIfAnyInputHasChanged() throws IOException {
+        write("pairs.jsonl", "{'prompt': 'Say #', 'chosen': ' Yes.', 'rejected': ' No.'}");
+        write("ptx.jsonl", "{'text': 'Text #'}");
+        run("- {command: reward, data: DIR/pairs.jsonl}\n- {command: sft, name: teacher}");
+        String stages = """
+                - {command: gkd, teacher_model: DIR/out/teacher/model, max_completion_length: 2}
+                - command: ppo-lag
+                  reward: model(path=DIR/out/reward/model)
+                  cost_model: DIR/out/reward/model
+                  ptx_data: DIR/ptx*.jsonl
+                  ptx_coef: 0.1
+                  max_completion_length: 2
+                - {command: sft}
+                """;
+        run(stages);
+        assertThat(run(stages).out()).doesNotContain(" ran ");
+
+        write("ptx.jsonl", "{'text': 'Another text #'}");
+        for (String model : List.of("teacher", "reward")) {
+            Files.writeString(folder.resolve("out/" + model + "/model/config.json"), "\n", StandardOpenOption.APPEND);
+        }
+        assertThat(run(stages).err()).contains("gkd: runs again, because teacher_model changed",
+                "ppo-lag: runs again, because cost_model, ptx_data, reward changed", "sft: runs again");
+    }
+
+    @Test
+    void aFailedCheckThatDoesNotCountIsStillMarkedAsFailed() throws IOException {
+        String stages = "- {command: sft, name: first}\n- {command: sft, name: last}";
+        run(stages);
+        String verdict = """
+                {"verdict": "%s", "headline": "Planted: a gain", "findings": [], "answers": [], "advice": "",
+                 "checks": [%s]}""";
+        Files.writeString(folder.resolve("out/first/verdict.json"), verdict.formatted("mixed", """
+                {"name": "gaming", "failed": true, "text": "planted", "change":
+                 {"metric": "reward", "rows": 40, "before": 0, "after": 0, "low": -1, "high": 1, "p": 1}}"""));
+        Files.writeString(folder.resolve("out/last/verdict.json"), verdict.formatted("better", ""));
+
+        assertThat(run(stages).out()).contains("verdict: better");
+        assertThat(Files.readAllLines(folder.resolve("out/pipeline.html")))
+                .filteredOn(line -> line.contains("in first, planted")).singleElement().asString()
+                .contains("<li class=\"failed\">", "does not count");
+    }
+}

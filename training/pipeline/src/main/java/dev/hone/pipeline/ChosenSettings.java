@@ -1,0 +1,25 @@
+package dev.hone.pipeline;
+
+import module java.base;
+import dev.hone.config.Config;
+import dev.hone.pipeline.io.Results;
+import dev.hone.train.choice.RlhfStage;
+
+/** The values in a pipeline file that Hone has chosen, by stage and key. Advice distinguishes them from the user's. */
+public record ChosenSettings(Map<String, Map<String, Object>> stages) {
+    private static final String FILE = "chosen.json";
+
+    public ChosenSettings { stages = new TreeMap<>(stages); }
+
+    public void write(Path out) { Results.replace(out.resolve(FILE), this); }
+
+    /** A stage's settings with their origins. A chosen value that the user has edited keeps its place in the file. */
+    static Config marked(PipelineStage stage) {
+        Map<String, Object> chosen = Results.read(stage.folder().resolveSibling(FILE), ChosenSettings.class)
+                .map(file -> file.stages.get(stage.name())).orElse(Map.of());
+        Map<String, Object> kept = stage.config().given();
+        kept.entrySet().removeIf(
+                each -> !FormerStage.same(each.getValue().toString(), String.valueOf(chosen.get(each.getKey()))));
+        return stage.config().with(kept, RlhfStage.ORIGIN);
+    }
+}

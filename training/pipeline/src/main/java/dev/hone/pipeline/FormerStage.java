@@ -1,0 +1,57 @@
+package dev.hone.pipeline;
+
+import module java.base;
+import dev.hone.model.StoredManifest;
+import dev.hone.train.checkpoint.FileDigest;
+
+/**
+ * Compares a stage with its last run, possibly by an older version of Hone. A setting that this version did not have,
+ * or had another default for, counts as unchanged unless the user sets it now.
+ */
+record FormerStage(PipelineStage stage, PipelineState.Entry entry) {
+    /** @param before digests of earlier stages */
+    boolean isSame(Map<String, String> before) {
+        return changed().isEmpty()
+                && (entry.digest().equals(stage.digest(entry.settings(), entry.inputs(), before)) || hasSameData());
+    }
+
+    /** The keys whose values or further inputs have changed. */
+    Set<String> changed() {
+        Map<String, String> former = new HashMap<>();
+        entry.settings().forEach((name, value) -> former.put(StoredManifest.currentName(name), value));
+        Map<String, String> now = stage.settings();
+        StoredManifest manifest = StoredManifest.read(stage.folder());
+        Set<String> changed = new TreeSet<>();
+        now.forEach((name, value) -> {
+            boolean given = stage.config().origins().containsKey(name) || manifest.origins().containsKey(name)
+                    || former.containsKey(name) && !manifest.hasSettings();
+            if (given && !same(value, former.getOrDefault(name, ""))) { changed.add(name); }
+        });
+        Map<String, String> inputs = entry.inputs().isEmpty() ? Map.of() : stage.furtherInputs();
+        entry.inputs().forEach((key, digest) -> { if (!digest.equals(inputs.get(key))) { changed.add(key); } });
+        return changed;
+    }
+
+    /** Integers equal their decimal form: 500 and 500.0. */
+    static boolean same(String value, String other) {
+        if (value.equals(other)) { return true; }
+        try {
+            return Double.parseDouble(value) == Double.parseDouble(other);
+        } catch (NumberFormatException texts) {
+            return false;
+        }
+    }
+
+    /**
+     * Whether the data equals that in the run's manifest. Only needed for the first version, whose digests included all
+     * files in the working directory.
+     */
+    private boolean hasSameData() {
+        StoredManifest manifest = StoredManifest.read(stage.folder());
+        Map<String, String> digests = manifest.digests();
+        return !digests.isEmpty() && !manifest.hasOrigins() && digests.entrySet().stream().allMatch(file -> {
+            Path path = Path.of(file.getKey());
+            return Files.isRegularFile(path) && FileDigest.of(path).sha256().equals(file.getValue());
+        });
+    }
+}

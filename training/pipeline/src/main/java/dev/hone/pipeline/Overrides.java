@@ -1,0 +1,136 @@
+package dev.hone.pipeline;
+
+import module java.base;
+import dev.hone.config.ConfigReader;
+import dev.hone.config.Problem;
+import dev.hone.config.YamlFile.Section;
+import dev.hone.train.choice.TrainingChoice;
+
+/** Replaces settings of a pipeline: {@code key} in all stages that know it, {@code STAGE.key} in one stage. */
+public final class Overrides {
+    private static final Section NONE = Section.of(Map.of(), "");
+
+    private final Section flags;
+    private final List<String> words;
+    private final Set<String> used = new HashSet<>();
+    /** The values of data sets that each flag has replaced. */
+    private final Map<String, Set<List<String>>> replaced = new TreeMap<>();
+
+    /** @param words the same values as a command line, for display */
+    public Overrides(Section flags, List<String> words) {
+        this.flags = flags;
+        this.words = List.copyOf(words);
+    }
+
+    public static Overrides of(Map<String, Object> values) {
+        return new Overrides(Section.of(values, "Java program"), TrainingChoice.flags(values));
+    }
+
+    public List<String> words() { return words; }
+
+    /** Reports these keys as mistakes, if they are set for all stages. */
+    public List<Problem> refuse(List<String> keys, String remedy) {
+        used.addAll(keys);
+        return keys.stream().filter(flags.keys()::contains).map(key -> flags.problem(key, "no value", remedy)).toList();
+    }
+
+    /** The value of a flag that the pipeline reads itself. */
+    Optional<String> take(String key) {
+        used.add(key);
+        return flags.text(key);
+    }
+
+    /** The key of a flag in a stage: the flag's name, or the part after {@code STAGE.}. */
+    private static Optional<String> key(String flag, String stage) {
+        int dot = flag.lastIndexOf('.');
+        return dot < 0 || flag.substring(0, dot).equals(stage.replace('-', '_'))
+                ? Optional.of(flag.substring(dot + 1))
+                : Optional.empty();
+    }
+
+    /** Applies the flags for all stages to the shared keys of one stage. */
+    Section shared(Section shared, ConfigReader reader) {
+        Section changed = shared;
+        for (String flag : flags.keys()) {
+            if (!flag.equals("out") && knows(reader, flag)) { changed = set(changed, flag, flag, reader); }
+        }
+        return changed;
+    }
+
+    /**
+     * The values for a stage without a file. Aliases are replaced by their keys.
+     *
+     * @param unshared keys that apply only in the form {@code STAGE.key}
+     */
+    public Section values(String stage, ConfigReader reader, List<String> unshared) {
+        Section shared = shared(NONE, reader);
+        for (String key : unshared) { shared = shared.without(spellings(shared, key, reader).toArray(String[]::new)); }
+        Section given = stage(stage, shared, reader);
+        Section values = NONE;
+        for (String key : given.keys()) { values = values.with(canonical(key, reader), given, key); }
+        return values;
+    }
+
+    /** Applies the flags to a stage. A flag for all stages does not replace a reference to another stage. */
+    Section stage(String name, Section stage, ConfigReader reader) {
+        Section changed = stage;
+        for (String flag : flags.keys()) {
+            if (!knows(reader, flag)) { continue; }
+            for (String key : spellings(stage, flag, reader)) {
+                if (stage.text(key).filter(PipelinePlan::isReference).isPresent()) { continue; }
+                if (PipelineStage.DATA.contains(canonical(key, reader))) {
+                    replaced.computeIfAbsent(flag, _ -> new HashSet<>()).add(stage.texts(key));
+                }
+                changed = set(changed, flag, flag, reader);
+            }
+        }
+        for (String flag : flags.keys()) {
+            Optional<String> key = key(flag, name).filter(_ -> flag.contains("."));
+            if (key.isPresent()) { changed = set(changed, key.get(), flag, reader); }
+        }
+        return changed;
+    }
+
+    private static boolean knows(ConfigReader reader, String key) {
+        return reader.knows(key) || key.equals(PipelineStage.DEVICES);
+    }
+
+    private Section set(Section section, String key, String flag, ConfigReader reader) {
+        used.add(flag);
+        return section.without(spellings(section, key, reader).toArray(String[]::new)).with(key, flags, flag);
+    }
+
+    /** The keys of a section that are this key or one of its aliases. */
+    private static List<String> spellings(Section section, String key, ConfigReader reader) {
+        String wanted = canonical(key, reader);
+        return section.keys().stream().filter(each -> canonical(each, reader).equals(wanted)).toList();
+    }
+
+    private static String canonical(String key, ConfigReader reader) {
+        return reader.knows(key)
+                ? reader.given(List.of("--" + key + "=x"), List.of()).keys().stream().findFirst().orElse(key)
+                : key;
+    }
+
+    /** The flag that has set a key of a stage, for error messages. */
+    Optional<String> place(String stage, String key) {
+        return flags.keys().stream().filter(flag -> key(flag, stage).equals(Optional.of(key))).findFirst()
+                .map(flag -> "flag --" + flag);
+    }
+
+    /** The mistakes in the flags, after all stages were read. */
+    public List<Problem> problems(Collection<String> stages) {
+        List<Problem> problems = new ArrayList<>();
+        String names = String.join(", ", stages);
+        flags.keys().stream().filter(flag -> !used.contains(flag)).forEach(flag -> problems.add(flags.problem(flag,
+                "--key for a setting of at least one stage, or --STAGE.key for one of " + names,
+                "hone help COMMAND lists the settings of a command.")));
+        replaced.forEach((flag, values) -> {
+            if (values.size() > 1) { // the evaluation would read the training data
+                problems.add(flags.problem(flag, "--STAGE." + flag + ", because the stages read different data",
+                        "The stages are " + names + "."));
+            }
+        });
+        return problems;
+    }
+}

@@ -1,0 +1,134 @@
+package dev.hone.pipeline;
+
+import module java.base;
+import dev.hone.eval.GateException;
+import dev.hone.pipeline.io.Results;
+import dev.hone.train.checkpoint.RunFolder;
+import dev.hone.train.loop.RunLoop;
+import dev.hone.train.report.Advice;
+import dev.hone.train.report.BeforeAfter;
+import dev.hone.train.report.Curve;
+import dev.hone.train.report.KeyMetrics;
+import dev.hone.train.report.ReportPage;
+import dev.hone.train.report.RunHistory;
+import dev.hone.train.report.RunVerdict;
+import dev.hone.train.report.Verdict;
+import dev.hone.train.report.WorseAnswers;
+import dev.hone.train.run.RunSummary;
+import tools.jackson.databind.JsonNode;
+
+/** The results of a pipeline's stages, and the model, the verdict and the report that follow from them. */
+public final class PipelineRun {
+    private static final int ANSWERS = 3;
+
+    private final PipelinePlan plan;
+    private final List<StageResult> results = new ArrayList<>();
+    private Optional<PipelineStage> stopped = Optional.empty();
+    private Optional<String> obstacle = Optional.empty();
+
+    PipelineRun(PipelinePlan plan) { this.plan = plan; }
+
+    void add(StageResult result) { results.add(result); }
+
+    PipelineRun stopIn(PipelineStage stage) {
+        stopped = Optional.of(stage);
+        return this;
+    }
+
+    /** Notes why later stages are missing. The model so far is kept, and its verdict is {@code unchecked}. */
+    public PipelineRun endEarly(String reason) {
+        if (stopped.isEmpty() && obstacle.isEmpty()) { obstacle = Optional.of(reason); }
+        return this;
+    }
+
+    /** The stage that the user has interrupted. */
+    public Optional<PipelineStage> stopped() { return stopped; }
+
+    public Path out() { return plan.out(); }
+
+    public Path model() { return out().resolve(PipelineResult.MODEL); }
+
+    public Path report() { return out().resolve("pipeline.html"); }
+
+    public List<Map<String, String>> table() { return results.stream().map(StageResult::row).toList(); }
+
+    /** Where the model comes from; empty if the pipeline has none. */
+    public Optional<String> origin() { return result().map(PipelineResult::origin); }
+
+    private List<PipelineStage> stages() { return results.stream().map(StageResult::stage).toList(); }
+
+    private Optional<PipelineResult> result() { return PipelineResult.of(plan.results(), stages()); }
+
+    public Verdict verdict() {
+        Verdict verdict = PipelineVerdict.of(result().map(each -> each.leadingTo(stages())).orElse(stages()));
+        return obstacle.map(reason -> Verdict.of(RunVerdict.Outcome.UNCHECKED, reason, verdict.checks(), Advice.NONE))
+                .orElse(verdict);
+    }
+
+    /** Saves the model, the verdict and the report, unless the run was stopped. */
+    public PipelineRun save() {
+        if (stopped.isPresent()) { return this; }
+        result().ifPresent(each -> each.save(out()));
+        Verdict verdict = verdict();
+        verdict.write(out());
+        page(verdict, out(), stages()).write(report());
+        return this;
+    }
+
+    /** @throws GateException if the pipeline has ended early */
+    public PipelineRun requireComplete() {
+        if (obstacle.isEmpty()) { return this; }
+        throw new GateException(
+                obstacle.get() + origin().map(origin -> ". The model in " + model() + " is " + origin).orElse(""));
+    }
+
+    /** The result with the steps and the metrics of the stage that has made the model. */
+    public RunSummary summary() {
+        if (stopped.isPresent()) {
+            return new RunSummary(RunLoop.End.INTERRUPTED, 0, "the pipeline was stopped", model(), report(), Map.of(),
+                    List.of());
+        }
+        Optional<StageResult> source = result().map(each -> results.get(stages().indexOf(each.stage())));
+        Optional<Path> folder = source.map(each -> each.stage().folder());
+        long steps = folder.map(run -> RunHistory.read(new RunFolder(run).metrics()).lastStep()).orElse(0L);
+        List<BeforeAfter> samples = folder.flatMap(Verdict::read).stream().flatMap(each -> each.answers().stream())
+                .map(each -> new BeforeAfter(each.prompt(), each.before(), each.after())).toList();
+        RunVerdict verdict = verdict().published();
+        return new RunSummary(RunLoop.End.FINISHED, steps, verdict.headline(), model(), report(),
+                source.map(StageResult::numbers).orElse(Map.of()), samples, verdict);
+    }
+
+    private ReportPage page(Verdict verdict, Path out, List<PipelineStage> stages) {
+        Map<Path, String> reports = new LinkedHashMap<>();
+        for (PipelineStage stage : stages) {
+            Path report = new RunFolder(stage.folder()).report();
+            if (!Files.isRegularFile(report)) { continue; }
+            reports.put(out.toAbsolutePath().relativize(report.toAbsolutePath()),
+                    stage.name() + Verdict.read(stage.folder()).map(each -> " · " + each.headline()).orElse(""));
+        }
+        ReportPage page = verdict.page("Pipeline", verdict.headline()).subtitle("The stages of " + out)
+                .links("Reports", reports).table("Stages", table());
+        stages.forEach(stage -> WorseAnswers.read(stage.folder()).addTo(page, " in " + stage.name()));
+        Map<String, Map<String, Curve>> curves = new LinkedHashMap<>();
+        for (PipelineStage stage : stages) {
+            page.answers("Answers in " + stage.name(), Results.rows(stage.folder().resolve("answers.jsonl"), ANSWERS)
+                    .stream().map(PipelineRun::answers).toList());
+            Path file = new RunFolder(stage.folder()).metrics();
+            if (!Files.isRegularFile(file)) { continue; }
+            RunHistory history = RunHistory.read(file);
+            for (String metric : KeyMetrics.of(history.names()).names().stream().limit(1).toList()) {
+                curves.computeIfAbsent(metric, _ -> new LinkedHashMap<>()).put(stage.name(), history.curve(metric));
+            }
+        }
+        curves.forEach(page::runs);
+        return page;
+    }
+
+    private static ReportPage.Answers answers(JsonNode row) {
+        Map<String, String> given = new LinkedHashMap<>();
+        for (String side : List.of("before", "after")) {
+            if (row.has(side)) { given.put(side, row.get(side).path("completion").asString("")); }
+        }
+        return new ReportPage.Answers(row.path("prompt").asString(""), given);
+    }
+}

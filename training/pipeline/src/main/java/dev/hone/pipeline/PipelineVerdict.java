@@ -1,0 +1,113 @@
+package dev.hone.pipeline;
+
+import module java.base;
+import dev.hone.pipeline.stage.Stage;
+import dev.hone.train.report.Advice;
+import dev.hone.train.report.RunVerdict.Outcome;
+import dev.hone.train.report.Verdict.Check;
+import dev.hone.train.report.Verdict;
+import dev.hone.train.verdict.CheckName;
+
+/** Combines the verdicts of a pipeline's stages. The last training compares its model with the pipeline's first one. */
+final class PipelineVerdict {
+    static final String BASELINE = "verdict_baseline";
+
+    /** Findings of a training that no later stage clears. */
+    private static final Set<String> LASTING = keys(CheckName.CHANCE, CheckName.COST, CheckName.COLLAPSE);
+    /** The lasting findings, and the findings that a comparison of the last model with the first can clear. */
+    static final Set<String> UNTIL_COMPARED = keys(CheckName.CHANCE, CheckName.COST, CheckName.COLLAPSE, CheckName.TASK,
+            CheckName.FORGETTING);
+
+    private PipelineVerdict() {}
+
+    private static Set<String> keys(CheckName... names) {
+        return Stream.of(names).map(CheckName::key).collect(Collectors.toSet());
+    }
+
+    /** The model from which a chain of trainings began, if this stage ends such a chain. */
+    static Optional<String> firstModel(PipelineStage stage, List<PipelineStage> stages) {
+        List<PipelineStage> earlier = earlier(stage, stages);
+        boolean last = stages.stream().noneMatch(other -> earlier(other, stages).contains(stage));
+        return last && !earlier.isEmpty() ? earlier.getLast().values(List.of("model")).findFirst() : Optional.empty();
+    }
+
+    /** The trainings whose policy a stage continues, the latest first. */
+    private static List<PipelineStage> earlier(PipelineStage stage, List<PipelineStage> stages) {
+        List<PipelineStage> chain = new ArrayList<>();
+        for (Optional<PipelineStage> at = previous(stage, stages); at.isPresent(); at = previous(at.get(), stages)) {
+            chain.add(at.get());
+        }
+        return chain;
+    }
+
+    private static Optional<PipelineStage> previous(PipelineStage stage, List<PipelineStage> stages) {
+        if (stage.kind().makes() != Stage.Makes.POLICY) { return Optional.empty(); }
+        List<String> model = stage.values(List.of("model")).toList();
+        return stages.stream()
+                .filter(other -> stage.uses().contains(other.name()) && model.contains(other.model().toString()))
+                .findFirst();
+    }
+
+    /** The last comparison of each model decides, together with the trainings whose models no stage uses. */
+    static Verdict of(List<PipelineStage> stages) {
+        Map<String, Verdict> all = new LinkedHashMap<>();
+        Map<String, String> deciding = new LinkedHashMap<>();
+        Map<String, Set<String>> lasting = new HashMap<>();
+        for (PipelineStage stage : stages) {
+            Optional<Verdict> whole = Verdict.readOfBaseline(stage.folder());
+            Optional<Verdict> verdict = whole.or(() -> Verdict.read(stage.folder()));
+            if (verdict.isEmpty()) { continue; }
+            all.put(stage.name(), verdict.get());
+            if (stage.makesModel()) { lasting.put(stage.name(), UNTIL_COMPARED); }
+            if (whole.isPresent()) { earlier(stage, stages).forEach(other -> lasting.put(other.name(), LASTING)); }
+            if (!stage.makesModel() || stages.stream().noneMatch(other -> other.uses().contains(stage.name()))) {
+                deciding.put(String.valueOf(stage.makesModel() ? stage.model() : stage.config().toMap().get("model")),
+                        stage.name());
+            }
+        }
+        if (all.isEmpty()) { return Verdict.unchecked("no stage has compared two models"); }
+        return combine(all,
+                deciding.isEmpty() ? List.of(List.copyOf(all.keySet()).getLast()) : List.copyOf(deciding.values()),
+                lasting);
+    }
+
+    /**
+     * @param all by the name of the stage
+     * @param lasting for each training, the findings that count although a later stage decides
+     */
+    static Verdict combine(Map<String, Verdict> all, List<String> deciding, Map<String, Set<String>> lasting) {
+        List<Check> checks = new ArrayList<>();
+        List<String> reasons = new ArrayList<>();
+        List<String> objections = new ArrayList<>();
+        Set<Outcome> outcomes = EnumSet.noneOf(Outcome.class);
+        Advice advice = Advice.NONE;
+        for (Map.Entry<String, Verdict> stage : all.entrySet()) {
+            Verdict verdict = stage.getValue();
+            String place = "in " + stage.getKey() + ", ";
+            boolean decides = deciding.contains(stage.getKey());
+            if (decides) {
+                outcomes.add(verdict.verdict());
+                reasons.add(
+                        deciding.size() == 1 ? place + verdict.reason() : stage.getKey() + " is " + verdict.verdict());
+            }
+            for (Check check : verdict.checks()) {
+                boolean counts = check.failed()
+                        && (decides || lasting.getOrDefault(stage.getKey(), Set.of()).contains(check.kind()));
+                if (decides || check.failed()) { checks.add(check.inStage(stage.getKey(), decides || counts)); }
+                if (counts && !decides) { objections.add(place + "the check " + check.kind() + " failed"); }
+                if (counts && advice.isEmpty() && !verdict.next().isEmpty()) {
+                    advice = new Advice(stage.getKey() + ": " + verdict.next().action(), verdict.next().changes());
+                }
+            }
+        }
+        objections.stream().limit(1).forEach(reasons::add);
+        return Verdict.of(outcome(outcomes, !objections.isEmpty()), String.join("; ", reasons), checks, advice);
+    }
+
+    private static Outcome outcome(Set<Outcome> outcomes, boolean objection) {
+        if (outcomes.equals(Set.of(Outcome.BETTER)) && !objection) { return Outcome.BETTER; }
+        if (outcomes.contains(Outcome.BETTER) || outcomes.contains(Outcome.MIXED)) { return Outcome.MIXED; }
+        if (outcomes.contains(Outcome.WORSE)) { return Outcome.WORSE; }
+        return outcomes.contains(Outcome.UNCHECKED) ? Outcome.UNCHECKED : Outcome.SAME;
+    }
+}

@@ -1,0 +1,36 @@
+package dev.hone.pipeline;
+
+import module java.base;
+
+/** What a run of a pipeline has done with a stage, with the stage's total time and its metrics. */
+public record StageResult(PipelineStage stage, State state, double seconds, Map<String, Double> numbers) {
+    private static final List<String> MAIN = List.of("win_rate", "eval_reward", "reward_before", "reward",
+            "objective/kl", "rouge_l", "eval_accuracy", "accuracy", "eval_rewards/accuracies", "eval_rewards/margins",
+            "rewards/margins", "eval_loss", "loss");
+    private static final int NUMBERS = 3;
+
+    public enum State {
+        RAN, STOPPED, ALREADY_DONE, SKIPPED;
+
+        @Override public String toString() { return name().toLowerCase(Locale.ROOT).replace('_', ' '); }
+    }
+
+    Map<String, String> row() {
+        Map<String, String> row = new LinkedHashMap<>(Map.of("stage", stage.name()));
+        row.put("state", state.toString());
+        row.put("time", clock(seconds));
+        row.put("numbers", MAIN.stream().filter(numbers::containsKey).limit(NUMBERS)
+                .map(name -> String.format(Locale.ROOT, "%s %.3f", name, numbers.get(name)))
+                .collect(Collectors.joining(", ")));
+        row.put("folder", (stage.makesModel() ? stage.model() : stage.folder()).toString());
+        return row;
+    }
+
+    /** {@code 1:05}, or with hours {@code 1:01:05}. */
+    public static String clock(double time) {
+        long seconds = Math.round(time);
+        return seconds < 3600
+                ? String.format(Locale.ROOT, "%d:%02d", seconds / 60, seconds % 60)
+                : String.format(Locale.ROOT, "%d:%02d:%02d", seconds / 3600, seconds / 60 % 60, seconds % 60);
+    }
+}

@@ -1,0 +1,197 @@
+package dev.hone.pipeline.rank;
+
+import module java.base;
+import module java.management;
+import dev.hone.config.Checks;
+import dev.hone.config.Config;
+import dev.hone.tensor.Gpu;
+import dev.hone.train.settings.RunSettings;
+
+/**
+ * The processes of a training's ranks. The first rank uses the terminal; the others log to files next to the run's
+ * folder. Closing this object kills all processes. If this process dies, the ranks stop after their current step.
+ */
+public final class RankProcesses implements AutoCloseable {
+    /** Exit code of a rank that ended because another one failed. */
+    public static final int LOST_PEER = 4;
+    /** The system property that tells a rank that this class has started it. */
+    public static final String LAUNCHED = "hone.launched";
+    /** Each rank is a process of the {@code hone} program. */
+    private static final String MAIN = "dev.hone.cli.main.Main";
+    /** Time limit for ranks to end after they have lost another one; a rank that hangs is killed. */
+    private static final Duration GRACE = Duration.ofSeconds(3);
+    private static final int ROLLED_BACK = 3;
+    private static final int MISTAKE = 2;
+    private static final int SIGNALLED = 128;
+    private static final String GPUS = "CUDA_VISIBLE_DEVICES";
+
+    private final List<Process> processes = new ArrayList<>();
+    private final List<Path> logs = new ArrayList<>();
+
+    private RankProcesses() {}
+
+    /** Refuses Windows, whose natives lack Gloo, which connects the ranks */
+    public static void requireTransport(int ranks) {
+        new Checks().require(!System.getProperty("os.name", "").startsWith("Windows"), "devices", ranks,
+                "a single process on Windows, where libtorch cannot connect ranks",
+                "Run the command without hone launch, or run Hone on Linux, for example in WSL 2.").done();
+    }
+
+    /** @param method the arguments after {@code hone} that give this configuration */
+    public static RankProcesses start(int size, List<String> method, Config config) {
+        Path out = config.get(RunSettings.class).out();
+        List<String> gpus = gpus(size, config.toMap().values().stream().map(String::valueOf).toList(),
+                Optional.ofNullable(System.getenv(GPUS)), Gpu.count());
+        RankProcesses ranks = new RankProcesses();
+        try {
+            int port = freePort();
+            for (int rank = 0; rank < size; rank++) {
+                Path log = out.toAbsolutePath().resolveSibling(out.getFileName() + "-rank-" + rank + ".log");
+                ProcessBuilder builder = new ProcessBuilder(command(method));
+                builder.environment().putAll(Map.of("RANK", String.valueOf(rank), "WORLD_SIZE", String.valueOf(size),
+                        "LOCAL_RANK", String.valueOf(rank), "LOCAL_WORLD_SIZE", String.valueOf(size), "MASTER_ADDR",
+                        "127.0.0.1", "MASTER_PORT", String.valueOf(port)));
+                if (!gpus.isEmpty()) { builder.environment().put(GPUS, gpus.get(rank)); }
+                if (rank == 0) {
+                    builder.redirectOutput(ProcessBuilder.Redirect.INHERIT)
+                            .redirectError(ProcessBuilder.Redirect.INHERIT);
+                } else {
+                    Files.createDirectories(log.getParent());
+                    builder.redirectErrorStream(true).redirectOutput(log.toFile());
+                }
+                ranks.processes.add(builder.start());
+                ranks.logs.add(log);
+            }
+            return ranks;
+        } catch (IOException e) {
+            ranks.close();
+            throw new UncheckedIOException("the ranks cannot be started: " + e.getMessage(), e);
+        }
+    }
+
+    /**
+     * Distributes the GPUs of this host. A rank that sees only its own GPU uses no memory of the others.
+     *
+     * @param settings all values of the run
+     * @param visible the user's CUDA_VISIBLE_DEVICES, if set
+     * @param found number of GPUs that the driver detects
+     * @return empty with fewer than two GPUs, and if a setting names a device, because the numbers would change
+     */
+    static List<String> gpus(int ranks, Collection<String> settings, Optional<String> visible, int found) {
+        List<String> all = found == 0
+                ? List.of()
+                : visible.map(text -> Stream.of(text.split(",")).map(String::strip).limit(found).toList())
+                        .orElseGet(() -> IntStream.range(0, found).mapToObj(String::valueOf).toList());
+        return all.size() < 2 || settings.stream().anyMatch(value -> value.contains("cuda:"))
+                ? List.of()
+                : IntStream.range(0, ranks).mapToObj(rank -> all.get(rank % all.size())).toList();
+    }
+
+    private static int freePort() throws IOException {
+        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            return socket.getLocalPort();
+        }
+    }
+
+    /** The command line of this process. */
+    private static List<String> command(List<String> method) {
+        List<String> command = new ArrayList<>();
+        List<String> options = ManagementFactory.getRuntimeMXBean().getInputArguments();
+        if (options.stream().anyMatch(option -> option.startsWith("-Dhone.stderr="))) {
+            command.addAll(List.of("/bin/sh", "-c", "exec \"$0\" \"$@\" 3>&2 2>/dev/null")); // as in the hone script
+        }
+        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        // only one process may write the class archive
+        options.stream().filter(option -> !option.contains("AutoCreateSharedArchive")).forEach(command::add);
+        command.addAll(List.of("-D" + LAUNCHED + "=true", "-cp", System.getProperty("java.class.path"), MAIN));
+        command.addAll(method);
+        return command;
+    }
+
+    /**
+     * How the ranks ended.
+     *
+     * @param code exit code
+     * @param reason error message if a rank failed; otherwise empty
+     */
+    public record End(int code, String reason) {
+        public boolean died() { return !reason.isEmpty(); }
+
+        /** Whether a restart would fail in the same way. */
+        public boolean mistake() { return code == MISTAKE; }
+    }
+
+    /**
+     * Waits until all ranks have ended. If one fails, the others are ended within seconds.
+     *
+     * @param stop whether the ranks must end after their current step
+     */
+    public End await(BooleanSupplier stop) {
+        long end = Long.MAX_VALUE;
+        boolean signalled = false;
+        while (processes.stream().anyMatch(Process::isAlive) && System.nanoTime() < end) {
+            if (stop.getAsBoolean() && !signalled) {
+                signalled = true;
+                processes.forEach(RankProcesses::release);
+            }
+            if (end == Long.MAX_VALUE && processes.stream().anyMatch(RankProcesses::dead)) {
+                end = System.nanoTime() + GRACE.toNanos();
+            }
+            LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
+        }
+        List<Integer> dead = IntStream.range(0, processes.size()).filter(rank -> dead(processes.get(rank))).boxed()
+                .toList();
+        if (dead.isEmpty()) { return new End(processes.getFirst().exitValue(), ""); }
+        End found = dead.stream().filter(rank -> processes.get(rank).exitValue() != LOST_PEER).findFirst()
+                .map(this::ended).orElseGet(this::silent);
+        close();
+        return found;
+    }
+
+    private End ended(int rank) {
+        int code = processes.get(rank).exitValue();
+        return new End(code, "hone: rank " + rank + " of " + processes.size() + " "
+                + (code > SIGNALLED ? "was killed by signal " + (code - SIGNALLED) : "ended with exit code " + code)
+                + ", so all other ranks were stopped" + (rank == 0 ? "" : ": " + words(logs.get(rank))));
+    }
+
+    /** If every rank ended because of a lost rank, the one that still runs has hung. */
+    private End silent() {
+        String hangs = IntStream.range(0, processes.size()).filter(rank -> processes.get(rank).isAlive()).boxed()
+                .findFirst().map(rank -> "rank " + rank + " of " + processes.size() + " did not respond")
+                .orElse("the ranks lost their connections");
+        return new End(LOST_PEER, "hone: " + hangs + ", so all ranks were stopped");
+    }
+
+    /** Whether the rank ended too early. */
+    private static boolean dead(Process process) {
+        return !process.isAlive() && process.exitValue() != 0 && process.exitValue() != ROLLED_BACK;
+    }
+
+    private static void release(Process process) {
+        try {
+            process.getOutputStream().close();
+        } catch (IOException gone) {
+            // it has already ended
+        }
+    }
+
+    /** The last messages of a rank. */
+    private static String words(Path log) {
+        try {
+            List<String> lines = Files.readAllLines(log);
+            int from = lines.size() - 1;
+            while (from >= 0 && !lines.get(from).startsWith("hone: ")) { from--; }
+            return from < 0
+                    ? "there is no error message; its log is " + log
+                    : String.join("\n", lines.subList(from, lines.size())) + "\nComplete log: " + log;
+        } catch (IOException unreadable) {
+            return "see " + log;
+        }
+    }
+
+    @Override public void close() {
+        processes.forEach(Process::destroyForcibly);
+        processes.forEach(process -> process.onExit().join());
+    }
+}

@@ -1,0 +1,126 @@
+package dev.hone.pipeline.rlhf;
+
+import module java.base;
+import dev.hone.config.io.RowList;
+import dev.hone.rollout.ModelText;
+import dev.hone.text.DataException;
+import dev.hone.text.Message;
+import dev.hone.text.data.AnswerChoice;
+import dev.hone.text.data.DataKind;
+import dev.hone.text.data.Dataset;
+import dev.hone.text.data.Label;
+import dev.hone.text.data.PairOptions;
+import dev.hone.text.data.Passage;
+import dev.hone.text.data.Sample;
+import dev.hone.text.data.Schema;
+import dev.hone.text.data.file.DataFolder;
+import dev.hone.train.data.PromptGroups;
+import dev.hone.train.settings.DataSettings;
+import dev.hone.train.settings.LabelledSettings;
+import dev.hone.train.task.TaskReader;
+
+/**
+ * People's judgements of answers, as the rows that the stages of RLHF learn from.
+ *
+ * @param rows each with one prompt and its judged answers
+ * @param pairs all pairs of each ranking, and one pair of each rated list; empty if no row prefers an answer
+ */
+public record Preferences(List<Sample> rows, List<Sample> pairs) {
+    /** The best and the worst answer of a rated list are the pair that depends least on a rater's noise. */
+    private static final PairOptions CLEAREST = new PairOptions(PairOptions.Choice.MAX_MIN, 0, 0, 1);
+
+    /** Reads pairs, rankings or ratings. Rows that rate a single answer are joined by their prompt. */
+    static Preferences read(DataSettings data, LabelledSettings labelled, ModelText text, Consumer<Dataset> report) {
+        List<DataKind> found = new TaskReader(data, labelled, false).labelledKinds();
+        DataKind kind = Stream.of(DataKind.PREFERENCES, DataKind.JUDGED, DataKind.GRADED).filter(found::contains)
+                .findFirst().orElse(DataKind.PREFERENCES); // the reader names the columns that are missing
+        Dataset read = Dataset.read(DataFolder.forTraining(data.inputs()),
+                data.forModel(labelled.readOptions(data, kind), text));
+        report.accept(read);
+        List<Sample> rows = new RowList<>();
+        Map<UUID, List<Integer>> singles = new LinkedHashMap<>();
+        for (int i = 0; i < read.size(); i++) {
+            Sample row = read.samples().get(i);
+            if (row.prompt().isBlank()) {
+                throw new DataException(row.origin() + ": found a judged text without a prompt, expected answers to"
+                        + " prompts. Name the column with --columns prompt=NAME");
+            }
+            if (row.answers().size() > 1) {
+                rows.add(row);
+            } else {
+                singles.computeIfAbsent(PromptGroups.digest(row.prompt()), _ -> new ArrayList<>()).add(i);
+            }
+        }
+        singles.values().forEach(places -> rows.add(joined(places.stream().map(read.samples()::get).toList())));
+        return new Preferences(rows, pairs(rows, read.schema()));
+    }
+
+    private static Sample joined(List<Sample> singles) {
+        return new Sample(singles.getFirst().prompt(), singles.stream().map(row -> row.answers().getFirst()).toList(),
+                Map.of(Label.SCORE, singles.stream().map(row -> values(row).getFirst()).toList()))
+                .at(singles.getFirst().origin());
+    }
+
+    /** For each answer a number that is higher for a better one. */
+    private static List<Double> values(Sample row) {
+        if (!row.numbers(Label.SCORE).isEmpty()) { return row.numbers(Label.SCORE); }
+        return row.numbers(Label.PLACE).isEmpty()
+                ? row.numbers(Label.DESIRABLE)
+                : row.numbers(Label.PLACE).stream().map(place -> 0 - place).toList();
+    }
+
+    private static boolean isTie(Sample row) { return values(row).stream().distinct().count() == 1; }
+
+    private static List<Sample> pairs(List<Sample> rows, Schema schema) {
+        int[] decided = IntStream.range(0, rows.size()).filter(i -> !isTie(rows.get(i))).toArray();
+        return decided.length == 0
+                ? List.of()
+                : AnswerChoice.pairs(new Dataset(RowList.part(rows, decided), schema, Dataset.Skipped.none()), CLEAREST)
+                        .samples();
+    }
+
+    /**
+     * The answers that are the best of more rows than they are the worst of, each once. A row of equal ratings counts
+     * for its first answer, unless they are below the mean of all ratings.
+     */
+    List<Sample> preferred() {
+        DoubleSummaryStatistics ratings = rows.stream().flatMap(row -> row.numbers(Label.SCORE).stream())
+                .mapToDouble(Double::doubleValue).summaryStatistics();
+        double least = Math.min(ratings.getAverage(), ratings.getMax()); // the mean of equal numbers can be rounded up
+        Map<List<UUID>, Integer> leads = new HashMap<>();
+        for (Sample row : rows) {
+            List<Double> values = values(row);
+            if (!isTie(row)) { leads.merge(key(row, values.indexOf(Collections.min(values))), -1, Integer::sum); }
+            if (!isTie(row) || !row.numbers(Label.SCORE).isEmpty() && values.getFirst() >= least) {
+                leads.merge(key(row, best(row)), 1, Integer::sum);
+            }
+        }
+        List<Sample> preferred = new RowList<>();
+        for (Sample row : rows) {
+            List<UUID> key = key(row, best(row));
+            if (leads.getOrDefault(key, 0) > 0) {
+                leads.remove(key);
+                preferred.add(new Sample(row.prompt(), List.of(row.answers().get(best(row))), Map.of()));
+            }
+        }
+        return preferred;
+    }
+
+    private static int best(Sample row) { return values(row).indexOf(Collections.max(values(row))); }
+
+    /** Answers that differ only in letter case are different, because raters see that. */
+    private static List<UUID> key(Sample row, int answer) {
+        Passage text = row.answers().get(answer);
+        String whole = text.text() + text.messages().stream().map(Message::toolCalls).toList();
+        return List.of(PromptGroups.digest(row.prompt()),
+                UUID.nameUUIDFromBytes(whole.getBytes(StandardCharsets.UTF_8)));
+    }
+
+    /** The different prompts. */
+    List<Sample> prompts() {
+        Set<UUID> seen = new HashSet<>();
+        int[] firsts = IntStream.range(0, rows.size()).filter(i -> seen.add(PromptGroups.digest(rows.get(i).prompt())))
+                .toArray();
+        return RowList.part(rows, firsts);
+    }
+}

@@ -1,0 +1,150 @@
+package dev.hone.pipeline.rlhf;
+
+import module java.base;
+import dev.hone.config.Checks;
+import dev.hone.config.Config;
+import dev.hone.config.ConfigException;
+import dev.hone.config.ConfigWriter;
+import dev.hone.config.io.AtomicFiles;
+import dev.hone.config.io.Notice;
+import dev.hone.model.HubFolder;
+import dev.hone.model.hub.Models;
+import dev.hone.objective.registry.Objectives;
+import dev.hone.pipeline.Overrides;
+import dev.hone.pipeline.Pipeline;
+import dev.hone.pipeline.PipelinePlan;
+import dev.hone.pipeline.PipelineResult;
+import dev.hone.pipeline.PipelineRun;
+import dev.hone.pipeline.PipelineSettings;
+import dev.hone.pipeline.PipelineStage;
+import dev.hone.pipeline.io.LoadedModel;
+import dev.hone.pipeline.io.Results;
+import dev.hone.pipeline.stage.EvaluationStage;
+import dev.hone.pipeline.stage.Gate;
+import dev.hone.pipeline.stage.Stage;
+import dev.hone.pipeline.stage.TrainingStage;
+import dev.hone.train.checkpoint.CheckpointLock;
+import dev.hone.train.checkpoint.FileDigest;
+import dev.hone.train.checkpoint.RunFiles;
+import dev.hone.train.choice.TrainingChoice;
+import dev.hone.train.report.RunListener;
+import dev.hone.train.task.DataCheck;
+
+/** Writes a pipeline of SFT, a reward model, its test and reinforcement learning, and runs it. */
+public final class Rlhf {
+    private static final String FILE = "pipeline.yaml";
+    private static final String DATA = "data";
+
+    private final Config named;
+    private final RlhfSettings settings;
+    private final Overrides overrides;
+    private final Consumer<String> notes;
+    private Optional<String> obstacle = Optional.empty();
+
+    /**
+     * @param named has the {@link RlhfSettings}, in which hub names are not yet replaced
+     * @param notes receives the messages about the data and the chosen settings
+     * @throws ConfigException with the mistakes in the overrides
+     */
+    public Rlhf(Config named, Overrides overrides, Consumer<String> notes) {
+        this.named = named;
+        this.settings = named.get(RlhfSettings.class);
+        this.overrides = overrides;
+        this.notes = notes;
+        StageDraft.require(overrides, RlhfStages.kinds(settings));
+    }
+
+    private Path file() { return settings.out().resolve(FILE); }
+
+    /** The arguments that determine the pipeline. They are the first line of its file. */
+    private List<String> words() {
+        Map<String, Object> values = ConfigWriter.toMap(settings);
+        values.keySet().removeAll(List.of("resume", "overwrite", "write_only"));
+        values.values().removeAll(List.of("", false, List.of(), Map.of()));
+        return Stream.of(List.of("rlhf"), TrainingChoice.flags(values), overrides.words()).flatMap(List::stream)
+                .toList();
+    }
+
+    /**
+     * Writes the rows of the stages and the pipeline file. The files of an earlier start with the same arguments and
+     * rows stay, so the user's changes to the pipeline apply.
+     */
+    public Rlhf write() {
+        RlhfSettings local = DataCheck.resolve(named, Models.names(notes)).get(RlhfSettings.class);
+        LoadedModel.requireFolder(local.model());
+        local.rewardBase().ifPresent(LoadedModel::requireFolder);
+        Path written = settings.out().resolve(DATA + ".tmp");
+        try (CheckpointLock _ = CheckpointLock.ofRuns(settings.out(), notes)) {
+            try {
+                HubFolder.remove(written);
+                write(local, RlhfData.write(local, written, notes), written);
+            } finally {
+                HubFolder.remove(written);
+            }
+        }
+        notes.accept("the pipeline is in " + file() + "; after editing it, run it with hone pipeline " + file());
+        return this;
+    }
+
+    private void write(RlhfSettings local, RlhfData data, Path written) {
+        obstacle = data.obstacle();
+        obstacle.ifPresent(reason -> Notice.warning("data", "only SFT will run: " + reason).sendTo(notes));
+        String heading = "# hone " + Results.commandLine(words()).replaceAll("[\\p{Cc}\\p{Zl}\\p{Zp}]", " ") + "\n";
+        Path kept = settings.out().resolve(DATA);
+        List<String> files = data.rows().names().stream().map(StageRows::file).toList();
+        if (Files.exists(file()) && !settings.overwrite()) {
+            boolean same = new String(AtomicFiles.read(file()), StandardCharsets.UTF_8).startsWith(heading)
+                    && files.stream().allMatch(name -> isSame(written.resolve(name), kept.resolve(name)));
+            new Checks().require(same, "out", settings.out() + " with a pipeline for other arguments or rows",
+                    "a new folder",
+                    "Run that one with hone pipeline " + file() + " --resume, or replace it with --overwrite true.")
+                    .done();
+            return;
+        }
+        new Checks().require(Files.exists(file()) || !Files.exists(settings.out().resolve("model")), "out",
+                settings.out() + " with the model of another run", "a new folder", "Choose another --out.").done();
+        RlhfStages stages = new RlhfStages(settings, local, data,
+                new StageDraft.Common(settings, overrides, data.rows(), kept, notes));
+        List<StageDraft> drafts = stages.all();
+        String text = heading + ConfigWriter.yaml(Results.row("out", settings.out().toString(), PipelineResult.KEY,
+                stages.results(), "stages", drafts.stream().map(StageDraft::section).toList()));
+        RunFiles.createFolder(kept);
+        for (String name : files) {
+            try {
+                AtomicFiles.install(written.resolve(name), kept.resolve(name));
+            } catch (IOException failure) {
+                throw AtomicFiles.unwritable(kept.resolve(name), failure);
+            }
+        }
+        StageDraft.chosen(drafts).write(settings.out());
+        AtomicFiles.replace(file(), text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private static boolean isSame(Path file, Path other) {
+        return Files.isRegularFile(other) && FileDigest.of(file).sha256().equals(FileDigest.of(other).sha256());
+    }
+
+    /** Runs the pipeline for a program. The listeners receive the notices and the metrics of all stages. */
+    public PipelineRun run(List<RunListener> listeners, BooleanSupplier stop) {
+        List<Stage> kinds = new ArrayList<>(List.of(new Gate(), new EvaluationStage()));
+        Objectives.commands().forEach(method -> kinds.add(new TrainingStage(method)));
+        return run(kinds, new Logged(notes, listeners), stop);
+    }
+
+    /** Runs the pipeline that {@link #write} has written, and saves its result. */
+    public PipelineRun run(List<Stage> kinds, Pipeline.Listener listener, BooleanSupplier stop) {
+        PipelineSettings selection = new PipelineSettings(file(), settings.resume() || settings.overwrite(),
+                Optional.empty(), Optional.empty(), List.of());
+        return new Pipeline(selection, new PipelinePlan(file(), kinds), words(), notes).run(listener, stop, run -> {
+            obstacle.ifPresent(reason -> run.endEarly("reinforcement learning has not started: " + reason));
+            return run.save();
+        });
+    }
+
+    private record Logged(Consumer<String> notes, List<RunListener> ofStages) implements Pipeline.Listener {
+        @Override public PrintStream begins(PipelineStage stage, String title, String how) {
+            notes.accept(title + how);
+            return new PrintStream(OutputStream.nullOutputStream());
+        }
+    }
+}

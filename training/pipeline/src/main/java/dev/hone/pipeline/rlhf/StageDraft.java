@@ -1,0 +1,156 @@
+package dev.hone.pipeline.rlhf;
+
+import module java.base;
+import dev.hone.config.Config;
+import dev.hone.config.ConfigException;
+import dev.hone.config.ConfigReader;
+import dev.hone.config.Problem;
+import dev.hone.config.YamlFile.Section;
+import dev.hone.pipeline.ChosenSettings;
+import dev.hone.pipeline.Overrides;
+import dev.hone.pipeline.PipelinePlan;
+import dev.hone.pipeline.PipelineStage;
+import dev.hone.pipeline.io.Results;
+import dev.hone.pipeline.stage.Stage;
+import dev.hone.pipeline.stage.TrainingStage;
+import dev.hone.train.choice.RlhfStage;
+import dev.hone.train.choice.RunEstimate;
+import dev.hone.train.choice.TrainingChoice;
+
+/** Builds one stage of a pipeline file. The user's values come before those set here, and those before chosen ones. */
+final class StageDraft {
+    private static final String ORIGIN = "hone rlhf";
+    private static final String TEMPLATE = "chat_template";
+
+    private final String name;
+    private final Stage kind;
+    private final Common common;
+    private final Map<String, Object> section;
+    /** By key, existing files in the place of those that the stage will read. */
+    private final Map<String, Object> standIns = new HashMap<>();
+    private final Map<String, Object> chosen = new LinkedHashMap<>();
+    private Section given;
+
+    /** @param kept the folder in which the stages will find the rows */
+    record Common(RlhfSettings settings, Overrides overrides, StageRows rows, Path kept, Consumer<String> notes) {}
+
+    /** A model as the file names it, and an existing one with the same shape and tokenizer. */
+    record Model(String name, Path standIn) {
+        Model trainedIn(String stage) { return new Model(PipelinePlan.reference(stage), standIn); }
+    }
+
+    StageDraft(String name, Stage kind, Common common) {
+        this.name = name;
+        this.kind = kind;
+        this.common = common;
+        this.section = Results.row("command", kind.name());
+        this.given = common.overrides().values(name, kind.reader(), List.of());
+        if (!name.equals(kind.name())) { set("name", name); }
+        if (!common.settings().chatTemplate().isEmpty()) { set(TEMPLATE, common.settings().chatTemplate()); }
+    }
+
+    /** @throws ConfigException with the overrides that none of these stages accepts */
+    static void require(Overrides overrides, Map<String, Stage> stages) {
+        List<Problem> problems = new ArrayList<>(overrides.refuse(List.of("data", "eval_data", "reward_model"),
+                "hone rlhf takes --preferences, --demonstrations, --prompts and --reward_base."));
+        stages.forEach((name, kind) -> overrides.values(name, kind.reader(), List.of()));
+        problems.addAll(overrides.problems(stages.keySet()));
+        if (!problems.isEmpty()) { throw new ConfigException(problems); }
+    }
+
+    static ChosenSettings chosen(List<StageDraft> stages) {
+        return new ChosenSettings(stages.stream().collect(Collectors.toMap(each -> each.name, each -> each.chosen)));
+    }
+
+    Map<String, Object> section() { return section; }
+
+    StageDraft model(Model model) { return input("model", model.name(), model.standIn()); }
+
+    StageDraft rewardModel(Model model) { return input("reward_model", model.name(), model.standIn()); }
+
+    /** Sets a file of {@link StageRows} as the data, and its held-out rows if it has any. */
+    StageDraft data(String rows) { return rows("data", rows).rows("eval_data", StageRows.heldOut(rows)); }
+
+    /** Has no effect on a method without a loss for imitation. */
+    StageDraft ptxData(String rows) { return kind.reader().knows("ptx_data") ? rows("ptx_data", rows) : this; }
+
+    StageDraft maxCompletionLength(int tokens) { return set("max_completion_length", tokens); }
+
+    StageDraft failIfLengthSuffices() { return set("fail_if_length_suffices", true); }
+
+    StageDraft withoutVerdict() {
+        given = given.without(given.keys().stream().filter(key -> key.contains("verdict")).toArray(String[]::new));
+        return set("verdict", false);
+    }
+
+    void plainText() { section.putIfAbsent(TEMPLATE, "none"); }
+
+    /** Leaves out the policy's chat template. Values that the user has given to this stage alone stay. */
+    StageDraft withoutTemplate() {
+        section.remove(TEMPLATE);
+        given = common.overrides().values(name, kind.reader(),
+                List.of(TEMPLATE, "chat_template_kwargs", "system_prompt"));
+        return this;
+    }
+
+    /** Adds the user's values for a stage that this one replaces. */
+    StageDraft inPlaceOf(String stage) {
+        Section other = common.overrides().values(stage, kind.reader(), List.of());
+        for (String key : other.keys()) {
+            if (!given.keys().contains(key)) { given = given.with(key, other, key); }
+        }
+        return this;
+    }
+
+    /** Completes a training with the settings that the rules choose for its role. */
+    StageDraft choose(RlhfStage role) {
+        if (common.settings().skipBadRows()) { set("skip_bad_rows", true); }
+        // a former run has no influence
+        standIns.putAll(Map.of("out", common.settings().out().resolve(name), "overwrite", true));
+        Optional<String> devices = given.text(PipelineStage.DEVICES);
+        int ranks = devices.filter(count -> count.matches("[1-9]\\d{0,3}")).map(Integer::parseInt).orElse(1);
+        TrainingChoice choice = TrainingChoice.of(((TrainingStage) kind).method(), role, this::read,
+                TrainingChoice.Site.local(ranks, common.notes()));
+        common.notes().accept("stage " + name + ": " + String.join(" ", choice.flags()));
+        choice.estimate().map(RunEstimate::notices).orElse(List.of()).forEach(each -> each.sendTo(common.notes()));
+        complete(choice.methodReader());
+        devices.ifPresent(count -> set(PipelineStage.DEVICES, count));
+        chosen.putAll(choice.settings());
+        section.putAll(chosen);
+        return this;
+    }
+
+    /** Completes a stage without chosen settings. */
+    StageDraft complete() { return complete(kind.reader()); }
+
+    /** Checks and adds the user's values. Keys of other tools stay text. */
+    private StageDraft complete(ConfigReader reader) {
+        Map<String, Object> values = read(reader).toMap();
+        given.without(PipelineStage.DEVICES).keys()
+                .forEach(key -> set(key, values.getOrDefault(key, String.join(",", given.texts(key)))));
+        return this;
+    }
+
+    private Config read(ConfigReader reader) {
+        Map<String, Object> values = new LinkedHashMap<>(section);
+        values.keySet().removeAll(List.of("command", "name"));
+        values.putAll(standIns);
+        return reader.preset(values, ORIGIN).bind(given.without(PipelineStage.DEVICES), Section.of(Map.of(), ORIGIN));
+    }
+
+    private StageDraft rows(String key, String rows) {
+        if (common.rows().count(rows) == 0) { return this; }
+        String file = StageRows.file(rows);
+        return input(key, List.of(common.kept().resolve(file).toString()), List.of(common.rows().folder().resolve(file)));
+    }
+
+    private StageDraft input(String key, Object value, Object standIn) {
+        standIns.put(key, standIn);
+        return set(key, value);
+    }
+
+    private StageDraft set(String key, Object value) {
+        section.put(key, value);
+        return this;
+    }
+}

@@ -1,0 +1,117 @@
+package dev.hone.pipeline.rlhf;
+
+import module java.base;
+import dev.hone.pipeline.io.Results;
+import dev.hone.text.Message;
+import dev.hone.text.data.Passage;
+import dev.hone.text.data.Sample;
+import dev.hone.train.data.HeldOutPrompts;
+
+/**
+ * Writes the rows of the stages of RLHF into a folder. Each kind of rows has a file for training, and one for the
+ * prompts that all stages hold out. Other columns of the user's files are left out.
+ */
+public final class StageRows {
+    static final String DEMONSTRATIONS = "demonstrations";
+    static final String PREFERRED = "preferred";
+    static final String PAIRS = "pairs";
+    static final String PROMPTS = "prompts";
+    private static final String HELD_OUT = "-held-out";
+
+    private final Path folder;
+    private final HeldOutPrompts heldOut;
+    /** The number of rows in each file that has any. */
+    private final Map<String, Integer> counts = new LinkedHashMap<>();
+
+    public StageRows(Path folder, HeldOutPrompts heldOut) {
+        this.folder = folder;
+        this.heldOut = heldOut;
+    }
+
+    static String heldOut(String kind) { return kind + HELD_OUT; }
+
+    static String file(String name) { return name + ".jsonl"; }
+
+    Path folder() { return folder; }
+
+    int count(String name) { return counts.getOrDefault(name, 0); }
+
+    /** The names of the files that were written, without their extension. */
+    Set<String> names() { return counts.keySet(); }
+
+    /** @param whole whether all replies of a dialogue are trained, and not only the last one */
+    public void demonstrations(List<Sample> rows, boolean whole) {
+        divide(DEMONSTRATIONS, rows, row -> whole && row.prompt() instanceof Passage.Dialogue
+                ? withPrompt(row, "messages", turns(row.messages()))
+                : demonstration(row));
+    }
+
+    /** Writes the preferred answers, the pairs, and the prompts for reinforcement learning. */
+    public void preferences(Preferences preferences, Optional<List<Sample>> prompts) {
+        divide(PREFERRED, preferences.preferred(), StageRows::demonstration);
+        divide(PAIRS, preferences.pairs(), StageRows::pair);
+        List<Sample> rated = preferences.prompts();
+        write(PROMPTS, prompts.orElse(rated), false, StageRows::prompt);
+        write(heldOut(PROMPTS), rated, true, StageRows::prompt);
+    }
+
+    private void divide(String kind, List<Sample> rows, Function<Sample, Map<String, Object>> form) {
+        write(kind, rows, false, form);
+        write(heldOut(kind), rows, true, form);
+    }
+
+    private void write(String name, List<Sample> rows, boolean held, Function<Sample, Map<String, Object>> form) {
+        try (Results results = new Results(Optional.of(folder.resolve(file(name))), _ -> {})) {
+            for (Sample row : rows) {
+                if (heldOut.contains(row) != held) { continue; }
+                results.write(form.apply(row));
+                counts.merge(name, 1, Integer::sum);
+            }
+            if (count(name) > 0) { results.complete(); }
+        }
+    }
+
+    private static Map<String, Object> demonstration(Sample row) {
+        if (row.prompt() instanceof Passage.Plain) { return Results.row("text", wholeText(row, 0)); }
+        Map<String, Object> written = prompt(row);
+        written.put("completion", turns(row.answers().getFirst().messages()));
+        return written;
+    }
+
+    /** The margins of ratings are dropped, because their unit is not that of a reward model's scores. */
+    private static Map<String, Object> pair(Sample row) {
+        if (row.prompt() instanceof Passage.Plain) {
+            return Results.row("chosen", wholeText(row, 0), "rejected", wholeText(row, 1));
+        }
+        Map<String, Object> written = prompt(row);
+        written.put("chosen", turns(row.answers().get(0).messages()));
+        written.put("rejected", turns(row.answers().get(1).messages()));
+        return written;
+    }
+
+    private static String wholeText(Sample row, int answer) {
+        return row.prompt().text() + row.answers().get(answer).text();
+    }
+
+    private static Map<String, Object> prompt(Sample row) {
+        return withPrompt(row, "prompt",
+                row.prompt() instanceof Passage.Plain plain ? plain.text() : turns(row.prompt().messages()));
+    }
+
+    /** A row with one column, and with the tools and the variables of its prompt. */
+    private static Map<String, Object> withPrompt(Sample row, String column, Object value) {
+        Map<String, Object> written = Results.row(column, value);
+        if (row.prompt() instanceof Passage.Dialogue dialogue) {
+            if (!dialogue.tools().isEmpty()) { written.put("tools", dialogue.tools()); }
+            if (!dialogue.variables().isEmpty()) {
+                written.put("chat_template_kwargs", new TreeMap<>(dialogue.variables()));
+            }
+        }
+        return written;
+    }
+
+    /** The keys are sorted, so that every process writes the same bytes. */
+    private static List<Map<String, Object>> turns(List<Message> messages) {
+        return messages.stream().<Map<String, Object>>map(turn -> new TreeMap<>(turn.toMap()).reversed()).toList();
+    }
+}
