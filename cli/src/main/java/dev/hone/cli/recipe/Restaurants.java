@@ -33,7 +33,9 @@ final class Restaurants {
     private static final int HELD_OUT_PAIRS = 100;
     private static final int TEST_PROMPTS = 150;
     private static final int ANSWERS = 5;
-    /** On the scale from 0 to 100, smaller differences are mostly noise. */
+    /** Raters could type any number. Only 78 of 14,895 ratings are above this one, but they reach 111,111. */
+    private static final double HIGHEST_RATING = 100;
+    /** Smaller differences are mostly noise. */
     private static final double LEAST_DIFFERENCE = 20;
 
     private Restaurants() {}
@@ -91,6 +93,7 @@ final class Restaurants {
     }
 
     private static double rating(Row row, int answer) {
-        return row.optionalNumber("quality" + answer).orElse(Double.NaN);
+        return row.optionalNumber("quality" + answer).stream().filter(rating -> rating <= HIGHEST_RATING).findAny()
+                .orElse(Double.NaN);
     }
 }
