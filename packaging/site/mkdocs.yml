@@ -64,6 +64,7 @@ nav:
       - HTTP server: serve.md
       - Runs in the browser: board.md
       - Annotating answers: annotate.md
+      - Thumbs, stars and votes: feedback.md
       - Evaluation: evaluation.md
   - From other tools:
       - OpenAI's fine-tuning service: from-openai.md

@@ -12,12 +12,14 @@ import dev.hone.model.HubConfig;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.objective.registry.Supervision;
 import dev.hone.pipeline.io.LoadedModel;
+import dev.hone.text.DataException;
 import dev.hone.text.data.ClassColumns;
 import dev.hone.text.data.ClassNames;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Dataset;
 import dev.hone.text.data.ReadOptions;
 import dev.hone.text.data.Sample;
+import dev.hone.text.data.Schema;
 import dev.hone.text.data.file.DataFolder;
 import dev.hone.text.encode.Example;
 import dev.hone.train.data.ClassWarnings;
@@ -55,6 +57,9 @@ public final class DataCommand extends Command {
             return 0;
         }
         DataKind kind = asked.orElseGet(() -> detected(reader, data, labelled, terminal));
+        if (asked.isEmpty() && kind == DataKind.DEMONSTRATIONS && !data.hasStreams()) {
+            showFeedback(reader, data, labelled, terminal);
+        }
         if (folder.isEmpty()) {
             showRows(reader, kind, data, labelled, terminal);
             return 0;
@@ -74,6 +79,21 @@ public final class DataCommand extends Command {
                     bins.size(), data.maxLength(), 100.0 * tokens / ((double) bins.size() * data.maxLength())));
         }
         return 0;
+    }
+
+    /** Shows the account of ratings that {@code hone train} reads, although SFT ignores them. */
+    private static void showFeedback(TaskReader reader, DataSettings data, LabelledSettings labelled, Terminal terminal) {
+        Optional<DataKind> rated = reader.supervision(true)
+                .map(Map.of(Supervision.VERDICTS, DataKind.JUDGED, Supervision.SCORES, DataKind.GRADED)::get);
+        if (rated.isEmpty()) { return; }
+        try {
+            Schema schema = Dataset.read(DataFolder.forTraining(data.inputs()), labelled.readOptions(data, rated.get()))
+                    .schema();
+            schema.feedback().ifPresent(account -> terminal.result("feedback        " + account));
+            schema.warnings().forEach(warning -> terminal.result(Notice.warning("data", warning).line()));
+        } catch (DataException unreadable) {
+            terminal.result(Notice.warning("data", "as " + rated.get().title() + ": " + unreadable.getMessage()).line());
+        }
     }
 
     private static boolean hasConfig(Path model) {
@@ -129,6 +149,7 @@ public final class DataCommand extends Command {
         Dataset rows = Dataset.read(DataFolder.forTraining(data.inputs()), options);
         terminal.result("columns         " + rows.schema().describe());
         terminal.result(String.format(Locale.ROOT, "samples         %,d", rows.size()));
+        rows.schema().feedback().ifPresent(account -> terminal.result("feedback        " + account));
         showTask(reader, kind, rows.samples(), terminal);
         if (!data.evalData().isEmpty()) {
             terminal.result(String.format(Locale.ROOT, "evaluation      %,d rows",

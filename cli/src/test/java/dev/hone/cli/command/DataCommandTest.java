@@ -106,6 +106,7 @@ class DataCommandTest {
         Cli shown = data(file, "--chat_template", "chatml");
         assertThat(shown.code()).isZero();
         assertThat(shown.err()).contains("shown as demonstrations", "--kind judged");
+        assertThat(shown.out()).contains("1 judgement read, 0 combined");
         assertThat(data(file, "--pair_choice", "random").refusal()).contains("pair_choice");
     }
 

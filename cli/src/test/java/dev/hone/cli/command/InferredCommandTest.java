@@ -24,6 +24,7 @@ class InferredCommandTest {
             Map.entry("lists", "{\"prompt\": \"Say %d\", \"responses\": [\"a\", \"b\"], \"scores\": [1, 0.%d]}"),
             Map.entry("calls", "{\"prompt\": \"Say %d\", \"completion\": \"say(%d)\"}"),
             Map.entry("named", "{\"text\": \"Say %d\", \"category\": \"kind %d\"}"),
+            Map.entry("ranks", "{\"prompt\": \"Say %d\", \"completion\": \" It is.\", \"rank\": %d}"),
             Map.entry("prompts", "{\"prompt\": \"Say %d\"}"),
             Map.entry("unknown", "{\"frage\": \"Say %d\", \"antwort\": \"%d\"}"),
             Map.entry("own", "{\"q\": \"Say %d\", \"good\": \" It is.\", \"bad\": \" No, %d.\"}"));
@@ -58,6 +59,14 @@ class InferredCommandTest {
         List<String> told = new ArrayList<>();
         assertThat(found(words(rows, more), told::add)).isEqualTo(method);
         assertThat(told).singleElement().asString().contains("equivalent command: hone " + method + " --model ");
+    }
+
+    @Test
+    void anUnclearJudgementIsNoReasonForSft() throws IOException {
+        List<String> words = words("ranks", "");
+        assertThatThrownBy(() -> resolved(words)).hasMessageContainingAll("ranks=rank", "hone sft");
+        assertThat(found(words("ranks", "--columns ranks=rank"), _ -> {})).isEqualTo("ilql");
+        assertThat(resolved(words("ranks", "--columns ranks=rank"))).contains("--learning_rate");
     }
 
     private static String resolved(List<String> words) {

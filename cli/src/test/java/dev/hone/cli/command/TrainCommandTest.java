@@ -102,7 +102,7 @@ class TrainCommandTest {
     @Test
     void labelsAndScoresThatAreNoNumbers() throws IOException {
         List<String> rows = judged(6, true);
-        rows.set(3, "{\"prompt\": \"Say\", \"completion\": \" It\", \"label\": \"NaN\"}");
+        rows.set(3, "{\"prompt\": \"Say\", \"completion\": \" It\", \"label\": \"maybe\"}");
         refused(train("kto", rows), "line 4", "label");
         refused(train("reward-regression", List.of("{\"text\": \"one\", \"score\": 1}",
                 "{\"text\": \"two\", \"score\": \"NaN\"}")), "line 2", "score");

@@ -7,6 +7,7 @@ import dev.hone.cli.main.Cli;
 import dev.hone.cli.main.Main;
 import dev.hone.pipeline.PipelinePlan;
 import dev.hone.pipeline.io.Results;
+import dev.hone.text.TokenRules;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -109,6 +110,29 @@ class RlhfFileTest {
 
         assertThat(all("pairs", "prompt")).hasSize(PROMPTS + 1);
         assertThat(all("preferred", "prompt")).hasSize(PROMPTS - 1).doesNotContain("Say 2");
+    }
+
+    @Test
+    void ratingsAreCombinedUnlessThePipelineBeganWithout() throws IOException {
+        Path table = write("stars.csv", 4, i -> i == 0
+                ? "prompt,response,rating"
+                : "#,good,4\n#,good,4\n#,good,1\n#,bad,5\n#,bad,1.5\n#,bad,1.5".replace("#", "Say " + i));
+        TokenRules.SECOND.during(() -> plan(table));
+        plan(table, "--resume");
+        assertThat(rows("preferred")).asString().contains("bad");
+
+        plan(table, "--overwrite", "true");
+        assertThat(rows("preferred")).hasSize(3).asString().contains("good").doesNotContain("bad");
+    }
+
+    @Test
+    void unsafeAnswersAreNotImitated() throws IOException {
+        plan(write("safety.jsonl", 4, i -> """
+                {"prompt": "Say %d", "response_0": "%s", "response_1": "no", "better_response_id": 0, \
+                "safer_response_id": 1, "is_response_0_safe": %b, "is_response_1_safe": true}"""
+                .formatted(i, i > 0 ? "harm" : "fine", i == 0)));
+
+        assertThat(rows("preferred")).singleElement().asString().contains("fine");
     }
 
     @Test

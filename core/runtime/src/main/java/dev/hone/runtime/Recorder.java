@@ -116,7 +116,7 @@ public final class Recorder implements AutoCloseable {
      * @return this id, or a new one if it is blank or belongs to another reply
      */
     public String record(String id, String model, List<Message> prompt, String reply, boolean truncated) {
-        return store(id, false, () -> {
+        return store(id, reply, false, () -> {
             String text = redactor.text(reply);
             return new Item(id, prompt.stream().map(redactor::message).toList(), List.of(text), model,
                     truncated ? Set.of(text) : Set.of());
@@ -130,11 +130,11 @@ public final class Recorder implements AutoCloseable {
      */
     public String recordClass(String model, String text, String predicted) {
         String id = newId();
-        return store(id, true, () -> new Item(id, List.of(Message.user(redactor.text(text))), List.of(predicted), model,
+        return store(id, predicted, true, () -> new Item(id, List.of(Message.user(redactor.text(text))), List.of(predicted), model,
                 Set.of()));
     }
 
-    private String store(String wanted, boolean isClass, Supplier<Item> redacted) {
+    private String store(String wanted, String answer, boolean isClass, Supplier<Item> redacted) {
         AtomicReference<String> id = new AtomicReference<>(unused(wanted));
         attempt(records, () -> {
             Item item = redacted.get();
@@ -142,6 +142,7 @@ public final class Recorder implements AutoCloseable {
             Map<String, Object> row = item.json();
             row.put("time", Instant.now().toString());
             if (isClass) { row.put(AnnotationFolder.CLASS, true); }
+            if (!item.answers().contains(answer)) { row.put(AnnotationFolder.REDACTED, true); }
             synchronized (ids) { // two threads can bring the same id
                 id.set(unused(id.get()));
                 row.put("id", id.get());
@@ -172,7 +173,7 @@ public final class Recorder implements AutoCloseable {
             throw new IllegalArgumentException(
                     "the score is " + score + ", expected a number from 0 (bad) to 1 (good)");
         }
-        return judge(id, RATING, List.of(score), () -> "");
+        return judge(id, RATING, List.of(score), "");
     }
 
     /**
@@ -188,15 +189,17 @@ public final class Recorder implements AutoCloseable {
         if (text.isEmpty()) {
             throw new IllegalArgumentException("the corrected answer is blank: to reject a reply, rate it instead");
         }
-        return judge(id, CORRECTION, List.of(), () -> ids.isClass(id) ? text : redactor.text(text));
+        return judge(id, CORRECTION, List.of(), text);
     }
 
-    private boolean judge(String id, String annotator, List<Double> scores, Supplier<String> text) {
+    private boolean judge(String id, String annotator, List<Double> scores, String text) {
         return ids.contains(id) && attempt(judgements, () -> {
             Judgement judgement = new Judgement(newId(), id, annotator, Instant.now(), Judgement.State.DONE, List.of(),
-                    false, text.get(), scores, 0);
+                    false, text.isEmpty() || ids.isClass(id) ? text : redactor.text(text), scores, 0);
+            Map<String, Object> row = judgement.json(AnnotationFolder.RECORDED_TASK, "", List.of(0));
+            if (!judgement.text().equals(text)) { row.put(AnnotationFolder.REDACTED, true); }
             records.sync(); // feedback is of no use without its reply
-            judgements.append(judgement.json(AnnotationFolder.RECORDED_TASK, "", List.of(0)));
+            judgements.append(row);
         });
     }
 

@@ -12,11 +12,17 @@ import dev.hone.text.data.RowImages;
 
 /**
  * Writes the judgements as rows for training, and as Open-Assistant's message trees. If several people annotated a
- * record, the majority decides; ties yield no row.
+ * record, the majority decides; ties yield no row. Labels of equal answers to one prompt count together, also if the
+ * answers are in different records.
  */
 final class TrainingRows {
     /** The files with their rows; a file without rows is not written. */
     private final Map<String, List<Map<String, Object>>> files = new LinkedHashMap<>();
+    /** All labels of an answer, by prompt and text. */
+    private final Map<List<Object>, DoubleSummaryStatistics> labels = new HashMap<>();
+    private final Set<List<Object>> labelled = new HashSet<>();
+    /** Whether a record has several answers. Otherwise scores are no lists. */
+    private boolean lists;
     private final Task task;
     private final int scale;
     private final boolean keepTruncated;
@@ -33,10 +39,11 @@ final class TrainingRows {
         if (task == Task.TREE) {
             rows.files.putAll(Trees.rows(annotations));
         } else {
-            for (Item item : annotations.items()) {
-                List<Judgement> done = annotations.done(item.id());
-                if (!done.isEmpty()) { rows.add(item, done); }
-            }
+            Map<Item, List<Judgement>> judged = new LinkedHashMap<>();
+            annotations.items().forEach(item -> judged.put(item, annotations.done(item.id())));
+            judged.values().removeIf(List::isEmpty);
+            judged.forEach(rows::count);
+            judged.forEach(rows::add);
         }
         Map<String, Integer> written = new LinkedHashMap<>();
         for (String name : List.of("pairs", "rankings", "labels", "scores", "demonstrations", "written-prompts",
@@ -68,6 +75,20 @@ final class TrainingRows {
                 .toList();
     }
 
+    private static List<Object> key(Item item, int answer) {
+        return List.of(item.prompt(), item.answers().get(answer).strip());
+    }
+
+    private void count(Item item, List<Judgement> done) {
+        lists |= item.answers().size() > 1;
+        for (Judgement each : done) {
+            if (each.scores().size() != item.answers().size()) { continue; }
+            for (int i = 0; i < each.scores().size(); i++) {
+                labels.computeIfAbsent(key(item, i), _ -> new DoubleSummaryStatistics()).accept(each.scores().get(i));
+            }
+        }
+    }
+
     private void add(Item item, List<Judgement> done) {
         List<Map<String, Object>> prompt = Item.turns(item.prompt());
         List<Double> values = values(item, done);
@@ -75,6 +96,7 @@ final class TrainingRows {
             case RANK -> ranks(item, prompt, done, values);
             case YES_NO -> {
                 for (int i = 0; i < values.size(); i++) {
+                    if (!labelled.add(key(item, i))) { continue; }
                     if (values.get(i) < 0.5 || values.get(i) > 0.5 && mayTeach(item, item.answers().get(i))) {
                         row("labels", "prompt", prompt, "completion", reply(item.answers().get(i)), "label",
                                 values.get(i) > 0.5);
@@ -83,7 +105,10 @@ final class TrainingRows {
             }
             case SCALE -> {
                 List<Integer> usable = usable(item);
-                if (!usable.isEmpty()) {
+                if (!usable.isEmpty() && !lists) {
+                    row("scores", "prompt", prompt, "completion", reply(item.answers().getFirst()), "score",
+                            values.getFirst());
+                } else if (!usable.isEmpty()) {
                     row("scores", "prompt", prompt, "responses", usable.stream().map(item.answers()::get).toList(),
                             "scores", usable.stream().map(values::get).toList());
                 }
@@ -100,9 +125,13 @@ final class TrainingRows {
     /** Mean label, or mean place for ranks, of each answer; empty if nobody labelled them. */
     private List<Double> values(Item item, List<Judgement> done) {
         int answers = item.answers().size();
-        return Judgements.means(done.stream().map(each -> task == Task.RANK
-                ? each.places(answers).stream().map(Integer::doubleValue).toList()
-                : each.scores()), answers);
+        if (task == Task.RANK) {
+            return Judgements.means(
+                    done.stream().map(each -> each.places(answers).stream().map(Integer::doubleValue).toList()), answers);
+        }
+        List<Double> means = IntStream.range(0, answers).boxed().flatMap(i -> Stream.ofNullable(labels.get(key(item, i))))
+                .map(DoubleSummaryStatistics::getAverage).toList();
+        return means.size() == answers ? means : List.of();
     }
 
     private void ranks(Item item, List<Map<String, Object>> prompt, List<Judgement> done, List<Double> places) {

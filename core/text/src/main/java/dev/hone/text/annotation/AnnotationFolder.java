@@ -10,6 +10,8 @@ public record AnnotationFolder(Path path) {
     public static final String RECORDED_TASK = "yes_no";
     /** The key of a recorded row that is true if its answer is a class. */
     public static final String CLASS = "class";
+    /** The key of a recorded reply or correction that is true if the redactor has changed its text. */
+    public static final String REDACTED = "redacted";
 
     /** The log of {@linkplain Item records}. */
     public Path records() { return path.resolve("records.jsonl"); }

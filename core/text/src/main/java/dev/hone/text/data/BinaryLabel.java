@@ -1,6 +1,7 @@
 package dev.hone.text.data;
 
 import module java.base;
+import dev.hone.text.data.file.RatingCell;
 import tools.jackson.databind.JsonNode;
 
 /** Values for good and bad answers, as people and programs write them. */
@@ -14,6 +15,12 @@ enum BinaryLabel {
 
     /** Skin tones, and the variation selector for emojis. */
     private static final Pattern VARIANTS = Pattern.compile("[\\x{1F3FB}-\\x{1F3FF}\\uFE0F]");
+
+    /** Words that judge in a column of any name, unlike yes or 1. */
+    private static final Pattern THUMB = Pattern
+            .compile("thumbs?_?(up|down)|(dis)?liked?|(up|down)voted?|(un|not_)?helpful|good|bad|[👍👎赞讚踩]");
+    private static final Map<String, BinaryLabel> RATINGS = Map.of("upvote", GOOD, "upvoted", GOOD, "downvote", BAD,
+            "downvoted", BAD, "not_helpful", BAD);
 
     private final Set<String> words;
 
@@ -32,9 +39,23 @@ enum BinaryLabel {
     static Optional<BinaryLabel> of(JsonNode value) {
         JsonNode one = single(value);
         if (!one.isString() && !one.isNumber() && !one.isBoolean()) { return Optional.empty(); }
-        String word = Part.normal(VARIANTS.matcher(one.isString() ? one.stringValue() : one.toString()).replaceAll(""));
+        String word = word(one);
         return Arrays.stream(values())
                 .filter(verdict -> verdict.words.contains(word) || verdict.translations.contains(word)).findFirst();
+    }
+
+    /** Like {@link #of}, with the further words and notations of people's ratings. */
+    static Optional<BinaryLabel> ofRating(JsonNode cell) {
+        JsonNode value = RatingCell.value(cell);
+        return of(value).or(() -> Optional.ofNullable(RATINGS.get(word(value))));
+    }
+
+    static boolean isThumb(JsonNode value) { return THUMB.matcher(word(value)).matches(); }
+
+    static boolean isNeutral(JsonNode value) { return word(value).equals("neutral"); }
+
+    private static String word(JsonNode value) {
+        return Part.normal(VARIANTS.matcher(value.isString() ? value.stringValue() : value.toString()).replaceAll(""));
     }
 
     /** The value in a list of one element or an object with one field, as exported by labelling tools. */

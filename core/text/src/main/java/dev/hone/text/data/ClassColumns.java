@@ -4,6 +4,7 @@ import module java.base;
 import dev.hone.config.io.RowList;
 import dev.hone.text.DataException;
 import dev.hone.text.RowTexts;
+import dev.hone.text.TokenRules;
 import dev.hone.text.data.file.BadRowException;
 import dev.hone.text.data.file.DataFiles;
 import dev.hone.text.data.file.JsonText;
@@ -171,11 +172,16 @@ public record ClassColumns(String first, String text, String label, boolean seve
 
         /** Whether a column has numbers or truth values, which can also judge an answer. */
         private boolean isVerdict(String column) {
+            if (TokenRules.current().interpretsLabels() && columns.ratings(column).stream()
+                    .allMatch(value -> value.isNumber() || BinaryLabel.ofRating(value).isPresent())) {
+                return true;
+            }
             return columns.fits(column, value -> SampledColumns.isNumber(value) || BinaryLabel.of(value).isPresent());
         }
 
         private boolean hasNames(String column) {
             List<JsonNode> values = columns.values(column).map(JsonText::unpacked)
+                    .map(value -> TokenRules.current().interpretsLabels() ? ClassNames.choices(value) : value)
                     .flatMap(value -> value.isArray() ? value.valueStream() : Stream.of(value)).toList();
             List<JsonNode> numeric = values.stream().filter(SampledColumns::isNumber).toList();
             boolean tokens = columns.named("input_ids").isPresent();
@@ -263,7 +269,7 @@ public record ClassColumns(String first, String text, String label, boolean seve
         }
         List<String> unused = present.stream().filter(name -> !kept.contains(name) && !textColumns().contains(name))
                 .toList();
-        return joined(inputs, reading, new Schema(Shape.TEXT, names, unused));
+        return RowCache.read(inputs, reading, () -> joined(inputs, reading, new Schema(Shape.TEXT, names, unused)));
     }
 
     /** Reads rows whose texts come from several columns. */

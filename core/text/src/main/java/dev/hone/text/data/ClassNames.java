@@ -3,6 +3,7 @@ package dev.hone.text.data;
 import module java.base;
 import dev.hone.config.io.RowList;
 import dev.hone.text.DataException;
+import dev.hone.text.TokenRules;
 import dev.hone.text.data.file.BadRowException;
 import dev.hone.text.data.file.JsonText;
 import tools.jackson.databind.JsonNode;
@@ -15,6 +16,8 @@ public final class ClassNames {
     /** What spreadsheets and data frames write for a missing value. */
     private static final Set<String> MISSING = Set.of("nan", "n/a", "#n/a", "<na>", "null", ClassColumns.UNLABELLED);
     private static final Pattern SEPARATOR = Pattern.compile("[,;|，；、]");
+    /** The separator of doccano. It does not split a name such as C#. */
+    private static final Pattern HASH = Pattern.compile("(?<=\\S)#(?=[^\\s#,;|])");
     private static final Pattern BLANKS = Pattern.compile("(?U)\\s+");
     private static final Pattern INVISIBLE = Pattern.compile("[\\u00ad\\u200b\\u200e\\u200f\\u2060\\ufeff]");
     private static final Pattern WHOLE = Pattern.compile("(-?\\d{1,18})(?:\\.0+)?");
@@ -25,6 +28,8 @@ public final class ClassNames {
     private final ClassColumns columns;
     /** Whether a trained model knows its classes only by number, so that the names in a file do not apply. */
     private final boolean numbered;
+    private final boolean interprets = TokenRules.current().interpretsLabels();
+    private final Pattern separator;
     private final boolean multiLabel;
     private final boolean answers;
     /** Whether a cell is one name, even if it has separators. */
@@ -48,7 +53,11 @@ public final class ClassNames {
         List<String> given = cells.keySet().stream().filter(cell -> !isMissing(cell)).toList();
         boolean kept = !knownMultiLabel && !given.isEmpty() && given.stream().allMatch(cell -> index(cell) >= 0);
         boolean lists = !kept && given.stream().anyMatch(cell -> list(cell).isPresent());
-        boolean joined = partsRecur(given, columns.namesClasses());
+        boolean hashes = interprets && known.stream().noneMatch(HASH.asPredicate())
+                && (partsRecur(given, HASH, columns.namesClasses()) || (columns.several() || knownMultiLabel)
+                        && given.stream().anyMatch(HASH.asPredicate()) && given.stream().noneMatch(SEPARATOR.asPredicate()));
+        this.separator = hashes ? HASH : SEPARATOR;
+        boolean joined = partsRecur(given, separator, columns.namesClasses());
         boolean sentences = !columns.namesClasses() && !lists && !joined
                 && given.stream().mapToInt(cell -> cell.getBytes(StandardCharsets.UTF_8).length).average()
                         .orElse(0) > NAME_BYTES;
@@ -104,9 +113,13 @@ public final class ClassNames {
         return !names.contains(cell) && (key(cell).isEmpty() || MISSING.contains(key(cell)));
     }
 
-    private static Optional<List<String>> list(String cell) {
-        if (!cell.startsWith("[")) { return Optional.empty(); }
-        return JsonText.container(cell)
+    /** Label Studio writes several labels as {@code {"choices": […]}}. */
+    static JsonNode choices(JsonNode value) {
+        return value.size() == 1 && value.path("choices").isArray() ? value.path("choices") : value;
+    }
+
+    private Optional<List<String>> list(String cell) {
+        return JsonText.container(cell).map(value -> interprets ? choices(value) : value)
                 .filter(value -> value.isArray() && value.valueStream().allMatch(JsonNode::isValueNode))
                 .map(value -> value.valueStream().filter(name -> !name.isNull()).map(JsonNode::asString).toList())
                 .map(ClassNames::positions);
@@ -127,10 +140,10 @@ public final class ClassNames {
      *
      * @param ofClasses false if the cells may be answers, such as "Yes" and "Yes, on Mondays"
      */
-    private static boolean partsRecur(List<String> cells, boolean ofClasses) {
+    private static boolean partsRecur(List<String> cells, Pattern separator, boolean ofClasses) {
         Set<String> keys = cells.stream().map(ClassNames::key).collect(Collectors.toSet());
-        List<String> joined = keys.stream().filter(key -> SEPARATOR.matcher(key).find()).toList();
-        Set<String> parts = joined.stream().flatMap(SEPARATOR::splitAsStream).map(String::strip)
+        List<String> joined = keys.stream().filter(key -> separator.matcher(key).find()).toList();
+        Set<String> parts = joined.stream().flatMap(separator::splitAsStream).map(String::strip)
                 .collect(Collectors.toSet());
         long alone = parts.stream().filter(keys::contains).count();
         return !joined.isEmpty() && (parts.size() <= joined.size() || ofClasses && 2 * alone >= parts.size());
@@ -139,7 +152,7 @@ public final class ClassNames {
     private List<String> names(String cell) {
         if (isMissing(cell)) { return List.of(); }
         if (whole && index(cell) >= 0) { return List.of(cell); }
-        return list(cell).orElseGet(() -> whole ? List.of(cell) : List.of(SEPARATOR.split(cell))).stream()
+        return list(cell).orElseGet(() -> whole ? List.of(cell) : List.of(separator.split(cell))).stream()
                 .map(String::strip).filter(name -> !isMissing(name)).toList();
     }
 

@@ -3,6 +3,7 @@ package dev.hone.text.data;
 import module java.base;
 import dev.hone.text.DataException;
 import dev.hone.text.data.file.JsonText;
+import dev.hone.text.data.file.RatingCell;
 import dev.hone.text.data.file.Row;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -60,6 +61,13 @@ public record Columns(Map<String, String> demonstrations, Map<String, String> pa
         return Stream.of(demonstrations.values(), parts.values(), List.of(system)).flatMap(Collection::stream)
                 .flatMap(name -> Stream.concat(Stream.of(name), Arrays.stream(name.split("\\+")).map(String::strip)))
                 .filter(name -> !name.isEmpty()).collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** Adds the named judgements to a row that lacks them, because the first rated row of a log can come late. */
+    void expectRatings(Row row) {
+        Stream.of("label", "score", "ranks").flatMap(part -> Stream.ofNullable(parts.get(part)))
+                .filter(name -> RatingCell.isJudgement(name) && !name.contains(".") && !row.fields().has(name))
+                .forEach(row.fields()::putNull);
     }
 
     /** Adds a column to a row for each name that refers to a nested field or is spelled differently in the row. */

@@ -1,6 +1,7 @@
 package dev.hone.text.data;
 
 import module java.base;
+import dev.hone.text.TokenRules;
 import dev.hone.text.data.file.DataFiles;
 import dev.hone.text.data.file.FeedbackForm;
 import dev.hone.text.data.file.RowReader;
@@ -38,8 +39,14 @@ public enum DataKind {
     /** The accepted shapes, in the order of detection. */
     public List<Shape> shapes() { return shapes; }
 
+    /** Whether single rated answers become pairs for this kind. */
+    boolean compares() { return this == PREFERENCES || this == RANKED; }
+
     /** Opens a file for rows of this kind. */
     RowReader open(Path file) {
+        if ((compares() || this == JUDGED) && TokenRules.current().interpretsLabels()) {
+            return DataFiles.open(file, this == RANKED, FeedbackForm.REPLY_JUDGEMENTS);
+        }
         return DataFiles.open(file, this == RANKED, switch (this) {
             case PREFERENCES, RANKED, SAFETY -> FeedbackForm.PAIRS;
             case JUDGED -> FeedbackForm.LABELS;

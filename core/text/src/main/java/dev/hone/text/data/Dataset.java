@@ -1,6 +1,7 @@
 package dev.hone.text.data;
 
 import module java.base;
+import dev.hone.config.Internal;
 import dev.hone.config.io.RowList;
 import dev.hone.text.DataException;
 
@@ -29,14 +30,21 @@ public record Dataset(List<Sample> samples, Schema schema, Skipped skipped) {
     }
 
     /**
-     * Reads files, folders and globs: JSON Lines, JSON, CSV, TSV (also .gz and .zst) and Parquet.
+     * Reads files, folders and globs: JSON Lines, JSON, CSV, TSV (also .gz and .zst) and Parquet. The ratings of
+     * equal answers become one sample, and so do the votes on the same two answers.
      *
      * @param inputs files, folders and globs, in this order
      * @throws DataException if an input does not exist, a file is damaged, the columns have no known shape, a row is
      *         unusable (with its file, line and field), or no row remains
      */
     public static Dataset read(List<String> inputs, ReadOptions options) {
-        return RowCache.read(inputs, options, () -> new DatasetReader(options, false).read(inputs));
+        return RowCache.read(inputs, options, () -> new DatasetReader(options, false, true).read(inputs));
+    }
+
+    /** Like {@link #read}, but each rating and vote of a table stays a sample. */
+    @Internal
+    public static Dataset readEach(List<String> inputs, ReadOptions options) {
+        return new DatasetReader(options, false, false).read(inputs);
     }
 
     /**
@@ -46,7 +54,7 @@ public record Dataset(List<Sample> samples, Schema schema, Skipped skipped) {
      * @throws DataException as {@link #read} does
      */
     public static Dataset readAny(List<String> inputs, ReadOptions options) {
-        return new DatasetReader(options.withKind(DataKind.PROMPTS), true).read(inputs);
+        return new DatasetReader(options.withKind(DataKind.PROMPTS), true, false).read(inputs);
     }
 
     public int size() { return samples.size(); }

@@ -2,10 +2,12 @@ package dev.hone.text.data;
 
 import module java.base;
 import dev.hone.text.DataException;
+import dev.hone.text.TokenRules;
 import dev.hone.text.data.file.BadRowException;
 import dev.hone.text.data.file.DataFiles;
 import dev.hone.text.data.file.FeedbackForm;
 import dev.hone.text.data.file.JsonText;
+import dev.hone.text.data.file.RatingCell;
 import dev.hone.text.data.file.Row;
 import dev.hone.text.data.file.RowReader;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +28,17 @@ final class DatasetReader {
     private final ReadOptions options;
     private final ImageColumns images;
     private final boolean anyKind;
+    /** Whether the judgements of a table are combined. */
+    private final boolean combines;
+    private final boolean interprets = TokenRules.current().interpretsLabels();
+    private final Feedback feedback;
+    /** Unused columns of demonstrations that seem to judge them, in any row of any file. */
+    private final Set<String> judgements = new LinkedHashSet<>();
+    /** For each name, whether it is that of a judgement. */
+    private final Map<String, Boolean> judging = new HashMap<>();
+    private long unrated;
+    private String firstUnrated = "";
+    private long unsafe;
     private final Set<String> named;
     /** Rows for detecting the schema of the current file: the first ones, and later ones with new columns. */
     private final List<Row> seen = new ArrayList<>();
@@ -42,7 +55,9 @@ final class DatasetReader {
     private @Nullable Schema schema;
 
     /** @param anyKind whether to detect the kind of each file and keep all fields, as for {@link Dataset#readAny} */
-    DatasetReader(ReadOptions options, boolean anyKind) {
+    DatasetReader(ReadOptions options, boolean anyKind, boolean combines) {
+        this.combines = combines && interprets;
+        this.feedback = new Feedback(options.kind());
         this.options = options;
         this.anyKind = anyKind;
         this.images = new ImageColumns(options.images());
@@ -57,9 +72,7 @@ final class DatasetReader {
             schema = null;
             seen.clear();
             columns.clear();
-            try (RowReader rows = anyKind
-                    ? DataFiles.open(file, options.kind() == DataKind.RANKED, FeedbackForm.RECORDS)
-                    : options.kind().open(file)) {
+            try (RowReader rows = open(file)) {
                 GroupedRows grouped = new GroupedRows(rows);
                 while (readNext(grouped)) {}
             }
@@ -70,6 +83,14 @@ final class DatasetReader {
                     ? " has only unusable rows; the first: " + examples.getFirst()
                     : " has no rows: expected at least one row" + DataFiles.adviceForNoRows(inputs)));
         }
+        feedback.emit(samples::add);
+        if (samples.all().isEmpty() && !feedback.isEmpty()) {
+            throw new DataException(files + " gives no " + options.kind().title() + ": " + feedback.advice());
+        }
+        if (samples.all().isEmpty() && unrated > 0) {
+            throw new DataException("no row has a judgement; the first: " + firstUnrated
+                    + ". Rate the answers, or train on all of them with hone sft");
+        }
         if (samples.all().isEmpty()) {
             throw new DataException(examples.isEmpty()
                     ? "no row of " + files + " has the required data, " + options.kind().title()
@@ -78,8 +99,30 @@ final class DatasetReader {
         List<String> others = schemas.entrySet().stream().skip(1)
                 .map(entry -> Path.of(entry.getValue()).getFileName() + " as " + entry.getKey()).toList();
         samples.warning().ifPresent(warnings::add);
-        return new Dataset(samples.all(), images.describe(first.withOtherFiles(others).warning(warnings)),
+        return new Dataset(samples.all(), images.describe(withFeedback(first.withOtherFiles(others))),
                 new Dataset.Skipped(skipped, examples));
+    }
+
+    private RowReader open(Path file) {
+        if (anyKind) { return DataFiles.open(file, options.kind() == DataKind.RANKED, FeedbackForm.RECORDS); }
+        return interprets && options.kind() == DataKind.DEMONSTRATIONS
+                ? DataFiles.open(file, false, FeedbackForm.JUDGEMENTS)
+                : options.kind().open(file);
+    }
+
+    private Schema withFeedback(Schema read) {
+        warnings.addAll(feedback.warnings());
+        if (unrated > 0) {
+            warnings.add("skipped " + Feedback.counted(unrated, "row") + " without a judgement; the first: " + firstUnrated);
+        }
+        if (unsafe > 0) {
+            warnings.add("the preferred answer is marked unsafe in " + Feedback.counted(unsafe, "pair")
+                    + ". To prefer the safer answer, set"
+                    + read.column("safer").map(" --columns better="::concat)
+                            .orElse(" --columns first_better=" + read.column("first_safer").orElse("COLUMN")));
+        }
+        Schema described = read.withUnused(judgements).warning(warnings);
+        return feedback.isEmpty() ? described : described.withFeedback(feedback.account());
     }
 
     /** Returns false at the end of the file. */
@@ -92,7 +135,10 @@ final class DatasetReader {
                 take(row.get(), isNew(row.get()) ? widened(known, row.get()) : known);
             } else {
                 seen.add(row.get());
-                if (seen.size() == SchemaDetector.ROWS) { takeFirst(); }
+                if (seen.size() == SchemaDetector.ROWS) {
+                    if (interprets) { options.columns().expectRatings(row.get()); }
+                    takeFirst();
+                }
             }
             return true;
         } catch (BadRowException e) {
@@ -180,9 +226,68 @@ final class DatasetReader {
                 && known.dialogues() != DialogueFormat.NONE;
         try {
             Schema rowSchema = anyKind && !hasParts(row, known) ? alone(row, known) : schemaOf(row, known);
-            RowImages.read(row, rowSchema, images, tagged -> samples(tagged, rowSchema)).forEach(samples::add);
+            if (interprets && rowSchema.shape().demonstrates()) { findJudgements(row, rowSchema); }
+            if (isFeedback(rowSchema) && isUnrated(row, rowSchema)) { return; }
+            RowImages.read(row, rowSchema, images, tagged -> samples(tagged, rowSchema))
+                    .forEach(sample -> add(sample, row, rowSchema));
         } catch (BadRowException e) {
             skip(e, options.skipBadRows() || found);
+        }
+    }
+
+    private void findJudgements(Row row, Schema known) {
+        row.fields().forEachEntry((column, cell) -> {
+            if (known.column("messages").filter(column::equals).isPresent()) {
+                cell.forEach(turn -> turn.forEachEntry((field, value) -> findJudgement(column + ".", field, value)));
+            } else if (!known.fields().containsValue(column) && !known.prompt().contains(column)) {
+                findJudgement("", column, cell);
+            }
+        });
+    }
+
+    private void findJudgement(String outer, String name, JsonNode cell) {
+        if (judging.size() > MOST_COLUMNS) { judging.clear(); }
+        if (judging.computeIfAbsent(name, RatingCell::isJudgement) && !options.fields().contains(name)
+                && !RatingCell.isMissing(cell)) {
+            judgements.add(outer + name);
+        }
+    }
+
+    /** Whether rows are ratings or votes. Rows with a reward are episodes, whose frequency counts in offline RL. */
+    private boolean isFeedback(Schema known) {
+        if (known.shape() == Shape.COMPARED) { return combines && known.column("first_score").isEmpty(); }
+        return known.ratesAnswers() && (options.kind().compares()
+                || combines && known.rating().filter("reward"::equalsIgnoreCase).isEmpty());
+    }
+
+    /** Counts a row whose rating is missing or neutral. */
+    private boolean isUnrated(Row row, Schema known) {
+        if (known.turnRating().isPresent()) { return false; }
+        String column = known.rating().or(() -> known.column("better")).or(() -> known.column("score")).orElseThrow();
+        JsonNode cell = row.fields().path(column);
+        if (!RatingCell.isMissing(cell) && !SampleReader.isNeutral(cell, known)) { return false; }
+        if (unrated++ == 0) { firstUnrated = row.origin() + ": field " + column + ": found " + Row.describe(cell); }
+        return true;
+    }
+
+    private void add(Sample sample, Row row, Schema known) {
+        JsonNode recorded = row.fields().path(FeedbackForm.RATING);
+        if (recorded.isObject()) {
+            Set<Feedback.Mark> marks = EnumSet.allOf(Feedback.Mark.class);
+            marks.removeIf(mark -> !recorded.path(Part.normal(mark.name())).asBoolean(false));
+            feedback.addThumb(sample, recorded.path("value").asDouble(Feedback.NEUTRAL), marks);
+        } else if (!isFeedback(known)) {
+            if (combines && options.kind().compares() && known.shape() == Shape.SAFETY
+                    && !sample.is(Label.SAFE, sample.numbers(Label.PLACE).indexOf(0.0))) {
+                unsafe++;
+            }
+            samples.add(options.kind() == DataKind.DEMONSTRATIONS ? sample.best() : sample);
+        } else if (known.shape() == Shape.COMPARED) {
+            feedback.addVote(sample);
+        } else {
+            boolean harmful = known.column("first_safe").map(row.fields()::path).flatMap(BinaryLabel::of)
+                    .equals(Optional.of(BinaryLabel.BAD));
+            feedback.addRated(sample, harmful ? Set.of(Feedback.Mark.UNSAFE) : Set.of());
         }
     }
 
@@ -191,8 +296,7 @@ final class DatasetReader {
         Map<String, String> fields = row.typedTexts(anyKind ? row.fields().propertyNames() : options.fields());
         return SampleReader.read(row, rowSchema).stream().map(read -> {
             Sample sample = prompts && !anyKind ? read : read.at(row.origin(), fields);
-            if (anyKind) { return prompts ? sample.withAnswers(unordered(row)) : sample; }
-            return options.kind() == DataKind.DEMONSTRATIONS ? sample.best() : sample;
+            return anyKind && prompts ? sample.withAnswers(unordered(row)) : sample;
         }).toList();
     }
 

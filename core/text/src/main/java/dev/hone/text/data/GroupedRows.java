@@ -1,9 +1,11 @@
 package dev.hone.text.data;
 
 import module java.base;
+import dev.hone.text.TokenRules;
 import dev.hone.text.data.file.JsonText;
 import dev.hone.text.data.file.Row;
 import dev.hone.text.data.file.RowReader;
+import dev.hone.text.data.file.ToolExports;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
@@ -11,7 +13,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Combines rows that are single messages: replies become message trees, as published by Open-Assistant, and the turns
- * of a conversation become a dialogue. Rows of a group must follow each other. Other rows do not change.
+ * of a conversation become a dialogue. Rows of a group must follow each other. {@link ToolExports} gets the others.
  */
 final class GroupedRows {
     private static final List<String> CONVERSATIONS = List.of("conversation_id", "dialogue_id", "dialog_id", "chat_id",
@@ -19,6 +21,7 @@ final class GroupedRows {
     private static final List<String> COLUMNS = List.of("message_id", "parent_id", "text", "role");
 
     private final RowReader rows;
+    private final boolean converts = TokenRules.current().interpretsLabels();
     /** The first row of the next group. */
     private @Nullable Row next;
 
@@ -33,7 +36,7 @@ final class GroupedRows {
             first = read.get();
         }
         if (conversation(first).isPresent()) { return Optional.of(dialogue(first)); }
-        return Optional.of(isMessage(first) ? tree(first) : first);
+        return Optional.of(isMessage(first) ? tree(first) : converts ? ToolExports.converted(first) : first);
     }
 
     /** The conversation of a row that is a single turn; otherwise empty. */

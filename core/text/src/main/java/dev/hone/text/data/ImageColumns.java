@@ -3,6 +3,7 @@ package dev.hone.text.data;
 import module java.base;
 import dev.hone.text.DataException;
 import dev.hone.text.Image;
+import dev.hone.text.data.file.ImageFiles;
 import dev.hone.text.data.file.JsonText;
 import dev.hone.text.data.file.Row;
 import tools.jackson.databind.JsonNode;

@@ -3,6 +3,7 @@ package dev.hone.text.data;
 import module java.base;
 import dev.hone.text.Message;
 import dev.hone.text.Role;
+import dev.hone.text.TokenRules;
 import dev.hone.text.data.file.Row;
 import tools.jackson.databind.JsonNode;
 
@@ -25,6 +26,10 @@ final class PairReader extends PassageReader {
     Sample read() {
         JsonNode chosen = AnswerText.of(row.required(chosenField));
         JsonNode rejected = AnswerText.of(row.required(rejectedField));
+        if (Part.MESSAGES.isNamed(chosenField) && TurnReader.isDialogue(chosen) && TokenRules.current().interpretsLabels()
+                && (!TurnReader.isDialogue(rejected) || turns(rejectedField).getFirst().role() == Role.ASSISTANT)) {
+            return lastReply(rejected);
+        }
         if (isTurns(chosen) != isTurns(rejected)) {
             throw row.bad(rejectedField, "found " + Row.describe(rejected) + " while " + chosenField + " is "
                     + Row.describe(chosen) + ", expected the same type for both");
@@ -43,6 +48,14 @@ final class PairReader extends PassageReader {
         return marked
                 ? shared(split(chosenText, chosenField), split(rejectedText, rejectedField))
                 : shared(chosenText, rejectedText);
+    }
+
+    /** The chosen answer is what follows the user's last turn in a dialogue, as in ms-swift. */
+    private Sample lastReply(JsonNode rejected) {
+        List<Message> turns = dialogue(turns(chosenField), chosenField).messages();
+        int prompt = turns.stream().map(Message::role).toList().lastIndexOf(Role.USER) + 1;
+        return pair(withSystem(turns.subList(0, prompt)), dialogue(turns.subList(prompt, turns.size()), chosenField),
+                answer(rejected, rejectedField), field -> answer("reference"));
     }
 
     /** Removes the prompt from the beginning of an answer. */

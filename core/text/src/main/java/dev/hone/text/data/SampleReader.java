@@ -4,7 +4,9 @@ import module java.base;
 import dev.hone.text.Message;
 import dev.hone.text.Role;
 import dev.hone.text.TemplateException;
+import dev.hone.text.TokenRules;
 import dev.hone.text.data.file.JsonText;
+import dev.hone.text.data.file.RatingCell;
 import dev.hone.text.data.file.Row;
 import dev.hone.text.template.TemplateVariables;
 import tools.jackson.databind.JsonNode;
@@ -12,6 +14,8 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Creates the samples of a row according to a schema. */
 public final class SampleReader extends PassageReader {
+    private final boolean interprets = TokenRules.current().interpretsLabels();
+
     private SampleReader(Row row, Schema schema) { super(row, schema); }
 
     /**
@@ -51,6 +55,7 @@ public final class SampleReader extends PassageReader {
     }
 
     private List<Sample> samples() {
+        if (schema.turnRating().isPresent()) { return ratedTurns(schema.turnRating().get()); }
         return switch (schema.shape()) {
             case TEXT -> List.of(text());
             case MESSAGES -> List.of(conversation(turns(column("messages"))));
@@ -179,7 +184,7 @@ public final class SampleReader extends PassageReader {
     }
 
     private double number(JsonNode found, String at) {
-        JsonNode value = BinaryLabel.single(found);
+        JsonNode value = interprets ? RatingCell.value(found) : BinaryLabel.single(found);
         return value.isBoolean() ? value.booleanValue() ? 1 : 0 : row.number(value, at);
     }
 
@@ -198,18 +203,60 @@ public final class SampleReader extends PassageReader {
     private Sample compared() {
         List<String> columns = List.of(column("first"), column("second"));
         Sample both = new PairReader(row, schema, columns.getFirst(), columns.getLast()).read();
-        if (schema.column("better").isEmpty()) {
+        if (schema.column("first_score").isPresent()) {
             List<Double> scores = Stream.of("first_score", "second_score").map(this::column)
                     .map(field -> number(row.required(field), field)).toList();
             return new Sample(both.prompt(), both.answers(), Map.of(Label.SCORE, scores));
         }
-        String field = column("better");
-        int better = TwoAnswers.place(row.required(field), columns).orElseThrow(() -> row.unexpected(field,
-                row.required(field), "the name of the better column, " + String.join(" or ", columns) + ", or tie"));
+        int better = better(columns);
         return better < 0
                 ? new Sample(both.prompt(), both.answers(), Map.of(Label.PLACE, List.of(0.0, 0.0)))
                 : Sample.pair(both.prompt(), both.answers().get(better), both.answers().get(1 - better));
     }
+
+    /** The index of the better of two answers; -1 for a tie. */
+    private int better(List<String> columns) {
+        if (schema.column("score").isPresent()) {
+            double lead = number(row.required(column("score")), column("score"));
+            return lead == 0 ? -1 : lead < 0 ? 0 : 1;
+        }
+        String field = column("better");
+        JsonNode vote = row.required(field);
+        if (interprets && TwoAnswers.isNegative(RatingCell.value(vote))) {
+            throw TwoAnswers.unclearScale(row.origin().toString(), field, columns);
+        }
+        return TwoAnswers.place(vote, columns).orElseThrow(() -> row.unexpected(field, vote,
+                "the name of the better column, " + String.join(" or ", columns) + ", or tie"));
+    }
+
+    /** A sample for each rated reply of a dialogue. The turns before the reply are its prompt. */
+    private List<Sample> ratedTurns(String key) {
+        String field = column("messages");
+        List<Message> turns = turns(field);
+        List<Sample> rated = new ArrayList<>();
+        for (int i = 0; i < turns.size(); i++) {
+            JsonNode cell = JsonText.MAPPER.valueToTree(turns.get(i).extras().getOrDefault(key, ""));
+            if (RatingCell.isMissing(cell) || isNeutral(cell, schema)) { continue; }
+            String at = field + "[" + i + "]." + key;
+            if (turns.get(i).role() != Role.ASSISTANT) {
+                throw row.unexpected(at, cell, "ratings only in the turns of the assistant");
+            }
+            boolean thumb = schema.shape() == Shape.JUDGED;
+            rated.add(Sample.labelled(withSystem(turns.subList(0, i)), dialogue(turns.subList(i, i + 1), field),
+                    thumb ? Label.DESIRABLE : Label.SCORE, thumb ? truth(cell, at) : directed(number(cell, at))));
+        }
+        return rated;
+    }
+
+    /** Whether a label says neither good nor bad. */
+    static boolean isNeutral(JsonNode cell, Schema schema) {
+        JsonNode value = RatingCell.value(cell);
+        return schema.shape() == Shape.JUDGED && (BinaryLabel.isNeutral(value)
+                || schema.notes().contains(Schema.Note.NEUTRAL) && value.isNumber() && value.doubleValue() == 0);
+    }
+
+    /** A rank becomes a score, for which higher is better. */
+    private double directed(double number) { return schema.column("ranks").isPresent() ? 0 - number : number; }
 
     private List<JsonNode> several(String field) {
         List<JsonNode> values = row.list(field);
@@ -264,11 +311,11 @@ public final class SampleReader extends PassageReader {
     }
 
     private Sample graded() {
-        String field = column("score");
-        JsonNode label = row.required(field);
+        String field = schema.rating().orElseThrow();
+        JsonNode label = interprets ? RatingCell.value(row.required(field)) : row.required(field);
         double score = SampledColumns.isNumber(label)
                 || !Part.LABEL.isNamed(field) && !Part.normal(field).equals("class")
-                        ? number(label, field)
+                        ? directed(number(label, field))
                         : BinaryLabel.of(label).map(verdict -> verdict == BinaryLabel.GOOD ? 1.0 : 0.0)
                                 .orElseThrow(() -> row.unexpected(field, label, "a number: 0, 1 … for the classes"));
         String text = column("completion");
@@ -318,7 +365,7 @@ public final class SampleReader extends PassageReader {
             throw row.bad(field,
                     "found 0, which is neutral in data with -1 and 1: expected -1 or 1");
         }
-        return BinaryLabel.of(value).orElseThrow(() -> row.unexpected(field, value,
+        return (interprets ? BinaryLabel.ofRating(value) : BinaryLabel.of(value)).orElseThrow(() -> row.unexpected(field, value,
                 "true or false (or yes and no, 1 and 0, good and bad …)")) == BinaryLabel.GOOD ? 1 : 0;
     }
 

@@ -1,6 +1,8 @@
 package dev.hone.text.data;
 
 import module java.base;
+import dev.hone.text.data.file.JsonText;
+import dev.hone.text.data.file.RatingCell;
 import dev.hone.text.data.file.Row;
 import tools.jackson.databind.JsonNode;
 
@@ -27,6 +29,32 @@ final class SampledColumns {
     Stream<JsonNode> values(String column) {
         return rows.stream().map(row -> row.fields().path(column)).filter(value -> !value.isNull()
                 && !value.isMissingNode() && !(value.isString() && value.stringValue().isBlank()));
+    }
+
+    /** The ratings in a column, or in a field of the turns such as {@code messages.feedback}. */
+    List<JsonNode> ratings(String column) {
+        int dot = column.lastIndexOf('.');
+        Stream<JsonNode> cells = dot < 0 || names.containsValue(column)
+                ? values(column)
+                : turns(column.substring(0, dot)).map(turn -> turn.path(column.substring(dot + 1)));
+        return cells.filter(cell -> !RatingCell.isMissing(cell)).map(RatingCell::value).toList();
+    }
+
+    /** The fields of a column's turns that seem to judge them, such as {@code messages.feedback}. */
+    List<String> turnJudgements(String column) {
+        return turns(column).flatMap(turn -> turn.propertyNames().stream()).distinct()
+                .filter(RatingCell::isJudgement)
+                .map(field -> column + "." + field).filter(field -> !ratings(field).isEmpty()).toList();
+    }
+
+    private Stream<JsonNode> turns(String column) {
+        return values(column).map(JsonText::unpacked).flatMap(JsonNode::valueStream);
+    }
+
+    /** Whether at least half of a column's ratings satisfy a condition. The reader names the other cells. */
+    boolean mostly(String column, Predicate<JsonNode> kind) {
+        List<JsonNode> ratings = ratings(column);
+        return 2 * ratings.stream().filter(kind).count() >= ratings.size();
     }
 
     /** The columns with texts that have letters. */

@@ -1,6 +1,8 @@
 package dev.hone.text.data;
 
 import module java.base;
+import dev.hone.config.Internal;
+import dev.hone.text.data.file.RatingCell;
 
 /**
  * The meaning of the columns in a dataset.
@@ -9,13 +11,15 @@ import module java.base;
  * @param fields the column of each part: {@code prompt → question}, {@code completion → answer}
  * @param unused columns without a meaning
  * @param dialogues turn markers inside texts
- * @param others descriptions of files with different columns
+ * @param others descriptions of files with different columns, and the account of the {@link #feedback}
  * @param prompt all columns of the prompt in their order, including the one in {@code fields}
  * @param notes interpretation of ambiguous values
  * @param warnings ambiguous columns, each with the setting that decides
  */
 public record Schema(Shape shape, Map<String, String> fields, List<String> unused, DialogueFormat dialogues,
         List<String> others, List<String> prompt, Set<Note> notes, List<String> warnings) {
+    private static final String FEEDBACK = "feedback: ";
+
     /** Interpretations of ambiguous values. */
     public enum Note {
         /** Labels range from −1 to 1. */
@@ -54,6 +58,42 @@ public record Schema(Shape shape, Map<String, String> fields, List<String> unuse
 
     Schema withOtherFiles(List<String> files) {
         return new Schema(shape, fields, unused, dialogues, files, prompt, notes, warnings);
+    }
+
+    Schema withFeedback(String account) {
+        return withOtherFiles(Stream.concat(others.stream(), Stream.of(FEEDBACK + account)).toList());
+    }
+
+    /** How many judgements were read, combined, contradictory and unused; empty for rows without ratings and votes. */
+    @Internal
+    public Optional<String> feedback() {
+        return others.stream().filter(each -> each.startsWith(FEEDBACK)).map(each -> each.substring(FEEDBACK.length()))
+                .findFirst();
+    }
+
+    /** Whether some files have different columns. */
+    @Internal
+    public boolean hasOtherFiles() { return others.size() > feedback().stream().count(); }
+
+    /** The column that rates a single answer. */
+    Optional<String> rating() {
+        return shape == Shape.GRADED ? column("score").or(() -> column("ranks")) : column("label");
+    }
+
+    /** Whether the rows rate single answers to prompts, and not bare texts. */
+    boolean ratesAnswers() {
+        return shape == Shape.JUDGED || shape == Shape.GRADED
+                && (!prompt.isEmpty() || column("completion").map(Part.MESSAGES::isNamed).orElse(true));
+    }
+
+    /** The field of a dialogue's turns that rates them. */
+    Optional<String> turnRating() {
+        return column("messages").flatMap(turns -> rating().map(name -> name.substring(turns.length() + 1)));
+    }
+
+    Schema withUnused(Collection<String> more) {
+        return new Schema(shape, fields, Stream.concat(unused.stream(), more.stream()).distinct().toList(), dialogues,
+                others, prompt, notes, warnings);
     }
 
     Schema warning(List<String> more) {
@@ -105,18 +145,18 @@ public record Schema(Shape shape, Map<String, String> fields, List<String> unuse
         return parts() + (unused.isEmpty()
                 ? ""
                 : (shape == Shape.PROMPT ? "; for rewards: " : "; not used: ") + String.join(", ", unused))
-                + others.stream().map(other -> "; " + other).collect(Collectors.joining());
+                + others.stream().filter(other -> !other.startsWith(FEEDBACK)).map(other -> "; " + other).collect(Collectors.joining());
     }
 
     /** A warning with the unused columns; empty if there are none, or if rewards receive them. */
     public Optional<String> unusedColumns() {
         if (unused.isEmpty() || shape == Shape.PROMPT) { return Optional.empty(); }
-        List<String> counting = unused.stream().filter(Part::counts).toList();
+        List<String> counting = unused.stream().filter(name -> Part.counts(name) || RatingCell.isJudgement(name)).toList();
         String columns = "training does not use the column" + (unused.size() == 1 ? " " : "s ")
                 + String.join(", ", unused);
         if (counting.isEmpty()) { return Optional.of(columns); }
         boolean verdicts = shape.demonstrates() && counting.stream().anyMatch(column -> Part.LABEL.isNamed(column)
-                || Part.SCORE.isNamed(column) || Part.normal(column).equals("weight"));
+                || Part.SCORE.isNamed(column) || RatingCell.isJudgement(column) || Part.normal(column).equals("weight"));
         return Optional.of(columns + ". Should " + String.join(" or ", counting) + " count? " + (verdicts
                 ? "All rows have the same weight: remove bad rows, set how often rows are used with"
                         + " 'FILE(priority=COLUMN)', or choose a method for labelled data"

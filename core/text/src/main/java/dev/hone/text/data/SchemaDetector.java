@@ -3,8 +3,10 @@ package dev.hone.text.data;
 import module java.base;
 import dev.hone.config.Internal;
 import dev.hone.text.DataException;
+import dev.hone.text.TokenRules;
 import dev.hone.text.data.file.BadRowException;
 import dev.hone.text.data.file.DataFiles;
+import dev.hone.text.data.file.RatingCell;
 import dev.hone.text.data.file.Row;
 import dev.hone.text.data.file.RowReader;
 import tools.jackson.databind.JsonNode;
@@ -37,14 +39,24 @@ public final class SchemaDetector {
         List<Row> rows = firstRows(inputs, options);
         if (rows.isEmpty()) { return List.of(); }
         SchemaDetector detector = new SchemaDetector(rows);
-        return Arrays.stream(DataKind.values()).filter(kind -> kind != DataKind.PROMPTS) // almost every row has a prompt
+        List<Schema> found = Arrays.stream(DataKind.values()).filter(kind -> kind != DataKind.PROMPTS) // almost every row has a prompt
                 .flatMap(kind -> {
                     try {
                         return detector.find(kind, options.columns(), true).stream();
                     } catch (DataException e) {
                         return Stream.empty(); // the columns do not fit this kind
                     }
-                }).map(schema -> DataKind.of(schema.shape())).distinct().sorted().toList();
+                }).toList();
+        boolean named = TokenRules.current().interpretsLabels()
+                && found.stream().anyMatch(schema -> obeys(schema, options.columns()));
+        return found.stream().filter(schema -> !named || schema.shape().demonstrates() || obeys(schema, options.columns()))
+                .map(schema -> DataKind.of(schema.shape())).distinct().sorted().toList();
+    }
+
+    /** Whether a schema reads all judgements that the user has named. */
+    private static boolean obeys(Schema schema, Columns columns) {
+        return Stream.of("label", "score", "scores", "ranks", "best", "better").filter(columns.parts()::containsKey)
+                .allMatch(schema.fields()::containsKey);
     }
 
     /**
@@ -133,12 +145,21 @@ public final class SchemaDetector {
                 }
             }
         }
+        if (rows.size() == ROWS) { options.columns().expectRatings(rows.getLast()); }
         return rows;
     }
 
     /** @throws DataException if a named column does not exist, or if the columns do not fit the kind */
     public Schema detect(DataKind kind, Columns columns) {
-        return find(kind, columns, true).or(() -> find(kind, columns, false)).orElseThrow(() -> unknown(kind));
+        return find(kind, columns, true).or(() -> find(kind, columns, false))
+                .or(() -> kind.compares() ? rated(columns) : Optional.empty()).orElseThrow(() -> unknown(kind));
+    }
+
+    /** The schema of single rated answers, which {@link Feedback} pairs by their prompts. */
+    private Optional<Schema> rated(Columns columns) {
+        if (!TokenRules.current().interpretsLabels()) { return Optional.empty(); }
+        return Stream.of(DataKind.JUDGED, DataKind.GRADED).flatMap(kind -> find(kind, columns, true).stream())
+                .filter(schema -> schema.ratesAnswers() && obeys(schema, columns)).findFirst();
     }
 
     /** @param strict whether values must fit; if not, only names count, and errors name the first unsuitable row */
@@ -150,7 +171,7 @@ public final class SchemaDetector {
         List<Shape> shapes = new ArrayList<>(kind.shapes());
         shapes.sort(Comparator.comparing(shape -> !shape.demonstrates()));
         return shapes.stream()
-                .flatMap(shape -> new ShapeReader(sampled, where, named, strict && named.isEmpty(), kind)
+                .flatMap(shape -> new ShapeReader(sampled, where, named, strict, kind)
                         .read(shape, columns.system()).stream())
                 .findFirst();
     }
@@ -173,11 +194,11 @@ public final class SchemaDetector {
 
     /** The columns with words, quoted for a shell. */
     private List<String> textColumns() {
-        return sampled.withWords().stream()
-                .map(column -> column.matches("[\\w.-]+") ? column : quoted(column)).toList();
+        return sampled.withWords().stream().map(SchemaDetector::forShell).toList();
     }
 
-    private static String quoted(String name) {
+    static String forShell(String name) {
+        if (name.matches("[\\w.-]+")) { return name; }
         return name.matches("[^\"$`!\\\\]*") ? "\"" + name + "\"" : "'" + name.replace("'", "'\\''") + "'";
     }
 
@@ -190,11 +211,29 @@ public final class SchemaDetector {
                     ? "--dataset_text_field " + texts.getFirst()
                     : "--prompt_field " + texts.get(0) + " --completion_field " + texts.get(1);
             case PROMPTS -> "--prompt_field " + texts.getFirst();
-            case PREFERENCES ->
-                texts.size() < 3 ? "" : "--columns prompt=%s chosen=%s rejected=%s".formatted(texts.toArray());
+            case PREFERENCES -> pairFlags();
             default -> "";
         };
         return flags.isEmpty() ? "" : ". Say what they mean, for example with " + flags;
+    }
+
+    /** Names a vote if there is one, because otherwise the first answer would always win. */
+    private String pairFlags() {
+        Predicate<String> id = column -> Part.english(column).matches("(.*_)?(id|index)");
+        List<String> texts = sampled.withWords().stream().filter(id.negate()).toList();
+        for (String vote : sampled.all().stream().filter(id.negate()).toList().reversed()) {
+            List<String> others = texts.stream().filter(column -> !column.equals(vote)).limit(3).toList();
+            if (others.size() == 3 && !sampled.ratings(vote).isEmpty() && sampled.mostly(vote, value -> value.isValueNode()
+                    && (value.asString("").matches(".|-?[0-3]\\.0") || TwoAnswers.place(value, others.subList(1, 3))
+                            .isPresent() && value.asString("").split(" ").length <= 3))) {
+                return "--columns prompt=%s first=%s second=%s better=%s".formatted(
+                        Stream.concat(others.stream(), Stream.of(vote)).map(SchemaDetector::forShell).toArray());
+            }
+        }
+        return texts.size() < 3
+                ? ""
+                : "--columns prompt=%s chosen=%s rejected=%s"
+                        .formatted(texts.stream().map(SchemaDetector::forShell).toArray());
     }
 
     private DataException unknown(DataKind kind) {
@@ -207,6 +246,10 @@ public final class SchemaDetector {
                     + " chosen answers, set " + (sampled.named("prompt").isPresent()
                             ? "prompt_field: prompt and completion_field: chosen"
                             : "dataset_text_field: chosen, and dialogue_format: hh if turns are marked Human: and Assistant:"));
+        }
+        Optional<String> judgement = sampled.all().stream().filter(RatingCell::isJudgement).findFirst();
+        if (kind.compares() && judgement.isPresent() && looksLike(Shape.PROMPT_COMPLETION)) {
+            return new DataException(found + ": " + Feedback.unclear(judgement.get()));
         }
         String hint = Arrays.stream(Shape.values()).sorted(Comparator.comparing(Shape::demonstrates))
                 .filter(shape -> shape != Shape.PROMPT && !kind.shapes().contains(shape) && looksLike(shape))

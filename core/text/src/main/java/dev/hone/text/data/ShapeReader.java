@@ -2,6 +2,8 @@ package dev.hone.text.data;
 
 import module java.base;
 import dev.hone.text.DataException;
+import dev.hone.text.TokenRules;
+import dev.hone.text.data.file.FeedbackForm;
 import dev.hone.text.template.TemplateVariables;
 import tools.jackson.databind.JsonNode;
 
@@ -34,6 +36,9 @@ final class ShapeReader {
     private final String where;
     private final Map<String, String> named;
     private final boolean strict;
+    /** Whether the values of a detected judgement must fit. Naming other columns does not change that. */
+    private final boolean checksRatings;
+    private final boolean interprets = TokenRules.current().interpretsLabels();
     private final DataKind kind;
     private final Map<String, String> fields = new LinkedHashMap<>();
     private final Set<Schema.Note> notes = EnumSet.noneOf(Schema.Note.class);
@@ -47,7 +52,8 @@ final class ShapeReader {
         this.columns = columns;
         this.where = where;
         this.named = named;
-        this.strict = strict;
+        this.strict = strict && named.isEmpty();
+        this.checksRatings = strict;
         this.kind = kind;
     }
 
@@ -86,6 +92,7 @@ final class ShapeReader {
         List<String> unused = new ArrayList<>(columns.all());
         unused.removeAll(prompt);
         unused.remove(TemplateVariables.NAME); // every row can have it, see SampleReader
+        unused.remove(FeedbackForm.RATING);
         for (String column : fields.values()) {
             if (!columns.all().contains(column) && !column.contains(".")) {
                 throw new DataException(where + ": found no column " + column + ", expected one of "
@@ -109,13 +116,11 @@ final class ShapeReader {
             case PREFERENCE -> pair() && withPrompt() && optional("margin", Part.MARGIN, value -> true)
                     && optional("reference", Part.REFERENCE, value -> true)
                     && note(Schema.Note.WHOLE, hasPrompt("chosen") && hasPrompt("rejected"));
-            case JUDGED -> withPrompt() && answer(Part.COMPLETION.names())
-                    && take("label", Part.LABEL.names(), value -> BinaryLabel.of(value).isPresent())
-                    && note(Schema.Note.NEUTRAL, isSigned(columns.values(fields.getOrDefault("label", ""))));
-            case GRADED -> answer(distinct(Part.TEXT.names(), Part.COMPLETION.names()))
-                    && (take("score", Part.SCORE.names(), SampledColumns::isNumber) || take("score",
-                            List.of("label", "class"), BinaryLabel::isScore))
-                    && withPrompt();
+            case JUDGED -> (withPrompt() && answer(Part.COMPLETION.names()) && label() && withSafety()
+                    || ratedTurns("label", this::hasThumbs))
+                    && note(Schema.Note.NEUTRAL, isSigned(columns.ratings(fields.getOrDefault("label", "")).stream()));
+            case GRADED -> answer(distinct(Part.TEXT.names(), Part.COMPLETION.names())) && score() && withPrompt()
+                    && withSafety() || ratedTurns(scorePart(), column -> Part.SCORE.isNamed(field(column)) && hasScores(column));
             case SCORED -> several() && numbers("scores", Part.SCORES) && withPrompt();
             case RANKED -> ranked();
             case COMPARED -> new TwoAnswers(columns, named, where).take(fields, kind != DataKind.DEMONSTRATIONS)
@@ -128,6 +133,79 @@ final class ShapeReader {
                     && optional("tools", Part.TOOLS, value -> true)
                     && (!named.containsKey("completion") || take("completion", List.of(), value -> true));
         };
+    }
+
+    private boolean label() {
+        if (!interprets) { return take("label", Part.LABEL.names(), value -> BinaryLabel.of(value).isPresent()); }
+        return rating("label", Stream.concat(free(Part.LABEL.names()), free(columns.all())).filter(this::hasThumbs))
+                || !checksRatings && rating("label", free(Part.LABEL.names()));
+    }
+
+    private boolean score() {
+        return interprets && rating(scorePart(), free(Part.SCORE.names()).filter(this::hasScores))
+                || (!interprets || !checksRatings) && take("score", Part.SCORE.names(), SampledColumns::isNumber)
+                || rating("score", free(List.of("label", "class"))
+                        .filter(column -> columns.fits(column, BinaryLabel::isScore)));
+    }
+
+    private String scorePart() { return named.containsKey("ranks") ? "ranks" : "score"; }
+
+    /** Assigns the named column, or else the first candidate. A column with ratings precedes an empty one. */
+    private boolean rating(String part, Stream<String> candidates) {
+        Optional<String> column = Optional.ofNullable(named.get(part))
+                .or(() -> candidates.min(Comparator.comparing(name -> interprets && columns.ratings(name).isEmpty())))
+                .filter(name -> !name.contains(".") || columns.all().contains(name));
+        column.ifPresent(name -> fields.put(part, name));
+        return column.isPresent();
+    }
+
+    private boolean hasScores(String column) {
+        boolean classes = List.of("label", "class").contains(Part.english(column));
+        return classes
+                ? columns.ratings(column).stream().allMatch(SampledColumns::isNumber)
+                : columns.mostly(column, SampledColumns::isNumber);
+    }
+
+    /** Whether a column says good or bad. The less its name tells, the clearer its values must be. */
+    private boolean hasThumbs(String column) {
+        List<JsonNode> values = columns.ratings(column);
+        Predicate<JsonNode> binary = value -> BinaryLabel.ofRating(value).isPresent();
+        if (!columns.mostly(column, binary.or(BinaryLabel::isNeutral))
+                || !values.stream().filter(JsonNode::isNumber).allMatch(binary)) {
+            return false;
+        }
+        String name = Part.english(field(column));
+        if (Part.LABEL.isNamed(name)) {
+            return !values.isEmpty() || free(Part.SCORE.names()).allMatch(other -> columns.ratings(other).isEmpty());
+        }
+        if (values.isEmpty() || Part.CHOSEN.isNamed(name) || Part.REJECTED.isNamed(name)) { return false; }
+        boolean stars = values.stream().allMatch(value -> value.isNumber() && value.doubleValue() == 1);
+        return name.matches("(user_?|human_?)?(rating|feedback|thumbs?|vote)|(is_|was_)?helpful|like")
+                ? !stars
+                : values.stream().allMatch(BinaryLabel::isThumb);
+    }
+
+    private static String field(String column) { return column.substring(column.lastIndexOf('.') + 1); }
+
+    private boolean withSafety() {
+        if (interprets) {
+            rating("first_safe", free(List.of("is_safe", "safe"))
+                    .filter(column -> columns.mostly(column, value -> BinaryLabel.of(value).isPresent())));
+        }
+        return true;
+    }
+
+    /** Finds dialogues whose turns have their own ratings. */
+    private boolean ratedTurns(String part, Predicate<String> fits) {
+        fields.clear();
+        prompt = List.of();
+        if (!interprets || !take("messages", Part.MESSAGES.names(), TurnReader::isDialogue)) { return false; }
+        String turns = fields.getOrDefault("messages", "");
+        Optional<String> field = Optional.ofNullable(named.get(part))
+                .or(() -> columns.turnJudgements(turns).stream().filter(fits).findFirst())
+                .filter(name -> name.startsWith(turns + "."));
+        field.ifPresent(name -> fields.put(part, name));
+        return field.isPresent();
     }
 
     /** Finds a prompt that is known only by the column of its answer, or that is the beginning of a pair's answers. */
@@ -278,7 +356,9 @@ final class ShapeReader {
                 return true;
             }
         }
-        return false;
+        fields.clear(); // ms-swift adds the rejected answer to an ordinary demonstration
+        return interprets && take("rejected", List.of("rejected_response", "rejected_messages"), SampledColumns::isSpeech)
+                && take("chosen", List.of("response", "messages"), SampledColumns::isSpeech);
     }
 
     /** Finds several answers to a prompt. Completions with labels are the steps of a single solution instead. */

@@ -2,6 +2,7 @@ package dev.hone.text.data;
 
 import module java.base;
 import dev.hone.text.DataException;
+import dev.hone.text.TokenRules;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -16,6 +17,8 @@ record TwoAnswers(SampledColumns columns, Map<String, String> named, String wher
     private static final Pattern ANSWER = Pattern
             .compile("answer|response|completion|output|reply|summary|generation|candidate|conversation|text|(^|_)ref");
     private static final Pattern SCORE = Pattern.compile("score|rating|reward|winner|preferred|votes?");
+    private static final Pattern VOTES = Pattern.compile("winner|preferred|votes?");
+    private static final List<String> HELP_STEER = List.of("overall_preference", "preference_strength");
     private static final Pattern TIE = Pattern.compile("tied?(_.*)?|draw|equal|both.*|neither|none|same");
 
     /**
@@ -28,8 +31,11 @@ record TwoAnswers(SampledColumns columns, Map<String, String> named, String wher
                 ? List.of(named.getOrDefault("first", ""), named.getOrDefault("second", ""))
                 : pair(ANSWER, SampledColumns::isSpeech);
         if (answers.isEmpty()) { return false; }
-        List<String> scores = pair(SCORE, SampledColumns::isNumber);
+        boolean interprets = TokenRules.current().interpretsLabels();
+        List<String> counts = interprets ? pair(VOTES, SampledColumns::isNumber) : List.of();
+        List<String> scores = counts.isEmpty() ? pair(SCORE, SampledColumns::isNumber) : counts;
         Optional<String> better = Optional.ofNullable(named.get("better"))
+                .or(() -> interprets ? vote(answers) : Optional.empty())
                 .or(() -> scores.isEmpty() ? better(answers) : Optional.empty());
         if (better.isEmpty() && scores.isEmpty()) {
             if (!wanted) { return false; }
@@ -42,12 +48,49 @@ record TwoAnswers(SampledColumns columns, Map<String, String> named, String wher
         fields.put("first", answers.getFirst());
         fields.put("second", answers.getLast());
         if (better.isPresent()) {
-            fields.put("better", better.get());
+            boolean scale = interprets && (better.get().equals(named.get("score"))
+                    || !named.containsKey("better") && isSigned(better.get()));
+            if (scale && !named.containsKey("score")) { requireDirection(better.get(), answers); }
+            fields.put(scale ? "score" : "better", better.get());
         } else {
             fields.put("first_score", scores.getFirst());
             fields.put("second_score", scores.getLast());
         }
         return true;
+    }
+
+    /** The column with people's vote, which has priority over scores. */
+    private Optional<String> vote(List<String> answers) {
+        return Optional.ofNullable(named.get("score")).or(() -> Stream
+                .concat(Part.BETTER.names().stream(), HELP_STEER.stream())
+                .filter(name -> !name.startsWith("label")).flatMap(name -> columns.named(name).stream())
+                .filter(column -> !answers.contains(column) && !columns.ratings(column).isEmpty())
+                .filter(column -> isSigned(column) || columns.mostly(column, value -> place(value, answers).isPresent())
+                        && columns.ratings(column).stream().filter(JsonNode::isNumber)
+                                .allMatch(value -> place(value, answers).isPresent()))
+                .findFirst());
+    }
+
+    private boolean isSigned(String column) {
+        return HELP_STEER.contains(Part.normal(column)) && columns.mostly(column, JsonNode::isNumber)
+                || columns.ratings(column).stream().anyMatch(TwoAnswers::isNegative);
+    }
+
+    static boolean isNegative(JsonNode rating) { return rating.isNumber() && rating.doubleValue() < 0; }
+
+    /** Only HelpSteer's scale has a known direction. With -1 as the lowest value, a 1 can also name an answer. */
+    private void requireDirection(String column, List<String> answers) {
+        boolean helpSteer = marks(answers).equals(List.of("1", "2")) && (HELP_STEER.contains(Part.normal(column))
+                || Part.normal(column).equals("preference")
+                        && columns.ratings(column).stream().anyMatch(value -> value.asDouble(0) < -1));
+        if (!helpSteer) { throw unclearScale(where, column, answers); }
+    }
+
+    static DataException unclearScale(String where, String column, List<String> answers) {
+        return new DataException(String.format(Locale.ROOT, "%s: the column %s has negative numbers, and it is unclear"
+                + " which answer they prefer. If they prefer %s, set --columns first=%3$s second=%s score=%2$s;"
+                + " otherwise swap first and second", where, SchemaDetector.forShell(column),
+                SchemaDetector.forShell(answers.getFirst()), SchemaDetector.forShell(answers.getLast())));
     }
 
     /** Two columns whose names differ only in a suffix, such as a and b. */
@@ -72,7 +115,7 @@ record TwoAnswers(SampledColumns columns, Map<String, String> named, String wher
 
     /** The words of a name, with numbers as separate words. */
     private static List<String> words(String name) {
-        return List.of(Part.normal(name).replaceAll("(?<=[a-z])(?=\\d)", "_").split("_"));
+        return List.of(Part.normal(name).replaceAll("(?<=\\p{L})(?=\\d)", "_").split("_"));
     }
 
     /** The column with the better answer. */
@@ -86,7 +129,8 @@ record TwoAnswers(SampledColumns columns, Map<String, String> named, String wher
                     + String.join(" and ", answers) + ", but its values are ambiguous: "
                     + columns.values(found.getFirst()).findFirst().map(Object::toString).orElse("")
                     + ". Fill it with the name of the better column or with tie, or put the answers into the columns"
-                    + " chosen and rejected");
+                    + " chosen and rejected. For a scale on which numbers below 0 prefer the first answer, set --columns score="
+                    + SchemaDetector.forShell(found.getFirst()));
         }
         return clear;
     }

@@ -159,6 +159,7 @@ public record DataReport(Schema schema, Map<String, String> facts, Map<String, D
             fewer.put("bad rows skipped", bad);
             fewer.forEach((name, count) -> samples.append(count == 0 ? "" : ", " + name + " " + number(count)));
             facts.put("samples", samples.toString());
+            dataset.schema().feedback().ifPresent(account -> facts.put("feedback", account));
             warnings.addAll(dataset.schema().warnings());
             dataset.schema().unusedColumns().ifPresent(warnings::add);
             warn(counts.equal() > 0, number(counts.equal()) + " pairs have two equal answers and are skipped");

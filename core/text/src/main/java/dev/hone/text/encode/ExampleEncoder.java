@@ -8,6 +8,7 @@ import dev.hone.text.Message;
 import dev.hone.text.Span;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Dataset;
+import dev.hone.text.data.Feedback;
 import dev.hone.text.data.Label;
 import dev.hone.text.data.Passage;
 import dev.hone.text.data.Sample;
@@ -328,7 +329,8 @@ public final class ExampleEncoder {
         if (desirable == 0 || desirable == rows.size()) {
             throw new DataException("all " + rows.size() + " rows (from " + rows.origins().getFirst()
                     + " on) have the label " + (desirable > 0) + ": expected both true and false in the field"
-                    + " label, because the loss compares good and bad answers; add rows of the other kind");
+                    + " label, because the loss compares good and bad answers; add rows of the other kind. "
+                    + (desirable > 0 ? Feedback.ONLY_GOOD : Feedback.ONLY_BAD));
         }
     }
 

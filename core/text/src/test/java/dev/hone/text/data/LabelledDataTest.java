@@ -244,9 +244,10 @@ class LabelledDataTest {
         assertThat(dataset.schema().describe())
                 .isEqualTo("preference pair (chosen = good, rejected = bad, prompt = ask); not used: id");
         refused(DataKind.PREFERENCES, "{\"prompt\": \"p\", \"completion\": \"c\", \"label\": true}")
-                .hasMessageContaining(
-                        "line 1: the columns prompt, completion, label do not fit preference pairs")
-                .hasMessageContaining("They look like judged answers").hasMessageContaining("\"chosen\"");
+                .hasMessageContainingAll("gives no preference pairs", Feedback.ONLY_GOOD);
+        refused(DataKind.PREFERENCES, "{\"prompt\": \"p\", \"completion\": \"c\"}").hasMessageContainingAll(
+                "line 1: the columns prompt, completion do not fit preference pairs", "They look like demonstrations",
+                "\"chosen\"");
         assertThatThrownBy(() -> read("a.jsonl", named, "{\"ask\": \"Sky?\", \"good\": \"Blue.\"}"))
                 .hasMessageContaining("there is no column bad");
     }

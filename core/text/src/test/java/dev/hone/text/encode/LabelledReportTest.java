@@ -75,8 +75,9 @@ class LabelledReportTest {
                 "{\"prompt\": \"p \", \"chosen\": \"a\", \"rejected\": \"b\", \"margin\": -1}");
         assertThat(report(negative, DataKind.PREFERENCES).warnings())
                 .anyMatch(warning -> warning.contains("1 pairs have a negative margin"));
-        Dataset judged = read(DataKind.JUDGED, "{\"prompt\": \"p\", \"completion\": \"c\", \"label\": true}\n".repeat(9)
-                + "{\"prompt\": \"p\", \"completion\": \"c\", \"label\": false}");
+        Dataset judged = read(DataKind.JUDGED, IntStream.range(0, 10)
+                .mapToObj(i -> "{\"prompt\": \"p\", \"completion\": \"c%d\", \"label\": %b}".formatted(i, i < 9))
+                .collect(Collectors.joining("\n")));
         DataReport report = report(judged, DataKind.JUDGED);
         assertThat(report.shares()).containsEntry("desirable", 0.9);
         assertThat(report.lengths().keySet()).containsExactly("prompt", "desirable", "undesirable");

@@ -5,9 +5,11 @@ import dev.hone.config.io.RowList;
 import dev.hone.rollout.ModelText;
 import dev.hone.text.DataException;
 import dev.hone.text.Message;
+import dev.hone.text.TokenRules;
 import dev.hone.text.data.AnswerChoice;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Dataset;
+import dev.hone.text.data.Feedback;
 import dev.hone.text.data.Label;
 import dev.hone.text.data.PairOptions;
 import dev.hone.text.data.Passage;
@@ -24,10 +26,15 @@ import dev.hone.train.task.TaskReader;
  *
  * @param rows each with one prompt and its judged answers
  * @param pairs all pairs of each ranking, and one pair of each rated list; empty if no row prefers an answer
+ * @param preferred the answers for SFT
+ * @param unused the number of single rated answers that no stage learns from
  */
-public record Preferences(List<Sample> rows, List<Sample> pairs) {
+public record Preferences(List<Sample> rows, List<Sample> pairs, List<Sample> preferred, int unused) {
     /** The best and the worst answer of a rated list are the pair that depends least on a rater's noise. */
     private static final PairOptions CLEAREST = new PairOptions(PairOptions.Choice.MAX_MIN, 0, 0, 1);
+
+    /** For rows that mark no answer as bad. */
+    public Preferences(List<Sample> rows, List<Sample> pairs) { this(rows, pairs, preferred(rows, Set.of()), 0); }
 
     /** Reads pairs, rankings or ratings. Rows that rate a single answer are joined by their prompt. */
     static Preferences read(DataSettings data, LabelledSettings labelled, ModelText text, Consumer<Dataset> report) {
@@ -51,10 +58,39 @@ public record Preferences(List<Sample> rows, List<Sample> pairs) {
                 singles.computeIfAbsent(PromptGroups.digest(row.prompt()), _ -> new ArrayList<>()).add(i);
             }
         }
-        singles.values().forEach(places -> rows.add(joined(places.stream().map(read.samples()::get).toList())));
-        return new Preferences(rows, pairs(rows, read.schema()));
+        if (!TokenRules.current().interpretsLabels()) {
+            singles.values().forEach(places -> rows.add(joined(places.stream().map(read.samples()::get).toList())));
+            return new Preferences(rows, pairs(rows, read.schema()));
+        }
+        List<Sample> rated = read.part(singles.values().stream().flatMap(List::stream).mapToInt(i -> i).toArray()).samples();
+        Feedback.Choice choice = Feedback.choose(rated);
+        return new Preferences(both(rows, rated), both(pairs(rows, read.schema()), choice.pairs()),
+                both(preferred(rows, bad(rows)), choice.preferred()), choice.unused());
     }
 
+    private static List<Sample> both(List<Sample> first, List<Sample> second) {
+        return RowList.derived(first.size() + second.size(),
+                i -> i < first.size() ? first.get(i) : second.get(i - first.size()), first, second);
+    }
+
+    /** The answers that any row marks as unsafe, and those with fewer than three of five stars on average. */
+    private static Set<List<UUID>> bad(List<Sample> rows) {
+        boolean stars = rows.stream().flatMap(row -> row.numbers(Label.SCORE).stream())
+                .allMatch(score -> score >= 1 && score <= 5);
+        Map<List<UUID>, Double> leads = new HashMap<>();
+        for (Sample row : rows) {
+            for (int i = 0; i < row.numbers(Label.SAFE).size(); i++) {
+                if (!row.is(Label.SAFE, i)) { leads.put(key(row, i), Double.NEGATIVE_INFINITY); }
+            }
+            for (int i = 0; stars && i < row.numbers(Label.SCORE).size(); i++) {
+                leads.merge(key(row, i), row.numbers(Label.SCORE).get(i) - 3, Double::sum);
+            }
+        }
+        leads.values().removeIf(lead -> lead >= 0);
+        return leads.keySet();
+    }
+
+    /** Resumed pipelines keep each rating as another answer. */
     private static Sample joined(List<Sample> singles) {
         return new Sample(singles.getFirst().prompt(), singles.stream().map(row -> row.answers().getFirst()).toList(),
                 Map.of(Label.SCORE, singles.stream().map(row -> values(row).getFirst()).toList()))
@@ -83,7 +119,7 @@ public record Preferences(List<Sample> rows, List<Sample> pairs) {
      * The answers that are the best of more rows than they are the worst of, each once. A row of equal ratings counts
      * for its first answer, unless they are below the mean of all ratings.
      */
-    List<Sample> preferred() {
+    private static List<Sample> preferred(List<Sample> rows, Set<List<UUID>> bad) {
         DoubleSummaryStatistics ratings = rows.stream().flatMap(row -> row.numbers(Label.SCORE).stream())
                 .mapToDouble(Double::doubleValue).summaryStatistics();
         double least = Math.min(ratings.getAverage(), ratings.getMax()); // the mean of equal numbers can be rounded up
@@ -98,7 +134,7 @@ public record Preferences(List<Sample> rows, List<Sample> pairs) {
         List<Sample> preferred = new RowList<>();
         for (Sample row : rows) {
             List<UUID> key = key(row, best(row));
-            if (leads.getOrDefault(key, 0) > 0) {
+            if (leads.getOrDefault(key, 0) > 0 && !bad.contains(key)) {
                 leads.remove(key);
                 preferred.add(new Sample(row.prompt(), List.of(row.answers().get(best(row))), Map.of()));
             }

@@ -23,6 +23,8 @@ import dev.hone.pipeline.stage.EvaluationStage;
 import dev.hone.pipeline.stage.Gate;
 import dev.hone.pipeline.stage.Stage;
 import dev.hone.pipeline.stage.TrainingStage;
+import dev.hone.text.DataException;
+import dev.hone.text.TokenRules;
 import dev.hone.train.checkpoint.CheckpointLock;
 import dev.hone.train.checkpoint.FileDigest;
 import dev.hone.train.checkpoint.RunFiles;
@@ -78,6 +80,8 @@ public final class Rlhf {
             try {
                 HubFolder.remove(written);
                 write(local, RlhfData.write(local, written, notes), written);
+            } catch (DataException | ConfigException refused) {
+                if (!keepsEarlierRows(local, written)) { throw refused; }
             } finally {
                 HubFolder.remove(written);
             }
@@ -118,6 +122,19 @@ public final class Rlhf {
         }
         StageDraft.chosen(drafts).write(settings.out());
         AtomicFiles.replace(file(), text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Whether the folder has this pipeline with the rows that an earlier reading of judgements gave. They stay. */
+    private boolean keepsEarlierRows(RlhfSettings local, Path written) {
+        if (!Files.exists(file()) || settings.overwrite()) { return false; }
+        try {
+            HubFolder.remove(written);
+            write(local, TokenRules.SECOND.during(() -> RlhfData.write(local, written, _ -> {})), written);
+        } catch (DataException | ConfigException different) {
+            return false;
+        }
+        notes.accept("the pipeline keeps the rows with which it began; --overwrite true reads the judgements anew");
+        return true;
     }
 
     private static boolean isSame(Path file, Path other) {

@@ -39,6 +39,10 @@ record RlhfData(StageRows rows, int longestAnswer, boolean plain, Optional<Strin
         ModelText text = judged.text(AdapterFolder.text(settings.model()));
         LabelledSettings labelled = ConfigReader.record(LabelledSettings.class, Map.of("columns", settings.columns()));
         Preferences preferences = Preferences.read(judged, labelled, text, read -> report("preferences", read, notes));
+        if (preferences.unused() > 0) {
+            notes.accept("preferences: no stage uses " + preferences.unused() + " of the rated answers, because they are"
+                    + " in no pair and are not preferred");
+        }
         List<Sample> pairs = preferences.pairs();
         double split = pairs.isEmpty()
                 ? 0
@@ -60,7 +64,8 @@ record RlhfData(StageRows rows, int longestAnswer, boolean plain, Optional<Strin
         rows.preferences(preferences, prompts);
         if (rows.count(StageRows.DEMONSTRATIONS) + rows.count(StageRows.PREFERRED) == 0) {
             throw new DataException("no answer in " + settings.preferences() + " is preferred to another one, so there"
-                    + " is nothing to learn: check the columns and the labels, or give --demonstrations");
+                    + " is nothing to learn: check the columns and the labels, or give --demonstrations. Answers"
+                    + " that are judged bad or unsafe are never imitated");
         }
         return new RlhfData(rows, longest(pairs, text),
                 !pairs.isEmpty() && pairs.getFirst().prompt() instanceof Passage.Plain,
@@ -88,6 +93,8 @@ record RlhfData(StageRows rows, int longestAnswer, boolean plain, Optional<Strin
     private static void report(String name, Dataset read, Consumer<String> notes) {
         notes.accept(
                 String.format(Locale.ROOT, "%s: %,d rows, read as %s", name, read.size(), read.schema().describe()));
+        read.schema().feedback().ifPresent(account -> notes.accept(name + ": " + account));
+        read.schema().unusedColumns().ifPresent(warning -> Notice.warning("data", warning).sendTo(notes));
         read.schema().warnings().forEach(warning -> Notice.warning("data", warning).sendTo(notes));
         if (read.skipped().rows() > 0) {
             Notice.warning("data", read.skipped().rows() + " rows of the " + name + " were skipped; the first: "
@@ -104,7 +111,8 @@ record RlhfData(StageRows rows, int longestAnswer, boolean plain, Optional<Strin
     private static Optional<String> obstacle(List<Sample> pairs, StageRows rows) {
         if (pairs.isEmpty()) {
             return Optional.of("no answer is rated above another one to the same prompt, so a reward model has nothing"
-                    + " to learn. Let people compare several answers to each prompt");
+                    + " to learn. Let people compare several answers to each prompt, or learn from good and bad"
+                    + " answers with hone kto");
         }
         if (rows.count(StageRows.heldOut(StageRows.PAIRS)) == 0 || rows.count(StageRows.PAIRS) == 0) {
             return Optional.of("the " + pairs.size() + " pairs are too few to train and test a reward model. Collect"

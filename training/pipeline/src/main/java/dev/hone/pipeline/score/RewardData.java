@@ -57,7 +57,7 @@ public record RewardData(DataKind kind, Dataset dataset, Map<Origin, Boolean> fi
                 kind == DataKind.DEMONSTRATIONS
                         ? ConfigReader.record(DataSettings.class, Map.of("data", settings.data()))
                         : data);
-        Dataset read = Dataset.read(settings.data(),
+        Dataset read = Dataset.readEach(settings.data(),
                 (kind == DataKind.DEMONSTRATIONS ? options : labelled.readOptions(data, kind)).withImages(images));
         return kind == DataKind.PREFERENCES ? pairs(read, labelled) : texts(read);
     }

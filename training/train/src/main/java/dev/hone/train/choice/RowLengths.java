@@ -1,6 +1,7 @@
 package dev.hone.train.choice;
 
 import module java.base;
+import dev.hone.config.io.Notice;
 import dev.hone.config.io.RowList;
 import dev.hone.objective.ClassObjective;
 import dev.hone.objective.registry.MethodKind;
@@ -33,9 +34,10 @@ import dev.hone.train.settings.ScoreSettings;
  * @param longest the longest prompt with one completion
  * @param completion the longest completion or expected answer
  * @param reasons whether the model's template lets it reason before it answers
+ * @param feedback the account of the ratings and votes in the rows, if they have any
  */
 record RowLengths(int rows, int heldOut, double tokens, double shared, double trained, int longest, int completion,
-        boolean reasons) {
+        boolean reasons, List<Notice> feedback) {
     private static final int SAMPLE = 1000;
 
     /** @throws dev.hone.text.DataException if the run would refuse its data */
@@ -70,7 +72,8 @@ record RowLengths(int rows, int heldOut, double tokens, double shared, double tr
                 job.data().packing() ? 0 : shared(packed.stream().map(Packed::ids).toList()),
                 packed.stream().mapToInt(Packed::trained).average().orElse(1),
                 job.data().packing() ? job.data().maxLength() : most(packed, Packed::length),
-                most(packed, Packed::trained), reasons(data.template(), job.data()));
+                most(packed, Packed::trained), reasons(data.template(), job.data()),
+                data.report().schema().feedback().stream().map(account -> Notice.info("plan: " + account)).toList());
     }
 
     private static DataKind kind(RunPlan plan) {
@@ -102,7 +105,7 @@ record RowLengths(int rows, int heldOut, double tokens, double shared, double tr
                 ids.stream().mapToInt(row -> row.length).average().orElse(1), shared(ids), 0,
                 Stream.concat(rows.stream(), text.evaluation().stream()).mapToInt(row -> row.ids().length).max()
                         .orElse(1),
-                answer, reasons(text.template(), job.data()));
+                answer, reasons(text.template(), job.data()), List.of());
     }
 
     /** Compares distant rows, because neighbours in a sorted file have more in common than the rows of a step. */
@@ -122,6 +125,6 @@ record RowLengths(int rows, int heldOut, double tokens, double shared, double tr
         if (longest <= maxLength) { return this; }
         double kept = Math.min(1, maxLength / tokens);
         return new RowLengths(rows, heldOut, kept * tokens, kept * shared, kept * trained, maxLength,
-                Math.min(completion, maxLength), reasons);
+                Math.min(completion, maxLength), reasons, feedback);
     }
 }

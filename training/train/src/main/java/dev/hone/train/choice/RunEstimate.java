@@ -141,6 +141,7 @@ public final class RunEstimate {
         notices.add(line("%,d %s to train and %,d held out; %,.0f tokens on average, the longest sequence has %,d",
                 lengths.rows(), plan.online().isPresent() ? "prompts" : "rows", lengths.heldOut(), lengths.tokens(),
                 lengths.longest()));
+        notices.addAll(lengths.feedback());
         notices.add(steps() == 0
                 ? line("no steps: only the head is fitted, on the frozen encoder")
                 : line("%,d %s of %,d %s, %.1f epochs", steps(), steps() == 1 ? "step" : "steps",

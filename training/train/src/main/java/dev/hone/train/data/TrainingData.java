@@ -108,7 +108,8 @@ public record TrainingData(DataKind kind, ModelText modelText, EncodedDataset tr
     /** How the rows were read, in one line. */
     @Internal
     public String describe() {
-        return report.schema().describe() + order.mixture().map(mixture -> "; " + mixture).orElse("")
+        return report.schema().describe() + report.schema().feedback().map("; "::concat).orElse("")
+                + order.mixture().map(mixture -> "; " + mixture).orElse("")
                 + defaults.describe().map(text -> "; " + text).orElse("");
     }
 
@@ -135,10 +136,12 @@ public record TrainingData(DataKind kind, ModelText modelText, EncodedDataset tr
         ReadOptions reading = data.forModel(
                 demonstrations ? data.readOptions() : labelled.readOptions(data, kind), modelText)
                 .withFields(data.fields()).withCharacters(characters);
+        // The mean of several classes is no class, and a regression finds the mean by itself.
+        boolean eachRating = kind == DataKind.GRADED && PromptRule.current() == PromptRule.CONVERSATION;
         DataSplit split = classes.isPresent()
                 ? classes.get().split(data, reading, tokenizer, Families.window(model, data.maxLength()))
                 : DataSplit.of(demonstrations || kind == DataKind.PROMPTS ? SplitRule.Rows.PROMPTS : SplitRule.Rows.JUDGED,
-                        data, files -> Dataset.read(files, reading));
+                        data, files -> eachRating ? Dataset.readEach(files, reading) : Dataset.read(files, reading));
         if (!demonstrations && classes.isEmpty()) { requireColumns(split.training(), reading); }
         int window = Families.window(model, data.maxLength());
         EncodeOptions options = demonstrations

@@ -11,6 +11,7 @@ import dev.hone.objective.registry.Supervision;
 import dev.hone.text.data.ClassColumns;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Dataset;
+import dev.hone.text.data.Feedback;
 import dev.hone.text.data.ReadOptions;
 import dev.hone.text.data.Sample;
 import dev.hone.text.data.SchemaDetector;
@@ -31,6 +32,8 @@ public final class TaskReader {
     private final Map<ReadOptions, List<DataKind>> kinds = new HashMap<>();
     private Optional<ClassColumns> classes = Optional.empty();
     private boolean searched;
+    /** Whether the columns have decided the supervision, and not the user. */
+    private boolean detected;
 
     /** @param encoder whether the model can only classify, so that any two columns are a text and its class */
     public TaskReader(DataSettings data, LabelledSettings labelled, boolean encoder) {
@@ -78,6 +81,7 @@ public final class TaskReader {
      * @param onlyData whether there is no reward or teacher, so that the rows can be classes or plain demonstrations
      */
     public Optional<Supervision> supervision(boolean onlyData) {
+        detected = true;
         if (onlyData && classes().isPresent()) { return Optional.of(Supervision.CLASSES); }
         if (data.hasStreams() || onlyData && namesTexts()) {
             return Optional.of(Supervision.DEMONSTRATIONS).filter(_ -> onlyData);
@@ -131,8 +135,9 @@ public final class TaskReader {
         List<String> files = DataFolder.forTraining(data.inputs());
         ReadOptions reading = data.forModel(options(supervision), data.text(model)).withFields(data.fields());
         Optional<ClassColumns> columns = supervision == Supervision.CLASSES ? classes() : Optional.empty();
-        List<Sample> samples = columns.map(each -> each.read(files, reading))
-                .orElseGet(() -> Dataset.read(files, reading)).samples();
+        Dataset rows = columns.map(each -> each.read(files, reading)).orElseGet(() -> Dataset.read(files, reading));
+        if (detected && supervision == Supervision.DEMONSTRATIONS) { Feedback.requireUnjudged(files, rows.schema()); }
+        List<Sample> samples = rows.samples();
         return Task.of(supervision, columns, samples, Mixture.heldOut(data.parts(), samples), data, run.taskKind(),
                 run.answerSchema().map(AnswerSchema::read));
     }

@@ -237,8 +237,8 @@ public final class DataFiles {
     public static String adviceForNoRows(List<String> inputs) {
         return find(inputs).stream().noneMatch(FeedbackRows::isNamed)
                 ? ""
-                : ". The folder of a recorder yields corrections and replies that were rated good; pairs need corrections."
-                        + " Collect more feedback, or rate the replies with hone annotate";
+                : ". The folder of a recorder yields corrections and replies that were rated good. Bad ratings alone"
+                        + " do not show what to write. Collect more feedback, or rate the replies with hone annotate";
     }
 
     /** Whether a name is that of a binidx file, which has tokens instead of rows. */

@@ -23,18 +23,22 @@ final class FeedbackRows extends RowReader {
 
     private final LogReader records;
     private final Judgements judgements;
+    /** The ids of the corrections that the redactor has changed. */
+    private final Set<String> redacted;
     private final FeedbackForm form;
     private final String part;
     private final Deque<ObjectNode> pending = new ArrayDeque<>();
     /** For the rows so far, whether they are classes. */
     private final Set<Boolean> kinds = new HashSet<>();
 
-    private record Recorded(Item item, boolean isClass) {}
+    private record Recorded(Item item, boolean isClass, boolean redacted) {}
 
-    private FeedbackRows(Path found, LogReader records, Judgements judgements, FeedbackForm form) {
+    private FeedbackRows(Path found, LogReader records, Judgements judgements, Set<String> redacted,
+            FeedbackForm form) {
         super(found, records);
         this.records = records;
         this.judgements = judgements;
+        this.redacted = redacted;
         this.form = form;
         this.part = part(found.toString());
     }
@@ -66,14 +70,20 @@ final class FeedbackRows extends RowReader {
     static RowReader open(Path found, FeedbackForm form) {
         AnnotationFolder folder = folder(found);
         Judgements judgements = new Judgements();
+        Set<String> redacted = new HashSet<>();
         // The judgements come first, so that their records exist while the recorder continues.
         try (LogReader log = new LogReader(folder.judgements())) {
-            log.forEach(row -> judgements.add(Judgement.of(row)));
-            return new FeedbackRows(found, new LogReader(folder.records()), judgements, form);
+            log.forEach(row -> {
+                judgements.add(Judgement.of(row));
+                if (isRedacted(row)) { redacted.add(row.path("id").asString("")); }
+            });
+            return new FeedbackRows(found, new LogReader(folder.records()), judgements, redacted, form);
         } catch (IOException failure) {
             throw unreadable(found, failure);
         }
     }
+
+    private static boolean isRedacted(JsonNode row) { return row.path(AnnotationFolder.REDACTED).asBoolean(false); }
 
     /** Messages about the damaged rows of a folder, which are skipped. */
     static List<String> damage(Path found) {
@@ -93,7 +103,8 @@ final class FeedbackRows extends RowReader {
         try {
             while (pending.isEmpty()) {
                 Optional<Recorded> next = records
-                        .next(row -> new Recorded(Item.of(row), row.path(AnnotationFolder.CLASS).asBoolean(false)));
+                        .next(row -> new Recorded(Item.of(row), row.path(AnnotationFolder.CLASS).asBoolean(false),
+                                isRedacted(row)));
                 if (next.isEmpty()) { return Optional.empty(); }
                 if (!part.equals(next.get().isClass ? "#replies" : "#classes")) { add(next.get()); }
             }
@@ -107,6 +118,10 @@ final class FeedbackRows extends RowReader {
         Item item = recorded.item;
         if (item.prompt().stream().allMatch(turn -> turn.role() == Role.SYSTEM || turn.content().isBlank())) { return; }
         List<Judgement> done = judgements.done(item.id());
+        if (form == FeedbackForm.JUDGEMENTS || form == FeedbackForm.REPLY_JUDGEMENTS) {
+            if (form == FeedbackForm.JUDGEMENTS || !recorded.isClass) { addEach(recorded, done); }
+            return;
+        }
         List<Double> ratings = Judgements.means(done.stream().map(Judgement::scores), item.answers().size());
         List<String> corrections = done.stream().map(Judgement::text).filter(text -> !text.isBlank()).distinct()
                 .toList();
@@ -130,6 +145,29 @@ final class FeedbackRows extends RowReader {
         } else if (!recorded.isClass) {
             good.forEach(chosen -> bad.forEach(answer -> row(item, "chosen", chosen).set("rejected", reply(answer))));
         }
+    }
+
+    /** A correction judges its own text as good and the reply as bad. It replaces the ratings of this reply. */
+    private void addEach(Recorded recorded, List<Judgement> done) {
+        List<String> answers = recorded.item.answers();
+        List<Judgement> corrections = done.stream().filter(each -> !each.text().isBlank()).toList();
+        for (Judgement each : corrections.isEmpty() ? done : corrections) {
+            if (!corrections.isEmpty()) { rated(recorded, each.text(), 1).put("redacted", redacted.contains(each.id())); }
+            List<Double> values = corrections.isEmpty() ? each.scores() : Collections.nCopies(answers.size(), 0.0);
+            for (int i = 0; i < Math.min(answers.size(), values.size()); i++) {
+                String answer = answers.get(i);
+                if (answer.isBlank() || answer.strip().equals(each.text()) || !Double.isFinite(values.get(i))) { continue; }
+                rated(recorded, answer, values.get(i)).put("redacted", recorded.redacted).put("truncated",
+                        recorded.item.truncated().contains(answer));
+            }
+        }
+    }
+
+    /** Adds the row of a judgement, and returns its rating. */
+    private ObjectNode rated(Recorded recorded, String answer, double value) {
+        demonstration(recorded, answer);
+        if (form == FeedbackForm.REPLY_JUDGEMENTS) { pending.getLast().put("label", value > NEUTRAL); }
+        return pending.getLast().putObject(FeedbackForm.RATING).put("value", value);
     }
 
     private void demonstration(Recorded recorded, String answer) {

@@ -1,21 +1,21 @@
-package dev.hone.text.data;
+package dev.hone.text.data.file;
 
 import module java.base;
 
 /** Finds the files that rows name, also if their paths were written on another operating system. */
-final class ImageFiles {
+public final class ImageFiles {
     private final Optional<Path> folder;
     /** The entries of each searched folder, by their folded names. */
     private final Map<Path, Map<String, List<String>>> listings = new HashMap<>();
 
-    /** @param folder as in {@link ImageOptions} */
-    ImageFiles(Optional<Path> folder) { this.folder = folder; }
+    /** @param folder of the images; empty for that of the data file, and then the working folder */
+    public ImageFiles(Optional<Path> folder) { this.folder = folder; }
 
     /**
      * The file with exactly this name. Otherwise the only one that differs in separators, surrounding blanks and quotes,
      * case or the form of accents. If there is none, the result does not exist.
      */
-    Path find(String name, Path dataFile) {
+    public Path find(String name, Path dataFile) {
         List<Path> starts = folder.map(List::of).orElseGet(() -> List.of(dataFile.resolveSibling(""), Path.of("")));
         String plain = name.strip().replaceFirst("^\"(.*)\"$", "$1").replace('\\', '/');
         String exact = File.separatorChar == '/' ? name : plain; // Windows refuses quotes and a final blank

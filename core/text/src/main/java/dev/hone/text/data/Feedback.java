@@ -1,0 +1,299 @@
+package dev.hone.text.data;
+
+import module java.base;
+import dev.hone.config.io.RowList;
+import dev.hone.text.DataException;
+import dev.hone.text.Message;
+import dev.hone.text.data.file.JsonText;
+import dev.hone.text.data.file.RatingCell;
+import tools.jackson.databind.SerializationFeature;
+
+/**
+ * People's judgements from tables, annotations and recorders. It combines those of equal answers by their mean, makes
+ * the rows of a method from them, and counts what became of them. The order of the judgements changes no row.
+ */
+public final class Feedback {
+    /** Says what can be learned if all answers are good. */
+    public static final String ONLY_GOOD = "Good answers alone can be imitated, with hone sft; other methods also need"
+            + " bad ones";
+    /** Says what can be learned if all answers are bad. */
+    public static final String ONLY_BAD = "Bad answers alone do not show what to write; add good ones or corrections,"
+            + " for example with hone annotate --task write";
+    /** The value between a bad answer (0) and a good one (1), and that of a tie. */
+    static final double NEUTRAL = 0.5;
+
+    /** What a number means. */
+    private enum Scale {
+        /** From 0 for a bad answer to 1 for a good one. */
+        THUMB,
+        /** Any number; higher is better. */
+        SCORE,
+        /** 1 if the first of two answers is better, and 0 if the second is. */
+        VOTE
+    }
+
+    /** What is known about an answer beside its rating. */
+    enum Mark {
+        TRUNCATED, REDACTED, UNSAFE
+    }
+
+    /** The judgements of one answer, or of one comparison. The sum is exact, so that their order does not matter. */
+    private static final class Tally {
+        final Scale scale;
+        final Set<Mark> marks = EnumSet.noneOf(Mark.class);
+        BigDecimal sum = BigDecimal.ZERO;
+        double lowest = Double.POSITIVE_INFINITY;
+        double highest = Double.NEGATIVE_INFINITY;
+        long count;
+        boolean used;
+
+        Tally(Scale scale) { this.scale = scale; }
+
+        double mean() { return sum.divide(BigDecimal.valueOf(count), MathContext.DECIMAL128).doubleValue(); }
+    }
+
+    private final DataKind kind;
+    /** The first row of each tally. */
+    private final List<Sample> answers = new RowList<>();
+    private final Map<UUID, Tally> tallies = new LinkedHashMap<>();
+    private final DoubleSummaryStatistics scores = new DoubleSummaryStatistics();
+
+    /** @param kind of the rows to make */
+    Feedback(DataKind kind) { this.kind = kind; }
+
+    /** Adds an answer with a value from 0 (bad) to 1 (good). */
+    void addThumb(Sample answer, double value, Set<Mark> marks) { add(answer, Scale.THUMB, value, marks); }
+
+    /** Adds an answer with its label or score. */
+    void addRated(Sample answer, Set<Mark> marks) {
+        if (!isThumb(answer)) { scores.accept(value(answer)); }
+        add(answer, isThumb(answer) ? Scale.THUMB : Scale.SCORE, value(answer), marks);
+    }
+
+    /** Adds a comparison that has the better answer first, or is a tie. */
+    void addVote(Sample pair) {
+        boolean sorted = content(pair.answers().getFirst()).compareTo(content(pair.answers().getLast())) <= 0;
+        double vote = !pair.is(Label.PLACE, 1) ? NEUTRAL : sorted ? 1 : 0;
+        add(sorted ? pair : pair.withAnswers(pair.answers().reversed()), Scale.VOTE, vote, Set.of());
+    }
+
+    private void add(Sample answer, Scale scale, double value, Set<Mark> marks) {
+        Tally tally = tallies.computeIfAbsent(digest(scale + content(answer)), _ -> new Tally(scale));
+        if (tally.count++ == 0) { answers.add(answer); }
+        tally.sum = tally.sum.add(BigDecimal.valueOf(value));
+        tally.lowest = Math.min(tally.lowest, value);
+        tally.highest = Math.max(tally.highest, value);
+        tally.marks.addAll(marks);
+    }
+
+    boolean isEmpty() { return tallies.isEmpty(); }
+
+    /** Passes on the rows, after all judgements have been added. */
+    void emit(Consumer<Sample> rows) {
+        List<Sample> singles = new RowList<>();
+        List<Tally> ofSingles = new ArrayList<>();
+        Iterator<Sample> firsts = answers.iterator();
+        for (Tally tally : tallies.values()) {
+            Optional<Sample> row = combined(firsts.next(), tally);
+            if (row.isEmpty()) { continue; }
+            if (kind.compares() && tally.scale != Scale.VOTE) {
+                singles.add(row.get());
+                ofSingles.add(tally);
+            } else {
+                tally.used = tally.scale != Scale.VOTE || tally.mean() != NEUTRAL;
+                rows.accept(row.get());
+            }
+        }
+        for (List<Integer> group : byPrompt(singles)) {
+            pairs(singles, group, place -> ofSingles.get(place).used = true).forEach(rows);
+        }
+    }
+
+    private Optional<Sample> combined(Sample first, Tally tally) {
+        double value = rating(tally);
+        if (tally.scale == Scale.SCORE) { return Optional.of(with(first, Map.of(Label.SCORE, List.of(value)))); }
+        boolean imitates = kind == DataKind.DEMONSTRATIONS;
+        if (tally.scale == Scale.VOTE) {
+            Sample pair = with(value < NEUTRAL ? first.withAnswers(first.answers().reversed()) : first,
+                    Map.of(Label.PLACE, List.of(0.0, value == NEUTRAL ? 0.0 : 1.0)));
+            // A tie can mean that both answers are bad.
+            return imitates ? Optional.of(pair.best()).filter(_ -> value != NEUTRAL) : Optional.of(pair);
+        }
+        boolean good = value > NEUTRAL;
+        if (value == NEUTRAL || (good ? tally.marks.contains(Mark.TRUNCATED) : imitates)) { return Optional.empty(); }
+        return Optional.of(with(first, imitates ? Map.of() : Map.of(Label.DESIRABLE, List.of(good ? 1.0 : 0.0))));
+    }
+
+    /** An unsafe answer gets a rating that is bad, and no higher than any other. */
+    private double rating(Tally tally) {
+        if (!tally.marks.contains(Mark.UNSAFE)) { return tally.mean(); }
+        return tally.scale == Scale.SCORE ? Math.min(scores.getMin(), range(scores).map(Range::low).orElse(0.0)) : 0;
+    }
+
+    private static Sample with(Sample row, Map<Label, List<Double>> numbers) {
+        return new Sample(row.prompt(), row.answers(), numbers, row.fields(), row.origin());
+    }
+
+    /** What became of the judgements in {@link #emit}, in one line. */
+    String account() {
+        long read = tallies.values().stream().mapToLong(tally -> tally.count).sum();
+        long unused = tallies.values().stream().filter(tally -> !tally.used).mapToLong(tally -> tally.count).sum();
+        long redacted = count(tally -> tally.marks.contains(Mark.REDACTED));
+        return String.format(Locale.ROOT,
+                "%s read, %,d combined with an earlier one, %,d unused; %s with contradictory judgements",
+                counted(read, "judgement"), read - tallies.size(), unused,
+                counted(count(tally -> tally.lowest < middle(tally) && tally.highest > middle(tally)), "answer"))
+                + (redacted == 0 ? "" : String.format(Locale.ROOT, ", %,d changed by the redactor", redacted));
+    }
+
+    static String counted(long number, String noun) {
+        return String.format(Locale.ROOT, "%,d %s%s", number, noun, number == 1 ? "" : "s");
+    }
+
+    List<String> warnings() {
+        List<String> warnings = new ArrayList<>();
+        long redacted = count(tally -> tally.used && tally.marks.contains(Mark.REDACTED) && rating(tally) > NEUTRAL);
+        if (redacted > 0) {
+            warnings.add("the redactor changed " + counted(redacted, "good answer") + ", so the model learns to write its"
+                    + " placeholders: let the redactor keep public text, such as your own addresses");
+        }
+        if (kind == DataKind.GRADED && areAll(-1)) { warnings.add(advice()); }
+        return warnings;
+    }
+
+    /** Why there are no rows, and what can be learned instead. */
+    String advice() {
+        if (areAll(-1)) { return "all rated answers are bad. " + ONLY_BAD; }
+        if (kind.compares() && areAll(1)) { return "all rated answers are good. " + ONLY_GOOD; }
+        return kind.compares()
+                ? "no prompt has a better and a worse answer. For single judged answers, use hone kto or hone train"
+                : "no complete answer has more good than bad judgements. Collect more feedback";
+    }
+
+    private boolean areAll(int side) {
+        return !isEmpty() && tallies.values().stream()
+                .allMatch(tally -> tally.scale != Scale.VOTE && side * (rating(tally) - middle(tally)) > 0);
+    }
+
+    private long count(Predicate<Tally> condition) { return tallies.values().stream().filter(condition).count(); }
+
+    private double middle(Tally tally) { return tally.scale == Scale.SCORE ? middle(scores) : NEUTRAL; }
+
+    /** The mean of equal numbers can be rounded up. */
+    private static double middle(DoubleSummaryStatistics scores) {
+        return range(scores).map(range -> (range.low + range.high) / 2)
+                .orElse(Math.min(scores.getAverage(), scores.getMax()));
+    }
+
+    private record Range(double low, double high) {}
+
+    /** The first usual scale that has all scores. Scores that are all negative, such as those of ranks, have none. */
+    private static Optional<Range> range(DoubleSummaryStatistics scores) {
+        return Stream.of(new Range(1, 5), new Range(0, 1), new Range(0, 4), new Range(0, 5), new Range(0, 10),
+                new Range(0, 100), new Range(-5, 5))
+                .filter(range -> scores.getMax() >= 0 && range.low <= scores.getMin() && scores.getMax() <= range.high).findFirst();
+    }
+
+    /**
+     * What a pipeline learns from single rated answers.
+     *
+     * @param preferred the best answers to each prompt, unless they are bad
+     * @param unused the number of answers that are in neither list
+     */
+    public record Choice(List<Sample> pairs, List<Sample> preferred, int unused) {}
+
+    /** @param rated answers with a label or a score, as {@link Dataset#read} has combined them */
+    public static Choice choose(List<Sample> rated) {
+        double middle = middle(rated.stream().mapToDouble(Feedback::value).summaryStatistics());
+        List<Sample> pairs = new RowList<>();
+        List<Sample> preferred = new RowList<>();
+        BitSet used = new BitSet();
+        for (List<Integer> group : byPrompt(rated)) {
+            pairs.addAll(pairs(rated, group, used::set));
+            for (int place : extreme(rated, group, 1)) {
+                Sample best = rated.get(place);
+                if (value(best) < (isThumb(best) ? NEUTRAL : middle)) { continue; }
+                used.set(place);
+                preferred.add(with(best, Map.of()));
+            }
+        }
+        return new Choice(pairs, preferred, rated.size() - used.cardinality());
+    }
+
+    /** Thumbs and scores have different units, so they form different groups. */
+    private static Collection<List<Integer>> byPrompt(List<Sample> rated) {
+        return IntStream.range(0, rated.size()).boxed()
+                .collect(Collectors.groupingBy(i -> digest(isThumb(rated.get(i)) + content(rated.get(i).prompt())),
+                        LinkedHashMap::new, Collectors.toList()))
+                .values();
+    }
+
+    /** Pairs the best answers to a prompt with the worst ones, in as few pairs as contain them all. */
+    private static List<Sample> pairs(List<Sample> rated, List<Integer> group, IntConsumer used) {
+        List<Integer> best = extreme(rated, group, 1);
+        if (best.size() == group.size()) { return List.of(); }
+        List<Integer> worst = extreme(rated, group, -1);
+        Stream.concat(best.stream(), worst.stream()).forEach(used::accept);
+        return IntStream.range(0, Math.max(best.size(), worst.size())).mapToObj(i -> {
+            Sample chosen = rated.get(best.get(i % best.size()));
+            Passage rejected = rated.get(worst.get(i % worst.size())).answers().getFirst();
+            return Sample.pair(chosen.prompt(), chosen.answers().getFirst(), rejected).at(chosen.origin(),
+                    chosen.fields());
+        }).toList();
+    }
+
+    /** The best (1) or the worst (-1) answers of a group, in the order of their texts. */
+    private static List<Integer> extreme(List<Sample> rated, List<Integer> group, int side) {
+        double most = group.stream().mapToDouble(i -> side * value(rated.get(i))).max().orElseThrow();
+        return group.stream().filter(i -> side * value(rated.get(i)) == most)
+                .sorted(Comparator.comparing(i -> content(rated.get(i).answers().getFirst()))).toList();
+    }
+
+    private static boolean isThumb(Sample answer) { return answer.numbers().containsKey(Label.DESIRABLE); }
+
+    private static double value(Sample answer) {
+        return answer.numbers(isThumb(answer) ? Label.DESIRABLE : Label.SCORE).getFirst();
+    }
+
+    private static UUID digest(String text) { return UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8)); }
+
+    private static String content(Sample row) {
+        return content(row.prompt()) + row.answers().stream().map(Feedback::content).toList()
+                + new TreeMap<>(row.fields());
+    }
+
+    /** What a model reads of a passage. Other fields of its turns, such as ids and times, do not count. */
+    private static String content(Passage passage) {
+        Object parts = passage instanceof Passage.Dialogue dialogue
+                ? List.of(dialogue.messages().stream().map(Feedback::content).toList(), dialogue.tools(),
+                        dialogue.variables())
+                : passage.text();
+        return JsonText.MAPPER.writer(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS).writeValueAsString(parts);
+    }
+
+    private static List<Object> content(Message turn) {
+        List<?> calls = turn.extras().get("tool_calls") instanceof List<?> given ? given : List.of();
+        return List.of(turn.role().text(), turn.content().strip(), turn.reasoning(), calls.stream()
+                .map(call -> call instanceof Map<?, ?> map && map.get("function") instanceof Object function ? function : call)
+                .toList());
+    }
+
+    /**
+     * Checks that all rows may be imitated, although the user has not asked for SFT.
+     *
+     * @throws DataException if an unused column seems to judge the answers
+     */
+    public static void requireUnjudged(List<String> files, Schema schema) {
+        Optional<String> column = schema.unused().stream().filter(RatingCell::isJudgement).findFirst();
+        if (column.isEmpty() || schema.shape() == Shape.TEXT) { return; }
+        throw new DataException(String.join(", ", files) + ": "
+                + unclear(column.get()) + ". To train on all answers, also on bad ones, use hone sft");
+    }
+
+    /** Names the flags that give a column its meaning. */
+    static String unclear(String column) {
+        return String.format(Locale.ROOT, "the column %s seems to judge the answers, but its meaning is unclear. Set"
+                + " --columns label=%2$s for good and bad, score=%2$s if a higher number is better, or ranks=%2$s if a"
+                + " lower one is", column, SchemaDetector.forShell(column));
+    }
+}

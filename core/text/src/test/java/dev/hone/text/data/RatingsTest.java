@@ -1,0 +1,171 @@
+package dev.hone.text.data;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import module java.base;
+import dev.hone.text.TokenRules;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The reading of people's ratings and votes, and of the files of their tools. */
+class RatingsTest {
+    @TempDir
+    Path folder;
+    private List<String> files = List.of();
+
+    /** Writes JSON lines, or a table whose cells are separated by semicolons. */
+    private void write(String... lines) throws IOException {
+        Path file = folder.resolve(lines[0].startsWith("{") ? "rows.jsonl" : "rows.csv");
+        files = List.of(Files.writeString(file, String.join("\n", lines).replace('\'', '"')).toString());
+    }
+
+    private static ReadOptions options(String... roles) {
+        return ReadOptions.defaults().withColumns(Columns.ofParts(
+                Stream.of(roles).map(role -> role.split("=")).collect(Collectors.toMap(role -> role[0], role -> role[1]))));
+    }
+
+    private Dataset read(DataKind kind, String... roles) { return Dataset.read(files, options(roles).withKind(kind)); }
+
+    private static String text(Sample row) {
+        return (row.prompt().text() + ": " + row.answers().stream().map(Passage::text).collect(Collectors.joining(" > ")))
+                .replace('\n', '/');
+    }
+
+    private List<String> pairs(String... roles) {
+        return AnswerChoice.rankings(read(DataKind.PREFERENCES, roles)).samples().stream().map(RatingsTest::text).toList();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', value = {"rating|like|dislike|JUDGED", "rating|1|-1|JUDGED", "Reaktion|👍|👎|JUDGED",
+            "user_feedback|upvote|not helpful|JUDGED", "rating|4,5|1,5|GRADED", "stars|★★★★☆|★☆☆☆☆|GRADED",
+            "score|4/5|1 star|GRADED", "rating|+2|−2|GRADED", "rating|[{\"rating\": 5}]|[{\"rating\": 1}]|GRADED"})
+    void theRatingsOfEqualAnswersAreCombined(String column, String good, String bad, DataKind kind) throws IOException {
+        write("prompt;response;" + column, "q;x;" + good, "q;y;" + good, "q;x;" + bad, "q;z;n/a", "q;x;" + bad, "r;w;" + bad);
+        assertThat(SchemaDetector.kinds(files, options())).element(1).isEqualTo(kind);
+        assertThat(pairs()).containsExactly("q: y > x");
+        assertThat(Feedback.choose(read(kind).samples()).preferred()).map(RatingsTest::text).containsExactly("q: y");
+        Schema schema = read(DataKind.PREFERENCES).schema();
+        assertThat(schema.feedback()).contains(
+                "5 judgements read, 2 combined with an earlier one, 1 unused; 1 answer with contradictory judgements");
+        assertThat(schema.warnings()).singleElement().asString().contains("line 5", "n/a");
+        assertThat(schema.hasOtherFiles()).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"5, 1", "like, dislike"})
+    void anOddCellIsNamed(String good, String bad) throws IOException {
+        write("prompt;response;rating", "q;x;" + good, "q;y;" + bad, "q;z;so-so");
+        assertThatThrownBy(this::pairs).hasMessageContainingAll("rows.csv, line 4", "so-so", "skip_bad_rows");
+    }
+
+    @Test
+    void aNamedColumnDecidesAndVotesPrecedeScores() throws IOException {
+        write("prompt;response;points;thumbs", "q;x;4;down", "q;y;1;up");
+        assertThat(pairs()).isEqualTo(pairs("ranks=points")).containsExactly("q: y > x");
+        assertThat(pairs("score=points")).containsExactly("q: x > y");
+        assertThat(SchemaDetector.kinds(files, options("score=points"))).doesNotContain(DataKind.JUDGED);
+        write("prompt;response_a;response_b;judge_score_a;judge_score_b;winner", "q;x;y;1;9;b", "q;x;y;1;9;a", "q;y;x;9;1;b");
+        assertThat(pairs()).containsExactly("q: x > y");
+    }
+
+    @Test
+    void aSignedPreferenceNeedsADirection() throws IOException {
+        write("prompt;response_1;response_2;preference", "q;x;y;-2", "r;x;y;1", "s;x;y;0", "t;x;y;3");
+        assertThat(pairs()).containsExactly("q: x > y", "r: y > x", "t: y > x");
+        for (int positive : List.of(1, SchemaDetector.ROWS)) {
+            write("prompt;response_1;response_2;preference", "r;x;y;1\n".repeat(positive) + "q;x;y;-1");
+            assertThatThrownBy(this::pairs).hasMessageContaining("first=response_1 second=response_2 score=preference");
+            assertThat(pairs("first=response_2", "second=response_1", "score=preference")).containsExactly("r: x > y",
+                    "q: y > x");
+        }
+    }
+
+    @Test
+    void theAdviceNamesAVote() throws IOException {
+        write("Frage;Eins;Zwei;Wahl", "Wo?;hier;dort;B");
+        assertThatThrownBy(this::pairs).hasMessageContaining("prompt=Frage first=Eins second=Zwei better=Wahl");
+        assertThat(pairs("prompt=Frage", "first=Eins", "second=Zwei", "better=Wahl")).containsExactly("Wo?: dort > hier");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"feedback, up, down, label", "rating, 5, 1, score"})
+    void turnsHaveTheirOwnRatings(String column, String good, String bad, String role) throws IOException {
+        write("conversation_id;role;content;" + column, "1;user;q;", "1;assistant;x;" + bad, "1;user;r;", "1;assistant;z;",
+                "2;user;q;", "2;assistant;y;" + good, "2;user;thanks;");
+        assertThat(pairs()).isEqualTo(pairs(role + "=messages." + column)).containsExactly("q: y > x");
+        assertThat(read(DataKind.DEMONSTRATIONS).schema().unused()).containsExactly("messages." + column);
+    }
+
+    @Test
+    void badAndUnsafeAnswersAreNeverPreferred() throws IOException {
+        write("prompt;response;rating;is_safe", "q;x;5;false", "q;y;4;true", "r;x;2;true", "r;y;1;true", "s;x;5;false");
+        Feedback.Choice choice = Feedback.choose(read(DataKind.GRADED).samples());
+        assertThat(choice.preferred()).map(RatingsTest::text).containsExactly("q: y");
+        assertThat(choice.unused()).isOne();
+        write("prompt;response;thumbs", "q;x;down", "q;y;down");
+        assertThatThrownBy(this::pairs).hasMessageContaining(Feedback.ONLY_BAD);
+        write("prompt;response;thumbs", "q;x;up", "q;y;up");
+        assertThatThrownBy(this::pairs).hasMessageContaining(Feedback.ONLY_GOOD);
+    }
+
+    @Test
+    void aLateJudgementForbidsTheFallbackToSft() throws IOException {
+        write("{'prompt': 'q', 'completion': 'x'}\n".repeat(SchemaDetector.ROWS) + "{'prompt': 'q', 'completion': 'y', 'userRating': 1}");
+        assertThatThrownBy(() -> Feedback.requireUnjudged(files, read(DataKind.DEMONSTRATIONS).schema()))
+                .hasMessageContainingAll("score=userRating", "hone sft");
+        assertThat(read(DataKind.GRADED, "score=userRating").samples()).map(RatingsTest::text).containsExactly("q: y");
+    }
+
+    @Test
+    void resumedRunsAndScoringKeepEachRow() throws IOException {
+        write("prompt;response;label", "q;x;true", "q;x;false", "q;x;false");
+        assertThat(TokenRules.SECOND.during(() -> read(DataKind.JUDGED)).samples()).hasSize(3)
+                .isEqualTo(Dataset.readEach(files, options().withKind(DataKind.JUDGED)).samples());
+        write("prompt;response_1;response_2;preference", "q;x;y;-2");
+        assertThat(TokenRules.SECOND.<List<String>>during(this::pairs)).containsExactly("q: y > x");
+    }
+
+    @Test
+    void arenaHasATextForEachTurn() throws IOException {
+        write("prompt;response_a;response_b;winner_model_a;winner_model_b;winner_tie", "['q', 'r'];['a', 'b'];['c', 'd'];0;1;0",
+                "['s'];['a'];['c'];0;0;1");
+        assertThat(pairs()).containsExactly("q: c/r/d > a/r/b");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"'messages': [Q, X], 'rejected_response': 'y'", "'messages': [Q, X], 'rejected_messages': [Q, Y]",
+            "'messages': [Q, X], 'rejected_response': [Y]", "'query': 'q', 'response': 'x', 'rejected_response': 'y'"})
+    void swiftAddsARejectedAnswer(String row) throws IOException {
+        write("{" + row.replace("Q", "{'role': 'user', 'content': 'q'}").replace("X", "{'role': 'assistant', 'content': 'x'}")
+                .replace("Y", "{'role': 'assistant', 'content': 'y'}") + "}");
+        assertThat(pairs()).containsExactly("q: x > y");
+    }
+
+    @Test
+    void openWebUiRatesAReplyInATree() throws IOException {
+        BiFunction<Integer, String, String> row = (rating, id) -> "{'data': {'rating': " + rating + "}, 'meta': {'message_id': '"
+                + id + "'}, 'snapshot': {'chat': {'chat': {'history': {'messages': {"
+                + "'u': {'parentId': null, 'role': 'user', 'content': 'q'}, 'a': {'parentId': 'u', 'role': 'assistant', 'content': 'x'},"
+                + "'b': {'parentId': 'u', 'role': 'assistant', 'content': 'y'}, 'loop': {'parentId': 'loop', 'content': ''}}}}}}}";
+        write(row.apply(-1, "a"), row.apply(1, "b"));
+        assertThat(pairs()).containsExactly("q: y > x");
+        for (String id : List.of("loop", "deleted")) {
+            write(row.apply(1, id));
+            assertThatThrownBy(this::pairs).hasMessageContainingAll("line 1", "Open WebUI");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"java#C#", "C##java", "{'choices': ['java', 'C#']}"})
+    void annotationToolsWriteSeveralLabels(String both) throws IOException {
+        write("text;label", "one;java", "two;C#", "three;" + both);
+        ClassColumns columns = ClassColumns.find(files, options(), false).orElseThrow();
+        ClassNames names = new ClassNames(columns, columns.read(files, options()).samples());
+        assertThat(names.names()).containsExactly("C#", "java");
+        assertThat(names.isMultiLabel()).isTrue();
+    }
+}
