@@ -27,13 +27,9 @@ public final class CLibrary {
      * for Hone's own kernels.
      */
     public static void setDefault(String name, String value) {
-        if (System.getenv(name) != null) { return; }
+        if (System.getenv(name) != null || SYSTEM.find("setenv").isEmpty()) { return; }
         try (Arena arena = Arena.ofConfined()) {
-            if (SYSTEM.find("setenv").isPresent()) {
-                C.call("setenv", arena.allocateFrom(name), arena.allocateFrom(value), 0);
-            } else if (SYSTEM.find("_putenv_s").isPresent()) { // Windows
-                C.call("_putenv_s", arena.allocateFrom(name), arena.allocateFrom(value));
-            }
+            C.call("setenv", arena.allocateFrom(name), arena.allocateFrom(value), 0);
         }
     }
 

@@ -7,9 +7,8 @@ import dev.hone.tensor.threads.LoopPool;
 import dev.hone.tensor.threads.SharedLoop;
 
 /**
- * Runs Java code on libtorch's own threads if the system allows it, and otherwise on one pool of Java threads. Libtorch
- * ops inside the loop use one thread each, so work on many small tensors is spread over the cores without synchronising
- * after every op.
+ * Runs Java code on libtorch's own threads if the system allows it, and otherwise on one pool of Java threads. Work on
+ * many small tensors is thus spread over the cores without synchronising after every op.
  */
 public final class ParallelFor {
     /** The most rows of a decoder's {@link #briefPass}. */

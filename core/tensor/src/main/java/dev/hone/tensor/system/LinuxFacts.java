@@ -32,7 +32,7 @@ record LinuxFacts(Path root, LongSupplier total) implements SystemFacts {
         return Math.max(1, processors / threads);
     }
 
-    @Override public ThreadPool threadPool() { return new ThreadPool(Pattern.compile("gomp"), true); }
+    @Override public ThreadPool threadPool() { return ThreadPool.GNU; }
 
     private String read(String name) { return SystemFiles.text(root.resolve(name)); }
 

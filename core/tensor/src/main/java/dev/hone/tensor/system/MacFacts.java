@@ -58,7 +58,7 @@ final class MacFacts implements SystemFacts {
         return Math.clamp(number("hw.perflevel0.physicalcpu").orElse(processors), 1, processors);
     }
 
-    @Override public ThreadPool threadPool() { return new ThreadPool(Pattern.compile("i?omp"), false); }
+    @Override public ThreadPool threadPool() { return ThreadPool.LLVM; }
 
     /** A structure of Mach; zeros if the call fails. */
     private MemorySegment info(Arena arena, String function, int port, int flavor, int words) {

@@ -39,14 +39,15 @@ public interface SystemFacts {
     /** The resident memory of this process; 0 if unknown. */
     record Resident(long now, long peak) {}
 
-    /**
-     * The OpenMP runtime of libtorch.
-     *
-     * @param library matches the start of its name in JavaCPP
-     * @param runsJava whether its threads may run Java code. Those of Intel's and LLVM's runtimes must not: at exit the
-     *        process waits for them, while they wait for the JVM that has already ended
-     */
-    record ThreadPool(Pattern library, boolean runsJava) {}
+    /** The OpenMP runtime of libtorch. */
+    enum ThreadPool {
+        /** Its threads may run Java code. */
+        GNU,
+        /** Its threads must not run Java code: at exit, they and the JVM would wait for each other. */
+        LLVM,
+        /** It has one limit of threads for the whole process, so a loop must not change that limit. */
+        MICROSOFT
+    }
 
     Memory memory();
 

@@ -62,5 +62,5 @@ record WindowsFacts(NativeFunctions kernel) implements SystemFacts {
         }
     }
 
-    @Override public ThreadPool threadPool() { return new ThreadPool(Pattern.compile("(lib)?i?omp|vcomp"), false); }
+    @Override public ThreadPool threadPool() { return ThreadPool.MICROSOFT; }
 }

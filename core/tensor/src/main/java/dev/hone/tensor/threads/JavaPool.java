@@ -13,6 +13,7 @@ final class JavaPool implements LoopPool {
 
     private final List<SymbolLookup> runtimes;
 
+    /** @param libraries the OpenMP runtimes that have a limit for each thread */
     JavaPool(List<SymbolLookup> libraries) {
         this.runtimes = libraries.stream().filter(library -> library.find(LIMIT).isPresent()).toList();
     }

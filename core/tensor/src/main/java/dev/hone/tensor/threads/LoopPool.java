@@ -4,19 +4,25 @@ import module java.base;
 import dev.hone.tensor.system.SystemFacts;
 import org.bytedeco.javacpp.Loader;
 
-/** Threads for loops whose body may call ops of libtorch. Each such op uses only the calling thread. */
+/** Threads for loops whose body may call ops of libtorch. Except on Windows, each such op uses one thread. */
 public interface LoopPool {
     /** Runs a loop to its end, on at most this number of threads. */
     void run(SharedLoop loop, int threads);
 
     /** The pool that suits the OpenMP runtime of libtorch, which must be loaded. */
     static LoopPool of(SystemFacts.ThreadPool openMp) {
-        List<SymbolLookup> libraries = Loader.getLoadedLibraries().entrySet().stream()
-                .filter(library -> openMp.library().matcher(library.getKey()).lookingAt())
+        return switch (openMp) {
+            case GNU -> loaded("gomp").stream().flatMap(library -> library.find("GOMP_parallel").stream()).findFirst()
+                    .<LoopPool>map(GompPool::new).orElseGet(() -> new JavaPool(List.of()));
+            case LLVM -> new JavaPool(loaded("[gi]?omp"));
+            case MICROSOFT -> new JavaPool(List.of());
+        };
+    }
+
+    /** The libraries whose names in JavaCPP start with a pattern. */
+    private static List<SymbolLookup> loaded(String name) {
+        return Loader.getLoadedLibraries().entrySet().stream().filter(library -> library.getKey().matches(name + ".*"))
                 .flatMap(library -> open(library.getValue()).stream()).toList();
-        return libraries.stream().filter(_ -> openMp.runsJava())
-                .flatMap(library -> library.find("GOMP_parallel").stream()).findFirst().<LoopPool>map(GompPool::new)
-                .orElseGet(() -> new JavaPool(libraries));
     }
 
     /** JavaCPP has only the name of a library of the system, which may not suffice to open it. */

@@ -8,17 +8,17 @@ import dev.hone.tensor.system.SystemFacts;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
-/** The pool of macOS and Windows, with the OpenMP runtime of this system. */
+/** The pools of macOS and Windows, with the OpenMP runtime of this system. */
 class JavaPoolTest {
-    private LoopPool pool;
     private int before;
 
     @BeforeEach
     void twoThreads() {
         before = Engine.threads();
         Engine.threads(2);
-        pool = LoopPool.of(new SystemFacts.ThreadPool(SystemFacts.LOCAL.threadPool().library(), false));
     }
 
     @AfterEach
@@ -28,19 +28,28 @@ class JavaPoolTest {
     }
 
     @Test
-    void opsInsideALoopGetOneThreadEach() {
+    @DisabledOnOs(OS.WINDOWS)
+    void opsInsideALoopGetOneThreadEach() { assertTeams(SystemFacts.ThreadPool.LLVM, 1); }
+
+    @Test
+    void theLimitOfTheWholeProcessStays() { assertTeams(SystemFacts.ThreadPool.MICROSOFT, Engine.threads()); }
+
+    private static void assertTeams(SystemFacts.ThreadPool openMp, int size) {
+        Helpers.release(); // older helpers have the limit of an earlier test
+        int limit = Engine.threads();
         Map<String, Integer> teams = new ConcurrentHashMap<>();
         Phaser both = new Phaser(2);
-        pool.run(new SharedLoop(2, _ -> {
+        LoopPool.of(openMp).run(new SharedLoop(2, _ -> {
             teams.put(Thread.currentThread().getName(), Engine.threads());
             both.arriveAndAwaitAdvance();
         }), 2);
-        assertThat(teams).isEqualTo(Map.of(Thread.currentThread().getName(), 1, "hone-helper-0", 1));
-        assertThat(Engine.threads()).isEqualTo(2);
+        assertThat(teams).isEqualTo(Map.of(Thread.currentThread().getName(), size, "hone-helper-0", size));
+        assertThat(Engine.threads()).isEqualTo(limit);
     }
 
     @Test
     void aLoopEndsWhileAnotherHasTheHelpers() {
+        LoopPool pool = LoopPool.of(SystemFacts.ThreadPool.MICROSOFT);
         AtomicInteger sum = new AtomicInteger();
         Runnable other = () -> pool.run(new SharedLoop(5, sum::addAndGet), 2);
         pool.run(new SharedLoop(1, _ -> CompletableFuture.runAsync(other).join()), 2);
