@@ -1,6 +1,6 @@
 # Hone with its own Java runtime.
 #   docker build -t hone .
-#   docker run -it -v "$PWD:/runs" -v hone:/home/hone hone quickstart
+#   docker run -it --user "$(id -u):$(id -g)" -v "$PWD:/runs" -v hone:/home/hone hone quickstart
 # For NVIDIA GPUs: docker build --build-arg OPTIONS=-Pcuda -t hone:cuda . and docker run --gpus all …
 
 # libtorch is not built for Linux on arm64, so Apple machines must build and run the image for x86-64.
@@ -21,9 +21,10 @@ RUN ./mvnw -B -ntp -Pdist -Dquickly -pl :hone-dist -am ${OPTIONS} package \
 
 # hadolint ignore=DL3029
 FROM --platform=linux/amd64 debian:12-slim
+# A mounted folder keeps its owner, so any user must be able to run the image.
 RUN useradd --create-home --uid 1000 hone \
     && mkdir /runs \
-    && chown hone:hone /runs
+    && chmod 1777 /home/hone /runs
 COPY --from=build /archive /opt/hone
 RUN ln -s /opt/hone/hone /usr/local/bin/hone
 ENV HOME=/home/hone \

@@ -13,41 +13,55 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-java@v4
+      - uses: actions/checkout@v7
+      - uses: actions/setup-java@v6
         with:
           distribution: temurin
           java-version: 25
           cache: maven
       - run: ./mvnw -B -ntp verify
       - run: ./mvnw -B -ntp verify -Pslow
+      - run: testing/run JdkDownloadTest "-Dhone.shell=$(command -v pwsh)"
 
-  # Hone has never been tried on these systems, so a release does not wait for them.
-  other-systems:
-    strategy:
-      fail-fast: false
-      matrix:
-        os: [macos-15, windows-2025]
-    runs-on: ${{ matrix.os }}
+  # The README's commands, without a JDK. Hone has never run on these systems, so a release does not wait for them.
+  macos:
+    runs-on: macos-15
     timeout-minutes: 90
+    env:
+      JAVA_HOME: ""
+      HONE_JDK_FOLDERS: none
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-java@v4
-        with:
-          distribution: temurin
-          java-version: 25
-          cache: maven
+      - uses: actions/checkout@v7
+      - run: ./hone quickstart
+      - run: ls ~/.cache/hone/jdks/temurin-*
+      - run: ./hone doctor | grep 'native, for neon'
       - run: ./mvnw -B -ntp verify
-        shell: bash
+        if: ${{ !cancelled() }}
+
+  windows:
+    runs-on: windows-2025
+    timeout-minutes: 90
+    env:
+      JAVA_HOME: ""
+      HONE_JDK_FOLDERS: none
+    defaults:
+      run:
+        shell: cmd
+    steps:
+      - uses: actions/checkout@v7
+      - run: hone.cmd quickstart
+      - run: cd /d "%LOCALAPPDATA%/hone/jdks" && dir temurin-*
+      - run: mvnw.cmd -B -ntp verify
+        if: ${{ !cancelled() }}
 
   installed:
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0
-      - uses: actions/setup-java@v4
+      - uses: actions/setup-java@v6
         with:
           distribution: temurin
           java-version: 25
@@ -58,8 +72,8 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-java@v4
+      - uses: actions/checkout@v7
+      - uses: actions/setup-java@v6
         with:
           distribution: temurin
           java-version: 25
@@ -72,12 +86,25 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 10
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - run: docker run --rm -i hadolint/hadolint:v2.12.0 < Dockerfile
 
-  archive:
+  # GitHub allows several drafts for a tag, so only one job creates it.
+  draft:
     if: startsWith(github.ref, 'refs/tags/v')
     needs: test
+    runs-on: ubuntu-24.04
+    permissions:
+      contents: write
+    env:
+      GH_TOKEN: ${{ github.token }}
+      GH_REPO: ${{ github.repository }}
+      TAG: ${{ github.ref_name }}
+    steps:
+      - run: gh release view "$TAG" >/dev/null 2>&1 || gh release create "$TAG" --draft --verify-tag --generate-notes
+
+  archive:
+    needs: draft
     strategy:
       fail-fast: false
       matrix:
@@ -89,8 +116,8 @@ jobs:
     permissions:
       contents: write
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-java@v4
+      - uses: actions/checkout@v7
+      - uses: actions/setup-java@v6
         with:
           distribution: temurin
           java-version: 25
@@ -102,6 +129,4 @@ jobs:
         env:
           GH_TOKEN: ${{ github.token }}
           TAG: ${{ github.ref_name }}
-        run: |
-          gh release view "$TAG" >/dev/null 2>&1 || gh release create "$TAG" --draft --verify-tag --generate-notes || true
-          gh release upload "$TAG" packaging/dist/target/hone-*.${{ matrix.format }} --clobber
+        run: gh release upload "$TAG" packaging/dist/target/hone-*.${{ matrix.format }} --clobber

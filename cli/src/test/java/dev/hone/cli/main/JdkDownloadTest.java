@@ -50,7 +50,8 @@ class JdkDownloadTest {
         Path home = Files.createDirectory(folder.resolve("my home"));
         cache = Files.createDirectories(home.resolve(".cache/hone/jdks"));
         environment.putAll(Map.of("PATH", folder.resolve("tools").toString(), "HOME", home.toString(), "LOCALAPPDATA",
-                home + "/.cache", "HONE_JDK_FOLDERS", "none", "POWERSHELL_TELEMETRY_OPTOUT", "1"));
+                home + "/.cache", "HONE_JDK_FOLDERS", "none", "POWERSHELL_TELEMETRY_OPTOUT", "1",
+                "DOTNET_SYSTEM_GLOBALIZATION_INVARIANT", "1"));
         serve("", "25.0.3");
     }
 
@@ -159,6 +160,8 @@ class JdkDownloadTest {
         environment.put("HONE_JDK_MIRROR", mirror.address().replace("//", "//me:secret@"));
         assertThat(refusal()).contains("could not fetch " + mirror.address() + "/OpenJDK25U-jdk_x64_", "404",
                 "HONE_JDK_MIRROR", "adoptium.net", "HONE_JAVA_HOME=").doesNotContain("secret");
+        tool("curl", "exit 6"); // its code without a network
+        assertThat(refusal()).contains("could not fetch ", "/OpenJDK25U-jdk_x64_", "adoptium.net");
     }
 
     @Test
@@ -203,6 +206,25 @@ class JdkDownloadTest {
         write("a clone/.mvn/wrapper/maven-wrapper.properties", "distributionUrl=m\n");
         write("my home/.m2/wrapper/dists/m/6d/bin/mvn", "#!/bin/sh\necho \"$JAVA_HOME $1\"\n");
         assertThat(succeeds(start("mvnw", "verify")).out).isEqualTo(onlyJdk() + " verify\n");
+    }
+
+    @Test
+    void aCloneOnWindowsIsBuiltOnceAndAgainAfterAChange() throws Exception {
+        assumeTrue(WINDOWS);
+        write("a clone/packaging/launcher/build.ps1", Files.readString(Clone.path("packaging/launcher/build.ps1")));
+        write("a clone/mvnw.cmd", "#!/bin/sh\nmkdir -p cli/target/classes; echo \"$HOME\" >cli/target/classpath\n");
+        write("jdk/bin/jar.exe", "#!/bin/sh\nexec '" + System.getProperty("java.home") + "/bin/jar' \"$@\"\n");
+        environment.put("JAVA_HOME", folder + "/jdk");
+        Callable<Ran> build = () -> await(start("packaging/launcher/jdk.ps1", "-Build"));
+        assertThat(build.call().err).contains("the first start");
+        assertThat(build.call()).isEqualTo(new Ran(0, folder + "/jdk", ""));
+        try (JarFile start = new JarFile(folder + "/a clone/cli/target/start.jar")) {
+            assertThat(start.getManifest().getMainAttributes().getValue("Class-Path"))
+                    .isEqualTo(folder.toUri() + "a%20clone/cli/target/classes/ " + folder.toUri() + "my%20home/");
+        }
+        write("a clone/training/new/src/main/New.java", "");
+        write("a clone/mvnw.cmd", "#!/bin/sh\necho '[ERROR] wrong'\n");
+        assertThat(build.call().err).contains("building again", "[ERROR] wrong", "build.log");
     }
 
     @ParameterizedTest
