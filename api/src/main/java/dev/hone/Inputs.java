@@ -112,7 +112,7 @@ final class Inputs {
     /** Writes typed answers as the model in a folder has learned them. */
     void followModel(Path model) {
         if (typed != null && java.nio.file.Files.isDirectory(model)) {
-            typed.follow(new TrainedAnswers(TrainedAnswers.of(model).schema(), false));
+            typed.follow(new TrainedAnswers(TrainedAnswers.of(model).schema(), TrainedAnswers.Names.JACKSON));
         }
     }
 
@@ -122,7 +122,7 @@ final class Inputs {
         TrainedAnswers earlier = TrainedAnswers.NONE;
         if (!allTyped.isEmpty() && !run.earlier().manifest().isEmpty()) {
             earlier = java.nio.file.Files.exists(schema)
-                    ? new TrainedAnswers(Optional.of(AnswerSchema.read(schema)), false)
+                    ? new TrainedAnswers(Optional.of(AnswerSchema.read(schema)), TrainedAnswers.Names.JACKSON)
                     : TrainedAnswers.JAVA_NAMES;
         }
         for (TypedAnswers<?> answers : allTyped) { answers.follow(earlier); }

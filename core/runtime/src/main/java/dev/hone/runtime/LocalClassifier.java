@@ -23,7 +23,7 @@ import dev.hone.text.data.Sample;
 public class LocalClassifier implements AutoCloseable {
     /** The constants of an enum by Jackson's names and by Java's. */
     private static final EnumClasses ENUMS = new EnumClasses(
-            type -> AnswerType.of(type, new TrainedAnswers(Optional.empty(), true)).constants(), ModelException::new);
+            type -> AnswerType.of(type, new TrainedAnswers(Optional.empty(), TrainedAnswers.Names.UNKNOWN)).constants(), ModelException::new);
 
     /** Other threads get their turn after this many texts. */
     private static final int BATCH = 256;

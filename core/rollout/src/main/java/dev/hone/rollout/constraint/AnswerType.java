@@ -112,11 +112,11 @@ public final class AnswerType<T> {
     /** Earlier versions ignored Jackson's annotations. A model without a schema may write either form. */
     private static List<Form> forms(JavaType type, TrainedAnswers trained) {
         Derived annotated = derive(type, JsonMappers.ANNOTATED);
-        Optional<Form> former = trained.schema().isPresent() || trained.mayHaveJavaNames()
+        Optional<Form> former = trained.schema().isPresent() || trained.names() != TrainedAnswers.Names.JACKSON
                 ? derive(type, JsonMappers.JAVA_NAMES).form
                 : Optional.empty();
         if (former.isEmpty()) { return List.of(annotated.require()); }
-        if (annotated.form.isEmpty() || trained.onlyJavaNames()) { return List.of(former.get()); }
+        if (annotated.form.isEmpty() || trained.names() == TrainedAnswers.Names.JAVA) { return List.of(former.get()); }
         JsonNode current = annotated.require().json.schema(Grammar.ANY, Set.of());
         JsonNode earlier = former.get().json.schema(Grammar.ANY, Set.of());
         if (trained.schema().isPresent()) {

@@ -10,27 +10,25 @@ import tools.jackson.databind.JsonNode;
  * The form of the typed answers that a model has learned, as its files record it.
  *
  * @param schema the schema of its training, if its folder has one
- * @param mayHaveJavaNames whether Hone may have trained it without Jackson's annotations and without storing the schema
- * @param onlyJavaNames whether Hone is known to have done so
+ * @param names the names in its answers, if no schema is stored
  */
-public record TrainedAnswers(Optional<JsonNode> schema, boolean mayHaveJavaNames, boolean onlyJavaNames) {
+public record TrainedAnswers(Optional<JsonNode> schema, Names names) {
     /** For a model that Hone has not trained. */
-    public static final TrainedAnswers NONE = new TrainedAnswers(Optional.empty(), false);
+    public static final TrainedAnswers NONE = new TrainedAnswers(Optional.empty(), Names.JACKSON);
 
     /** For a run of a version that stored no schema. */
-    public static final TrainedAnswers JAVA_NAMES = new TrainedAnswers(Optional.empty(), true, true);
+    public static final TrainedAnswers JAVA_NAMES = new TrainedAnswers(Optional.empty(), Names.JAVA);
 
-    public TrainedAnswers(Optional<JsonNode> schema, boolean mayHaveJavaNames) {
-        this(schema, mayHaveJavaNames, false);
-    }
+    /** Early versions of Hone ignored Jackson's annotations and used the names in Java. */
+    public enum Names { JACKSON, JAVA, UNKNOWN }
 
     /** @param folder of a model or an adapter */
     public static TrainedAnswers of(Path folder) {
         TrainingRecord record = TrainingRecord.read(folder);
         JsonNode settings = record.settings().json();
         Optional<JsonNode> schema = Optional.of(settings.path("answer_schema")).filter(JsonNode::isObject);
-        return new TrainedAnswers(schema, schema.isEmpty()
-                && (TrainingRecord.isIn(folder) || !settings.isEmpty() || GgufFolder.weights(folder).isPresent()));
+        boolean trained = TrainingRecord.isIn(folder) || !settings.isEmpty() || GgufFolder.weights(folder).isPresent();
+        return new TrainedAnswers(schema, schema.isEmpty() && trained ? Names.UNKNOWN : Names.JACKSON);
     }
 
     /** The names of the properties that the schema allows to be null. */

@@ -286,7 +286,7 @@ class JacksonTypesTest {
         assertThat(nulls).containsExactly("city");
         assertThat(allows(strict, text)).isFalse();
         AnswerType<Place> learned = AnswerType.of(Place.class,
-                new TrainedAnswers(Optional.of(strict.withNulls(nulls).schema()), false));
+                new TrainedAnswers(Optional.of(strict.withNulls(nulls).schema()), TrainedAnswers.Names.JACKSON));
         assertThat(allows(learned, text)).isTrue();
         assertThat(learned.parse(text)).isEqualTo(place);
     }
@@ -300,13 +300,13 @@ class JacksonTypesTest {
         String former = AnswerType.of(Former.class).text("", new Former("A7", Plain.BILLING, "x", 1));
         String current = AnswerType.of(Triage.class).text("", TRIAGE);
         Function<JsonNode, AnswerType<Triage>> trainedOn = schema -> AnswerType.of(Triage.class,
-                new TrainedAnswers(Optional.of(schema), false));
+                new TrainedAnswers(Optional.of(schema), TrainedAnswers.Names.JACKSON));
         AnswerType<Triage> old = trainedOn.apply(AnswerType.of(Former.class).schema());
         assertThat(List.of(allows(old, former), allows(old, current))).containsExactly(true, false);
         assertThat(old.parse(former)).isEqualTo(new Triage("A7", Team.BILLING, "x", 1));
         AnswerType<Triage> recent = trainedOn.apply(AnswerType.of(Triage.class).schema());
         assertThat(List.of(allows(recent, former), allows(recent, current))).containsExactly(false, true);
-        TrainedAnswers unknown = new TrainedAnswers(Optional.empty(), true);
+        TrainedAnswers unknown = new TrainedAnswers(Optional.empty(), TrainedAnswers.Names.UNKNOWN);
         AnswerType<Triage> both = AnswerType.of(Triage.class, unknown);
         assertThat(List.of(former, current))
                 .allMatch(text -> allows(both, text) && both.parse(text).team() == Team.BILLING);

@@ -34,7 +34,7 @@ public final class Trainer {
     private final Optional<LisaLayers> draws;
     private final Optional<RouterLoss> routerLoss;
     private final LossScaler scaler;
-    private MemoryFallback fallback = new MemoryFallback(false, _ -> {});
+    private final MemoryFallback fallback;
     private long stepsDone;
     private long tokensSeen;
     private int skippedInARow;
@@ -60,7 +60,7 @@ public final class Trainer {
 
     public Trainer(List<Parameter> parameters, TrainStep trainStep, Optimizer optimizer, Plan plan,
             Optional<StepInBackward> inBackward, Optional<LisaLayers> draws) {
-        this(parameters, trainStep, List.of(), optimizer, plan, inBackward, draws, Optional.empty());
+        this(parameters, trainStep, List.of(), optimizer, plan, inBackward, draws, Optional.empty(), new MemoryFallback(false, _ -> {}));
     }
 
     /**
@@ -70,7 +70,7 @@ public final class Trainer {
      */
     public Trainer(List<Parameter> parameters, TrainStep trainStep, List<StepCallback> callbacks, Optimizer optimizer,
             Plan plan, Optional<StepInBackward> inBackward, Optional<LisaLayers> draws,
-            Optional<RouterLoss> routerLoss) {
+            Optional<RouterLoss> routerLoss, MemoryFallback fallback) {
         if (inBackward.isPresent() && plan.maxGradientNorm() > 0) {
             throw new IllegalArgumentException("optimizer steps during the backward pass with max_grad_norm "
                     + plan.maxGradientNorm()
@@ -86,13 +86,8 @@ public final class Trainer {
         this.inBackward = inBackward;
         this.draws = draws;
         this.routerLoss = routerLoss;
+        this.fallback = fallback;
         this.scaler = new LossScaler(parameters);
-    }
-
-    /** Sets how steps are repeated after they have run out of memory. */
-    public Trainer with(MemoryFallback other) {
-        fallback = other;
-        return this;
     }
 
     /** Returns the number of completed steps, including skipped ones. */

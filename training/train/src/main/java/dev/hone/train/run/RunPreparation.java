@@ -112,7 +112,7 @@ final class RunPreparation<M extends Model> {
         Trainer trainer = new Trainer(policy.parameters(), training.step(), training.callbacks(), optimizer,
                 new Trainer.Plan(settings.learning().schedule(total), settings.learning().learningRate(),
                         options.maxGradNorm(), options.seed(), options.maxSkippedSteps(), gradients),
-                inBackward, draws, run.routerLoss()).with(run.fallback());
+                inBackward, draws, run.routerLoss(), run.fallback());
         tryLongest(training.batches(), total, trainer, gradients);
         return new PreparedRun(opened, manifest, files, optimizer, shards, training, trainer, checkpointing, resumed,
                 total, check, share);
