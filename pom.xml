@@ -602,7 +602,12 @@
     <profile>
       <id>linux-arm64</id>
       <activation><os><name>linux</name><arch>aarch64</arch></os></activation>
-      <properties><natives.platform>linux-arm64</natives.platform></properties>
+      <properties><natives.platform>linux-arm64</natives.platform><natives.mkl/></properties>
+    </profile>
+    <profile>
+      <id>macosx-x86_64</id>
+      <activation><os><family>mac</family><arch>x86_64</arch></os></activation>
+      <properties><natives.mkl/></properties>
     </profile>
     <profile>
       <id>macosx-arm64</id>

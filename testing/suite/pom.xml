@@ -28,6 +28,13 @@
     <!-- The optional and test dependencies of those modules. -->
     <dependency><groupId>io.modelcontextprotocol.sdk</groupId><artifactId>mcp</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-core</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>dev.hone</groupId><artifactId>hone-onnx</artifactId><version>${project.version}</version><scope>test</scope></dependency>
+    <dependency>
+      <groupId>dev.langchain4j</groupId><artifactId>langchain4j-onnx-scoring</artifactId><version>1.17.2-beta27</version><scope>test</scope>
+      <!-- It runs on the libraries of hone-onnx. -->
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency><groupId>dev.langchain4j</groupId><artifactId>langchain4j-core</artifactId><version>1.24.0</version><scope>test</scope></dependency>
     <dependency><groupId>com.openai</groupId><artifactId>openai-java</artifactId></dependency>
     <dependency><groupId>com.microsoft.playwright</groupId><artifactId>playwright</artifactId></dependency>
     <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-launcher</artifactId><scope>test</scope></dependency>

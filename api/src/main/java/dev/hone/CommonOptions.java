@@ -453,6 +453,9 @@ public final class CommonOptions {
         /** File with the JSON schema of the answers. The verdict constrains the model to it, as your program will.
             The schema is saved with the model. Optional. Key: {@code answer_schema}. */
         default B answerSchema(Path value) { return with("answer_schema", value); }
+        /** File with the JSON schema of the answers. The verdict constrains the model to it, as your program will.
+            The schema is saved with the model. Optional. Key: {@code answer_schema}. */
+        default B answerSchema(String value) { return with("answer_schema", value); }
         /** Number of answers that the verdict shows. A whole number of at least 0. Default: 3. Key: {@code samples}. */
         default B samples(int value) { return with("samples", value); }
         /** Fail after saving the model unless the verdict is better, or another one in this list: better, mixed,

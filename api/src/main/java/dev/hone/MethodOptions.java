@@ -219,6 +219,10 @@ public final class MethodOptions {
         /** Classifiers: decline texts below this confidence, without a promise. 0 = a FAQ declines no text. A number
             between 0 and 1. Optional. Key: {@code decline_below}. */
         default B declineBelow(double value) { return with("decline_below", value); }
+        /** Changes how a reward model or classifier reads its input, such as format=pair, end_token=always,
+            system_prompts=false, pooling=mean or {"prefix": "query: "}. Default: as it was trained. Default: empty.
+            Key: {@code scorer_input}. */
+        default B scorerInput(Map<String, ?> value) { return with("scorer_input", new LinkedHashMap<>(value)); }
     }
 
     /** The settings of {@link dev.hone.train.settings.RolloutSettings}. */

@@ -20,18 +20,21 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ArrowsTest {
     private static final Map<String, List<String>> ARROWS = Map.ofEntries(
             Map.entry("config", List.of()),
+            Map.entry("decision", List.of()),
+            Map.entry("onnx", List.of("decision")),
             Map.entry("hub", List.of("config")),
-            Map.entry("text", List.of("config")),
+            Map.entry("text", List.of("config", "decision")),
             Map.entry("tensor", List.of("config")),
             Map.entry("objective", List.of("config", "tensor")),
-            Map.entry("model", List.of("config", "hub", "text", "tensor")),
+            Map.entry("model", List.of("config", "decision", "hub", "text", "tensor")),
             Map.entry("rollout", List.of("config", "hub", "text", "tensor", "model")),
-            Map.entry("runtime", List.of("config", "hub", "text", "tensor", "model", "rollout")),
-            Map.entry("reward", List.of("config", "hub", "text", "tensor", "model", "rollout")),
+            Map.entry("runtime", List.of("config", "decision", "hub", "text", "tensor", "model", "rollout")),
+            Map.entry("reward", List.of("config", "decision", "hub", "text", "tensor", "model", "rollout")),
             Map.entry("environment", List.of("config", "text", "model", "rollout", "reward")),
             Map.entry("train", upTo("tracker")),
             Map.entry("eval", upTo("eval")),
             Map.entry("tracker", List.of("config", "train")),
+            Map.entry("pipeline", upTo("tracker")),
             Map.entry("serve", upTo("eval")),
             Map.entry("cli", upTo("cli")));
 
@@ -76,6 +79,12 @@ class ArrowsTest {
     }
 
     @Test
+    void theJavaApiDoesNotUseTheCommandLine() {
+        noClasses().that().resideInAPackage("dev.hone").should().dependOnClassesThat()
+                .resideInAPackage(packageOf("cli")).check(CLASSES);
+    }
+
+    @Test
     void everyModuleHasItsArrows() {
         assertThat(ARROWS).containsOnlyKeys(Project.MODULES);
         assertThat(CLASSES).hasSizeGreaterThan(300);
@@ -93,8 +102,8 @@ class ArrowsTest {
     }
 
     @Test
-    void onlyTextKnowsTheTokenizerBindingAndTheDatabase() {
-        noClasses().that().resideOutsideOfPackage(packageOf("text")).should().dependOnClassesThat()
+    void onlyTextAndOnnxKnowTheTokenizerBindingAndTheDatabase() {
+        noClasses().that().resideOutsideOfPackages(packageOf("text"), packageOf("onnx")).should().dependOnClassesThat()
                 .resideInAnyPackage("ai.djl..", "org.duckdb..", "com.github.luben.zstd..").check(CLASSES);
     }
 
