@@ -141,7 +141,7 @@ public record ScorerReading(ScorerInput input, Optional<Pooling> pooling, Option
         }
         boolean padsWithEnd = ScoreConfig.padToken(config).stream().anyMatch(config.tokenIds("eos_token_id")::contains);
         return padsWithEnd
-                ? new ScorerReading(bare)
+                ? guessed(bare, folder, FORMAT, "prompt and answer as one text, without markers of turns", "pair")
                 : guessed(bare, folder, END, "plain text, and adds no end token of its own", "always");
     }
 

@@ -55,7 +55,7 @@ class ScorerReadingTest {
     }
 
     private static ExampleEncoder encoder(RewardModel model, Path folder) {
-        return model.encoder(Tokenizer.load(folder), ChatTemplate.ofModelFolder(folder), EncodeOptions.of(128));
+        return model.encoder(Tokenizer.load(folder), ChatTemplate.ofModelFolder(folder), EncodeOptions.of(512));
     }
 
     private static double[] scores(RewardModel model, Path folder) {
@@ -79,7 +79,7 @@ class ScorerReadingTest {
             ModelFolder.save(model, temporary, ModelFolder.Format.of(DType.FLOAT32));
         }
         assertThat(lines.removeFirst()).startsWith("scorer input: ");
-        assertThat(lines).hasSize(golden.has("guessed") ? 1 : 0).allMatch(line -> line.contains("scorer_input"));
+        assertThat(lines).hasSize(golden.path("guessed").asBoolean(false) ? 1 : 0).allMatch(line -> line.contains("scorer_input"));
         try (RewardModel saved = load(temporary)) {
             assertThat(scores(saved, folder)).containsExactly(expected, within(1e-4));
         }
