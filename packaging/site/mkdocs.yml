@@ -58,6 +58,7 @@ nav:
       - Spark: spark.md
   - Use:
       - Models: models.md
+      - Published scorers: scorers.md
       - Hub: hub.md
       - GGUF, llama.cpp, Ollama: gguf.md
       - Generate and chat: generate.md

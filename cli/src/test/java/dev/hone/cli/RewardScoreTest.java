@@ -48,6 +48,9 @@ class RewardScoreTest {
         for (String file : List.of("config.json", "model.safetensors")) {
             Files.copy(Golden.path("runs", "init_reward", file), model.resolve(file));
         }
+        Path config = model.resolve("config.json");
+        Files.writeString(config,
+                Files.readString(config).replaceFirst("\\{", "{\"scorer_input\": {\"end_token\": \"always\"},"));
     }
 
     private Path rows(String text) throws IOException { return Files.writeString(folder.resolve("rows.jsonl"), text); }

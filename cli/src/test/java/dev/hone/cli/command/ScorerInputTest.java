@@ -31,7 +31,8 @@ class ScorerInputTest {
     private Path folder;
 
     private static Cli run(Object... words) {
-        Cli cli = Cli.run(Stream.concat(Stream.of(words), Stream.of("--dtype", "fp32")).map(Object::toString)
+        String more = List.of(words).contains("lora") ? "--dtype fp32 --lora_r 2" : "--dtype fp32";
+        Cli cli = Cli.run(Stream.concat(Stream.of(words), Stream.of(more.split(" "))).map(Object::toString)
                 .toArray(String[]::new));
         assertThat(cli.code()).as(cli.err()).isZero();
         return cli;

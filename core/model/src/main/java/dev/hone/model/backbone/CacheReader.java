@@ -156,7 +156,7 @@ record CacheReader(Decoder model) {
 
     /**
      * Whether Hone's kernels compute the layers of a short pass. If libtorch's threads ran between them, as for an
-     * adapter, two pools would compete, and the pass could take four times as long.
+     * adapter, two pools would compete, and the pass could take several times as long.
      */
     boolean isBrief(int rows, DecodeCache cache) {
         ModelSpec spec = model.spec();

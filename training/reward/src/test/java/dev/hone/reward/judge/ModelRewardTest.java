@@ -106,7 +106,8 @@ class ModelRewardTest {
                 "{\"prompt\": \"Once\", \"completion\": \" upon a time\", \"score\": 0}");
         RewardInput input = new RewardInput(List.of(), "Once", " upon a time", new int[0], new float[0],
                 StopReason.LENGTH, Map.of(), 0);
-        assertThat(score("", input).getFirst().total()).isCloseTo(expected.getFirst()[0], within(1e-6));
+        assertThat(score(", scorer_input=[end_token=always]", input).getFirst().total())
+                .isCloseTo(expected.getFirst()[0], within(1e-6));
     }
 
     @Test
