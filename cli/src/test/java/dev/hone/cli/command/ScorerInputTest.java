@@ -73,6 +73,13 @@ class ScorerInputTest {
     }
 
     @Test
+    void aPairNeedsNoBlankBetweenItsTexts() throws IOException {
+        Path data = data("pairs", Stream.of(Map.of("prompt", "house", "chosen", "red", "rejected", "green")));
+        assertThat(run("reward", "--model", Golden.path("scorers", "cross_encoder"), "--data", data, "--out",
+                folder.resolve("run"), "--max_steps", 1, "--verdict", false).err()).doesNotContain("without a space");
+    }
+
+    @Test
     void aLanguageModelRefusesTheSetting() {
         assertThat(Cli.model("score", "--data", "rows.jsonl", "--scorer_input", "format=pair").refusal())
                 .contains("scorer_input", "together with model");

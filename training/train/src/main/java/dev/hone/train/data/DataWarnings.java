@@ -20,14 +20,17 @@ import dev.hone.text.template.ChatTemplate;
 final class DataWarnings {
     private DataWarnings() {}
 
-    /** @param evaluation held-out samples */
+    /**
+     * @param evaluation held-out samples
+     * @param paired whether special tokens separate prompt and answer
+     */
     static List<String> of(Dataset training, Optional<Dataset> evaluation, DataKind kind,
-            Optional<ChatTemplate> template) {
+            Optional<ChatTemplate> template, boolean paired) {
         boolean demonstrations = kind == DataKind.DEMONSTRATIONS;
         Optional<String> form = template.isEmpty()
                 ? Seams.warning(training).or(() -> kind == DataKind.PROMPTS ? answered(training) : Optional.empty())
                 : demonstrations ? unwrittenTools(training, template.get()) : unmarked(training);
-        return Stream.of(form, UnwrittenCalls.warning(training, template), LostWords.warning(training, template),
+        return Stream.of(form.filter(_ -> !paired), UnwrittenCalls.warning(training, template), LostWords.warning(training, template),
                 RewrittenSamples.warning(training, template),
                 evaluation.flatMap(held -> seen(training.samples(), held.samples())))
                 .flatMap(Optional::stream).toList();

@@ -168,7 +168,8 @@ public record TrainingData(DataKind kind, ModelText modelText, EncodedDataset tr
         Optional<Mixture> mixture = encoded.order().mixture();
         if (mixture.isPresent()) { report = report.fact("mixture", mixture.get().toString()); }
         if (defaults.describe().isPresent()) { report = report.fact("defaults", defaults.describe().orElseThrow()); }
-        List<String> warnings = new ArrayList<>(DataWarnings.of(split.training(), split.evaluation(), kind, encoding));
+        List<String> warnings = new ArrayList<>(DataWarnings.of(split.training(), split.evaluation(), kind, encoding,
+                scorer.filter(input -> input.format() == ScorerInput.Format.PAIR).isPresent()));
         if (prompted) {
             warnings.addAll(new PromptCheck(tokenizer, template.orElseThrow(), defaults, kind, options.loss())
                     .warnings(training.samples()));
