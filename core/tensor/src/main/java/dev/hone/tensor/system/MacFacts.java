@@ -8,7 +8,7 @@ import module java.base;
 /** Asks the C library of macOS. The JVM's free memory leaves out inactive pages, so it is always small there. */
 final class MacFacts implements SystemFacts {
     private static final int HOST_VM_INFO64 = 4;
-    /** The size of {@code vm_statistics64} in words, and the offsets of two counts. Free pages include speculative ones. */
+    /** The size of {@code vm_statistics64} in words, and offsets in it. Free pages include speculative ones. */
     private static final int VM_WORDS = 38;
     private static final int FREE = 0;
     private static final int INACTIVE = 8;

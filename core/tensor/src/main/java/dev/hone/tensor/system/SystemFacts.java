@@ -4,7 +4,7 @@ import module java.base;
 import com.sun.management.OperatingSystemMXBean;
 import java.lang.management.ManagementFactory;
 
-/** What the operating system reports about memory and processor, and how libtorch uses threads there. Sizes are bytes. */
+/** The memory, processor and thread pool of an operating system. Sizes are bytes. */
 public interface SystemFacts {
     /** The facts of this machine. */
     SystemFacts LOCAL = switch (Platform.HERE.system()) {

@@ -2,7 +2,7 @@ package dev.hone.tensor.threads;
 
 import module java.base;
 
-/** Runs loops on the threads of libgomp. They spin for a while after each op, so a second pool would compete with them. */
+/** Runs loops on the threads of libgomp. They spin for a while after each op, so a second pool would compete. */
 final class GompPool implements LoopPool {
     private static final Map<Long, Runnable> RUNNING = new ConcurrentHashMap<>();
     private static final AtomicLong NEXT = new AtomicLong(1);

@@ -5,8 +5,8 @@ import dev.hone.tensor.system.NativeCalls;
 import org.bytedeco.pytorch.global.torch;
 
 /**
- * Runs loops on the {@link Helpers}, if the threads of OpenMP must not run Java code. OpenMP would start a whole team for
- * the ops of each helper, so each thread limits its own team to itself.
+ * Runs loops on the {@link Helpers}, if the threads of OpenMP must not run Java code. OpenMP would start a whole team
+ * for the ops of each helper, so each thread limits its own team to itself.
  */
 final class JavaPool implements LoopPool {
     private static final String LIMIT = "omp_set_num_threads";

@@ -8,7 +8,7 @@ import dev.hone.tensor.quantised.ProductReference;
 import dev.hone.testkit.Clone;
 import org.junit.jupiter.api.Test;
 
-/** Compares each C kernel with plain Java. {@code testing/checks/arm64/kernels.sh} runs it for NEON, without libtorch. */
+/** Compares each C kernel with plain Java. {@code testing/checks/arm64/kernels.sh} runs it for NEON. */
 class KernelReferenceTest {
     @Test
     void eachKernelGivesTheResultsOfTheReference() throws IOException {
