@@ -39,8 +39,21 @@ class ReleasedRunsTest {
             "numbered, tickets-numbered.jsonl, train", "listed, tickets-listed.jsonl, train",
             "pairs, capital-pairs.jsonl, train"})
     void endsWithTheStoredWeights(String name, String data, String command) throws IOException {
+        resume("681f359d/" + name, data, command);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ppo, capitals.jsonl, ppo --max_completion_length 8 --reward length(target=20)",
+            "chosen, capitals.jsonl, train --train_mode lora", "classes, tickets.csv, train",
+            "pairs, capital-pairs.jsonl, train", "thumbs, capital-thumbs.jsonl, train",
+            "rewarded, capitals.jsonl, train --num_generations 4 --max_completion_length 8 --reward regex(pattern=a)"})
+    void aRunOf0714b485EndsWithTheStoredWeights(String name, String data, String command) throws IOException {
+        resume("0714b485/" + name, data, command);
+    }
+
+    private void resume(String name, String data, String command) throws IOException {
         Path stored = stored();
-        Path run = stored.resolve("681f359d").resolve(name);
+        Path run = stored.resolve(name);
         Path out = folder.resolve("run");
         try (Stream<Path> files = Files.walk(run)) {
             for (Path file : files.toList()) { Files.copy(file, out.resolve(run.relativize(file).toString())); }
