@@ -116,12 +116,6 @@ public final class CheckpointSource implements ParameterSource, AutoCloseable {
                 device, Quantisation.NONE);
     }
 
-    /** @deprecated Use {@link #ofFile}. */
-    @Deprecated
-    public static CheckpointSource beside(Path file, List<String> unread, DType dtype, Device device) {
-        return ofFile(file, unread, dtype, device);
-    }
-
     /** Reads tensors of {@code file} that the caller has opened. Closing the source closes {@code stored}. */
     public static CheckpointSource of(Path file, StoredTensors stored, StoredNames names, DType dtype, Device device) {
         return new CheckpointSource(file, stored, names, Owner.MODEL, dtype, device, Quantisation.NONE);

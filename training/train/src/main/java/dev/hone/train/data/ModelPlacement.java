@@ -81,10 +81,4 @@ public record ModelPlacement(List<Set<ModelRole>> models, Collective neighbours,
             return has(role) ? local.get(i) : gathered;
         }).toList();
     }
-
-    /** @deprecated Use {@link #broadcast}. */
-    @Deprecated
-    public List<Tensor> tell(ModelRole role, List<Tensor> local, int count, DType dtype, long... rest) {
-        return broadcast(role, local, count, dtype, rest);
-    }
 }

@@ -2,7 +2,6 @@ package dev.hone.train.report;
 
 import module java.base;
 import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.hone.config.Internal;
 import dev.hone.hub.Hub;
 import dev.hone.tensor.Machine;
@@ -10,6 +9,7 @@ import dev.hone.train.checkpoint.CheckpointJson;
 import dev.hone.train.checkpoint.FileDigest;
 import dev.hone.train.checkpoint.HoneVersion;
 import dev.hone.train.checkpoint.RunFiles;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Describes a run so that it can be identified and repeated; stored as {@code manifest.json}. Secrets in settings and
@@ -56,15 +56,12 @@ public record RunManifest(List<String> command, long seed, Instant started, Opti
     /** Also stores the name of the method, which a program's run does not have in its command. */
     @Internal
     public void write(Path path, Optional<String> method) {
-        RunFiles.replace(path, json(new Named(this, method)).getBytes(StandardCharsets.UTF_8));
+        RunFiles.replace(path, json(method).getBytes(StandardCharsets.UTF_8));
     }
 
-    @JsonInclude(JsonInclude.Include.NON_ABSENT)
-    private record Named(@JsonUnwrapped RunManifest manifest, Optional<String> method) {}
-
-    String json() { return json(this); }
-
-    private static String json(Object value) {
-        return CheckpointJson.MAPPER.writerWithDefaultPrettyPrinter().writeValueAsString(value) + "\n";
+    String json(Optional<String> method) {
+        ObjectNode json = CheckpointJson.MAPPER.valueToTree(this);
+        method.ifPresent(name -> json.put("method", name));
+        return CheckpointJson.MAPPER.writerWithDefaultPrettyPrinter().writeValueAsString(json) + "\n";
     }
 }

@@ -4,6 +4,7 @@ import module java.base;
 import dev.hone.reward.metric.Scripts;
 import dev.hone.text.Message;
 import dev.hone.text.Role;
+import dev.hone.text.data.Passage;
 import dev.hone.text.data.Sample;
 import org.hipparchus.util.MathArrays;
 
@@ -11,7 +12,7 @@ import org.hipparchus.util.MathArrays;
  * Guesses whether rows are facts. A fact is a short question whose answer cannot be derived from it, so a model can
  * know only the trained facts. The setting {@code task_kind} overrides the guess.
  */
-final class Facts {
+public final class Facts {
     /** A longer prompt brings its own input, such as a text to translate or a problem to solve. */
     private static final int QUESTION_BYTES = 160;
     private static final int KEYWORDS = 6;
@@ -44,14 +45,14 @@ final class Facts {
                 && !ARITHMETIC.matcher(prompt).find();
     }
 
-    /** The prompt without a system message. */
-    private static String prompt(Sample row) {
-        List<Message> turns = row.prompt().messages();
-        return (turns.isEmpty()
-                ? row.prompt().text()
-                : turns.stream().filter(turn -> turn.role() != Role.SYSTEM).map(Message::content)
-                        .collect(Collectors.joining("\n")))
-                .strip();
+    private static String prompt(Sample row) { return question(row.prompt()).strip(); }
+
+    /** A prompt without its system messages, which many rows share. */
+    public static String question(Passage prompt) {
+        return prompt.messages().isEmpty()
+                ? prompt.text()
+                : prompt.messages().stream().filter(turn -> turn.role() != Role.SYSTEM).map(Message::content)
+                        .collect(Collectors.joining("\n"));
     }
 
     /** NaN if all prompts or all answers have the same length. */

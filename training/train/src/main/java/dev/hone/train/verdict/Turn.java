@@ -8,6 +8,7 @@ import dev.hone.text.data.Sample;
 import dev.hone.text.template.PromptedReply;
 import dev.hone.text.template.ReplyFormat;
 import dev.hone.text.template.ReplyParts;
+import dev.hone.train.task.Facts;
 
 /**
  * A reply that a row trains, with its prompt.
@@ -51,11 +52,5 @@ record Turn(Passage prompt, Optional<ReplyParts> answer) {
                 : format.read(reply.content());
     }
 
-    /** The prompt without its system messages, which many rows share. */
-    String question() {
-        return prompt.messages().isEmpty()
-                ? prompt.text()
-                : prompt.messages().stream().filter(turn -> turn.role() != Role.SYSTEM).map(Message::content)
-                        .collect(Collectors.joining("\n"));
-    }
+    String question() { return Facts.question(prompt); }
 }
