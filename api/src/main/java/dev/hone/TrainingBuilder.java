@@ -189,7 +189,7 @@ public abstract class TrainingBuilder<B extends TrainingBuilder<B>>
                     new PrintStream(OutputStream.nullOutputStream()), stop, Collective.ALONE, Map.of(), all, List.of());
             RunSummary summary = BuilderNames.in(getClass(), () -> launcher.run(context, Log.NOTICES));
             files.removeEarlier();
-            return new Trained(out, summary, BuilderNames.reword(summary.verdict(), getClass()));
+            return new Trained(out, summary, BuilderNames.verdict(summary, getClass()));
         });
     }
 

@@ -1,7 +1,6 @@
 package dev.hone.runtime.classify;
 
 import module java.base;
-import dev.hone.decision.ClassSpelling;
 import dev.hone.decision.KeptTexts;
 import dev.hone.decision.Prediction;
 import dev.hone.model.AdapterFolder;
@@ -99,8 +98,6 @@ public final class TextClassifier implements AutoCloseable {
         HubConfig config = HubConfig.read(folder);
         return ScoreConfig.scores(config) ? ScoreConfig.meaning(config).classes() : List.of();
     }
-
-    public static int index(List<String> classes, String name) { return ClassSpelling.index(classes, name); }
 
     /** How the classifier in a folder reads texts; {@link ClassifierSpec#NONE} for other folders. */
     public static ClassifierSpec spec(Path folder) {

@@ -1,7 +1,7 @@
 package dev.hone.train.choice;
 
 import module java.base;
-import dev.hone.runtime.classify.TextClassifier;
+import dev.hone.decision.ClassSpelling;
 import dev.hone.text.data.ClassColumns;
 import dev.hone.text.data.ClassNames;
 
@@ -48,7 +48,7 @@ final class ClassRules {
         if (run.gives(HEAD)) { return String.valueOf(run.given.get(HEAD)).toLowerCase(Locale.ROOT); }
         List<String> names = names(run);
         if (!run.model.encoder() || run.model.adapted() || "zero3".equals(run.given.get(SettingRules.SHARDING))
-                || names.stream().allMatch(name -> TextClassifier.index(run.model.classes(), name) >= 0)) {
+                || names.stream().allMatch(name -> ClassSpelling.index(run.model.classes(), name) >= 0)) {
             return "none";
         }
         double perClass = IntStream.range(0, names.size()).map(run.task.classes().orElseThrow()::count).average()

@@ -1,5 +1,6 @@
 package dev.hone.train.data;
 
+import dev.hone.decision.ClassSpelling;
 import dev.hone.model.head.ScorerReading;
 import dev.hone.train.settings.ScoreSettings;
 import module java.base;
@@ -105,7 +106,7 @@ public record NamedClasses(ClassColumns columns, ClassNames classes, List<Sample
                     cut.length, rows.size(), window, rows.get(cut[0]).origin()));
         }
         if (isChanged()) {
-            long kept = names().stream().filter(name -> TextClassifier.index(former, name) >= 0).count();
+            long kept = names().stream().filter(name -> ClassSpelling.index(former, name) >= 0).count();
             warnings.add("the initial model has other classes, so it gets a new head. It knows " + kept + " of the "
                     + names().size()
                     + " classes in the data, and loses " + (former.size() - kept) + " others");

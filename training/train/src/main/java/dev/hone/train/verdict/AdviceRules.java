@@ -2,6 +2,7 @@ package dev.hone.train.verdict;
 
 import module java.base;
 import dev.hone.train.plan.OnlinePlan;
+import dev.hone.train.plan.RewardPlan;
 import dev.hone.train.report.Advice;
 import dev.hone.train.report.KeyMetrics;
 import dev.hone.train.report.Metric;
@@ -10,7 +11,6 @@ import dev.hone.train.report.RunVerdict.Outcome;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.LabelledSettings;
 import dev.hone.train.settings.ProtectionSettings;
-import dev.hone.train.settings.RewardSettings;
 import dev.hone.train.settings.ShareLimit;
 
 /**
@@ -88,7 +88,7 @@ record AdviceRules(Findings result, Evidence evidence, JobSettings settings, Run
     /** A learned reward needs the protections first. If completions still do not end, a penalty must outweigh their gain. */
     private Advice afterCollapse() {
         if (evidence.after().task() != Metric.REWARD) { return slower(); }
-        if (settings.find(RewardSettings.class).flatMap(RewardSettings::rewardModel).isPresent()
+        if (RewardPlan.isLearned(settings)
                 && settings.find(ProtectionSettings.class).filter(each -> each.outlierPenalty() == 0).isPresent()) {
             return Advice.of("Train again from the start")
                     .with("outlier_penalty", ProtectionSettings.USUAL_PENALTY).with("stop_on_collapse", true);

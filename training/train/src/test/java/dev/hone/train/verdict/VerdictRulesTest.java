@@ -150,10 +150,11 @@ class VerdictRulesTest {
         assertThat(rules.advice().text()).isEqualTo("Train again from the start: --missing_eos_penalty " + advised);
     }
 
-    @Test
-    void aCollapseOnALearnedRewardAsksForTheProtections() {
+    @ParameterizedTest
+    @CsvSource({"reward_model, r", "reward, model(path=r)"})
+    void aCollapseOnALearnedRewardAsksForTheProtections(String key, String value) {
         JobSettings settings = Methods.settings("grpo",
-                Map.of("model", "m", "data", List.of("d"), "out", "o", "reward_model", "r"));
+                List.of("--model", "m", "--data", "d", "--out", "o", "--" + key, value));
         Evidence evidence = new Evidence(completions(0, false), completions(2, true), RowKind.HELD_OUT, Map.of(), false,
                 List.of());
         AdviceRules rules = new AdviceRules(VerdictRules.ofRun(evidence, settings), evidence, settings,
