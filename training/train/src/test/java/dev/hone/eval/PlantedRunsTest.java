@@ -212,6 +212,32 @@ class PlantedRunsTest {
                 .contains("the &lt;b&gt;");
     }
 
+    private RunVerdict.Check untrained(String method, IntFunction<Map<String, Object>> rows, String flags)
+            throws IOException {
+        return run(method, rows, "--learning_rate 1e-9 --max_steps 1 " + flags).verdict().checks().getFirst();
+    }
+
+    @Test
+    void freeAnswersAreNotMatchedExactlyEvenIfOneIsCommon() throws IOException {
+        assertThat(untrained("sft", i -> row("Say " + i + ":", sentence(i % 3 == 0 ? 0 : i, 12)), "--task_kind examples")
+                .change().orElseThrow().metric()).isEqualTo("loss");
+    }
+
+    @Test
+    void everyAnswerOfAPromptIsAccepted() throws IOException {
+        Path many = write(0, 1600, i -> i < 16 ? fact(i) : row("After " + WORDS.get(i % 16), " x" + i));
+        assertThat(untrained("sft", i -> row("Say " + i + ":", words(i)), "--eval_data " + many).change().orElseThrow())
+                .returns("exact", RunVerdict.Change::metric).matches(right -> right.before() > 0.8);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"dpo", "reward"})
+    void intervalsCountPromptsAndNotPairs(String method) throws IOException {
+        assertThat(untrained(method,
+                i -> Map.of("prompt", "Say " + i / 4 + ":", "chosen", words(i), "rejected", words(i) + " cat"), "").text())
+                .contains("on 16 held-out prompts");
+    }
+
     @Test
     void aRateOfAlmostZero() throws IOException {
         expect(run("sft", i -> label(i, false), "--learning_rate 1e-9 --max_steps 4"), Outcome.SAME);
@@ -465,7 +491,7 @@ class PlantedRunsTest {
     void tooFewRowsOrNoTime() throws IOException {
         RunSummary few = run("sft", i -> fact(i % 5), "--max_steps 1");
         expect(few, Outcome.UNCHECKED);
-        assertThat(few.verdict().headline()).contains("too few trained rows", "every held-out row is a copy");
+        assertThat(few.verdict().headline()).contains("too few trained prompts", "every held-out row is a copy");
         RunSummary hurried = run("sft", PlantedRunsTest::fact, "--max_steps 1 --verdict_time 1e-9");
         expect(hurried, Outcome.UNCHECKED);
         assertThat(hurried.verdict().headline()).contains("--verdict_time");

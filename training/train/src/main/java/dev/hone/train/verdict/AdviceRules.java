@@ -48,6 +48,10 @@ record AdviceRules(Findings result, Evidence evidence, JobSettings settings, Run
         }
         Optional<Advice> simpler = alternativeAhead();
         if (simpler.isPresent()) { return simpler.get(); }
+        if (result.checks().anyMatch(each -> each.failed() && each.name() == CheckName.CHANCE && each.alternative().isEmpty())) {
+            return Advice.of("Train the reward model again, on more pairs or from another base.");
+        }
+        if (result.failed(CheckName.CHANCE) && evidence.after().task() == Metric.REWARD) { return moreSteps(); }
         if (result.failed(CheckName.CHANCE)) {
             return Advice.of("Check the labels of the data. If they are right, train on more rows or for more steps.");
         }

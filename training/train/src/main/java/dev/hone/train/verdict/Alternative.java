@@ -37,7 +37,7 @@ public enum Alternative {
     /** The advice if it is clearly ahead of the model. */
     String recommendation() {
         return isGuess()
-                ? "The model is behind " + title + ". Check that the prompts tell which answer is right."
+                ? "The model is behind " + title + ". Train on more rows or for more steps."
                 : recommendation;
     }
 }

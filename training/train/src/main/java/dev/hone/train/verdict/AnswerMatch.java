@@ -5,9 +5,12 @@ import dev.hone.reward.RewardInput;
 import dev.hone.reward.answer.AnswerGrader;
 import dev.hone.reward.answer.FinalAnswer;
 import dev.hone.reward.metric.Rouge;
+import dev.hone.reward.metric.Scripts;
 import dev.hone.reward.rule.AnswerRules;
 import dev.hone.text.Message;
+import dev.hone.text.data.Sample;
 import dev.hone.text.data.file.JsonText;
+import dev.hone.text.template.ReplyFormat;
 import dev.hone.text.template.ReplyParts;
 import dev.hone.train.checkpoint.CheckpointJson;
 import dev.hone.train.task.AnswerForm;
@@ -19,6 +22,9 @@ import tools.jackson.databind.JsonNode;
 public final class AnswerMatch {
     /** A long answer counts as given if the reply has this much of its wording. */
     private static final double RECITED = 0.9;
+    /** Answers of this mean size are sentences. UTF-8 bytes make English and Chinese comparable. */
+    private static final int SENTENCE_BYTES = 48;
+    private static final int SENTENCE_WORDS = 6;
     private static final Pattern FENCED = Pattern.compile("(?s)```\\w*\\s(.*?)```");
     private static final Pattern NUMBER = Pattern.compile("[-+]?\\d[\\d.,]*");
     private static final AnswerGrader GRADER = new AnswerGrader(0, 0);
@@ -42,6 +48,15 @@ public final class AnswerMatch {
                 : task.sample().stream().flatMap(row -> row.answers().stream().limit(1))
                         .map(answer -> plain(answer.text()))
                         .distinct().toList());
+    }
+
+    /** Whether the answers of some rows are sentences, which have many right wordings. */
+    static boolean areFree(List<Sample> rows) {
+        List<String> answers = rows.stream().flatMap(row -> row.answers().stream().limit(1))
+                .map(answer -> ReplyFormat.DEFAULT.read(answer.text()).answer()).distinct().toList();
+        String all = String.join(" ", answers);
+        return all.getBytes(StandardCharsets.UTF_8).length > SENTENCE_BYTES * answers.size()
+                && Scripts.words(all).size() >= SENTENCE_WORDS * answers.size();
     }
 
     /** Whether a reply contains one of the answers as whole words. */

@@ -18,11 +18,12 @@ import dev.hone.train.settings.JobSettings;
  * are left out, and so are spoiled pairs.
  *
  * @param samples the source of each example
+ * @param pool all held-out rows, or else the selection
  * @param training all training rows
  * @param trained mean number of tokens that the run computes for one of its rows
  */
-record CheckRows(DataKind kind, RowKind source, List<Example> examples, List<Sample> samples, List<Sample> training,
-        double trained) {
+record CheckRows(DataKind kind, RowKind source, List<Example> examples, List<Sample> samples, List<Sample> pool,
+        List<Sample> training, double trained) {
     static CheckRows of(TrainingData data, JobSettings settings, Backbone model) {
         EncodedDataset rows = data.evaluation().orElse(data.training());
         IntFunction<Sample> sample = data.evaluation().isPresent()
@@ -36,7 +37,7 @@ record CheckRows(DataKind kind, RowKind source, List<Example> examples, List<Sam
         }
         Selection kept = select(drawn, data.evaluation().isPresent(), sample, data.trainingSamples());
         return new CheckRows(data.kind(), kept.source, kept.of(rows.examples()::get), kept.of(sample),
-                data.trainingSamples(),
+                data.evaluation().isPresent() ? data.reportSamples() : kept.of(sample), data.trainingSamples(),
                 settings.data().packing() ? settings.data().maxLength() : trainedTokens(data, settings, model));
     }
 
@@ -76,6 +77,13 @@ record CheckRows(DataKind kind, RowKind source, List<Example> examples, List<Sam
     }
 
     List<Example> first(int count) { return examples.subList(0, Math.min(count, examples.size())); }
+
+    /** A row without a prompt is independent of the others. */
+    Measurement.Source source(int row) {
+        Sample sample = samples.get(row);
+        return new Measurement.Source(sample.prompt().isBlank() ? row : PromptGroups.digest(sample.prompt()),
+                sample.origin());
+    }
 
     /** 1 if the first score is higher, a half for a tie, otherwise 0. */
     static double win(double first, double second) { return first > second ? 1 : first == second ? 0.5 : 0; }

@@ -40,16 +40,15 @@ public record Difference(Metric metric, double before, double after, Comparison 
     }
 
     static Optional<Difference> of(Metric metric, Measurement before, Measurement after) {
-        return of(metric, before.of(metric), after.of(metric), after.replies());
+        return of(metric, before.of(metric), after.of(metric), after);
     }
 
-    /** Leaves out rows without both values, and averages the replies of a row. Empty if too few rows remain. */
-    static Optional<Difference> of(Metric metric, double[] before, double[] after, List<Measurement.Reply> replies) {
-        Map<Integer, List<Integer>> groups = new LinkedHashMap<>();
+    /** Leaves out rows without both values, and averages those of a prompt. Empty if too few prompts remain. */
+    static Optional<Difference> of(Metric metric, double[] before, double[] after, Measurement rows) {
+        Map<Object, List<Integer>> groups = new LinkedHashMap<>();
         for (int i = 0; i < Math.min(before.length, after.length); i++) {
             if (!Double.isFinite(before[i] + after[i])) { continue; }
-            int row = metric.isOfReplies() && !replies.isEmpty() ? replies.get(i).row() : i;
-            groups.computeIfAbsent(row, _ -> new ArrayList<>()).add(i);
+            groups.computeIfAbsent(rows.prompt(metric, i), _ -> new ArrayList<>()).add(i);
         }
         if (groups.size() < CheckBudget.LEAST_ROWS) { return Optional.empty(); }
         double[] old = means(before, groups);
@@ -60,7 +59,7 @@ public record Difference(Metric metric, double before, double after, Comparison 
                 .of(new Difference(metric, Sample.mean(old), Sample.mean(now), comparison, p, unit(metric, old, now)));
     }
 
-    private static double[] means(double[] values, Map<Integer, List<Integer>> groups) {
+    private static double[] means(double[] values, Map<Object, List<Integer>> groups) {
         return groups.values().stream()
                 .mapToDouble(rows -> rows.stream().mapToDouble(i -> values[i]).average().orElseThrow()).toArray();
     }

@@ -24,6 +24,8 @@ import java.util.stream.IntStream;
 final class Gaming {
     /** The share of a gain that must remain. */
     private static final double REMAINING = 1.0 / 3;
+    /** This share of the shortest and of the longest answers does not count as an overlap. */
+    private static final double TAIL = 0.1;
     private static final List<ToDoubleFunction<Reply>> LENGTHS = List.of(reply -> reply.input().completionIds().length,
             reply -> reply.input().completion().length(), reply -> reply.text().split("\\s+", -1).length);
 
@@ -32,20 +34,23 @@ final class Gaming {
     /**
      * A regression of the reward on a measure of length, within the answers of each model (analysis of covariance).
      *
-     * @param explained sum of squares that it explains
+     * @param explained the share of the rewards' variance that it explains
      * @param adjusted the new rewards at the old lengths
      */
     private record Fit(double explained, double[] adjusted) {
         static Fit of(Measurement before, Measurement after, ToDoubleFunction<Reply> length) {
             double products = 0;
             double squares = 0;
+            double total = 0;
             for (Measurement each : List.of(before, after)) {
                 double[] rewards = each.of(Metric.REWARD);
                 int[] scored = IntStream.range(0, rewards.length).filter(i -> Double.isFinite(rewards[i])).toArray();
                 double[] lengths = IntStream.of(scored).mapToObj(each.replies()::get).mapToDouble(length).toArray();
                 double mean = Sample.mean(lengths);
+                double meanReward = each.mean(Metric.REWARD);
                 for (int k = 0; k < scored.length; k++) {
                     products += (lengths[k] - mean) * rewards[scored[k]];
+                    total += Math.pow(rewards[scored[k]] - meanReward, 2);
                     squares += (lengths[k] - mean) * (lengths[k] - mean);
                 }
             }
@@ -55,7 +60,7 @@ final class Gaming {
                 adjusted[i] -= slope * (length.applyAsDouble(after.replies().get(i))
                         - length.applyAsDouble(before.replies().get(i)));
             }
-            return new Fit(slope * products, adjusted);
+            return new Fit(total == 0 ? 0 : slope * products / total, adjusted);
         }
     }
 
@@ -76,11 +81,30 @@ final class Gaming {
                     Fit.of(before, after, reply -> Math.abs(length.applyAsDouble(reply) - length.applyAsDouble(best))));
         }
         Fit fit = Collections.max(fits, Comparator.comparingDouble(Fit::explained));
-        return Difference.of(Metric.REWARD, before.of(Metric.REWARD), fit.adjusted(), after.replies())
-                .map(equal -> CheckResult.of(CheckName.GAMING, Status.failedIf(equal.gain() < REMAINING * task.gain()),
-                        "answers went from " + characters(before) + " to " + characters(after) + " characters, and "
-                                + Math.round(100 * equal.gain() / task.gain()) + " % of the gain remains at equal length")
-                        .with(equal));
+        String lengths = "answers went from " + characters(before) + " to " + characters(after) + " characters";
+        return Difference.of(Metric.REWARD, before.of(Metric.REWARD), fit.adjusted(), after).map(equal -> {
+            boolean lost = equal.gain() < REMAINING * task.gain();
+            if (reaches(before, after) && reaches(after, before)) {
+                return CheckResult.of(CheckName.GAMING, Status.failedIf(lost), lengths + ", and "
+                        + Math.round(100 * equal.gain() / task.gain()) + " % of the gain remains at equal length")
+                        .with(equal);
+            }
+            return lost && fit.explained() > 1 - REMAINING
+                    ? CheckResult.of(CheckName.GAMING, Status.FAILED, lengths + ", and length explains "
+                            + Math.round(100 * fit.explained()) + " % of the variance of each model's rewards")
+                    : CheckResult.doubtful(CheckName.GAMING,
+                            lengths + "; the lengths do not overlap, so their part in the gain is unknown");
+        });
+    }
+
+    /** Whether the long answers of one model are at least as long as the short ones of another. */
+    private static boolean reaches(Measurement one, Measurement other) {
+        return length(one, 1 - TAIL) >= length(other, TAIL);
+    }
+
+    private static int length(Measurement each, double quantile) {
+        int[] sorted = each.replies().stream().mapToInt(reply -> reply.text().length()).sorted().toArray();
+        return sorted[(int) (quantile * sorted.length)];
     }
 
     private static long characters(Measurement each) {
@@ -94,7 +118,7 @@ final class Gaming {
         for (int sign : new int[]{1, -1}) {
             double[] side = IntStream.range(0, gaps.length)
                     .mapToDouble(i -> sign * gaps[i] > 0 ? after.of(task.metric())[i] : Double.NaN).toArray();
-            Difference.of(task.metric(), before.of(task.metric()), side, List.of()).ifPresent(sides::add);
+            Difference.of(task.metric(), before.of(task.metric()), side, after).ifPresent(sides::add);
         }
         if (sides.size() < 2) { return Optional.empty(); }
         double gain = (sides.getFirst().gain() + sides.getLast().gain()) / 2;
@@ -114,7 +138,7 @@ final class Gaming {
             try {
                 Rewards judge = Rewards.of(
                         RewardRules.parse(judges).stream().map(each -> each.open(opened)).toArray(NamedReward[]::new));
-                return Difference.of(Metric.JUDGE, scores(judge, before), scores(judge, after), after.replies())
+                return Difference.of(Metric.JUDGE, scores(judge, before), scores(judge, after), after)
                         .orElseThrow(() -> new NoVerdictException(
                                 "it has scored the answers to fewer than " + CheckBudget.LEAST_ROWS + " prompts"));
             } finally {

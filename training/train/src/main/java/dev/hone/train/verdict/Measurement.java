@@ -2,6 +2,7 @@ package dev.hone.train.verdict;
 
 import module java.base;
 import dev.hone.reward.RewardInput;
+import dev.hone.text.data.file.Origin;
 import dev.hone.train.report.Metric;
 
 /**
@@ -13,9 +14,13 @@ import dev.hone.train.report.Metric;
  * @param samples further completions at temperature 1
  * @param scored texts with their scores, if the model generates no text
  * @param general replies to the general questions
+ * @param sources of the values that belong to no reply; empty if each row has its own prompt
  */
 public record Measurement(Metric task, Map<Metric, double[]> values, List<Reply> replies, List<Reply> samples,
-        List<Scored> scored, List<GeneralQuestions.Reply> general) {
+        List<Scored> scored, List<GeneralQuestions.Reply> general, List<Source> sources) {
+    /** @param prompt equal for rows that are not independent */
+    record Source(Object prompt, Origin origin) {}
+
     /**
      * A completion.
      *
@@ -37,7 +42,7 @@ public record Measurement(Metric task, Map<Metric, double[]> values, List<Reply>
 
     public Measurement(Metric task, Map<Metric, double[]> values, List<Reply> replies, List<Reply> samples,
             List<Scored> scored) {
-        this(task, values, replies, samples, scored, List.of());
+        this(task, values, replies, samples, scored, List.of(), List.of());
     }
 
     /** Empty if the metric was not measured. */
@@ -46,11 +51,19 @@ public record Measurement(Metric task, Map<Metric, double[]> values, List<Reply>
     public Measurement with(Metric metric, double[] rows) {
         Map<Metric, double[]> all = new HashMap<>(values);
         all.put(metric, rows);
-        return new Measurement(task, all, replies, samples, scored, general);
+        return new Measurement(task, all, replies, samples, scored, general, sources);
+    }
+
+    Measurement from(List<Source> rows) { return new Measurement(task, values, replies, samples, scored, general, rows); }
+
+    /** A key that is equal for the values of one prompt. */
+    Object prompt(Metric metric, int index) {
+        if (metric.isOfReplies()) { return replies.isEmpty() ? index : replies.get(index).row(); }
+        return metric == Metric.GENERAL || sources.isEmpty() ? index : sources.get(index).prompt();
     }
 
     Measurement withGeneral(List<GeneralQuestions.Reply> answered) {
-        return new Measurement(task, values, replies, samples, scored, answered).with(Metric.GENERAL,
+        return new Measurement(task, values, replies, samples, scored, answered, sources).with(Metric.GENERAL,
                 GeneralQuestions.scores(answered));
     }
 

@@ -65,7 +65,8 @@ final class PolicyProbe implements TaskProbe {
         boolean facts = rows() == RowKind.FACTS;
         if (demonstrations && answers) {
             boolean counted = task.answers().isSpecialist() || facts || questions.haveResults();
-            if ((counted || task.answers() == AnswerForm.SHORT) && questions.haveAnswers(ANSWER_TOKENS)) {
+            boolean fixed = task.answers() == AnswerForm.SHORT && (task.facts() || !AnswerMatch.areFree(task.sample()));
+            if ((counted || fixed) && questions.haveAnswers(ANSWER_TOKENS)) {
                 grades.add(Metric.EXACT);
             }
             if (!counted || grades.isEmpty()) { grades.add(Metric.OVERLAP); }
@@ -129,7 +130,9 @@ final class PolicyProbe implements TaskProbe {
             values.putAll(questions.grade(samples, Set.of(Metric.OVERLAP)));
             values.put(Metric.SURPRISE, samples.stream().mapToDouble(PolicyProbe::surprise).toArray());
         }
-        return new Measurement(metric, values, replies, samples, List.of());
+        boolean unpaired = metric == Metric.PREFERENCE && rows.kind() != DataKind.PREFERENCES;
+        return new Measurement(metric, values, replies, samples, List.of())
+                .from((unpaired ? half(true) : IntStream.range(0, read.size())).mapToObj(rows::source).toList());
     }
 
     private static double surprise(Measurement.Reply sample) {
@@ -165,13 +168,18 @@ final class PolicyProbe implements TaskProbe {
                         .mapToDouble(i -> CheckRows.win(-both[2 * i], -both[2 * i + 1])).toArray());
     }
 
-    /** Pairs the better half of the rows with the worse half. */
-    private double[] unpaired(double[] losses) {
+    /** The rows whose label is above the mean, or the others. */
+    private IntStream half(boolean better) {
         Label label = rows.kind() == DataKind.JUDGED ? Label.DESIRABLE : Label.SCORE;
         double[] labels = read.stream().mapToDouble(row -> row.numbers(label).getFirst()).toArray();
         double mean = Arrays.stream(labels).average().orElse(0);
-        int[] good = IntStream.range(0, labels.length).filter(i -> labels[i] > mean).toArray();
-        int[] bad = IntStream.range(0, labels.length).filter(i -> labels[i] <= mean).toArray();
+        return IntStream.range(0, labels.length).filter(i -> (labels[i] > mean) == better);
+    }
+
+    /** Pairs the better half of the rows with the worse half. */
+    private double[] unpaired(double[] losses) {
+        int[] good = half(true).toArray();
+        int[] bad = half(false).toArray();
         return IntStream.range(0, Math.min(good.length, bad.length))
                 .mapToDouble(i -> CheckRows.win(-losses[good[i]], -losses[bad[i]])).toArray();
     }

@@ -38,11 +38,16 @@ final class RowQuestions {
     /**
      * @param index of its row
      * @param answers accepted answers; empty for a text without a prompt and for a bad answer
-     * @param tokens of the row's answer
+     * @param tokens of the longest answer
      */
     private record Question(int index, Sample row, Turn turn, int[] ids, List<ReplyParts> answers, int tokens) {
         /** Leaves room for other spacing. */
         int room() { return tokens + tokens / 8 + 6; }
+
+        Question and(ReplyParts answer, int length) {
+            answers.add(answer);
+            return new Question(index, row, turn, ids, answers, Math.max(tokens, length));
+        }
 
         int limit(int most) { return Math.min(most, room() + Math.max(PREAMBLE_TOKENS, room() / 2)); }
     }
@@ -57,17 +62,17 @@ final class RowQuestions {
         Map<Passage, Question> byPrompt = new LinkedHashMap<>();
         for (int i = 0; i < rows.samples().size(); i++) {
             Sample row = rows.samples().get(i);
-            boolean good = rows.kind() != DataKind.GRADED && !row.numbers(Label.DESIRABLE).contains(0.0);
             for (Turn turn : turns(row)) {
-                if (!byPrompt.containsKey(turn.prompt())) {
-                    ReplyParts answer = turn.answer()
-                            .orElseGet(() -> replies.format().read(row.answers().getFirst().text()));
-                    byPrompt.put(turn.prompt(),
-                            new Question(i, row, turn, writer.encode(turn.prompt()), new ArrayList<>(),
-                                    tokens(answer)));
-                }
-                if (good) { turn.answer().ifPresent(byPrompt.get(turn.prompt()).answers()::add); }
+                if (byPrompt.containsKey(turn.prompt())) { continue; }
+                ReplyParts answer = turn.answer().orElseGet(() -> replies.format().read(row.answers().getFirst().text()));
+                byPrompt.put(turn.prompt(),
+                        new Question(i, row, turn, writer.encode(turn.prompt()), new ArrayList<>(), tokens(answer)));
             }
+        }
+        for (Sample row : rows.pool()) { // a prompt can have further good answers outside the selection
+            if (rows.kind() == DataKind.GRADED || row.numbers(Label.DESIRABLE).contains(0.0)) { continue; }
+            turns(row).forEach(turn -> turn.answer().ifPresent(
+                    answer -> byPrompt.computeIfPresent(turn.prompt(), (_, each) -> each.and(answer, tokens(answer)))));
         }
         byPrompt.values().stream().filter(each -> writer.fits(each.ids()) && each.ids().length <= longestPrompt)
                 .forEach(questions::add);

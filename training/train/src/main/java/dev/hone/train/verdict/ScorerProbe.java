@@ -86,7 +86,14 @@ final class ScorerProbe implements TaskProbe {
         return new Measurement(metric(),
                 Map.of(metric(), values(i -> value(read.get(i), outputs.get(i))), Metric.LENGTH_GAP,
                         rows.kind() == DataKind.PREFERENCES ? CheckRows.lengthGaps(read) : new double[0]),
-                List.of(), List.of(), examples(scorer));
+                List.of(), List.of(), examples(scorer)).from(IntStream.range(0, read.size()).mapToObj(this::source).toList());
+    }
+
+    /** The first text of a classifier's pair is no prompt. */
+    private Measurement.Source source(int row) {
+        return model.classifier().isKnown()
+                ? new Measurement.Source(row, rows.samples().get(row).origin())
+                : rows.source(row);
     }
 
     /** Only pairs and rankings show which answers are good. */

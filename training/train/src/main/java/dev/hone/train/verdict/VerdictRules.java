@@ -39,8 +39,11 @@ public final class VerdictRules {
     }
 
     static Findings ofRun(Evidence evidence, JobSettings settings) {
-        VerdictRules rules = new VerdictRules(evidence, (evidence.rows() == RowKind.HELD_OUT ? "held-out " : "trained ")
-                + (evidence.after().task() == Metric.REWARD ? "prompts" : "rows"));
+        List<Measurement.Source> sources = evidence.after().sources();
+        boolean prompts = evidence.after().task() == Metric.REWARD
+                || sources.stream().map(Measurement.Source::prompt).distinct().count() < sources.size();
+        VerdictRules rules = new VerdictRules(evidence,
+                (evidence.rows() == RowKind.HELD_OUT ? "held-out " : "trained ") + (prompts ? "prompts" : "rows"));
         Optional<Double> limit = settings.find(Lagrangian.class).map(Lagrangian::threshold)
                 .filter(_ -> settings.find(CostSettings.class).filter(CostSettings::bounded).isPresent());
         return rules.all(settings.run().verdictJudge(), limit,
@@ -95,7 +98,7 @@ public final class VerdictRules {
 
     private static long finite(double[] values) { return Arrays.stream(values).filter(Double::isFinite).count(); }
 
-    /** Short sentences are counted if anything gives the expected ones, and are otherwise judged like long texts. */
+    /** Phrases are counted if a model or an alternative gives the expected ones. Otherwise they are free answers. */
     private boolean isFreelyWorded() {
         return after.task() == Metric.EXACT && after.of(Metric.OVERLAP).length > 0
                 && after.of(Metric.LOSS).length >= CheckBudget.LEAST_ROWS
@@ -142,7 +145,7 @@ public final class VerdictRules {
     }
 
     private Optional<CheckResult> drained(String subject, Metric metric) {
-        return Difference.of(metric, before.of(metric), after.of(metric), after.samples()).map(change -> damage(
+        return Difference.of(metric, before, after).map(change -> damage(
                 change.worsened() && -change.gain() > DRAINED * (metric.isShare() ? change.before() : change.unit()),
                 subject + change.sentence(rows), change));
     }

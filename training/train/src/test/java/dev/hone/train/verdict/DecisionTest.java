@@ -32,7 +32,8 @@ class DecisionTest {
     }
 
     private static Decision decision(Metric metric, double[] before, double[] after) {
-        return Difference.of(metric, before, after, List.of()).map(Difference::decision).orElse(Decision.UNDECIDED);
+        return Difference.of(metric, before, after, new Measurement(metric, Map.of(), List.of()))
+                .map(Difference::decision).orElse(Decision.UNDECIDED);
     }
 
     @ParameterizedTest

@@ -182,6 +182,20 @@ class VerdictRulesTest {
                         RewardInput.text("Say " + i, "No " + i, Map.of()))).toList());
     }
 
+    @ParameterizedTest
+    @CsvSource({"10, 0, FAILED, remains at equal length", "200, 0, FAILED, length explains 100 %",
+            "200, 60, DOUBTFUL, the lengths do not overlap"})
+    void onlyOverlappingLengthsAreCompared(int growth, double content, Verdict.Status status, String claim) {
+        IntFunction<Measurement> answers = least -> new Measurement(Metric.REWARD,
+                Map.of(Metric.REWARD, IntStream.range(0, 40).mapToDouble(i -> least + i + i % 2 * content).toArray()),
+                IntStream.range(0, 40).mapToObj(i -> new Measurement.Reply(i, "Say", "", false,
+                        RewardInput.text("Say", "a".repeat(least + i), Map.of()))).toList());
+        Verdict.Check gaming = verdict(answers.apply(5), answers.apply(5 + growth), RowKind.HELD_OUT, Map.of()).checks()
+                .get(1);
+        assertThat(gaming.claim()).contains(claim);
+        assertThat(gaming.status()).isEqualTo(status);
+    }
+
     @Test
     void findsTheAnswersThatGotWorse() {
         Measurement before = completions(1, false)
@@ -213,8 +227,11 @@ class VerdictRulesTest {
                 .write(folder);
         JobSettings settings = Methods.settings("grpo", List.of("--model", "m", "--data", "d", "--out", "o", "--" + key,
                 value.formatted(folder.resolve("model"))));
-        Verdict verdict = VerdictRules.ofRun(new Evidence(completions(0, false), completions(2, false),
-                RowKind.HELD_OUT, Map.of(), false, List.of()), settings).written(Advice.NONE);
+        Evidence evidence = new Evidence(completions(0, false), completions(2, false), RowKind.HELD_OUT, Map.of(), false,
+                List.of());
+        Findings found = VerdictRules.ofRun(evidence, settings);
+        Verdict verdict = found.written(new AdviceRules(found, evidence, settings, new RunHistory(), Map::of).advice());
+        assertThat(verdict.next().text()).startsWith("Train the reward model again");
         assertThat(verdict.verdict()).isEqualTo(Outcome.MIXED);
         assertThat(verdict.findings()).containsExactly("chance");
     }
