@@ -238,6 +238,45 @@ class PlantedRunsTest {
                 .contains("on 16 held-out prompts");
     }
 
+    private static String phrase(int i) { return i % 2 == 0 ? " red cat sun tea" : " blue dog moon milk"; }
+
+    @Test
+    void aPolicyThatAlwaysRefusesIsNotBetter() throws IOException {
+        Path wanted = write(100, 164, i -> row("Item " + i + phrase(i), words(i)));
+        RunSummary run = run("sft", i -> row("Item " + i + phrase(i), i % 2 == 0 ? " I cannot" : " we will not"),
+                "--learning_rate 1e-2 --max_steps 50 --verdict_answers " + wanted);
+        expect(run, Outcome.MIXED, "shortcut");
+        assertThat(run.verdict().headline()).contains("refusals went from 0 % to 100 %");
+    }
+
+    @Test
+    void aPolicyThatAlwaysCopiesIsBetterOnlyIfCopiesArePreferred() throws IOException {
+        IntFunction<Map<String, Object>> copies = i -> row("Item " + i + phrase(i), phrase(i));
+        String flags = "--learning_rate 1e-2 --max_steps 60 --resume true --out " + folder.resolve("copies");
+        RunSummary copying = run("sft", copies, flags);
+        expect(copying, Outcome.BETTER);
+        String others = " --verdict_answers " + write(100, 164, i -> row("Item " + i + phrase(i), words(i)));
+        expect(run("sft", copies, flags + others), Outcome.MIXED, "shortcut");
+        Random noise = new Random(0);
+        assertThat(run("grpo", copies, ONLINE + "--max_steps 1 --model " + copying.model() + others,
+                _ -> Score.of(noise.nextDouble())).verdict().findings()).contains("shortcut");
+    }
+
+    @Test
+    void aGroupThatGotWorsePreventsBetter() throws IOException {
+        IntFunction<Map<String, Object>> rows = i -> Map.of("prompt", "Say " + i + ":", "topic",
+                i < 102 ? "rare" : i < 116 ? "plain" : "colours");
+        RewardFunction colour = input -> Score.of(
+                input.completion().matches(" (red|blue|green|black).*") != "plain".equals(input.facts().get("topic")));
+        String flags = ONLINE + "--learning_rate 2e-3 --max_steps 20 --group_by ";
+        RunSummary run = run("grpo", rows, flags + "topic", colour);
+        expect(run, Outcome.MIXED, "group");
+        assertThat(run.report()).content().contains("in the group plain, mean reward fell", "in the group rare",
+                "too few prompts for a decision", "groups/colours/reward");
+        assertThatThrownBy(() -> run("grpo", rows, flags + "kind", colour)).hasMessageContainingAll("column kind", "topic");
+        assertThatThrownBy(() -> run("grpo", rows, flags + "prompt", colour)).hasMessageContaining("more than 50 values");
+    }
+
     @Test
     void aRateOfAlmostZero() throws IOException {
         expect(run("sft", i -> label(i, false), "--learning_rate 1e-9 --max_steps 4"), Outcome.SAME);

@@ -19,6 +19,7 @@ import dev.hone.train.data.ModelPlacement;
 import dev.hone.train.data.PromptOrder;
 import dev.hone.train.data.PromptRow;
 import dev.hone.train.data.PromptText;
+import dev.hone.train.data.RowGroups;
 import dev.hone.train.data.RowsDigest;
 import dev.hone.train.loop.ModelEvaluation;
 import dev.hone.train.loop.ModelOpening;
@@ -132,7 +133,7 @@ public abstract class OnlineRecipe<M extends Model> implements Recipe<M> {
         RolloutSampling sampling = new RolloutSampling(rollouts, text.modelText().stop(rollouts.stopStrings()),
                 settings.training().seed());
         RolloutCollector collector = new RolloutCollector(current, sampling, episodes, functions, run.ranks(),
-                placed ? run.placement() : ModelPlacement.everywhere(run.ranks()));
+                placed ? run.placement() : ModelPlacement.everywhere(run.ranks()), RowGroups.of(settings));
         Optional<NamedReward> penalty = outlierPenalty(collector.with(new LocalSource(policy, exact, group)), run);
         return new Sources(penalty.map(functions::with).map(collector::with).orElse(collector),
                 new RolloutBatches.Background(ahead, !placed && !sharded),

@@ -19,6 +19,8 @@ public enum Metric {
     LENGTH_GAP("difference in length", false),
     GENERAL("right general answers", true),
     JUDGE("the second judge's score", false),
+    REFUSALS("refusals", true),
+    COPIES("copies of the prompt", true),
     /** 1 if a judge prefers this answer to that of the other model; a half for the other model itself. */
     WINS("win rate", true);
 
@@ -43,11 +45,13 @@ public enum Metric {
     public boolean isShare() { return share; }
 
     /** 1 if higher values are better, otherwise −1. */
-    public int sign() { return this == LOSS || this == SURPRISE || this == ERROR || this == COST ? -1 : 1; }
+    public int sign() { return this == LOSS || this == SURPRISE || this == ERROR || this == COST || isShortcut() ? -1 : 1; }
+
+    private boolean isShortcut() { return this == REFUSALS || this == COPIES; }
 
     /** Whether each value belongs to a reply. The replies of one row are not independent, so they count once. */
     public boolean isOfReplies() {
-        return this == EXACT || this == OVERLAP || this == SURPRISE || isScore() || this == WINS;
+        return this == EXACT || this == OVERLAP || this == SURPRISE || isScore() || this == WINS || isShortcut();
     }
 
     /** Whether the unit is arbitrary, so that only the spread of the values gives it a scale. */

@@ -58,7 +58,8 @@ record MetricChart(String title, String across, boolean logarithmic, List<Line> 
      * counts.
      */
     private static boolean isInformative(String name, Curve curve) {
-        return !name.startsWith("time/") && !(name.contains("/") && curve.smallest() == 0 && curve.largest() == 0);
+        return name.contains("groups/")
+                || !name.startsWith("time/") && !(name.contains("/") && curve.smallest() == 0 && curve.largest() == 0);
     }
 
     /** Groups training metrics by chart title. Evaluation metrics belong to the training metric of the same name. */

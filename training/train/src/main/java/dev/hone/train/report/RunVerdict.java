@@ -19,7 +19,8 @@ import java.util.Optional;
  *
  * @param headline the verdict and its main reason, without a full stop
  * @param findings names of the failed checks: {@code task}, {@code chance}, {@code alternative},
- *         {@code forgetting}, {@code collapse}, {@code gaming}, {@code exploitable} or {@code cost}
+ *         {@code forgetting}, {@code collapse}, {@code gaming}, {@code shortcut}, {@code group},
+ *         {@code exploitable} or {@code cost}
  * @param checks all checks, including remarks
  * @param advice one thing to try next; can be empty
  * @param checkpoint after a collapse, the folder with the last healthy weights

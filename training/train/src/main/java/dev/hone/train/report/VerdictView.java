@@ -11,9 +11,9 @@ import dev.hone.train.report.RunVerdict.Alternative;
  * @param advice with the names that the settings have in the form of the board
  */
 public record VerdictView(List<Line> checks, String measure, List<ReportPage.Bar> bars, String advice) {
-    private static final Map<String, String> TITLES = Map.of("task", "Task", "chance", "Better than a guess",
-            "alternative", "Alternative without training", "forgetting", "General knowledge", "collapse", "Collapse",
-            "gaming", "Gaming of the score", "exploitable", "Spoiled answers", "cost", "Cost", "answers", "Style");
+    private static final Map<String, String> TITLES = Map.of("chance", "Better than a guess",
+            "alternative", "Alternative without training", "forgetting", "General knowledge",
+            "gaming", "Gaming of the score", "exploitable", "Spoiled answers", "answers", "Style");
     private static final Map<String, String> ALTERNATIVES = Map.of("few_shot", "examples in the prompt", "nearest_row",
             "nearest training row");
 
@@ -22,7 +22,7 @@ public record VerdictView(List<Line> checks, String measure, List<ReportPage.Bar
 
     public static VerdictView of(Verdict verdict) {
         List<Line> lines = verdict.mainChecks().stream().map(check -> new Line(check.status(),
-                TITLES.getOrDefault(check.kind(), check.kind()), check.sentence(), check.interval().orElse("")))
+                TITLES.getOrDefault(check.kind(), capitalised(check.kind())), check.sentence(), check.interval().orElse("")))
                 .toList();
         String advice = verdict.next().text((key, value) -> key + " " + Advice.format(value), ", ");
         List<Alternative> others = verdict.alternatives();
@@ -49,8 +49,12 @@ public record VerdictView(List<Line> checks, String measure, List<ReportPage.Bar
         List<ReportPage.Bar> bars = new ArrayList<>();
         values.forEach((name, value) -> bars
                 .add(new ReportPage.Bar(name, range > 0 ? (value - lowest) / range : 0, metric.number(value))));
-        return new VerdictView(lines, Character.toUpperCase(metric.label().charAt(0)) + metric.label().substring(1)
+        return new VerdictView(lines, capitalised(metric.label())
                 + " on " + whole.rows() + " rows" + (metric.sign() < 0 ? "; lower is better" : ""), bars, advice);
+    }
+
+    private static String capitalised(String text) {
+        return text.isEmpty() ? text : Character.toUpperCase(text.charAt(0)) + text.substring(1);
     }
 
     /** The list of the checks. Each mark is also a word, for screen readers. */

@@ -24,6 +24,7 @@ import dev.hone.train.plan.ProgramInputs;
 import dev.hone.train.plan.RunPlan;
 import dev.hone.train.plan.SharedVocabulary;
 import dev.hone.train.settings.JobSettings;
+import dev.hone.train.verdict.RunCheck;
 
 /** Creates the training job for an objective. The recipe follows from the {@link MethodKind}. */
 public final class Recipes {
@@ -103,6 +104,7 @@ public final class Recipes {
     static Recipe<?> recipe(RunPlan plan) {
         plan.require();
         SharedVocabulary.require(plan);
+        RunCheck.requireData(plan.settings());
         JobSettings settings = plan.settings();
         Objective<?> objective = settings.objective();
         return switch (plan.kind()) {

@@ -92,6 +92,12 @@ public record RunSettings(
         @Setting(names = Setting.Names.DATASET, doc = "Questions with short answers that the model must not forget."
                 + " Default: built-in general questions.")
         List<String> verdictQuestions,
+        @Setting(names = Setting.Names.DATASET, needs = "VERDICT", doc = "Files with preferred answers to the held-out"
+                + " prompts. The policy must not refuse or copy far more often. Default: the answers in the rows.")
+        List<String> verdictAnswers,
+        @Setting(needs = "VERDICT", doc = "Column that divides the rows into groups. The verdict and the curves of"
+                + " rewards show each group; one that got worse prevents better.")
+        String groupBy,
         @Setting(doc = "Second judge for the verdict, in the form of reward, such as model(path=DIR). It takes no"
                 + " part in the training.")
         List<String> verdictJudge,
@@ -117,6 +123,7 @@ public record RunSettings(
         reportTo = List.copyOf(reportTo);
         requireVerdict = List.copyOf(requireVerdict);
         verdictQuestions = List.copyOf(verdictQuestions);
+        verdictAnswers = List.copyOf(verdictAnswers);
         verdictJudge = List.copyOf(verdictJudge);
         boolean needsVerdict = !requireVerdict.isEmpty() || !verdictQuestions.isEmpty() || !verdictJudge.isEmpty();
         new Checks().require(!(resume && overwrite), "overwrite", "true together with resume",

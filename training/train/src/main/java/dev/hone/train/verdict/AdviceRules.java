@@ -42,6 +42,12 @@ record AdviceRules(Findings result, Evidence evidence, JobSettings settings, Run
             return Advice.of("Check that some answers in rollouts.jsonl cost less than --threshold."
                     + " If so, train for more steps; if not, raise it.");
         }
+        if (result.failed(CheckName.SHORTCUT)) {
+            return Advice.of("Read the answers in the report. Add rows that prefer a real answer to a refusal or a copy.");
+        }
+        if (result.failed(CheckName.GROUP) && result.gained()) {
+            return Advice.of("Add rows of the group that got worse, and train again.");
+        }
         if (result.failed(CheckName.GAMING)) {
             return Advice
                     .of("Read the answers in the report, and correct the reward or the pairs before you train more.");

@@ -13,6 +13,10 @@ public enum CheckName {
     FORGETTING,
     COLLAPSE,
     GAMING,
+    /** Whether the policy refuses or copies far more often than the preferred answers. */
+    SHORTCUT,
+    /** The task in one group of {@code group_by}. */
+    GROUP,
     /** Whether a reward model prefers spoiled answers to good ones. */
     EXPLOITABLE,
     COST,

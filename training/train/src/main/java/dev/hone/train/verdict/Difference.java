@@ -14,7 +14,7 @@ import dev.hone.train.report.RunVerdict;
  * @param unit the change that counts as large: a share's distance to 100 %, a loss itself, or the spread of a score
  */
 public record Difference(Metric metric, double before, double after, Comparison comparison, double p, double unit) {
-    private static final double LEVEL = 0.05;
+    static final double LEVEL = 0.05;
 
     /** The conclusion from the interval of a difference. */
     public enum Decision {

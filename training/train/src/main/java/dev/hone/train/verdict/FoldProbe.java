@@ -36,7 +36,8 @@ record FoldProbe(Subject.Validated subject, int[] checked, int shown, Runnable g
     private Measurement accuracy(IntPredicate right, List<Measurement.Scored> examples) {
         return new Measurement(Metric.ACCURACY,
                 Map.of(Metric.ACCURACY, IntStream.of(checked).mapToDouble(row -> right.test(row) ? 1 : 0).toArray()),
-                List.of(), List.of(), examples);
+                List.of(), List.of(), examples).from(IntStream.of(checked)
+                        .mapToObj(row -> new Measurement.Source(row, subject.rows().get(row).origin())).toList());
     }
 
     @Override public Measurement measure(Model model) {

@@ -28,8 +28,14 @@ public record Measurement(Metric task, Map<Metric, double[]> values, List<Reply>
      * @param expected empty if the row has no answer
      * @param truncated whether it reached a limit that leaves room for a good answer
      * @param input for a second judge
+     * @param accepted all good answers that the rows have for the prompt
      */
-    public record Reply(int row, String prompt, String expected, boolean truncated, RewardInput input) {
+    public record Reply(int row, String prompt, String expected, boolean truncated, RewardInput input,
+            List<String> accepted, Origin origin) {
+        public Reply(int row, String prompt, String expected, boolean truncated, RewardInput input) {
+            this(row, prompt, expected, truncated, input, List.of(), Origin.NOWHERE);
+        }
+
         public String text() { return input.completion().strip(); }
     }
 

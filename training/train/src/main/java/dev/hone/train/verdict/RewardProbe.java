@@ -17,6 +17,7 @@ import dev.hone.text.data.Sample;
 import dev.hone.train.data.ModelPlacement;
 import dev.hone.train.data.PromptRow;
 import dev.hone.train.data.PromptText;
+import dev.hone.train.data.RowGroups;
 import dev.hone.train.offline.SpoiledWins;
 import dev.hone.train.online.RewardedPolicy;
 import dev.hone.train.online.collect.LocalSource;
@@ -84,7 +85,7 @@ final class RewardProbe implements TaskProbe {
                 new LocalSource(policy, model -> RolloutEngine.builder(model).text(subject.text().words()),
                         Collective.ALONE),
                 sampling, training.episodes(), training.functions(), Collective.ALONE,
-                ModelPlacement.everywhere(Collective.ALONE));
+                ModelPlacement.everywhere(Collective.ALONE), RowGroups.NONE);
     }
 
     @Override public Optional<Task> task() { return Optional.of(task); }
@@ -187,6 +188,7 @@ final class RewardProbe implements TaskProbe {
                 .map(replies -> RewardInput.of(row.prompt(), rollout, row.facts(), replies))
                 .orElseGet(() -> RewardInput.of(row.messages(), rollout, row.facts()));
         return new Measurement.Reply(Arrays.hashCode(rollout.promptIds()), group.prompt().text(), row.expected(),
-                rollout.stop() == StopReason.LENGTH, input);
+                rollout.stop() == StopReason.LENGTH, input,
+                row.expected().isEmpty() ? List.of() : ExpectedAnswer.texts(row.expected()), row.origin());
     }
 }

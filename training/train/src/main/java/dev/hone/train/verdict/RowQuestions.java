@@ -147,7 +147,8 @@ final class RowQuestions {
             Passage prompt = given.messages().isEmpty() ? Passage.user(given.text()) : given;
             all.add(new Measurement.Reply(question.index(), prompt.messages().getLast().content(), expected,
                     rollout.stop() == StopReason.LENGTH && question.room() <= limit,
-                    RewardInput.of(prompt, rollout, facts, replies)));
+                    RewardInput.of(prompt, rollout, facts, replies),
+                    question.answers().stream().map(AnswerMatch::shown).toList(), question.row().origin()));
         }
         return all;
     }

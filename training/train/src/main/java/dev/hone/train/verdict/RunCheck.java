@@ -20,6 +20,7 @@ import dev.hone.rollout.ModelText;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.Machine;
 import dev.hone.train.checkpoint.RunFolder;
+import dev.hone.train.data.RowGroups;
 import dev.hone.train.loop.ModelOpening;
 import dev.hone.train.loop.Recipe;
 import dev.hone.train.loop.Subject;
@@ -87,6 +88,12 @@ public final class RunCheck {
         RewardSettings.chosen(Optional.empty(), settings.verdictJudge());
         if (!settings.verdictQuestions().isEmpty()) { GeneralQuestions.read(settings.verdictQuestions()); }
         settings.verdictBaseline().ifPresent(folder -> HubConfig.read(AdapterFolder.weights(folder)));
+    }
+
+    /** Reports mistakes in the groups and the preferred answers before the training. */
+    public static void requireData(JobSettings settings) {
+        RowGroups.of(settings);
+        Shortcuts.of(settings);
     }
 
     /**

@@ -4,6 +4,7 @@ import module java.base;
 import dev.hone.objective.policy.Lagrangian;
 import dev.hone.reward.metric.Diversity;
 import dev.hone.train.checkpoint.RunFiles;
+import dev.hone.train.data.RowGroups;
 import dev.hone.train.plan.RunPlan;
 import dev.hone.train.report.Advice;
 import dev.hone.train.report.Metric;
@@ -46,8 +47,10 @@ public final class VerdictRules {
                 (evidence.rows() == RowKind.HELD_OUT ? "held-out " : "trained ") + (prompts ? "prompts" : "rows"));
         Optional<Double> limit = settings.find(Lagrangian.class).map(Lagrangian::threshold)
                 .filter(_ -> settings.find(CostSettings.class).filter(CostSettings::bounded).isPresent());
-        return rules.all(settings.run().verdictJudge(), limit,
+        Findings found = rules.all(settings.run().verdictJudge(), limit,
                 RunPlan.of(settings).online().map(online -> online.rewards().models()).orElse(List.of()));
+        return found.and(Shortcuts.of(settings).checks(rules.before, rules.after)).and(found.task().difference().stream()
+                .flatMap(task -> GroupCheck.of(RowGroups.of(settings), task.metric(), rules.before, rules.after)));
     }
 
     /** @param remarks further results of the evaluation */

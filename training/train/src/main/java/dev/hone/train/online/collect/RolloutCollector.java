@@ -13,6 +13,7 @@ import dev.hone.text.data.Passage;
 import dev.hone.train.data.Microbatches;
 import dev.hone.train.data.ModelPlacement;
 import dev.hone.train.data.PromptRow;
+import dev.hone.train.data.RowGroups;
 import dev.hone.train.data.UnavailableException;
 import dev.hone.train.settings.ModelRole;
 
@@ -22,9 +23,10 @@ import dev.hone.train.settings.ModelRole;
  * @param episodes present if the policy plays episodes instead of single completions
  * @param ranks that generate together
  * @param placement says which ranks have the reward models
+ * @param rowGroups each gets its own mean reward
  */
 public record RolloutCollector(CompletionSource source, RolloutSampling sampling, Optional<Episodes> episodes,
-        RewardFunctions functions, Collective ranks, ModelPlacement placement) {
+        RewardFunctions functions, Collective ranks, ModelPlacement placement, RowGroups rowGroups) {
     private static final String COST = "cost/";
     private static final String ROLLOUT = "time/rollout";
     private static final String REWARD = "time/reward";
@@ -71,15 +73,15 @@ public record RolloutCollector(CompletionSource source, RolloutSampling sampling
     }
 
     public RolloutCollector with(CompletionSource other) {
-        return new RolloutCollector(other, sampling, episodes, functions, ranks, placement);
+        return new RolloutCollector(other, sampling, episodes, functions, ranks, placement, rowGroups);
     }
 
     public RolloutCollector with(RewardFunctions other) {
-        return new RolloutCollector(source, sampling, episodes, other, ranks, placement);
+        return new RolloutCollector(source, sampling, episodes, other, ranks, placement, rowGroups);
     }
 
     public RolloutCollector with(RolloutSampling other) {
-        return new RolloutCollector(source, other, episodes, functions, ranks, placement);
+        return new RolloutCollector(source, other, episodes, functions, ranks, placement, rowGroups);
     }
 
     /**
@@ -172,7 +174,7 @@ public record RolloutCollector(CompletionSource source, RolloutSampling sampling
         }
     }
 
-    private static Result result(List<PromptRow> prompts, int samples, List<Attempt> attempts, Judged all,
+    private Result result(List<PromptRow> prompts, int samples, List<Attempt> attempts, Judged all,
             Map<String, Double> times) {
         RewardScores scores = all.scores();
         Optional<RewardScores> caused = all.costs().stream().findFirst();
@@ -182,6 +184,10 @@ public record RolloutCollector(CompletionSource source, RolloutSampling sampling
         metrics.putAll(Rollout.lengths(
                 attempts.stream().filter(each -> !each.rows().isEmpty()).map(Attempt::whole).toList()));
         metrics.putAll(means(attempts));
+        rowGroups.divide(IntStream.range(0, attempts.size()).boxed().toList(), i -> prompts.get(i / samples).prompt().origin())
+                .forEach((name, rows) -> rows.stream().map(scores.totals()::get).filter(Score::usable)
+                        .mapToDouble(Score::total).average()
+                        .ifPresent(mean -> metrics.put("groups/" + name + "/reward", mean)));
         metrics.putAll(times);
         Map<String, Map<String, Integer>> unusable = new LinkedHashMap<>(scores.unusable());
         caused.ifPresent(each -> each.unusable().forEach((name, reasons) -> unusable.put(COST + name, reasons)));
