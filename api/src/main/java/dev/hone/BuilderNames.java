@@ -78,13 +78,6 @@ final class BuilderNames {
                 verdict.checks(), verdict.answers(), calls(next, builder), verdict.checkpoint());
     }
 
-    /** Gives a verdict's advice the names of a builder. */
-    static RunVerdict reword(RunVerdict verdict, Class<?> builder) {
-        UnaryOperator<String> advice = advice(builder);
-        return new RunVerdict(verdict.verdict(), advice.apply(verdict.headline()), verdict.findings(), verdict.checks(),
-                verdict.answers(), advice.apply(verdict.advice()), verdict.checkpoint());
-    }
-
     /** Does some work of a builder, and rewords its exception. */
     static <T> T in(Class<?> builder, Supplier<T> work) {
         try {

@@ -3,9 +3,7 @@ package dev.hone.train.report;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonValue;
-import dev.hone.config.Internal;
 import dev.hone.train.checkpoint.CheckpointJson;
-import dev.hone.train.checkpoint.RunFiles;
 import dev.hone.train.checkpoint.RunFolder;
 import java.nio.file.Path;
 import java.util.List;
@@ -92,14 +90,6 @@ public record RunVerdict(Outcome verdict, String headline, List<String> findings
     /** @param expected the answer in the data; empty if the row has none */
     public record Answer(String prompt, String expected, String before, String after) {}
 
-    /** Derives the headline and the findings. */
-    @Internal
-    public static RunVerdict of(Outcome outcome, String reason, List<Check> checks, String advice) {
-        return new RunVerdict(outcome, outcome.name().charAt(0) + outcome.toString().substring(1) + ": " + reason,
-                checks.stream().filter(Check::failed).map(Check::kind).distinct().toList(), checks, List.of(), advice,
-                Optional.empty());
-    }
-
     public static RunVerdict unchecked(String reason) { return Verdict.unchecked(reason).published(); }
 
     /** The alternatives that the model was compared with, the strongest first. */
@@ -119,15 +109,6 @@ public record RunVerdict(Outcome verdict, String headline, List<String> findings
         return CheckpointJson.readIfValid(file, RunVerdict.class);
     }
 
-    @Internal
-    public void write(Path folder) { RunFiles.replace(new RunFolder(folder).verdict(), CheckpointJson.bytes(this)); }
-
-    @Internal
-    public static void removeOfBaseline(Path folder) { RunFiles.remove(folder.resolve(Verdict.OF_BASELINE)); }
-
     /** The checks with the strongest alternative, the headline and the advice, for a terminal. */
     public List<String> lines() { return LegacyVerdict.values(this).lines(); }
-
-    @Internal
-    public ReportPage page(String title) { return LegacyVerdict.values(this).page(title, headline); }
 }

@@ -122,6 +122,8 @@ public record Verdict(Outcome verdict, String reason, List<Check> checks, Advice
 
     public void writeOfBaseline(Path folder) { writeFile(folder.resolve(OF_BASELINE)); }
 
+    public static void removeOfBaseline(Path folder) { RunFiles.remove(folder.resolve(OF_BASELINE)); }
+
     private void writeFile(Path file) {
         ObjectNode json = CheckpointJson.MAPPER.valueToTree(published());
         for (int i = 0; i < checks.size(); i++) {

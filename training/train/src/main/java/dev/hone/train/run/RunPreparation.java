@@ -31,7 +31,7 @@ import dev.hone.train.optim.StepInBackward;
 import dev.hone.train.plan.OnlinePlan;
 import dev.hone.train.report.RunListeners;
 import dev.hone.train.report.RunManifest;
-import dev.hone.train.report.RunVerdict;
+import dev.hone.train.report.Verdict;
 import dev.hone.train.settings.CriticSettings;
 import dev.hone.train.settings.ForecastSettings.Sharding;
 import dev.hone.train.settings.JobSettings;
@@ -151,12 +151,12 @@ final class RunPreparation<M extends Model> {
         RunFolder folder = host.folder();
         if (settings.run().overwrite()) { folder.clear(); }
         manifest.write(folder.manifest(), host.method());
-        RunVerdict.removeOfBaseline(folder.root());
+        Verdict.removeOfBaseline(folder.root());
         RunFiles.remove(folder.worseAnswers());
         RunFiles.remove(folder.heldOut());
         host.listener().logWarnings(folder, settings.run().resume());
         if (Files.exists(folder.verdict())) {
-            RunVerdict.unchecked("the resumed run has not ended").write(folder.root());
+            Verdict.unchecked("the resumed run has not ended").write(folder.root());
         }
     }
 
