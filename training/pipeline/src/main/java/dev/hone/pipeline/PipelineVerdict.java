@@ -5,6 +5,7 @@ import dev.hone.pipeline.stage.Stage;
 import dev.hone.train.report.Advice;
 import dev.hone.train.report.RunVerdict.Outcome;
 import dev.hone.train.report.Verdict.Check;
+import dev.hone.train.report.Verdict.Status;
 import dev.hone.train.report.Verdict;
 import dev.hone.train.verdict.CheckName;
 
@@ -12,9 +13,7 @@ import dev.hone.train.verdict.CheckName;
 final class PipelineVerdict {
     static final String BASELINE = "verdict_baseline";
 
-    /** Findings of a training that no later stage clears. */
-    private static final Set<String> LASTING = keys(CheckName.CHANCE, CheckName.COST, CheckName.COLLAPSE);
-    /** The lasting findings, and the findings that a comparison of the last model with the first can clear. */
+    /** The findings of a training that count until a comparison of the last model with the first clears them. */
     static final Set<String> UNTIL_COMPARED = keys(CheckName.CHANCE, CheckName.COST, CheckName.COLLAPSE, CheckName.TASK,
             CheckName.FORGETTING);
 
@@ -59,7 +58,8 @@ final class PipelineVerdict {
             if (verdict.isEmpty()) { continue; }
             all.put(stage.name(), verdict.get());
             if (stage.makesModel()) { lasting.put(stage.name(), UNTIL_COMPARED); }
-            if (whole.isPresent()) { earlier(stage, stages).forEach(other -> lasting.put(other.name(), LASTING)); }
+            whole.ifPresent(last -> earlier(stage, stages).forEach(other -> Optional.ofNullable(all.get(other.name()))
+                    .ifPresent(early -> lasting.put(other.name(), uncleared(early, last)))));
             if (!stage.makesModel() || stages.stream().noneMatch(other -> other.uses().contains(stage.name()))) {
                 deciding.put(String.valueOf(stage.makesModel() ? stage.model() : stage.config().toMap().get("model")),
                         stage.name());
@@ -69,6 +69,29 @@ final class PipelineVerdict {
         return combine(all,
                 deciding.isEmpty() ? List.of(List.copyOf(all.keySet()).getLast()) : List.copyOf(deciding.values()),
                 lasting);
+    }
+
+    /** The findings of an earlier training that the comparison of the last model with the first leaves open. */
+    static Set<String> uncleared(Verdict early, Verdict last) {
+        return early.checks().stream().filter(check -> check.failed() && !isCleared(check, last)).map(Check::kind)
+                .filter(UNTIL_COMPARED::contains).collect(Collectors.toSet());
+    }
+
+    private static boolean isCleared(Check failed, Verdict last) {
+        if (keys(CheckName.TASK, CheckName.FORGETTING).contains(failed.kind())) { return true; }
+        List<Status> again = last.checks().stream().filter(check -> check.kind().equals(failed.kind()))
+                .map(Check::status).filter(status -> status != Status.REMARK).distinct().toList();
+        boolean gained = last.verdict() == Outcome.BETTER || last.verdict() == Outcome.MIXED;
+        return failed.alternative().isPresent() ? gained && again.isEmpty() : again.equals(List.of(Status.PASSED));
+    }
+
+    /** A plain key would change all stages. A stage with other settings begins again. */
+    private static Advice inStage(String stage, Advice advice) {
+        Map<String, Object> changes = new LinkedHashMap<>();
+        advice.changes().forEach((key, value) -> changes.put(stage + "." + key, value));
+        changes.remove(stage + ".resume");
+        return new Advice(stage + ": " + (changes.size() < advice.changes().size() ? "Train again" : advice.action()),
+                changes);
     }
 
     /**
@@ -96,7 +119,7 @@ final class PipelineVerdict {
                 if (decides || check.failed()) { checks.add(check.inStage(stage.getKey(), decides || counts)); }
                 if (counts && !decides) { objections.add(place + "the check " + check.kind() + " failed"); }
                 if (counts && advice.isEmpty() && !verdict.next().isEmpty()) {
-                    advice = new Advice(stage.getKey() + ": " + verdict.next().action(), verdict.next().changes());
+                    advice = inStage(stage.getKey(), verdict.next());
                 }
             }
         }

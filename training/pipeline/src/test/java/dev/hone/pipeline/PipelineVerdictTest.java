@@ -7,10 +7,25 @@ import dev.hone.train.report.RunVerdict.Outcome;
 import dev.hone.train.report.Verdict;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class PipelineVerdictTest {
+    @ParameterizedTest
+    @CsvSource({"chance, commonest_answer, PASSED, BETTER", "chance, , PASSED, MIXED", "collapse, , PASSED, BETTER",
+            "collapse, , DOUBTFUL, MIXED", "cost, , PASSED, MIXED"})
+    void theResultClearsTheChecksThatItPasses(String kind, String guess, Verdict.Status collapse, Outcome expected) {
+        Verdict early = Verdict.of(Outcome.MIXED, "a gain", List.of(new Verdict.Check(kind, Optional.ofNullable(guess),
+                Verdict.Status.FAILED, true, "planted", Optional.empty())), Advice.of("Go on").with("max_steps", 8));
+        Verdict last = Verdict.of(Outcome.BETTER, "a gain", List.of(Verdict.Check.of("collapse", collapse, "")),
+                Advice.NONE);
+        Verdict verdict = PipelineVerdict.combine(Map.of("sft", early, "grpo", last), List.of("grpo"),
+                Map.of("sft", PipelineVerdict.uncleared(early, last)));
+        assertThat(verdict.verdict()).isEqualTo(expected);
+        assertThat(verdict.next().text()).isEqualTo(expected == Outcome.BETTER ? "" : "sft: Go on: --sft.max_steps 8");
+    }
+
     @ParameterizedTest
     @CsvSource({"chance, MIXED", "cost, MIXED", "collapse, MIXED", "forgetting, MIXED", "task, MIXED",
             "gaming, BETTER"})
