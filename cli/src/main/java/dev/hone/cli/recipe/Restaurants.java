@@ -11,6 +11,7 @@ import dev.hone.text.data.file.DataFiles;
 import dev.hone.text.data.file.Row;
 import dev.hone.text.data.file.RowReader;
 import dev.hone.train.data.HeldOutPrompts;
+import dev.hone.train.data.RowGroups;
 import dev.hone.train.settings.DataSettings;
 
 /**
@@ -57,7 +58,7 @@ final class Restaurants {
         List<Sample> pairs = draws.sample(without(rated, test), PAIRS);
         DataSettings split = ConfigReader.record(DataSettings.class,
                 Map.of("data", List.of(RATINGS.name()), "eval_split", Math.min(HELD_OUT_PAIRS, pairs.size() / 5)));
-        StageRows rows = new StageRows(folder, new HeldOutPrompts(pairs, split));
+        StageRows rows = new StageRows(folder, RowGroups.NONE, new HeldOutPrompts(pairs, split));
         rows.demonstrations(draws.sample(without(written, test), DEMONSTRATIONS), false);
         rows.preferences(new Preferences(pairs, pairs), Optional.empty());
     }

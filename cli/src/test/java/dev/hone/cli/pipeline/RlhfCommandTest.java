@@ -33,8 +33,9 @@ class RlhfCommandTest {
         demonstrations = write("demonstrations", 240,
                 i -> Results.row("prompt", prompt(i), "completion", answer(i % 4 == 0 ? COLOURS : ANIMALS, i)));
         pairs = write("pairs", 160,
-                i -> Results.row("prompt", prompt(i), "chosen", answer(COLOURS, i), "rejected", answer(ANIMALS, i)));
-        whole = rlhf("whole", pairs);
+                i -> Results.row("prompt", prompt(i), "chosen", answer(COLOURS, i), "rejected", answer(ANIMALS, i),
+                        "parity", i % 2 == 0 ? "even" : "odd"));
+        whole = rlhf("whole", pairs, "--grpo.learning_rate", "1e-3", "--grpo.max_steps", "15", "--group_by", "parity");
         assertThat(whole.code()).as(whole.err()).isZero();
     }
 
@@ -82,6 +83,19 @@ class RlhfCommandTest {
 
         assertThat(Cli.run("pipeline", folder.resolve("whole/pipeline.yaml").toString()).out())
                 .contains("already done", "(from the stage grpo)").doesNotContain(" ran ");
+    }
+
+    @Test
+    void groupsAndPreferredAnswersReachTheStages() {
+        assertThat(folder.resolve("whole/gate/gate.json")).content().contains("groups/even/accuracy");
+        assertThat(folder.resolve("whole/grpo/metrics.jsonl")).content().contains("groups/odd/reward");
+        for (String stage : List.of("sft", "reward", "grpo")) {
+            assertThat(verdict("whole/" + stage).lines()).anyMatch(line -> line.contains("in the group odd"));
+        }
+        assertThat(verdict("whole/grpo").lines()).anyMatch(line -> line.contains("shortcut: no sign"));
+
+        assertThat(rlhf("ungrouped", pairs, "--group_by", "topic").refusal()).contains("column topic", "parity");
+        assertThat(folder.resolve("ungrouped/demonstrations")).doesNotExist();
     }
 
     @Test

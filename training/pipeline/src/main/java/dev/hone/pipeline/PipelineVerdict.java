@@ -15,7 +15,7 @@ final class PipelineVerdict {
 
     /** The findings of a training that count until a comparison of the last model with the first clears them. */
     static final Set<String> UNTIL_COMPARED = keys(CheckName.CHANCE, CheckName.COST, CheckName.COLLAPSE, CheckName.TASK,
-            CheckName.FORGETTING);
+            CheckName.FORGETTING, CheckName.SHORTCUT, CheckName.GROUP);
 
     private PipelineVerdict() {}
 

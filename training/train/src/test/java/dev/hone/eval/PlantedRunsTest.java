@@ -257,7 +257,7 @@ class PlantedRunsTest {
         expect(copying, Outcome.BETTER);
         String others = " --verdict_answers " + write(100, 164, i -> row("Item " + i + phrase(i), words(i)));
         expect(run("sft", copies, flags + others), Outcome.MIXED, "shortcut");
-        Random noise = new Random(0);
+        SplittableRandom noise = new SplittableRandom(0);
         assertThat(run("grpo", copies, ONLINE + "--max_steps 1 --model " + copying.model() + others,
                 _ -> Score.of(noise.nextDouble())).verdict().findings()).contains("shortcut");
     }

@@ -16,6 +16,7 @@ import dev.hone.text.data.Sample;
 import dev.hone.text.data.file.DataFolder;
 import dev.hone.text.encode.LossMode;
 import dev.hone.train.data.HeldOutPrompts;
+import dev.hone.train.data.RowGroups;
 import dev.hone.train.settings.DataPart;
 import dev.hone.train.settings.DataSettings;
 import dev.hone.train.settings.LabelledSettings;
@@ -49,7 +50,7 @@ record RlhfData(StageRows rows, int longestAnswer, boolean plain, Optional<Strin
                 : settings.evalSplit()
                         .orElseGet(() -> (double) new TaskReader(judged, labelled, false).of(Supervision.PAIRS, pairs)
                                 .heldOutRows());
-        StageRows rows = new StageRows(folder,
+        StageRows rows = new StageRows(folder, groups(settings),
                 new HeldOutPrompts(pairs, data(settings, settings.preferences(), Map.of("eval_split", split))));
 
         if (!settings.demonstrations().isEmpty()) {
@@ -70,6 +71,14 @@ record RlhfData(StageRows rows, int longestAnswer, boolean plain, Optional<Strin
         return new RlhfData(rows, longest(pairs, text),
                 !pairs.isEmpty() && pairs.getFirst().prompt() instanceof Passage.Plain,
                 obstacle(pairs, rows));
+    }
+
+    private static RowGroups groups(RlhfSettings settings) {
+        UnaryOperator<List<String>> inputs = files -> files.isEmpty()
+                ? files
+                : DataFolder.forTraining(data(settings, files, Map.of()).inputs());
+        return RowGroups.read(settings.groupBy(), inputs.apply(settings.preferences()),
+                inputs.apply(Stream.concat(settings.demonstrations().stream(), settings.prompts().stream()).toList()));
     }
 
     /** The options of a data set apply to an epoch of a single run, so they are refused. */

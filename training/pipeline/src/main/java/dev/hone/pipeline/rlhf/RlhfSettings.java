@@ -29,6 +29,8 @@ public record RlhfSettings(
         Optional<Double> evalSplit,
         @Setting(doc = "Columns of the preferences by role, such as chosen=better_answer; other columns are detected.")
         Map<String, String> columns,
+        @Setting(doc = "Column of the preferences that divides the prompts into groups, for the gate, the curves and the verdict.")
+        String groupBy,
         @Setting(doc = "Column with the prompts of the demonstrations; empty = detected.")
         String promptField,
         @Setting(doc = "Column with the answers of the demonstrations; empty = detected.")

@@ -82,7 +82,11 @@ record RlhfStages(RlhfSettings named, RlhfSettings local, RlhfData data, StageDr
         StageDraft stage = stage(named.method().command()).model(sft).rewardModel(reward).data(StageRows.PROMPTS)
                 .ptxData(StageRows.PREFERRED);
         named.maxCompletionLength().ifPresent(stage::maxCompletionLength);
-        if (data.plain()) { stage.plainText(); }
+        if (data.plain()) {
+            stage.plainText();
+        } else {
+            stage.verdictAnswers(StageRows.heldOut(StageRows.PREFERRED));
+        }
         return stage.choose(new RlhfStage.Policy(data.longestAnswer()));
     }
 

@@ -74,6 +74,13 @@ final class StageDraft {
     /** Has no effect on a method without a loss for imitation. */
     StageDraft ptxData(String rows) { return kind.reader().knows("ptx_data") ? rows("ptx_data", rows) : this; }
 
+    void verdictAnswers(String rows) { if (isChecked()) { rows("verdict_answers", rows); } }
+
+    private boolean isChecked() {
+        return !section.containsKey("verdict") && given.text("verdict").map(value -> !value.equalsIgnoreCase("false"))
+                .orElseGet(() -> !given.text("samples").equals(Optional.of("0")));
+    }
+
     StageDraft maxCompletionLength(int tokens) { return set("max_completion_length", tokens); }
 
     StageDraft failIfLengthSuffices() { return set("fail_if_length_suffices", true); }
@@ -125,6 +132,7 @@ final class StageDraft {
 
     /** Checks and adds the user's values. Keys of other tools stay text. */
     private StageDraft complete(ConfigReader reader) {
+        if (!common.settings().groupBy().isEmpty() && isChecked()) { set("group_by", StageRows.GROUP); }
         Map<String, Object> values = read(reader).toMap();
         given.without(PipelineStage.DEVICES).keys()
                 .forEach(key -> set(key, values.getOrDefault(key, String.join(",", given.texts(key)))));

@@ -6,6 +6,8 @@ import dev.hone.text.Message;
 import dev.hone.text.data.Passage;
 import dev.hone.text.data.Sample;
 import dev.hone.train.data.HeldOutPrompts;
+import dev.hone.train.data.PromptGroups;
+import dev.hone.train.data.RowGroups;
 
 /**
  * Writes the rows of the stages of RLHF into a folder. Each kind of rows has a file for training, and one for the
@@ -16,14 +18,20 @@ public final class StageRows {
     static final String PREFERRED = "preferred";
     static final String PAIRS = "pairs";
     static final String PROMPTS = "prompts";
+    /** The column with the value of {@code group_by}. */
+    static final String GROUP = "group";
     private static final String HELD_OUT = "-held-out";
 
     private final Path folder;
+    private final RowGroups groups;
+    /** The groups of the judged prompts, which also hold for rows that are made from several judgements. */
+    private final Map<UUID, String> judged = new HashMap<>();
     private final HeldOutPrompts heldOut;
     /** The number of rows in each file that has any. */
     private final Map<String, Integer> counts = new LinkedHashMap<>();
 
-    public StageRows(Path folder, HeldOutPrompts heldOut) {
+    public StageRows(Path folder, RowGroups groups, HeldOutPrompts heldOut) {
+        this.groups = groups;
         this.folder = folder;
         this.heldOut = heldOut;
     }
@@ -48,9 +56,12 @@ public final class StageRows {
 
     /** Writes the preferred answers, the pairs, and the prompts for reinforcement learning. */
     public void preferences(Preferences preferences, Optional<List<Sample>> prompts) {
+        List<Sample> rated = preferences.prompts();
+        if (!groups.isEmpty()) {
+            rated.forEach(row -> judged.put(PromptGroups.digest(row.prompt()), groups.name(row.origin())));
+        }
         divide(PREFERRED, preferences.preferred(), StageRows::demonstration);
         divide(PAIRS, preferences.pairs(), StageRows::pair);
-        List<Sample> rated = preferences.prompts();
         write(PROMPTS, prompts.orElse(rated), false, StageRows::prompt);
         write(heldOut(PROMPTS), rated, true, StageRows::prompt);
     }
@@ -64,7 +75,11 @@ public final class StageRows {
         try (Results results = new Results(Optional.of(folder.resolve(file(name))), _ -> {})) {
             for (Sample row : rows) {
                 if (heldOut.contains(row) != held) { continue; }
-                results.write(form.apply(row));
+                Map<String, Object> written = form.apply(row);
+                if (!groups.isEmpty()) {
+                    written.put(GROUP, judged.getOrDefault(PromptGroups.digest(row.prompt()), groups.name(row.origin())));
+                }
+                results.write(written);
                 counts.merge(name, 1, Integer::sum);
             }
             if (count(name) > 0) { results.complete(); }

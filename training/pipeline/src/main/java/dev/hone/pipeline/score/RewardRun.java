@@ -47,6 +47,7 @@ public final class RewardRun {
     private final List<String> labels;
     private final boolean bins;
     private final Consumer<String> notes;
+    private final List<Map.Entry<Origin, RewardQuality.Pair>> compared = new ArrayList<>();
 
     /**
      * Scores all data and prints a summary.
@@ -71,7 +72,7 @@ public final class RewardRun {
     }
 
     /** The results of a reward model on pairs, and on spoiled copies of their chosen answers. */
-    public record Tested(RewardQuality quality, SpoiledWins spoiled) {}
+    public record Tested(RewardQuality quality, SpoiledWins spoiled, List<Map.Entry<Origin, RewardQuality.Pair>> pairs) {}
 
     /** Scores pairs and spoiled answers, and prints a summary. */
     public static Tested test(RewardData pairs, ModelSettings files, ScoreSettings settings, Results results,
@@ -84,7 +85,7 @@ public final class RewardRun {
             SpoiledWins spoiled = SpoiledWins.of(run.scorer, run.encoder(labelled), pairs.dataset().samples(),
                     SpoiledWins.MOST_ANSWERS, () -> {});
             notes.accept(spoiled.render());
-            return new Tested(quality, spoiled);
+            return new Tested(quality, spoiled, run.compared);
         }
     }
 
@@ -108,20 +109,19 @@ public final class RewardRun {
                     + " the answers separately");
         }
         EncodedDataset pairs = encoder(labelled).encode(data.dataset(), DataKind.PREFERENCES);
-        List<RewardQuality.Pair> scored = new ArrayList<>();
         score(pairs, 2, (number, scores) -> {
             Example row = pairs.examples().get(number);
             Origin origin = pairs.origins().get(number);
             RewardQuality.Pair pair = new RewardQuality.Pair(scorer.meaning().number(scores.getFirst()),
                     scorer.meaning().number(scores.getLast()),
                     row.answerLength(0), row.answerLength(1), Optional.ofNullable(data.firstBetter().get(origin)));
-            scored.add(pair);
+            compared.add(Map.entry(origin, pair));
             results.write(Results.row("row", number, "source", origin.toString(), "chosen", pair.chosen(), "rejected",
                     pair.rejected(), "margin", pair.chosen() - pair.rejected(), "correct",
                     pair.chosen() > pair.rejected(), "chosen_tokens", pair.chosenLength(), "rejected_tokens",
                     pair.rejectedLength()));
         });
-        RewardQuality quality = RewardQuality.of(scored);
+        RewardQuality quality = RewardQuality.of(compared.stream().map(Map.Entry::getValue).toList());
         notes.accept(left(pairs.counts()));
         quality.render().lines().forEach(notes);
         data.lists().ifPresent(lists -> rankings(lists, labelled));

@@ -14,6 +14,8 @@ import dev.hone.pipeline.score.ScoreSettings;
 import dev.hone.tensor.ComputeDType;
 import dev.hone.text.DataException;
 import dev.hone.text.data.DataKind;
+import dev.hone.train.data.RowGroups;
+import dev.hone.train.offline.RewardQuality;
 import dev.hone.train.run.TrainingJob;
 import dev.hone.train.settings.LabelledSettings;
 import dev.hone.train.settings.ModelSettings;
@@ -35,6 +37,8 @@ public final class Gate implements Stage {
             boolean failIfExploitable,
             @Setting(value = "false", doc = "Fail unless it orders more pairs correctly than the rule that the longer answer is better.")
             boolean failIfLengthSuffices,
+            @Setting(doc = "Column that divides the pairs into groups, whose accuracies are shown.")
+            String groupBy,
             @Setting(doc = "Folder for gate.json and scores.jsonl. Default: no files are written.")
             Optional<Path> out,
             @Setting(files = true, doc = "Chat template: a built-in name, a .jinja file, or none for plain"
@@ -49,6 +53,8 @@ public final class Gate implements Stage {
             @Setting(value = "auto", doc = "Device: auto, cpu, cuda or cuda:N.")
             String device) {
         ModelSettings files() { return new ModelSettings(rewardModel, dtype, device, 0); }
+
+        RowGroups groups() { return RowGroups.read(groupBy, data, List.of()); }
     }
 
     @Override public String name() { return "gate"; }
@@ -58,9 +64,16 @@ public final class Gate implements Stage {
     @Override public Outcome perform(Config config, TrainingJob.RunContext context) {
         Settings gate = config.get(Settings.class);
         Notices notices = Stage.notices(context);
+        RowGroups groups = gate.groups();
         RewardRun.Tested tested = test(gate, notices);
         Map<String, Double> numbers = new LinkedHashMap<>(tested.quality().numbers());
         numbers.putAll(tested.spoiled().numbers());
+        groups.divide(tested.pairs(), Map.Entry::getKey).forEach((name, pairs) -> {
+            double accuracy = RewardQuality.of(pairs.stream().map(Map.Entry::getValue).toList()).accuracy();
+            numbers.put("groups/" + name + "/accuracy", accuracy);
+            notices.accept(String.format(Locale.ROOT, "group %s: accuracy %.1f %% on %,d pairs", name, 100 * accuracy,
+                    pairs.size()));
+        });
         gate.out().ifPresent(out -> Results.replace(out.resolve("gate.json"), numbers));
         tested.quality().requireAccuracy(gate.gateAccuracy(), gate.rewardModel(), "gate_accuracy");
         if (gate.failIfLengthSuffices()) {
@@ -82,7 +95,10 @@ public final class Gate implements Stage {
         }
     }
 
-    @Override public void requireData(Config config) { pairs(config.get(Settings.class)); }
+    @Override public void requireData(Config config) {
+        pairs(config.get(Settings.class));
+        config.get(Settings.class).groups();
+    }
 
     private static ScoreSettings scoring(Settings gate) {
         return ConfigReader
