@@ -45,6 +45,18 @@ class RlhfBuilderTest {
     }
 
     @Test
+    void aStageThatTheUserAddsToTheFileRuns() throws IOException {
+        RlhfBuilder builder = builder(60).with("max_steps", 1).with("verdict", false);
+        builder.run();
+        Path file = folder.resolve("pipeline.yaml");
+        String indent = Files.readString(file).replaceFirst("(?s).*\nstages:\n( *).*", "$1");
+        Files.writeString(file, indent + "- {name: sample, command: generate, model: sft, prompt: Hi, max_new_tokens: 2}\n",
+                StandardOpenOption.APPEND);
+        builder.run();
+        assertThat(folder.resolve("sample/rows.jsonl")).isNotEmptyFile();
+    }
+
+    @Test
     void theWarningsOfTheGateAreLogged() {
         List<Preference> contradictory = Tiny.orders(60).stream().map(Tiny.Order::question)
                 .flatMap(text -> Stream.of(Preference.of(text, "soon", "gone"), Preference.of(text, "gone", "soon")))

@@ -145,6 +145,7 @@ public final class Rlhf {
     public PipelineRun run(List<RunListener> listeners, BooleanSupplier stop) {
         List<Stage> kinds = new ArrayList<>(List.of(new Gate(), new EvaluationStage()));
         Objectives.commands().forEach(method -> kinds.add(new TrainingStage(method)));
+        ServiceLoader.load(Stage.class).forEach(kinds::add); // for stages that the user adds to the file
         return run(kinds, new Logged(notes, listeners), stop);
     }
 
