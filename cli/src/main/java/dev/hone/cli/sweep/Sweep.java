@@ -38,22 +38,28 @@ final class Sweep {
         this.words = words;
         this.stages = plan.stages();
         this.parts = plan.parts();
-        String shared = stages.getFirst().digest(Map.of()) + " " + parts.size() + " " + plan.metrics();
-        SweepState fresh = new SweepState("", plan.trials().values().stream()
-                .map(values -> new Trial(values, shared, List.of(), 0, "")).toList());
+        SweepState fresh = fresh(stages.getFirst().digest(Map.of()));
         Optional<SweepState> before = SweepState.read(plan.run().out());
+        boolean same = before.isPresent() && (before.get().same(fresh) || stages.stream()
+                .flatMap(trial -> stages.getFirst().earlierDigests(trial.folder())).map(this::fresh)
+                .anyMatch(before.get()::same));
         if (before.isPresent() && plan.run().overwrite()) {
             IntStream.rangeClosed(1, before.get().trials().size())
                     .mapToObj(number -> plan.run().out().resolve(SweepPlan.TRIAL + number)).filter(Files::isDirectory)
                     .forEach(folder -> RunFolder.open(folder).clear());
-        } else if (before.isPresent() && !(before.get().same(fresh) && plan.run().resume())) {
-            boolean same = before.get().same(fresh);
+        } else if (before.isPresent() && !(same && plan.run().resume())) {
             throw new ConfigException(new Problem("out", same ? "a sweep" : "a sweep with other settings or data",
                     same ? "--resume to continue it" : "the same settings and data, or another folder",
                     plan.run().out().toString(),
                     "--overwrite starts again and deletes its trials."));
         }
         this.state = before.filter(each -> !plan.run().overwrite()).orElse(fresh);
+    }
+
+    private SweepState fresh(String digest) {
+        String shared = digest + " " + parts.size() + " " + plan.metrics();
+        return new SweepState("", plan.trials().values().stream()
+                .map(values -> new Trial(values, shared, List.of(), 0, "")).toList());
     }
 
     int run() {

@@ -5,6 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import module java.base;
 import dev.hone.cli.Runs;
 import dev.hone.cli.main.Cli;
+import dev.hone.cli.main.Main;
+import dev.hone.config.YamlFile.Section;
+import dev.hone.model.StoredManifest;
+import dev.hone.pipeline.PipelineStage;
+import dev.hone.pipeline.stage.Stage;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -71,6 +76,29 @@ class SweepCommandTest {
         assertThat(results(Files.readString(state))).isEqualTo(results(noted));
         assertThat(sweep("--learning_rate 1e-3,1e-2 --reduction_factor 1 --overwrite").code()).isZero();
         assertThat(folder.resolve("out/trial-4/checkpoint-9")).doesNotExist();
+    }
+
+    @Test
+    void aSweepOfAVersionWithFewerSettingsResumes() throws IOException {
+        String trials = "--learning_rate 1e-3,1e-2 --reduction_factor 1";
+        assertThat(sweep(trials).code()).isZero();
+        Path trial = folder.resolve("out/trial-1");
+        Stage sft = Main.COMMANDS.require("sft").stage().orElseThrow();
+        Section none = sft.reader().given(List.of(), List.of());
+        Map<String, Object> stored = StoredManifest.read(trial).settings();
+        stored.remove(SweepPlan.STOP_AT);
+        PipelineStage stage = new PipelineStage("trial-1", sft, none, none, List.of(), trial,
+                sft.reader().bind(stored, "manifest"));
+        Map<String, String> older = new HashMap<>();
+        stage.config().toMap().forEach((key, value) -> older.put(key, String.valueOf(value)));
+        older.keySet().removeAll(Set.of("out", "resume", "overwrite", "max_skipped_steps"));
+        Path state = folder.resolve("out/sweep.json");
+        Files.writeString(state, Files.readString(state).replaceAll("\\p{XDigit}{64}", stage.digest(older, Map.of(), Map.of())));
+        assertThat(sweep(trials + " --resume").refusal()).contains("other settings");
+        Path manifest = trial.resolve(StoredManifest.FILE);
+        Files.writeString(manifest, Files.readString(manifest).replaceFirst("\"max_skipped_steps\"[^,]*,", ""));
+        assertThat(sweep(trials + " --resume").code()).isZero();
+        assertThat(sweep(trials + " --resume --max_skipped_steps 77").refusal()).contains("other settings");
     }
 
     private static List<String> results(String state) {

@@ -57,6 +57,8 @@ public final class StoredManifest {
         return values;
     }
 
+    public boolean has(String key) { return !setting(key).isMissingNode(); }
+
     public boolean hasSettings() { return json.path("configuration").isObject(); }
 
     /** A setting with a single value as text; empty if there is none. */

@@ -5,6 +5,7 @@ import dev.hone.config.Config;
 import dev.hone.config.Setting;
 import dev.hone.config.YamlFile.Section;
 import dev.hone.hub.Hub;
+import dev.hone.model.StoredManifest;
 import dev.hone.pipeline.stage.Stage;
 import dev.hone.text.DataException;
 import dev.hone.text.data.file.DataFiles;
@@ -74,6 +75,14 @@ public record PipelineStage(String name, Stage kind, Section section, Section sh
         parts.addAll(fingerprints(values(FIRST_INPUTS).filter(text -> !text.contains("{{") && !text.contains("{%"))));
         parts.addAll(new TreeMap<>(inputs).values());
         return sha256(parts);
+    }
+
+    /** The digests that the version which wrote a run may have computed. It lacked newer settings, and perhaps inputs. */
+    public Stream<String> earlierDigests(Path run) {
+        StoredManifest manifest = StoredManifest.read(run);
+        Map<String, String> known = settings();
+        known.keySet().removeIf(key -> !manifest.has(key) && !config.origins().containsKey(key));
+        return Stream.of(furtherInputs(), Map.<String, String>of()).map(inputs -> digest(known, inputs, Map.of()));
     }
 
     /** By key, the digests of all inputs outside {@link #FIRST_INPUTS}, such as a teacher. */
