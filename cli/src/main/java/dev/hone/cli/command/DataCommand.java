@@ -120,6 +120,7 @@ public final class DataCommand extends Command {
                         + (names.isMultiLabel() ? "labels" : names.areAnswers() ? "answer" : "class") + " ("
                         + columns.label() + ")");
         terminal.result(String.format(Locale.ROOT, "samples         %,d", rows.size()));
+        rows.schema().feedback().ifPresent(account -> terminal.result("feedback        " + account));
         terminal.result("task            " + reader.of(Supervision.CLASSES, rows.samples()).describe());
         for (int k = 0; k < names.names().size(); k++) {
             terminal.result(String.format(Locale.ROOT, "class           %s: %,d", excerpt(names.names().get(k)),
