@@ -2,6 +2,7 @@ package dev.hone.text.data;
 
 import module java.base;
 import dev.hone.config.io.RowList;
+import dev.hone.decision.ClassSpelling;
 import dev.hone.text.DataException;
 import dev.hone.text.TokenRules;
 import dev.hone.text.data.file.BadRowException;
@@ -18,8 +19,6 @@ public final class ClassNames {
     private static final Pattern SEPARATOR = Pattern.compile("[,;|，；、]");
     /** The separator of doccano. It does not split a name such as C#. */
     private static final Pattern HASH = Pattern.compile("(?<=\\S)#(?=[^\\s#,;|])");
-    private static final Pattern BLANKS = Pattern.compile("(?U)\\s+");
-    private static final Pattern INVISIBLE = Pattern.compile("[\\u00ad\\u200b\\u200e\\u200f\\u2060\\ufeff]");
     private static final Pattern WHOLE = Pattern.compile("(-?\\d{1,18})(?:\\.0+)?");
     /** Longer names are sentences. */
     private static final int NAME_BYTES = 48;
@@ -91,23 +90,14 @@ public final class ClassNames {
         Map<String, String> spellings = new TreeMap<>(Comparator
                 .<String>comparingLong(key -> WHOLE.matcher(key).matches() ? Long.parseLong(key) : Long.MAX_VALUE)
                 .thenComparing(Comparator.naturalOrder()));
-        found.forEach(name -> spellings.putIfAbsent(key(name), answers ? name : tidy(name)));
+        found.forEach(name -> spellings.putIfAbsent(key(name), answers ? name : ClassSpelling.tidy(name)));
         names.clear();
         indices.clear();
         spellings.values().forEach(this::add);
     }
 
-    private static String tidy(String name) {
-        String visible = INVISIBLE.matcher(Normalizer.normalize(name, Normalizer.Form.NFC)).replaceAll("");
-        String tidy = BLANKS.matcher(visible).replaceAll(" ").strip();
-        Matcher number = WHOLE.matcher(tidy);
-        return number.matches() ? number.group(1) : tidy;
-    }
-
     /** Equal for the spellings of one class. */
-    public static String key(String name) {
-        return tidy(Normalizer.normalize(name, Normalizer.Form.NFKC)).toLowerCase(Locale.ROOT);
-    }
+    public static String key(String name) { return ClassSpelling.key(name); }
 
     private boolean isMissing(String cell) {
         return !names.contains(cell) && (key(cell).isEmpty() || MISSING.contains(key(cell)));
@@ -127,9 +117,9 @@ public final class ClassNames {
 
     /** A list of 0 and 1 with a repeated value marks the labels by their positions. */
     private static List<String> positions(List<String> values) {
-        boolean marks = values.size() > 2 && values.stream().allMatch(value -> tidy(value).matches("[01]"));
+        boolean marks = values.size() > 2 && values.stream().allMatch(value -> ClassSpelling.tidy(value).matches("[01]"));
         return marks
-                ? IntStream.range(0, values.size()).filter(i -> tidy(values.get(i)).equals("1"))
+                ? IntStream.range(0, values.size()).filter(i -> ClassSpelling.tidy(values.get(i)).equals("1"))
                         .mapToObj(Integer::toString).toList()
                 : values;
     }
