@@ -32,7 +32,7 @@ def ask(address, prompt, tokens):
     request = urllib.request.Request(address, json.dumps(body).encode(), {"Content-Type": "application/json"})
     try:
         answer = json.load(urllib.request.urlopen(request)).get("completion_probabilities", [])
-        return [(token["id"], token["logprob"]) for token in answer]
+        return [(token["id"], float("inf") if token["logprob"] is None else token["logprob"]) for token in answer]
     except urllib.error.HTTPError:  # the server refuses what is no UTF-8, which models with random weights write
         return ask(address, prompt, tokens // 2) if tokens > 1 else []
 

@@ -231,6 +231,10 @@ public final class GgufExport {
     }
 
     private void warnOfLosses(TextFile language) {
+        if (kind == Kind.F16 && architecture == GgufArchitecture.GRANITE_HYBRID) {
+            warnings.add("llama.cpp can compute NaN from an F16 file of Granite 4, as it does for granite-4.0-350m:"
+                    + " use --type q8_0");
+        }
         if (Files.exists(folder.resolve(QValueHeads.FILE))) {
             warnings.add("GGUF has no place for the Q and V heads, so the file samples without them: use hone serve");
         }
