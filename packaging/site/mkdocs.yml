@@ -61,6 +61,7 @@ nav:
       - Published scorers: scorers.md
       - Hub: hub.md
       - GGUF, llama.cpp, Ollama: gguf.md
+      - ONNX, Java 17: onnx.md
       - Generate and chat: generate.md
       - HTTP server: serve.md
       - Runs in the browser: board.md
