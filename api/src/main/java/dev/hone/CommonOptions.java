@@ -467,6 +467,17 @@ public final class CommonOptions {
         /** Questions with short answers that the model must not forget. Default: built-in general questions. Also
             accepts a hub name (org/name). Default: empty. Key: {@code verdict_questions}. */
         default B verdictQuestions(String... value) { return with("verdict_questions", List.of(value)); }
+        /** Files with preferred answers to the held-out prompts. The policy must not refuse or copy far more often.
+            Default: the answers in the rows. Also accepts a hub name (org/name). Default: empty. Key:
+            {@code verdict_answers}. */
+        default B verdictAnswers(Path... value) { return with("verdict_answers", List.of(value)); }
+        /** Files with preferred answers to the held-out prompts. The policy must not refuse or copy far more often.
+            Default: the answers in the rows. Also accepts a hub name (org/name). Default: empty. Key:
+            {@code verdict_answers}. */
+        default B verdictAnswers(String... value) { return with("verdict_answers", List.of(value)); }
+        /** Column that divides the rows into groups. The verdict and the curves of rewards show each group; one that
+            got worse prevents better. Default: empty. Key: {@code group_by}. */
+        default B groupBy(String value) { return with("group_by", value); }
         /** Second judge for the verdict, in the form of reward, such as model(path=DIR). It takes no part in the
             training. Default: empty. Key: {@code verdict_judge}. */
         default B verdictJudge(String... value) { return with("verdict_judge", List.of(value)); }
