@@ -3,9 +3,9 @@ package dev.hone.cli;
 import module java.base;
 import module java.net.http;
 import dev.hone.config.io.Http;
+import dev.hone.config.io.TryParse;
 import dev.hone.model.ModelException;
 import dev.hone.text.Message;
-import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -81,11 +81,7 @@ public final class RemoteChat extends Turns implements AutoCloseable {
     }
 
     private static JsonNode parsed(String body) {
-        try {
-            return JSON.readTree(body);
-        } catch (JacksonException noJson) {
-            return JSON.createObjectNode();
-        }
+        return TryParse.json(JSON, body).orElseGet(JSON::createObjectNode);
     }
 
     @Override Message reply(BooleanSupplier stopped) {

@@ -6,21 +6,16 @@ import com.sun.net.httpserver.HttpExchange;
 /** A request that has passed the checks of {@link Access}. */
 public final class Request {
     private final HttpExchange exchange;
-    private final List<String> path;
     private final Map<String, String> parts;
     private final long mostBytes;
 
-    Request(HttpExchange exchange, List<String> path, Map<String, String> parts, long mostBytes) {
+    Request(HttpExchange exchange, Map<String, String> parts, long mostBytes) {
         this.exchange = exchange;
-        this.path = path;
         this.parts = parts;
         this.mostBytes = mostBytes;
     }
 
     public String method() { return exchange.getRequestMethod(); }
-
-    /** The decoded path without the query. For the variables of the route, see {@link #part}. */
-    public String path() { return "/" + String.join("/", path); }
 
     /** The value of a path variable, {@code {name}} in the route. */
     public String part(String name) { return Objects.requireNonNull(parts.get(name), name); }

@@ -157,12 +157,12 @@ public final class WebServer implements AutoCloseable {
                 .orElseThrow(() -> unknown(method, "/" + String.join("/", path), there));
         long most = route.mostBytes() < 0 ? settings.maxRequestMb() * MEGABYTE : route.mostBytes();
         requireBody(headers, route, most);
-        return route.handler().handle(new Request(exchange, path, route.match(path).orElseThrow(), most));
+        return route.handler().handle(new Request(exchange, route.match(path).orElseThrow(), most));
     }
 
     private Response login(HttpExchange exchange, List<String> path) throws IOException {
         access.requireOwnPage(exchange.getRequestHeaders());
-        Request request = new Request(exchange, path, Map.of(), MEGABYTE);
+        Request request = new Request(exchange, Map.of(), MEGABYTE);
         Optional<String> key = Optional.empty();
         if (request.method().equals("POST")) {
             String form = new String(request.body().readAllBytes(), StandardCharsets.UTF_8);

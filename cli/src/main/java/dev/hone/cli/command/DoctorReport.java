@@ -5,6 +5,7 @@ import dev.hone.cli.Failure;
 import dev.hone.cli.command.DoctorCommand.Finding;
 import dev.hone.config.HoneException;
 import dev.hone.config.io.AtomicFiles;
+import dev.hone.config.io.JarFiles;
 import dev.hone.model.backbone.SelfCheckErrors;
 import dev.hone.model.hub.Models;
 import dev.hone.pipeline.io.Results;
@@ -58,11 +59,7 @@ record DoctorReport(String model, Part<MachinePart> machine, Part<SelfCheckPart>
 
         /** The values of {@link #MODEL}. {@code hone doctor --report --json} prints them on a CPU without bf16. */
         static Expected stored() {
-            try (InputStream json = Objects.requireNonNull(Expected.class.getResourceAsStream("report-values.json"))) {
-                return JsonMapper.shared().readValue(json, Expected.class);
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
+            return JsonMapper.shared().readValue(JarFiles.text(Expected.class, "report-values.json"), Expected.class);
         }
     }
 

@@ -2,6 +2,7 @@ package dev.hone.cli.recipe;
 
 import module java.base;
 import dev.hone.config.io.AtomicFiles;
+import dev.hone.config.io.JarFiles;
 
 /**
  * A pipeline file that ships with Hone.
@@ -55,22 +56,13 @@ record RecipeFile(String name, String summary, Optional<String> time, String mem
         if (writer == null || Files.exists(folder, LinkOption.NOFOLLOW_LINKS)) { return; }
         Path unfinished = parent.resolve(name + "-data.tmp");
         writer.accept(unfinished);
-        try {
-            AtomicFiles.rename(unfinished, folder);
-        } catch (IOException failure) {
-            throw AtomicFiles.unwritable(folder, failure);
-        }
+        AtomicFiles.writing(folder, () -> AtomicFiles.rename(unfinished, folder));
         notes.accept("the data of the recipe are in " + folder);
     }
 
     String text(Size size) { return resource(fileName(size)); }
 
     private static String resource(String file) {
-        String resource = "/dev/hone/cli/recipes/" + file;
-        try (InputStream text = RecipeFile.class.getResourceAsStream(resource)) {
-            return new String(Objects.requireNonNull(text, resource).readAllBytes(), StandardCharsets.UTF_8);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return JarFiles.text(RecipeFile.class, "/dev/hone/cli/recipes/" + file);
     }
 }

@@ -1,7 +1,7 @@
 package dev.hone.config;
 
 import module java.base;
-import tools.jackson.core.JacksonException;
+import dev.hone.config.io.TryParse;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -28,12 +28,7 @@ record DataIndex(Path folder, JsonNode sets) {
     }
 
     private static Optional<DataIndex> read(Path folder) {
-        try {
-            return Optional
-                    .of(new DataIndex(folder, new JsonMapper().readTree(Files.readAllBytes(folder.resolve(FILE)))));
-        } catch (IOException | JacksonException unreadable) {
-            return Optional.empty();
-        }
+        return TryParse.json(new JsonMapper(), folder.resolve(FILE)).map(index -> new DataIndex(folder, index));
     }
 
     /** Replaces names, separated by commas, by files or hub names; unknown names do not change. */

@@ -1,6 +1,7 @@
 package dev.hone.model;
 
 import module java.base;
+import dev.hone.config.io.JarFiles;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
@@ -36,11 +37,7 @@ public final class DefaultConfigs {
     }
 
     private static JsonNode all() {
-        try (InputStream file = DefaultConfigs.class.getResourceAsStream("families.json")) {
-            return new JsonMapper().readTree(Objects.requireNonNull(file));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return new JsonMapper().readTree(JarFiles.text(DefaultConfigs.class, "families.json"));
     }
 
     /**

@@ -149,10 +149,12 @@ public final class HubConfig {
     public int count(String key, int otherwise) { return optionalCount(key).orElse(otherwise); }
 
     /** A positive integer; empty if the key is missing or null. */
-    public Optional<Integer> optionalCount(String key) {
+    public Optional<Integer> optionalCount(String key) { return integer(key, 1, "a positive whole number"); }
+
+    private Optional<Integer> integer(String key, int least, String expected) {
         return value(key).map(node -> {
-            if (!node.isIntegralNumber() || !node.canConvertToInt() || node.intValue() <= 0) {
-                throw wrong(key, node, "a positive whole number");
+            if (!node.isIntegralNumber() || !node.canConvertToInt() || node.intValue() < least) {
+                throw wrong(key, node, expected);
             }
             return node.intValue();
         });
@@ -160,12 +162,7 @@ public final class HubConfig {
 
     /** An integer of at least 0. */
     public int wholeNumber(String key, int otherwise) {
-        return value(key).map(node -> {
-            if (!node.isIntegralNumber() || !node.canConvertToInt() || node.intValue() < 0) {
-                throw wrong(key, node, "a whole number, 0 or more");
-            }
-            return node.intValue();
-        }).orElse(otherwise);
+        return integer(key, 0, "a whole number, 0 or more").orElse(otherwise);
     }
 
     public double number(String key, double otherwise) {

@@ -1,6 +1,7 @@
 package dev.hone.rollout;
 
 import module java.base;
+import dev.hone.config.io.Threads;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -92,15 +93,7 @@ final class RequestQueue {
 
     /** Sleeps until the engine has no driver or all requests are done. */
     synchronized void awaitTurn(CompletableFuture<?> all) {
-        boolean interrupted = false;
-        while (driver != null && !all.isDone()) {
-            try {
-                wait();
-            } catch (InterruptedException e) {
-                interrupted = true;
-            }
-        }
-        if (interrupted) { Thread.currentThread().interrupt(); }
+        Threads.waitWhile(() -> driver != null && !all.isDone(), this::wait);
     }
 
     synchronized void wake() { notifyAll(); }

@@ -40,7 +40,7 @@ class ParkedSequencesTest {
                 .mapToObj(i -> IntStream.range(i, i + (i == 0 ? 500 : 80)).toArray()).toList();
         for (int[] ids : sequences) {
             Tensor state = Scope.owned(() -> Tensors.empty(DType.UINT8, Device.CPU, 40L << 20));
-            parked.keep(KEY, new Object(), ids, List.of(new Parked(ids.length, 1, List.of(state))));
+            parked.keep(KEY, new Object(), ids, List.of(new Parked(ids.length, 1, List.of(state), new TreeMap<>())));
         }
         assertThat(IntStream.range(0, 10).filter(i -> parked.known(KEY, this, sequences.get(i), true) > 0))
                 .containsExactly(0, 7, 8, 9);

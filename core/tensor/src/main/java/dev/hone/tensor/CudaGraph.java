@@ -5,6 +5,7 @@ import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import module java.base;
+import dev.hone.config.io.Closeables;
 import dev.hone.tensor.system.NativeCalls;
 import org.bytedeco.javacpp.Pointer;
 import org.bytedeco.pytorch.PointerConsumer;
@@ -79,13 +80,8 @@ final class CudaGraph implements AutoCloseable {
         synchronized (CAPTURE) {
             return CudaStreams.on(device, stream(device), () -> {
                 CudaGraph graph = new CudaGraph();
-                try {
-                    graph.record(device, other, computation);
-                    return graph;
-                } catch (RuntimeException | Error failure) {
-                    graph.close();
-                    throw failure;
-                }
+                Closeables.closeOnFailure(graph::close, () -> graph.record(device, other, computation));
+                return graph;
             });
         }
     }

@@ -1,6 +1,8 @@
 package dev.hone.tensor;
 
 import module java.base;
+import dev.hone.config.io.AtomicFiles;
+import dev.hone.config.io.JarFiles;
 import org.bytedeco.javacpp.Loader;
 
 /**
@@ -27,12 +29,8 @@ record CudaLibraries(Map<String, Path> found, List<Path> older) {
             "extras/CUPTI/lib64");
 
     private static List<Library> needed() {
-        try (InputStream list = Objects.requireNonNull(CudaLibraries.class.getResourceAsStream("cuda-libraries.txt"))) {
-            return new String(list.readAllBytes(), StandardCharsets.UTF_8).lines().filter(line -> !line.startsWith("#"))
-                    .map(line -> line.split(":")).map(parts -> new Library(parts[0], parts[1])).toList();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return JarFiles.text(CudaLibraries.class, "cuda-libraries.txt").lines().filter(line -> !line.startsWith("#"))
+                .map(line -> line.split(":")).map(parts -> new Library(parts[0], parts[1])).toList();
     }
 
     /** The folders to search, the preferred one first. */
@@ -75,11 +73,8 @@ record CudaLibraries(Map<String, Path> found, List<Path> older) {
     }
 
     private static List<Path> children(Path folder, String prefix) {
-        try (Stream<Path> all = Files.list(folder)) {
-            return all.filter(child -> child.getFileName().toString().startsWith(prefix)).sorted().toList();
-        } catch (IOException absent) {
-            return List.of();
-        }
+        return AtomicFiles.childrenIfReadable(folder).stream()
+                .filter(child -> child.getFileName().toString().startsWith(prefix)).toList();
     }
 
     private static Optional<Path> find(List<Path> folders, String name) {

@@ -2,6 +2,7 @@ package dev.hone.tensor;
 
 import module java.base;
 import dev.hone.config.Internal;
+import dev.hone.config.io.AtomicFiles;
 import dev.hone.tensor.system.SystemFiles;
 import org.bytedeco.javacpp.Loader;
 import org.bytedeco.pytorch.Context;
@@ -50,12 +51,9 @@ public record Gpu(boolean natives, boolean loaded, List<String> missing, Optiona
 
     /** Counts NVIDIA's display controllers in Linux's folder of PCI devices. */
     static int onBus(Path devices) {
-        try (Stream<Path> all = Files.list(devices)) {
-            return (int) all.filter(device -> SystemFiles.text(device.resolve("vendor")).startsWith("0x10de")
-                    && SystemFiles.text(device.resolve("class")).startsWith("0x03")).count();
-        } catch (IOException otherSystem) {
-            return 0;
-        }
+        return (int) AtomicFiles.childrenIfReadable(devices).stream()
+                .filter(device -> SystemFiles.text(device.resolve("vendor")).startsWith("0x10de")
+                        && SystemFiles.text(device.resolve("class")).startsWith("0x03")).count();
     }
 
     /** Whether the class path has libtorch for GPUs. */

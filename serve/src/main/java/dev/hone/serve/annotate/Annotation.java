@@ -55,11 +55,6 @@ public final class Annotation implements AutoCloseable {
     private int round;
     private boolean warned;
 
-    /** For data whose columns are detected. */
-    public Annotation(AnnotationSettings settings, Optional<AnswerWriter> writer, Consumer<String> notes) {
-        this(settings, ColumnSettings.defaults(), writer, notes);
-    }
-
     /**
      * Reads the data, and the annotations in the folder.
      *

@@ -2,6 +2,7 @@ package dev.hone.serve.board;
 
 import module java.base;
 import dev.hone.config.io.AtomicFiles;
+import dev.hone.config.io.TryParse;
 import dev.hone.hub.Hub;
 import dev.hone.model.ModelException;
 import dev.hone.model.StoredManifest;
@@ -16,7 +17,6 @@ import dev.hone.serve.StoredWarnings;
 import dev.hone.serve.openai.ScoringModel;
 import dev.hone.train.report.MetricTitle;
 import dev.hone.train.report.WorseAnswers;
-import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -169,15 +169,9 @@ public final class Board {
 
     /** The latest completions, newest first. */
     private static Map<String, Object> answers(ListedRun run) {
-        List<JsonNode> rows = new ArrayList<>();
-        FileTail.read(run.folder().rollouts(), ANSWERS_TAIL).lines().forEach(line -> {
-            try {
-                JsonNode row = Json.MAPPER.readTree(line);
-                if (row.isObject()) { rows.add(row); }
-            } catch (JacksonException torn) {
-                // the last line may be incomplete
-            }
-        });
+        List<JsonNode> rows = FileTail.read(run.folder().rollouts(), ANSWERS_TAIL).lines()
+                .flatMap(line -> TryParse.json(Json.MAPPER, line).stream()) // the last line may be incomplete
+                .filter(JsonNode::isObject).toList();
         return Json.object("answers", rows.reversed().stream().limit(ANSWERS).toList());
     }
 

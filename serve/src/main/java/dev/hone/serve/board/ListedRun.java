@@ -1,6 +1,7 @@
 package dev.hone.serve.board;
 
 import module java.base;
+import dev.hone.config.io.TryParse;
 import dev.hone.model.AdapterFolder;
 import dev.hone.model.StoredManifest;
 import dev.hone.serve.FileTail;
@@ -11,7 +12,6 @@ import dev.hone.train.report.KeyMetrics;
 import dev.hone.train.report.MetricRow;
 import dev.hone.train.report.Verdict;
 import dev.hone.train.report.VerdictView;
-import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
 /** A run in the list of the board. It reads only the manifest, the verdict and the end of the metrics, and only if they changed. */
@@ -138,11 +138,7 @@ final class ListedRun {
     }
 
     private static JsonNode read(Path file) {
-        try {
-            return Json.MAPPER.readTree(Files.readAllBytes(file));
-        } catch (IOException | JacksonException missing) {
-            return Json.MAPPER.createObjectNode();
-        }
+        return TryParse.json(Json.MAPPER, file).orElseGet(Json.MAPPER::createObjectNode);
     }
 
     /** The process that trains; empty if it has ended or runs on another machine. */

@@ -4,6 +4,7 @@ import module java.base;
 import dev.hone.config.Config;
 import dev.hone.config.ConfigException;
 import dev.hone.config.ConfigReader;
+import dev.hone.config.io.AtomicFiles;
 import dev.hone.hub.Hub;
 import dev.hone.model.AdapterFolder;
 import dev.hone.model.ModelException;
@@ -45,9 +46,9 @@ record LocalFiles(SortedSet<String> models, SortedSet<String> data) {
             }
             level = below;
         }
-        for (Path repository : children(Hub.cache())) {
+        for (Path repository : AtomicFiles.childrenIfReadable(Hub.cache())) {
             String name = String.valueOf(repository.getFileName());
-            if (name.startsWith("models--") && children(repository.resolve("snapshots")).stream()
+            if (name.startsWith("models--") && AtomicFiles.childrenIfReadable(repository.resolve("snapshots")).stream()
                     .anyMatch(LocalFiles::isModel)) {
                 found.models.add(name.substring("models--".length()).replaceFirst("--", "/"));
             }
@@ -63,7 +64,7 @@ record LocalFiles(SortedSet<String> models, SortedSet<String> data) {
         }
         boolean run = RunFinder.marks(folder).anyMatch(Files::exists);
         List<Path> folders = new ArrayList<>();
-        for (Path child : children(folder)) {
+        for (Path child : AtomicFiles.childrenIfReadable(folder)) {
             String name = String.valueOf(child.getFileName());
             if (SKIPPED.matcher(name).matches()) { continue; }
             if (Files.isDirectory(child)) {
@@ -81,16 +82,8 @@ record LocalFiles(SortedSet<String> models, SortedSet<String> data) {
 
     private static boolean isModel(Path folder) {
         return AdapterFolder.isAdapter(folder)
-                || Files.exists(folder.resolve("config.json")) && children(folder).stream()
+                || Files.exists(folder.resolve("config.json")) && AtomicFiles.childrenIfReadable(folder).stream()
                         .anyMatch(file -> file.toString().endsWith(".safetensors") || file.toString().endsWith(".bin"));
-    }
-
-    private static List<Path> children(Path folder) {
-        try (Stream<Path> all = Files.list(folder)) {
-            return all.sorted().toList();
-        } catch (IOException | UncheckedIOException missing) {
-            return List.of();
-        }
     }
 
     /** Stores an uploaded file below the board's folder. It never replaces a file, since a run may need that to resume. */

@@ -1,6 +1,7 @@
 package dev.hone.serve.board;
 
 import module java.base;
+import dev.hone.config.io.AtomicFiles;
 import dev.hone.train.checkpoint.RunFolder;
 
 /** Finds the runs in a folder and its subfolders, such as the runs of a pipeline or a sweep. */
@@ -36,12 +37,7 @@ final class RunFinder {
 
     private static void search(Path folder, String id, int depth, Map<String, Path> found, int[] left) {
         if (left[0]-- <= 0) { return; }
-        List<Path> inside = new ArrayList<>();
-        try (DirectoryStream<Path> children = Files.newDirectoryStream(folder)) {
-            children.forEach(inside::add);
-        } catch (IOException | DirectoryIteratorException gone) {
-            return; // deleted or forbidden
-        }
+        List<Path> inside = AtomicFiles.childrenIfReadable(folder);
         if (marks(folder).anyMatch(inside::contains)) { found.put(id.isEmpty() ? "." : id, folder); }
         if (depth == 0) { return; }
         for (Path child : inside) {

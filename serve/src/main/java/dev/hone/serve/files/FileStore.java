@@ -64,12 +64,10 @@ public final class FileStore {
             long now = clock.instant().getEpochSecond();
             StoredFile file = new StoredFile(Ids.next("file-"), filename, purpose, bytes, now,
                     lifetime.isPresent() ? OptionalLong.of(now + lifetime.getAsLong()) : OptionalLong.empty());
-            try {
+            AtomicFiles.writing(folder, () -> {
                 AtomicFiles.replace(aside.resolve(ABOUT), JSON.writeValueAsBytes(file.json()));
                 AtomicFiles.rename(aside, folder.resolve(file.id()));
-            } catch (IOException failure) {
-                throw AtomicFiles.unwritable(folder, failure);
-            }
+            });
             files.put(file.id(), file);
             return file;
         }
@@ -163,11 +161,7 @@ public final class FileStore {
     public void delete(StoredFile file) {
         if (files.remove(file.id()) == null) { return; }
         Path aside = folder.resolve(ASIDE + UUID.randomUUID());
-        try {
-            AtomicFiles.rename(folder.resolve(file.id()), aside);
-        } catch (IOException failure) {
-            throw AtomicFiles.unwritable(folder, failure);
-        }
+        AtomicFiles.writing(folder, () -> AtomicFiles.rename(folder.resolve(file.id()), aside));
         remove(aside);
     }
 

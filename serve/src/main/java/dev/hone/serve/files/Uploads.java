@@ -2,9 +2,9 @@ package dev.hone.serve.files;
 
 import module java.base;
 import dev.hone.config.io.AtomicFiles;
+import dev.hone.config.io.TryParse;
 import dev.hone.serve.ApiException;
 import dev.hone.serve.Fields;
-import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
@@ -107,11 +107,9 @@ public final class Uploads {
     private ObjectNode end(ObjectNode upload, String status) {
         upload.put("status", status);
         write(upload);
-        try (Stream<Path> parts = Files.list(place(upload))) {
-            parts.filter(part -> !part.endsWith(ABOUT)).toList().forEach(FileStore::remove);
-        } catch (IOException later) {
-            // deleted with the folder when the upload expires
-        }
+        // what remains is deleted with the folder when the upload expires
+        AtomicFiles.childrenIfReadable(place(upload)).stream().filter(part -> !part.endsWith(ABOUT))
+                .forEach(FileStore::remove);
         return upload.without("lifetime");
     }
 
@@ -158,13 +156,8 @@ public final class Uploads {
     }
 
     private Optional<ObjectNode> read(String id) {
-        try {
-            return JSON.readTree(Files.readAllBytes(folder.resolve(id).resolve(ABOUT))) instanceof ObjectNode upload
-                    ? Optional.of(upload)
-                    : Optional.empty();
-        } catch (IOException | JacksonException damaged) {
-            return Optional.empty();
-        }
+        return TryParse.json(JSON, folder.resolve(id).resolve(ABOUT)).filter(ObjectNode.class::isInstance)
+                .map(ObjectNode.class::cast);
     }
 
     private void expire() {

@@ -1,6 +1,7 @@
 package dev.hone.serve.pages;
 
 import module java.base;
+import dev.hone.config.io.JarFiles;
 import dev.hone.serve.Response;
 import dev.hone.serve.Route;
 
@@ -42,16 +43,8 @@ public final class Pages {
         return texts.entrySet().stream().map(entry -> {
             String file = entry.getValue();
             String type = Objects.requireNonNull(TYPES.get(file.substring(file.lastIndexOf('.') + 1)));
-            String text = read(file);
+            String text = JarFiles.text(Pages.class, file);
             return Route.get(entry.getKey(), _ -> Response.text(type, text).with("Cache-Control", "no-cache"));
         }).toList();
-    }
-
-    private static String read(String name) {
-        try (InputStream file = Pages.class.getResourceAsStream(name)) {
-            return new String(Objects.requireNonNull(file, name).readAllBytes(), StandardCharsets.UTF_8);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 }

@@ -8,6 +8,7 @@ import dev.hone.serve.ServerSettings;
 import dev.hone.serve.WebServer;
 import dev.hone.serve.pages.Pages;
 import dev.hone.testkit.ChildJvm;
+import dev.hone.train.settings.ColumnSettings;
 import tools.jackson.databind.JsonNode;
 
 /** An annotation server for tests. As a program, it prints its address and runs until it is killed. */
@@ -21,8 +22,8 @@ public record AnnotationServer(Annotation annotation, WebServer web) implements 
             Optional<AnswerWriter> writer, Optional<String> key) {
         Map<String, Object> settings = new HashMap<>(Map.of("data", List.of(data.toString()), "out", out.toString()));
         settings.putAll(more);
-        Annotation annotation = new Annotation(ConfigReader.record(AnnotationSettings.class, settings), writer,
-                System.err::println);
+        Annotation annotation = new Annotation(ConfigReader.record(AnnotationSettings.class, settings),
+                ColumnSettings.defaults(), writer, System.err::println);
         ServerSettings server = new ServerSettings("127.0.0.1", port, "", List.of(), 16, 1000, 0);
         return new AnnotationServer(annotation, WebServer.start(server, key,
                 Stream.concat(Pages.annotation().stream(), annotation.routes().stream()).toList(),

@@ -17,6 +17,7 @@ import dev.hone.serve.openai.OpenAiRoutes;
 import dev.hone.serve.openai.ServedModels;
 import dev.hone.serve.openai.WeightRoutes;
 import dev.hone.testkit.Clone;
+import dev.hone.train.settings.ColumnSettings;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -55,8 +56,8 @@ class RoutesPageTest {
                                 Map.of("jobs", folder.resolve("jobs").toString())),
                         ConfigReader.record(JudgeSettings.class, Map.of()), _ -> {});
                 Annotation annotation = new Annotation(ConfigReader.record(AnnotationSettings.class,
-                        Map.of("data", data.toString(), "out", folder.resolve("out").toString())), Optional.empty(),
-                        _ -> {})) {
+                        Map.of("data", data.toString(), "out", folder.resolve("out").toString())),
+                        ColumnSettings.defaults(), Optional.empty(), _ -> {})) {
             Board board = new Board(folder, Optional.of(new RunStarter(folder, "", String::valueOf)));
             return INTRODUCTION
                     + section("Models", "[`hone serve`](serve.md) has these routes.",

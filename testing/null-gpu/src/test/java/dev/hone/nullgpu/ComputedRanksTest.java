@@ -94,7 +94,7 @@ class ComputedRanksTest {
             }
             System.setProperty("hone.collective.timeout", "15");
             ProcessGroup group = ProcessGroup.join(Rank.local(rank, 2, Integer.parseInt(arguments[1])),
-                    Duration.ofMinutes(1));
+                    Duration.ofMinutes(1), 1);
             try (TensorServer server = new TensorServer(group); Scope scope = Scope.open()) {
                 Tensor weights = Tensors.full(3, DType.FLOAT32, 1).to(GPU);
                 server.lend("weights", () -> weights);

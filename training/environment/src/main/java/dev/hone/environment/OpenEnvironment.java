@@ -3,13 +3,13 @@ package dev.hone.environment;
 import module java.base;
 import module java.net.http;
 import dev.hone.config.io.Http;
+import dev.hone.config.io.TryParse;
 import dev.hone.environment.guard.TimedCalls;
 import dev.hone.reward.Score;
 import dev.hone.rollout.constraint.ToolCall;
 import dev.hone.text.Message;
 import dev.hone.text.RowTexts;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JacksonException;
 import tools.jackson.core.type.TypeReference;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -311,12 +311,7 @@ final class OpenEnvironment implements Environment {
     /** The JSON value that a text is, with or without a code fence. */
     private static Optional<JsonNode> json(String text) {
         Matcher fenced = FENCED.matcher(text.strip());
-        try {
-            return Optional.of(JSON.readTree(fenced.matches() ? fenced.group(1) : text))
-                    .filter(value -> !value.isMissingNode());
-        } catch (JacksonException words) {
-            return Optional.empty();
-        }
+        return TryParse.json(JSON, fenced.matches() ? fenced.group(1) : text).filter(value -> !value.isMissingNode());
     }
 
     @Override public Optional<Score> reward() throws IOException {

@@ -55,11 +55,7 @@ public record PipelineResult(PipelineStage stage, Map<String, RunVerdict.Outcome
     }
 
     private static void link(Path file, Path target) {
-        try {
-            AtomicFiles.linkOrCopy(file, target);
-        } catch (IOException failure) {
-            throw AtomicFiles.unwritable(target, failure);
-        }
+        AtomicFiles.writing(target, () -> AtomicFiles.linkOrCopy(file, target));
     }
 
     /** Where the model comes from, and why. */

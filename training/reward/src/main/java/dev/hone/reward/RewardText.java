@@ -2,6 +2,7 @@ package dev.hone.reward;
 
 import module java.base;
 import dev.hone.config.Problem;
+import dev.hone.config.io.TryParse;
 
 /** Splits a selection of rewards into its parts. */
 public final class RewardText {
@@ -46,12 +47,8 @@ public final class RewardText {
     }
 
     private static double weight(String text, String where, List<Problem> problems) {
-        try {
-            double weight = Double.parseDouble(text);
-            if (Double.isFinite(weight)) { return weight; }
-        } catch (NumberFormatException notANumber) {
-            // reported below
-        }
+        double weight = TryParse.number(text).orElse(Double.NaN);
+        if (Double.isFinite(weight)) { return weight; }
         problems.add(new Problem("reward", "the weight " + text, "a finite number after the colon", where, ""));
         return 1;
     }

@@ -3,6 +3,7 @@ package dev.hone.tracker;
 import module java.base;
 import module java.net.http;
 import dev.hone.config.io.Http;
+import dev.hone.config.io.TryParse;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -89,12 +90,8 @@ final class MlflowServer {
     }
 
     private static String message(String body) {
-        String text = body;
-        try {
-            text = JSON.readTree(body).path("message").asString(body);
-        } catch (JacksonException page) {
-            // a proxy's page instead of MLflow's error
-        }
+        // a proxy may send its page instead of MLflow's error
+        String text = TryParse.json(JSON, body).map(error -> error.path("message").asString(body)).orElse(body);
         return text.length() > 300 ? text.substring(0, 300) + "…" : text;
     }
 

@@ -5,6 +5,7 @@ import dev.hone.config.Checks;
 import dev.hone.config.Nearest;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
+import dev.hone.config.io.TryParse;
 import dev.hone.rollout.chat.TextFormat;
 import dev.hone.train.task.AnswerSchema;
 
@@ -59,7 +60,7 @@ public record EvaluationSettings(
         trainData = List.copyOf(trainData);
         minScore = Collections.unmodifiableMap(new LinkedHashMap<>(minScore));
         Checks checks = new Checks();
-        minScore.forEach((name, value) -> checks.require(number(value).isPresent(), "min_score",
+        minScore.forEach((name, value) -> checks.require(TryParse.number(value).isPresent(), "min_score",
                 name + "=" + value, "a number for each score, such as " + name + "=0.8"));
         pluginMetrics = List.copyOf(pluginMetrics);
         for (String name : pluginMetrics) {
@@ -82,18 +83,10 @@ public record EvaluationSettings(
     /** Reads and checks the schema. */
     Optional<TextFormat> format() { return answerSchema.map(AnswerSchema::read).map(TextFormat::ofAnswer); }
 
-    private static OptionalDouble number(String text) {
-        try {
-            return OptionalDouble.of(Double.parseDouble(text));
-        } catch (NumberFormatException notANumber) {
-            return OptionalDouble.empty();
-        }
-    }
-
     /** Minimum scores by name. */
     Map<String, Double> limits() {
         Map<String, Double> limits = new LinkedHashMap<>();
-        minScore.forEach((name, value) -> limits.put(name, number(value).orElseThrow()));
+        minScore.forEach((name, value) -> limits.put(name, TryParse.number(value).orElseThrow()));
         return limits;
     }
 }

@@ -72,17 +72,36 @@ public final class AtomicFiles {
         }
     }
 
-    public static void createFolder(Path folder) {
-        try {
-            Files.createDirectories(folder);
-        } catch (IOException failure) {
-            throw unwritable(folder, failure);
+    /** Returns the sorted files and folders in a folder; none if it cannot be read. */
+    public static List<Path> childrenIfReadable(Path folder) {
+        try (Stream<Path> children = Files.list(folder)) {
+            return children.sorted().toList();
+        } catch (IOException | UncheckedIOException unreadable) {
+            return List.of();
         }
+    }
+
+    public static void createFolder(Path folder) {
+        writing(folder, () -> Files.createDirectories(folder));
     }
 
     public static Path folderOf(Path path) {
         Path parent = path.toAbsolutePath().getParent();
         return parent == null ? path.toAbsolutePath() : parent;
+    }
+
+    /** An operation that changes files. */
+    public interface Change {
+        void run() throws IOException;
+    }
+
+    /** Runs a change, and reports its failure as an {@link #unwritable} path. */
+    public static void writing(Path path, Change change) {
+        try {
+            change.run();
+        } catch (IOException failure) {
+            throw unwritable(path, failure);
+        }
     }
 
     public static UncheckedIOException unwritable(Path path, IOException cause) {

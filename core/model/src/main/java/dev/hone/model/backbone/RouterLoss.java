@@ -102,15 +102,13 @@ public final class RouterLoss {
         }
     }
 
-    /** Begins a pass. A pass without gradients does not count. */
-    void pass(TokenBatch rows, boolean learns) {
-        pass(rows, learns, new ContextParallel(Collective.ALONE, rows.tokens()));
-    }
-
     /** The ranks that share the rows of the current pass. */
     ContextParallel context() { return context; }
 
-    /** Begins a pass of several ranks. Each sees the logits of all rows, and adds an equal part of the loss. */
+    /**
+     * Begins a pass. A pass without gradients does not count. Each rank sees the logits of all rows, and adds an equal
+     * part of the loss.
+     */
     void pass(TokenBatch rows, boolean learns, ContextParallel ranks) {
         settle();
         context = ranks;

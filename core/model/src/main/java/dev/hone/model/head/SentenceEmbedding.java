@@ -1,6 +1,7 @@
 package dev.hone.model.head;
 
 import module java.base;
+import dev.hone.config.io.Closeables;
 import dev.hone.model.ModelException;
 import dev.hone.model.family.StoredNames;
 import dev.hone.model.head.SentenceModules.Dense;
@@ -41,13 +42,8 @@ record SentenceEmbedding(SentenceModules modules, List<Linear> linears, long wid
         }
         List<Linear> linears = new ArrayList<>();
         SentenceEmbedding embedding = new SentenceEmbedding(modules, linears, width);
-        try {
-            layers.forEach(dense -> linears.add(weights.apply(dense)));
-            return embedding;
-        } catch (RuntimeException e) {
-            embedding.close();
-            throw e;
-        }
+        Closeables.closeOnFailure(embedding::close, () -> layers.forEach(dense -> linears.add(weights.apply(dense))));
+        return embedding;
     }
 
     static Linear linear(Dense dense, ParameterSource source) {

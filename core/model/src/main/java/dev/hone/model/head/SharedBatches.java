@@ -1,6 +1,7 @@
 package dev.hone.model.head;
 
 import module java.base;
+import dev.hone.config.io.Threads;
 
 /**
  * Computes the calls of many threads on one thread. Calls that wait at the same time form one batch, but no call waits
@@ -79,14 +80,6 @@ public final class SharedBatches<T, R> implements AutoCloseable {
     /** Waits for the submitted calls. An interrupt does not end the wait, because they use the model. */
     @Override public void close() {
         thread.shutdown();
-        boolean interrupted = false;
-        while (!thread.isTerminated()) {
-            try {
-                thread.awaitTermination(1, TimeUnit.DAYS);
-            } catch (InterruptedException hurry) {
-                interrupted = true;
-            }
-        }
-        if (interrupted) { Thread.currentThread().interrupt(); }
+        Threads.waitWhile(() -> !thread.isTerminated(), () -> thread.awaitTermination(1, TimeUnit.DAYS));
     }
 }

@@ -2,6 +2,7 @@ package dev.hone.model.hub;
 
 import module java.base;
 import dev.hone.config.Internal;
+import dev.hone.config.io.Closeables;
 import dev.hone.config.io.Log;
 import dev.hone.config.io.Notice;
 import dev.hone.hub.Hub;
@@ -125,16 +126,13 @@ public final class Models {
         }
         Decoder model = CheckpointSource.leaving(new ArrayList<>(),
                 () -> decoder(folder, dtype, device, Quantisation.NONE));
-        try {
+        Closeables.closeOnFailure(model::close, () -> {
             for (int layer = 0; layer < model.matrices().size(); layer++) {
                 model.matrices().get(layer).stream().filter(Tensor::isSharded)
                         .forEach(layer < resident ? Tensor::keep : Tensor::offload);
             }
-            return model;
-        } catch (RuntimeException e) {
-            model.close();
-            throw e;
-        }
+        });
+        return model;
     }
 
     /**
@@ -273,22 +271,12 @@ public final class Models {
     }
 
     private static Decoder restored(Decoder base, Path adapter) {
-        try {
-            Adapter.restoreTables(base, adapter);
-            return base;
-        } catch (RuntimeException e) {
-            base.close();
-            throw e;
-        }
+        Closeables.closeOnFailure(base::close, () -> Adapter.restoreTables(base, adapter));
+        return base;
     }
 
     private static <M extends Model> M with(M base, Path adapter) {
-        try {
-            Adapter.load(base, adapter);
-            return base;
-        } catch (RuntimeException e) {
-            base.close();
-            throw e;
-        }
+        Closeables.closeOnFailure(base::close, () -> Adapter.load(base, adapter));
+        return base;
     }
 }

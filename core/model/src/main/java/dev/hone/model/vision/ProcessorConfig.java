@@ -1,6 +1,7 @@
 package dev.hone.model.vision;
 
 import module java.base;
+import dev.hone.config.io.TryParse;
 import dev.hone.model.AdapterFolder;
 import dev.hone.model.HubConfig;
 import dev.hone.model.HubFolder;
@@ -8,7 +9,6 @@ import dev.hone.model.ModelException;
 import dev.hone.text.Pixels.Filter;
 import dev.hone.text.image.ImageProcessor;
 import dev.hone.text.tokenizer.Vocabulary;
-import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
@@ -107,11 +107,7 @@ public record ProcessorConfig(HubConfig values, HubConfig model, Vocabulary voca
     }
 
     private static JsonNode value(String text) {
-        try {
-            return JsonMapper.shared().readTree(text);
-        } catch (JacksonException notJson) {
-            return JsonMapper.shared().stringNode(text);
-        }
+        return TryParse.json(JsonMapper.shared(), text).orElseGet(() -> JsonMapper.shared().stringNode(text));
     }
 
     /** The token whose id is in a key of the model's configuration. */

@@ -11,6 +11,7 @@ import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.autograd.Tape;
+import dev.hone.tensor.collective.Collective;
 import dev.hone.testkit.Golden;
 import org.assertj.core.data.Offset;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -46,7 +47,7 @@ class GroupedExpertsTest {
                     model.vocabulary(), Device.CPU);
             RouterLoss balance = new RouterLoss(0.5, logits -> !grouped);
             balance.begin(7);
-            balance.pass(rows, true);
+            balance.pass(rows, true, new ContextParallel(Collective.ALONE, rows.tokens()));
             Tape tape = Tape.gradients();
             Tensor x = tape.track(RandomKey.of(3).normal(1, DType.FLOAT32, Device.CPU, 7, model.width()));
             Tensor y = mixture.apply(tape, x, Optional.of(balance), grouped);

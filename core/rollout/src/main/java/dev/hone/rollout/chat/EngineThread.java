@@ -1,6 +1,7 @@
 package dev.hone.rollout.chat;
 
 import module java.base;
+import dev.hone.config.io.Threads;
 import dev.hone.model.adapter.Adapter;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.rollout.Request;
@@ -32,7 +33,7 @@ final class EngineThread implements AutoCloseable {
     }
 
     /** Waits until the model is open. */
-    RolloutEngine engine() { return await(opened); }
+    RolloutEngine engine() { return Threads.await(opened); }
 
     /** @throws CancellationException after {@link #close} */
     void requireOpen() { if (closing) { throw closed(); } }
@@ -42,19 +43,6 @@ final class EngineThread implements AutoCloseable {
     RequestEvents events() { return events; }
 
     private static CancellationException closed() { return new CancellationException("the model is closed"); }
-
-    /** Waits for a result, or throws the exception of the engine's thread. */
-    private static <T> T await(CompletableFuture<T> result) {
-        try {
-            return result.join();
-        } catch (CompletionException failure) {
-            throw switch (failure.getCause()) {
-                case RuntimeException cause -> cause;
-                case Error fatal -> throw fatal;
-                case null, default -> failure;
-            };
-        }
-    }
 
     private void run(Supplier<Decoder> weights, Function<Decoder, RolloutEngine> engines) {
         try (Decoder model = weights.get()) {
@@ -139,7 +127,7 @@ final class EngineThread implements AutoCloseable {
         try {
             requireOpen(); // otherwise the thread sees the call when it ends
             engine().wake();
-            return await(result);
+            return Threads.await(result);
         } finally {
             calls.remove(result);
         }
@@ -147,14 +135,6 @@ final class EngineThread implements AutoCloseable {
 
     @Override public void close() {
         closing = true;
-        boolean interrupted = false;
-        while (thread.isAlive()) {
-            try {
-                thread.join();
-            } catch (InterruptedException hurry) {
-                interrupted = true;
-            }
-        }
-        if (interrupted) { Thread.currentThread().interrupt(); }
+        Threads.waitWhile(thread::isAlive, thread::join);
     }
 }

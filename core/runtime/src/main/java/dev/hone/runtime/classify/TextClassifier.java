@@ -1,6 +1,7 @@
 package dev.hone.runtime.classify;
 
 import module java.base;
+import dev.hone.config.io.Threads;
 import dev.hone.decision.KeptTexts;
 import dev.hone.decision.Prediction;
 import dev.hone.model.AdapterFolder;
@@ -58,7 +59,7 @@ public final class TextClassifier implements AutoCloseable {
         RewardModel model = weights.get();
         ModelText text;
         try {
-            text = await(reading);
+            text = Threads.await(reading);
         } catch (RuntimeException | Error failure) {
             model.close();
             throw failure;
@@ -75,16 +76,6 @@ public final class TextClassifier implements AutoCloseable {
         this.encoder = model.encoder(text.tokenizer(), text.template(), EncodeOptions.of(window));
         this.classes = model.labelNames();
         this.batches = new SharedBatches<>(new RewardScorer(model, batchTokens)::score, Encoded::length, batchTokens);
-    }
-
-    /** Waits for a result, or throws the exception of the other thread. */
-    private static <T> T await(CompletableFuture<T> result) {
-        try {
-            return result.join();
-        } catch (CompletionException failure) {
-            if (failure.getCause() instanceof Error fatal) { throw fatal; }
-            throw failure.getCause() instanceof RuntimeException cause ? cause : failure;
-        }
     }
 
     /** The classes of a model or an adapter; empty if the folder has no classifier. */
@@ -123,7 +114,7 @@ public final class TextClassifier implements AutoCloseable {
         List<ClassifierSpec.Input> inputs = rows.stream().map(this::input).toList();
         List<Example> encoded = IntStream.range(0, rows.size())
                 .mapToObj(i -> encoder.encode(inputs.get(i).sample().at(rows.get(i).origin()), DataKind.GRADED)).toList();
-        List<double[]> scores = await(batches.submit(encoded.stream().map(row -> row.sequence(0)).toList()));
+        List<double[]> scores = Threads.await(batches.submit(encoded.stream().map(row -> row.sequence(0)).toList()));
         return IntStream.range(0, rows.size())
                 .mapToObj(i -> new Scored(predict(spec(), classes, scores.get(i), rows.get(i), inputs.get(i).cut()),
                         scores.get(i), encoded.get(i).answerLength(0)))

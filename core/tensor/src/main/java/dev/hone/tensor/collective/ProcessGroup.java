@@ -115,17 +115,11 @@ public final class ProcessGroup implements Collective {
     }
 
     /**
-     * Connects to the other ranks.
-     *
-     * @param arrival how long to wait for them
-     * @throws LostPeerException if a rank does not join in time, or if the port is in use
-     */
-    public static ProcessGroup join(Rank rank, Duration arrival) { return join(rank, arrival, SILENCE, 1); }
-
-    /**
      * Connects to the other ranks and forms context-parallel groups.
      *
+     * @param arrival how long to wait for them
      * @param contextSize ranks in each {@link #context}; divides the number of ranks
+     * @throws LostPeerException if a rank does not join in time, or if the port is in use
      */
     public static ProcessGroup join(Rank rank, Duration arrival, int contextSize) {
         return join(rank, arrival, SILENCE, contextSize);

@@ -4,6 +4,7 @@ import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 
 import module java.base;
 import dev.hone.config.Internal;
+import dev.hone.config.io.Closeables;
 import dev.hone.tensor.CLibrary;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
@@ -146,13 +147,8 @@ public final class GgufFile implements AutoCloseable {
 
     private static GgufFile openPart(Path path, boolean withTokens) {
         GgufFile file = new GgufFile(path, withTokens);
-        try {
-            file.read();
-            return file;
-        } catch (RuntimeException | Error e) {
-            file.close();
-            throw e;
-        }
+        Closeables.closeOnFailure(file::close, file::read);
+        return file;
     }
 
     private int partCount() { return metadata.path("split.count").asInt(1); }

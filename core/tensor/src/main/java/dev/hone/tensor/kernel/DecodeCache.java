@@ -83,10 +83,6 @@ public abstract class DecodeCache implements AutoCloseable {
      */
     public record Parked(int length, int prompt, List<Tensor> tensors,
             NavigableMap<Integer, Integer> shifts) implements AutoCloseable {
-        public Parked(int length, int prompt, List<Tensor> tensors) {
-            this(length, prompt, tensors, Collections.emptyNavigableMap());
-        }
-
         public long bytes() { return tensors.stream().mapToLong(each -> each.count() * each.dtype().bytes()).sum(); }
 
         @Override public void close() { tensors.forEach(Tensor::close); }

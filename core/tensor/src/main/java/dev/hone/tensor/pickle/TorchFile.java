@@ -1,6 +1,7 @@
 package dev.hone.tensor.pickle;
 
 import module java.base;
+import dev.hone.config.io.Closeables;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.Tensor;
@@ -78,13 +79,8 @@ public final class TorchFile implements AutoCloseable {
      */
     public static TorchFile openWeights(Path path) {
         TorchFile file = open(path);
-        try {
-            file.requireWeights();
-            return file;
-        } catch (RuntimeException refused) {
-            file.close();
-            throw refused;
-        }
+        Closeables.closeOnFailure(file::close, file::requireWeights);
+        return file;
     }
 
     private void requireWeights() {

@@ -4,6 +4,7 @@ import static dev.hone.tensor.safetensors.SafetensorsException.found;
 import static dev.hone.tensor.safetensors.SafetensorsException.quoted;
 
 import module java.base;
+import dev.hone.config.io.Closeables;
 import dev.hone.tensor.CLibrary;
 import dev.hone.tensor.DType;
 import org.jspecify.annotations.Nullable;
@@ -96,14 +97,11 @@ public final class SafetensorsFile implements AutoCloseable {
 
     private static SafetensorsFile open(Path path, List<Path> files, Map<String, String> shards) {
         SafetensorsFile whole = new SafetensorsFile(path);
-        try {
+        Closeables.closeOnFailure(whole::close, () -> {
             files.forEach(whole::add);
             shards.forEach(whole::requireIn);
-            return whole;
-        } catch (RuntimeException | Error e) {
-            whole.close();
-            throw e;
-        }
+        });
+        return whole;
     }
 
     private void add(Path file) {

@@ -175,14 +175,15 @@ class CollectiveTest {
     @ValueSource(ints = {0, 1})
     void aRankThatNeverComesIsNamed(int rank) throws IOException {
         Rank alone = Rank.local(rank, 2, RankThreads.freePort());
-        assertThatThrownBy(() -> ProcessGroup.join(alone, Duration.ofMillis(300)))
+        assertThatThrownBy(() -> ProcessGroup.join(alone, Duration.ofMillis(300), 1))
                 .isInstanceOf(LostPeerException.class).hasMessageContaining("expected all 2 ranks there");
     }
 
     @Test
     void aPortThatIsTakenIsToldAtOnce() throws IOException {
         try (ServerSocket other = new ServerSocket(0)) {
-            assertThatThrownBy(() -> ProcessGroup.join(Rank.local(0, 2, other.getLocalPort()), Duration.ofMinutes(10)))
+            assertThatThrownBy(
+                    () -> ProcessGroup.join(Rank.local(0, 2, other.getLocalPort()), Duration.ofMinutes(10), 1))
                     .isInstanceOf(LostPeerException.class)
                     .hasMessageContaining(":" + other.getLocalPort()).hasMessageContaining("and that the port is free");
         }

@@ -50,14 +50,14 @@ class RendezvousTest {
         try (TCPStore agent = agent(); ExecutorService others = Executors.newCachedThreadPool()) {
             int port = RankThreads.freePort();
             IntFunction<Rank> rank = each -> hosted ? rank(each, agent) : Rank.local(each, 2, port);
-            Future<ProcessGroup> second = others.submit(() -> ProcessGroup.join(rank.apply(1), ARRIVAL));
-            ProcessGroup first = ProcessGroup.join(rank.apply(0), ARRIVAL);
+            Future<ProcessGroup> second = others.submit(() -> ProcessGroup.join(rank.apply(1), ARRIVAL, 1));
+            ProcessGroup first = ProcessGroup.join(rank.apply(0), ARRIVAL, 1);
             second.get();
-            Future<ProcessGroup> early = others.submit(() -> ProcessGroup.join(rank.apply(1), ARRIVAL));
+            Future<ProcessGroup> early = others.submit(() -> ProcessGroup.join(rank.apply(1), ARRIVAL, 1));
             assertThatThrownBy(() -> early.get(300, TimeUnit.MILLISECONDS)).isInstanceOf(TimeoutException.class);
             second.get().close();
             first.close();
-            Future<ProcessGroup> next = others.submit(() -> ProcessGroup.join(rank.apply(0), ARRIVAL));
+            Future<ProcessGroup> next = others.submit(() -> ProcessGroup.join(rank.apply(0), ARRIVAL, 1));
             Future<double[]> sum = others.submit(() -> early.get().sum(2));
             assertThat(next.get().sum(1)).containsExactly(3);
             assertThat(sum.get()).containsExactly(3);
@@ -69,7 +69,7 @@ class RendezvousTest {
     @Test
     void missingRanksAreNamed() throws Exception {
         Rank first = Rank.local(0, 3, RankThreads.freePort());
-        assertThatThrownBy(() -> ProcessGroup.join(first, Duration.ofMillis(200)))
+        assertThatThrownBy(() -> ProcessGroup.join(first, Duration.ofMillis(200), 1))
                 .hasMessageContaining("missing: rank 1, rank 2");
     }
 }

@@ -116,11 +116,7 @@ public final class SyncedLog implements AutoCloseable {
 
     /** Writes all rows to the disk. Other threads can append meanwhile. */
     public void sync() {
-        try {
-            file.getFD().sync();
-        } catch (IOException failure) {
-            throw AtomicFiles.unwritable(path, failure);
-        }
+        AtomicFiles.writing(path, () -> file.getFD().sync());
     }
 
     private void write(Object row, boolean sync) {

@@ -1,6 +1,7 @@
 package dev.hone.text.data;
 
 import module java.base;
+import dev.hone.config.io.TryParse;
 import dev.hone.text.data.file.JsonText;
 import dev.hone.text.data.file.RatingCell;
 import dev.hone.text.data.file.Row;
@@ -118,11 +119,7 @@ final class SampledColumns {
     static boolean isNumber(JsonNode found) {
         JsonNode value = BinaryLabel.single(found);
         if (value.isNumber() || value.isBoolean()) { return true; }
-        try {
-            return value.isString() && Double.isFinite(Double.parseDouble(value.stringValue().strip()));
-        } catch (NumberFormatException word) {
-            return false;
-        }
+        return value.isString() && TryParse.number(value.stringValue().strip()).filter(Double::isFinite).isPresent();
     }
 
     /** A list of numbers; can be JSON text in a cell. */

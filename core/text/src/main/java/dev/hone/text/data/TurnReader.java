@@ -1,6 +1,7 @@
 package dev.hone.text.data;
 
 import module java.base;
+import dev.hone.config.io.TryParse;
 import dev.hone.text.Message;
 import dev.hone.text.Role;
 import dev.hone.text.data.file.JsonText;
@@ -239,12 +240,7 @@ final class TurnReader {
             return JsonText.MAPPER.createObjectNode();
         }
         if (!value.isString()) { return value; }
-        try {
-            JsonNode parsed = JsonText.MAPPER.readTree(value.stringValue());
-            return parsed.isObject() ? parsed : value;
-        } catch (JacksonException text) {
-            return value; // a call that is not JSON does not change
-        }
+        return TryParse.json(JsonText.MAPPER, value.stringValue()).filter(JsonNode::isObject).orElse(value);
     }
 
     private String content(JsonNode turn, String at) {

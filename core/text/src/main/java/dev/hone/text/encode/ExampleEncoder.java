@@ -68,13 +68,6 @@ public final class ExampleEncoder {
         return new ExampleEncoder(tokenizer, template.map(ConversationRenderer::ofTexts), options);
     }
 
-    /** For a scorer with the input {@link ScorerInput#PLAIN}. */
-    @Internal
-    public static ExampleEncoder forScores(Tokenizer tokenizer, Optional<ChatTemplate> template,
-            EncodeOptions options) {
-        return forScores(tokenizer, template, options, ScorerInput.PLAIN);
-    }
-
     /** For a model with a score head, which reads a conversation as the template writes it and never gets a prompt. */
     @Internal
     public static ExampleEncoder forScores(Tokenizer tokenizer, Optional<ChatTemplate> template, EncodeOptions options,

@@ -2,6 +2,7 @@ package dev.hone.text.template;
 
 import module java.base;
 import dev.hone.config.Internal;
+import dev.hone.config.io.JarFiles;
 import dev.hone.text.DataException;
 import dev.hone.text.Message;
 import dev.hone.text.RenderedText;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Immutable and thread-safe. Templates are not trusted: the number of operations and the amount of text are limited.
  */
 public final class ChatTemplate {
-    private static final List<String> NAMES = resource("names.txt").lines().toList();
+    private static final List<String> NAMES = JarFiles.text(ChatTemplate.class, "templates/names.txt").lines().toList();
 
     private static final ScopedValue<Clock> CLOCK = ScopedValue.newInstance();
 
@@ -114,18 +115,7 @@ public final class ChatTemplate {
             throw new TemplateException("there is no built-in chat template '" + name + "': the names are "
                     + String.join(", ", NAMES));
         }
-        return parse(resource(name + ".jinja"));
-    }
-
-    private static String resource(String name) {
-        try (InputStream file = ChatTemplate.class.getResourceAsStream("templates/" + name)) {
-            if (file == null) {
-                throw new IllegalStateException("the file templates/" + name + " is missing from the jar");
-            }
-            return new String(file.readAllBytes(), StandardCharsets.UTF_8);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return parse(JarFiles.text(ChatTemplate.class, "templates/" + name + ".jinja"));
     }
 
     /**

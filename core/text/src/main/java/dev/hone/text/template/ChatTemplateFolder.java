@@ -92,12 +92,10 @@ record ChatTemplateFolder(Path folder) {
     }
 
     void remove() {
-        try {
+        AtomicFiles.writing(folder, () -> {
             Files.deleteIfExists(folder.resolve(KEY + JINJA));
             Files.deleteIfExists(folder.resolve(KEY + ".json"));
-        } catch (IOException e) {
-            throw AtomicFiles.unwritable(folder, e);
-        }
+        });
         ObjectNode config = JsonNodes.object(object(CONFIG));
         if (config.remove(KEY) != null) { writeConfig(config); }
     }

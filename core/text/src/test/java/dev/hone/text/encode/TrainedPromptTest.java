@@ -137,7 +137,7 @@ class TrainedPromptTest {
         ChatTemplate template = ending("<think></think>");
         assertThat(shown(TokenRules.FIRST.during(() -> encoder(template)).encode(PLAIN)))
                 .isEqualTo("user:Q¶assistant:⟦A¶⟧");
-        Example pair = ExampleEncoder.forScores(tokenizer, Optional.of(template), OPTIONS).encode(
+        Example pair = ExampleEncoder.forScores(tokenizer, Optional.of(template), OPTIONS, ScorerInput.PLAIN).encode(
                 Sample.pair(PLAIN.prompt(), Passage.assistant("A"), Passage.assistant("B")), DataKind.PREFERENCES);
         assertThat(shown(pair.sequence(1))).isEqualTo("user:Q¶assistant:⟦B¶⟧");
     }

@@ -38,13 +38,9 @@ public record LoadedModel<M extends Model>(M model, ModelText text) implements A
     /**
      * Checks everything that is fast before it reads the weights. The template is a built-in name, a file, {@code
      * none}, or empty for the model's own. {@code notes} receives messages, such as the number type.
+     *
+     * @param variables of the template, as the setting {@code chat_template_kwargs} has them
      */
-    public static LoadedModel<Decoder> open(ModelSettings settings, WeightSettings weights, String chatTemplate,
-            Consumer<String> notes) {
-        return open(settings, weights, chatTemplate, Map.of(), notes);
-    }
-
-    /** @param variables of the template, as the setting {@code chat_template_kwargs} has them */
     public static LoadedModel<Decoder> open(ModelSettings settings, WeightSettings weights, String chatTemplate,
             Map<String, String> variables, Consumer<String> notes) {
         return open(settings, () -> ModelText.open(settings.model(), chatTemplate, variables, weights.imageProcessor()),

@@ -69,11 +69,9 @@ public final class Results implements AutoCloseable {
             return;
         }
         empty = false;
-        try {
+        AtomicFiles.writing(file, () -> {
             writer.get().write(line + '\n'); // the line end of JSON Lines on all systems
-        } catch (IOException e) {
-            throw RunFiles.unwritable(file, e);
-        }
+        });
     }
 
     /** Declares that all rows were written, so that {@link #close} replaces an existing file. */

@@ -1,7 +1,7 @@
 package dev.hone.reward.code;
 
 import module java.base;
-import tools.jackson.core.JacksonException;
+import dev.hone.config.io.TryParse;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -41,7 +41,7 @@ record TestCases(List<Run> runs, List<String> checks) {
         TestCases cases = new TestCases(new ArrayList<>(), new ArrayList<>());
         String stripped = text.strip();
         Optional<JsonNode> json = stripped.startsWith("{") || stripped.startsWith("[")
-                ? json(stripped)
+                ? TryParse.json(JSON, stripped)
                 : Optional.empty();
         if (json.isPresent()) {
             cases.add(json.get());
@@ -55,14 +55,6 @@ record TestCases(List<Run> runs, List<String> checks) {
         return cases;
     }
 
-    private static Optional<JsonNode> json(String text) {
-        try {
-            return Optional.of(JSON.readTree(text));
-        } catch (JacksonException code) {
-            return Optional.empty();
-        }
-    }
-
     private void add(JsonNode node) {
         if (node.isString()) {
             checks.add(node.stringValue());
@@ -71,7 +63,9 @@ record TestCases(List<Run> runs, List<String> checks) {
         } else {
             Optional<JsonNode> list = first(node, LISTS);
             if (list.isPresent()) {
-                add(list.get().isString() ? json(list.get().stringValue()).orElse(list.get()) : list.get());
+                add(list.get().isString()
+                        ? TryParse.json(JSON, list.get().stringValue()).orElse(list.get())
+                        : list.get());
             } else {
                 addRuns(node);
             }

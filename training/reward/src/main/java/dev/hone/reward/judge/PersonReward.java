@@ -2,6 +2,7 @@ package dev.hone.reward.judge;
 
 import module java.base;
 import dev.hone.config.SettingGroup;
+import dev.hone.config.io.TryParse;
 import dev.hone.reward.BatchReward;
 import dev.hone.reward.Guard;
 import dev.hone.reward.RewardInput;
@@ -64,16 +65,8 @@ public record PersonReward(BufferedReader in, PrintStream out) implements BatchR
             case "y", "yes" -> Optional.of(Score.of(true));
             case "n", "no" -> Optional.of(Score.of(false));
             case "s", "skip" -> Optional.of(Score.unusable("skipped"));
-            default -> number(word);
+            default -> TryParse.number(word.replace(',', '.')).map(Score::of).filter(Score::usable);
         };
-    }
-
-    private static Optional<Score> number(String word) {
-        try {
-            return Optional.of(Score.of(Double.parseDouble(word.replace(',', '.')))).filter(Score::usable);
-        } catch (NumberFormatException e) {
-            return Optional.empty();
-        }
     }
 
     /** Reads from standard input and writes to standard error, since standard output is reserved for results. */

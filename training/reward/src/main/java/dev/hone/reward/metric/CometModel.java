@@ -1,6 +1,7 @@
 package dev.hone.reward.metric;
 
 import module java.base;
+import dev.hone.decision.DecisionRule;
 import dev.hone.model.HubConfig;
 import dev.hone.model.TokenBatch;
 import dev.hone.model.backbone.Backbone;
@@ -121,8 +122,8 @@ final class CometModel implements AutoCloseable {
         double[] logits = IntStream.range(0, states)
                 .mapToDouble(each -> scalar(source, MIX + "scalar_parameters." + each)).toArray();
         double gamma = scalar(source, MIX + "gamma");
-        return Arrays.stream(sparsemax ? sparsemax(logits) : TextPairs.softmax(logits)).map(share -> gamma * share)
-                .toArray();
+        return Arrays.stream(sparsemax ? sparsemax(logits) : DecisionRule.softmax(logits, 1))
+                .map(share -> gamma * share).toArray();
     }
 
     private static double scalar(CheckpointSource source, String name) {

@@ -3,11 +3,11 @@ package dev.hone.reward.metric;
 import module java.base;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
+import dev.hone.config.io.TryParse;
 import dev.hone.reward.References;
 import dev.hone.reward.RewardFunction;
 import dev.hone.reward.RewardInput;
 import dev.hone.reward.Score;
-import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -88,11 +88,7 @@ public record TableRow(List<String> values, List<String> chosen, List<String> re
     }
 
     private static JsonNode json(Map<String, String> columns, String name) {
-        try {
-            JsonNode list = JSON.readTree(columns.getOrDefault(name, ""));
-            if (list.isArray()) { return list; }
-        } catch (JacksonException notJson) { // reported below
-        }
-        throw new IllegalArgumentException("the row has no list " + name + ", which the ToTTo format requires");
+        return TryParse.json(JSON, columns.getOrDefault(name, "")).filter(JsonNode::isArray).orElseThrow(() ->
+                new IllegalArgumentException("the row has no list " + name + ", which the ToTTo format requires"));
     }
 }

@@ -2,6 +2,7 @@ package dev.hone.reward.metric;
 
 import module java.base;
 import dev.hone.config.Checks;
+import dev.hone.decision.DecisionRule;
 import dev.hone.model.TokenBatch;
 import dev.hone.model.backbone.Encoder;
 import dev.hone.model.backbone.ForwardOptions;
@@ -58,13 +59,7 @@ final class TextPairs implements AutoCloseable {
 
     /** Returns the probabilities of all labels for each pair, which is truncated to {@code longest} tokens. */
     List<double[]> probabilities(List<List<String>> pairs, int longest) {
-        return logits(pairs, longest).stream().map(TextPairs::softmax).toList();
-    }
-
-    static double[] softmax(double[] logits) {
-        double largest = Arrays.stream(logits).max().orElseThrow();
-        double sum = Arrays.stream(logits).map(logit -> Math.exp(logit - largest)).sum();
-        return Arrays.stream(logits).map(logit -> Math.exp(logit - largest) / sum).toArray();
+        return logits(pairs, longest).stream().map(logits -> DecisionRule.softmax(logits, 1)).toList();
     }
 
     private List<double[]> logits(List<List<String>> pairs, int longest) {

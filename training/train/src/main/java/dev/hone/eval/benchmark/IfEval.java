@@ -1,8 +1,8 @@
 package dev.hone.eval.benchmark;
 
 import module java.base;
+import dev.hone.config.io.TryParse;
 import dev.hone.reward.metric.EnglishText;
-import tools.jackson.core.JacksonException;
 import tools.jackson.core.json.JsonReadFeature;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
@@ -207,11 +207,7 @@ public final class IfEval {
 
     private static boolean json(String text) {
         String bare = text.strip().replaceFirst("^```(json|Json|JSON)?", "").replaceFirst("```$", "").strip();
-        try {
-            return !PYTHON.readTree(bare).isMissingNode();
-        } catch (JacksonException notJson) {
-            return false;
-        }
+        return TryParse.json(PYTHON, bare).filter(value -> !value.isMissingNode()).isPresent();
     }
 
     private static boolean twoResponses(String text) {

@@ -4,6 +4,7 @@ import module java.base;
 import com.cybozu.labs.langdetect.Detector;
 import com.cybozu.labs.langdetect.DetectorFactory;
 import com.cybozu.labs.langdetect.LangDetectException;
+import dev.hone.config.io.JarFiles;
 
 /** Detects the language of a text. Short texts are often misclassified. */
 final class Languages {
@@ -16,14 +17,11 @@ final class Languages {
         try {
             List<String> profiles = new ArrayList<>();
             for (String code : CODES) {
-                try (InputStream file = Objects.requireNonNull(
-                        DetectorFactory.class.getResourceAsStream("/profiles/" + code), code)) {
-                    profiles.add(new String(file.readAllBytes(), StandardCharsets.UTF_8));
-                }
+                profiles.add(JarFiles.text(DetectorFactory.class, "/profiles/" + code));
             }
             DetectorFactory.loadProfile(profiles);
             DetectorFactory.setSeed(0);
-        } catch (IOException | LangDetectException broken) {
+        } catch (UncheckedIOException | LangDetectException broken) {
             throw new IllegalStateException("the language profiles cannot be read", broken);
         }
     }

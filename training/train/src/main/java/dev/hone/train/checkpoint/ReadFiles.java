@@ -4,6 +4,7 @@ import module java.base;
 import dev.hone.config.ConfigException;
 import dev.hone.config.Described;
 import dev.hone.config.Problem;
+import dev.hone.config.io.TryParse;
 import dev.hone.model.AdapterFolder;
 import dev.hone.model.ModelException;
 import dev.hone.model.hub.ModelFolder;
@@ -84,11 +85,7 @@ public final class ReadFiles {
     }
 
     private static Optional<Path> path(Object value) {
-        try {
-            return value instanceof String text && !text.isEmpty() ? Optional.of(Path.of(text)) : Optional.empty();
-        } catch (InvalidPathException none) {
-            return Optional.empty();
-        }
+        return value instanceof String text && !text.isEmpty() ? TryParse.path(text) : Optional.empty();
     }
 
     private static Path real(Path path) {

@@ -58,11 +58,7 @@ public final class RunFiles {
     /** Deletes a file if it exists. */
     @Internal
     public static void remove(Path file) {
-        try {
-            Files.deleteIfExists(file);
-        } catch (IOException failure) {
-            throw unwritable(file, failure);
-        }
+        AtomicFiles.writing(file, () -> Files.deleteIfExists(file));
     }
 
     /** Syncs a complete temporary file and renames it to the target. */
@@ -70,12 +66,10 @@ public final class RunFiles {
 
     /** Writes and syncs a new file. */
     static void write(Path file, byte[] content) {
-        try {
+        AtomicFiles.writing(file, () -> {
             Files.write(file, content, StandardOpenOption.CREATE_NEW);
             AtomicFiles.sync(file);
-        } catch (IOException failure) {
-            throw unwritable(file, failure);
-        }
+        });
     }
 
     /** Writes a folder under a temporary name and renames it, so that the target is always complete. */

@@ -2,6 +2,7 @@ package dev.hone.train.checkpoint;
 
 import module java.base;
 import dev.hone.config.Internal;
+import dev.hone.config.io.AtomicFiles;
 import dev.hone.config.io.Notice;
 import dev.hone.model.HubFolder;
 import dev.hone.model.StoredManifest;
@@ -37,11 +38,7 @@ public record RunFolder(Path root) {
      */
     public static RunFolder open(Path root) {
         RunFiles.createFolder(root);
-        try {
-            Files.deleteIfExists(Files.createTempFile(root, ".probe", ""));
-        } catch (IOException failure) {
-            throw RunFiles.unwritable(root, failure);
-        }
+        AtomicFiles.writing(root, () -> Files.deleteIfExists(Files.createTempFile(root, ".probe", "")));
         return new RunFolder(root);
     }
 
@@ -140,11 +137,7 @@ public record RunFolder(Path root) {
     /** Writes a model folder atomically. The user's files in the previous folder move to the new one. */
     public void put(String name, Consumer<Path> writer) {
         Path target = root.resolve(name);
-        try {
-            RunFiles.replace(target, writer);
-        } catch (IOException failure) {
-            throw RunFiles.unwritable(target, failure);
-        }
+        AtomicFiles.writing(target, () -> RunFiles.replace(target, writer));
     }
 
     /** Lets a writer fill a temporary folder, and returns the content of its files by name. */
@@ -183,11 +176,9 @@ public record RunFolder(Path root) {
     /** Removes the weights that were kept for the case of a collapse. */
     @Internal
     public void removeHealthy() {
-        try {
+        AtomicFiles.writing(root.resolve(HEALTHY), () -> {
             for (String name : List.of(HEALTHY, HEALTHY + ADAPTER)) { remove(root.resolve(name), ModelFolder::isPart); }
-        } catch (IOException failure) {
-            throw RunFiles.unwritable(root.resolve(HEALTHY), failure);
-        }
+        });
     }
 
     private static void remove(Path folder, Predicate<String> selected) throws IOException {

@@ -1,6 +1,7 @@
 package dev.hone.train.checkpoint;
 
 import module java.base;
+import dev.hone.config.io.TryParse;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.RunningMeanStd;
 import dev.hone.tensor.Tensor;
@@ -126,11 +127,8 @@ public record StateDict(Map<String, Object> values, Map<String, Tensor> tensors)
 
     /** Converts a value to a number. NaN and infinities are strings in JSON. */
     private static double number(Object value) {
-        try {
-            return value instanceof Number number ? number.doubleValue() : Double.parseDouble(String.valueOf(value));
-        } catch (NumberFormatException e) {
-            throw missing("'" + value + "' instead of a number");
-        }
+        if (value instanceof Number number) { return number.doubleValue(); }
+        return TryParse.number(String.valueOf(value)).orElseThrow(() -> missing("'" + value + "' instead of a number"));
     }
 
     /** Copies the tensors of this state into the given tensors with the same names. */

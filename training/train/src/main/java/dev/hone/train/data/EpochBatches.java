@@ -54,8 +54,6 @@ public final class EpochBatches implements BatchSource {
         }
     }
 
-    public EpochBatches(List<Example> rows, Plan plan) { this(rows, SampleOrder.of(rows.size()), plan); }
-
     /** @param samples the samples from which the rows were encoded */
     public EpochBatches(List<Example> rows, SampleOrder samples, Plan plan) {
         this(rows, samples, plan, RowColumns.NONE, Long.MAX_VALUE);

@@ -1,6 +1,7 @@
 package dev.hone.train.data;
 
 import module java.base;
+import dev.hone.config.io.TryParse;
 import dev.hone.text.DataException;
 import dev.hone.text.data.Sample;
 import dev.hone.text.data.file.DataFiles;
@@ -105,11 +106,7 @@ public final class Mixture {
         for (int i = 0; i < members.length; i++) {
             Sample row = rows.get(members[i]);
             String text = row.fields().getOrDefault(part.priority(), "nothing");
-            try {
-                priorities[i] = Double.parseDouble(text);
-            } catch (NumberFormatException e) {
-                priorities[i] = -1;
-            }
+            priorities[i] = TryParse.number(text).orElse(Double.NaN);
             if (!(priorities[i] >= 0 && priorities[i] < Double.POSITIVE_INFINITY)) {
                 throw new DataException(row.origin() + ": found " + text + " in the column " + part.priority()
                         + ", expected the row's priority, a number of at least 0");

@@ -47,16 +47,7 @@ public final class Trainer {
      * @param gradients sums the gradients of several ranks
      */
     public record Plan(Schedule schedule, double learningRate, double maxGradientNorm, long seed, int maxSkipped,
-            GradientSum gradients) {
-        /** Creates the plan for a single rank. */
-        public Plan(Schedule schedule, double learningRate, double maxGradientNorm, long seed, int maxSkipped) {
-            this(schedule, learningRate, maxGradientNorm, seed, maxSkipped, GradientSum.NONE);
-        }
-    }
-
-    public Trainer(List<Parameter> parameters, TrainStep trainStep, Optimizer optimizer, Plan plan) {
-        this(parameters, trainStep, optimizer, plan, Optional.empty(), Optional.empty());
-    }
+            GradientSum gradients) {}
 
     public Trainer(List<Parameter> parameters, TrainStep trainStep, Optimizer optimizer, Plan plan,
             Optional<StepInBackward> inBackward, Optional<LisaLayers> draws) {

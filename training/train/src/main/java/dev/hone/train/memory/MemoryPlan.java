@@ -49,15 +49,6 @@ public record MemoryPlan(int microbatchTokens, int stepTokens, int checkpointedL
      */
     public record Cut(int longestRow, int longestSequence, long largestStep, int microbatchTokens, Collective ranks,
             boolean dropout) {
-        public Cut(int longestRow, int longestSequence, long largestStep, int microbatchTokens, Collective ranks) {
-            this(longestRow, longestSequence, largestStep, microbatchTokens, ranks, true);
-        }
-
-        /** For rows of one sequence each, in steps of any size. */
-        public Cut(int longestRow, int microbatchTokens) {
-            this(longestRow, longestRow, Long.MAX_VALUE, microbatchTokens, Collective.ALONE);
-        }
-
         int tokens(int together) { return (int) Math.min(share(), Math.max(longestRow, together)); }
 
         /** Tokens of a step per rank. */

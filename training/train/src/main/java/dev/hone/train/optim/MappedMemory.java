@@ -1,6 +1,7 @@
 package dev.hone.train.optim;
 
 import module java.base;
+import dev.hone.config.io.AtomicFiles;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.Scope;
@@ -115,11 +116,9 @@ public final class MappedMemory implements OptimizerMemory, ActivationMemory {
     /** Unmaps and deletes the file. */
     @Override public void close() {
         if (arena.scope().isAlive()) { arena.close(); }
-        try {
+        AtomicFiles.writing(file, () -> {
             channel.close();
             Files.deleteIfExists(file);
-        } catch (IOException e) {
-            throw RunFiles.unwritable(file, e);
-        }
+        });
     }
 }

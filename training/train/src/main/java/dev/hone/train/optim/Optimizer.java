@@ -2,6 +2,7 @@ package dev.hone.train.optim;
 
 import module java.base;
 import dev.hone.config.Internal;
+import dev.hone.config.io.Closeables;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
@@ -38,12 +39,7 @@ public final class Optimizer implements Stateful, AutoCloseable {
         this.average = average;
         this.trainees = trainees;
         this.rule = rule;
-        try {
-            fill();
-        } catch (RuntimeException e) {
-            close();
-            throw e;
-        }
+        Closeables.closeOnFailure(this::close, this::fill);
     }
 
     private void fill() {

@@ -1,6 +1,7 @@
 package dev.hone.train.report;
 
 import module java.base;
+import dev.hone.config.io.AtomicFiles;
 import dev.hone.train.checkpoint.RunFiles;
 
 /**
@@ -62,10 +63,6 @@ public final class AppendFile implements AutoCloseable {
     }
 
     @Override public void close() {
-        try {
-            file.close();
-        } catch (IOException failure) {
-            throw RunFiles.unwritable(path, failure);
-        }
+        AtomicFiles.writing(path, file::close);
     }
 }

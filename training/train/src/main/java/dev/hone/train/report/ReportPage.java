@@ -1,6 +1,7 @@
 package dev.hone.train.report;
 
 import module java.base;
+import dev.hone.config.io.JarFiles;
 import dev.hone.text.DataException;
 import dev.hone.text.Image;
 import dev.hone.train.checkpoint.FileDigest;
@@ -261,13 +262,7 @@ public final class ReportPage {
                 drawn ? "<script>" + script + "</script>\n" : "");
     }
 
-    static String resource(String name) {
-        try (InputStream in = Objects.requireNonNull(ReportPage.class.getResourceAsStream(name), name)) {
-            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
-        } catch (IOException failure) {
-            throw new UncheckedIOException("the resource " + name + " of this program cannot be read", failure);
-        }
-    }
+    static String resource(String name) { return JarFiles.text(ReportPage.class, name); }
 
     /**
      * Escapes text for use between tags and in quoted attributes. Control characters become visible symbols; other

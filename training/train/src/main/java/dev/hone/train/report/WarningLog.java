@@ -3,11 +3,10 @@ package dev.hone.train.report;
 import module java.base;
 import dev.hone.config.io.Notice;
 import dev.hone.config.io.Notices;
+import dev.hone.config.io.TryParse;
 import dev.hone.train.checkpoint.CheckpointJson;
 import dev.hone.train.checkpoint.RunFiles;
 import dev.hone.train.checkpoint.RunFolder;
-import tools.jackson.core.JacksonException;
-import tools.jackson.databind.JsonNode;
 
 /** The file {@code warnings.jsonl} of a run or an evaluation. Each line has the code and the text of a warning. */
 public final class WarningLog implements RunListener {
@@ -58,14 +57,9 @@ public final class WarningLog implements RunListener {
     }
 
     private static Optional<Notice> parse(String line) {
-        try {
-            JsonNode row = CheckpointJson.MAPPER.readTree(line);
-            return row.path("code").isString() && row.path("text").isString()
-                    ? Optional.of(Notice.warning(row.path("code").stringValue(), row.path("text").stringValue()))
-                    : Optional.empty();
-        } catch (JacksonException incomplete) { // the run is writing this line, or was killed
-            return Optional.empty();
-        }
+        return TryParse.json(CheckpointJson.MAPPER, line) // the run may be writing this line, or was killed
+                .filter(row -> row.path("code").isString() && row.path("text").isString())
+                .map(row -> Notice.warning(row.path("code").stringValue(), row.path("text").stringValue()));
     }
 
     private static String line(Notice warning) {

@@ -3,6 +3,7 @@ package dev.hone.train.settings;
 import module java.base;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.Defaults;
+import dev.hone.config.io.TryParse;
 import dev.hone.model.StoredManifest;
 import dev.hone.train.checkpoint.EarlierRun;
 import dev.hone.train.optim.LearningSettings;
@@ -87,10 +88,7 @@ final class MethodDefaults implements Defaults {
     private static boolean isTrue(Optional<String> value) { return value.filter("true"::equalsIgnoreCase).isPresent(); }
 
     private static StoredManifest manifest(String out) {
-        try {
-            return EarlierRun.manifest(Path.of(out));
-        } catch (InvalidPathException notAPath) {
-            return StoredManifest.NONE; // the setting reports it
-        }
+        // the setting reports an invalid path
+        return TryParse.path(out).map(EarlierRun::manifest).orElse(StoredManifest.NONE);
     }
 }

@@ -6,6 +6,7 @@ import dev.hone.config.ConfigReader;
 import dev.hone.config.Dialect;
 import dev.hone.config.ForeignTool;
 import dev.hone.config.Internal;
+import dev.hone.config.io.JarFiles;
 import dev.hone.objective.Need;
 import dev.hone.objective.advantage.Advantage.Gae;
 import dev.hone.objective.advantage.MissingEosPenalty;
@@ -24,13 +25,7 @@ public final class Methods {
 
     private Methods() {}
 
-    static String resource(String name) {
-        try (InputStream yaml = Methods.class.getResourceAsStream(name)) {
-            return new String(Objects.requireNonNull(yaml, name).readAllBytes(), StandardCharsets.UTF_8);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
+    static String resource(String name) { return JarFiles.text(Methods.class, name); }
 
     /** A reader of these records that also accepts TRL configurations. */
     public static ConfigReader reader(List<? extends Class<? extends Record>> records) {

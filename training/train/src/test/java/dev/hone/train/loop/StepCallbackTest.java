@@ -12,6 +12,7 @@ import dev.hone.tensor.autograd.Parameter;
 import dev.hone.train.checkpoint.StateDict;
 import dev.hone.train.data.Batch;
 import dev.hone.train.data.BatchSource;
+import dev.hone.train.optim.GradientSum;
 import dev.hone.train.optim.LearningSettings;
 import dev.hone.train.optim.Optimizer;
 import dev.hone.train.optim.ParameterGroups;
@@ -70,7 +71,8 @@ class StepCallbackTest {
                         .record(LearningSettings.class, Map.of("optim", "sgd", "learning_rate", 0.5))
                         .optimizer(ParameterGroups.of(List.of(parameter)))) {
             Trainer trainer = new Trainer(List.of(parameter), step(parameter), List.of(first, second), optimizer,
-                    new Trainer.Plan(step -> 1, 0.5, 0, 1, 3), Optional.empty(), Optional.empty(), Optional.empty(), new MemoryFallback(false, _ -> {}));
+                    new Trainer.Plan(step -> 1, 0.5, 0, 1, 3, GradientSum.NONE), Optional.empty(), Optional.empty(),
+                Optional.empty(), new MemoryFallback(false, _ -> {}));
             Trainer.Outcome outcome = trainer.step(BATCH);
             assertThat(calls).containsExactly("train 0", "first after 0", "second after 0", "first stepped 1",
                     "second stepped 1");

@@ -22,6 +22,7 @@ import dev.hone.tensor.safetensors.Fixture;
 import dev.hone.testkit.Golden;
 import dev.hone.text.encode.Packed;
 import dev.hone.train.data.Batch;
+import dev.hone.train.optim.GradientSum;
 import dev.hone.train.optim.LearningSettings;
 import dev.hone.train.optim.Optimizer;
 import dev.hone.train.optim.ParameterGroups;
@@ -96,7 +97,8 @@ public class TrainerGoldenTest {
         double rate = options.get("learning_rate").asDouble();
         return new Trainer(parameters, trainStep, optimizer,
                 new Trainer.Plan(learning(options).schedule(options.get("max_steps").asLong()), rate,
-                        options.path("max_grad_norm").asDouble(1), 1, 1));
+                        options.path("max_grad_norm").asDouble(1), 1, 1, GradientSum.NONE),
+                Optional.empty(), Optional.empty());
     }
 
     private static LearningSettings learning(JsonNode options) {

@@ -126,7 +126,7 @@ class ForecastTest {
     private static MemoryPlan plan(Model model, ParameterPlan chosen) {
         TrainingSettings training = ConfigReader.of(List.of(TrainingSettings.class))
                 .parse(List.of("--gradient_checkpointing", "off")).get(TrainingSettings.class);
-        return MemoryPlan.of(model, training, new MemoryPlan.Cut(64, 64, 512, 256, Collective.ALONE),
+        return MemoryPlan.of(model, training, new MemoryPlan.Cut(64, 64, 512, 256, Collective.ALONE, true),
                 model.parameterCount() * 8,
                 chosen.frozenLayers());
     }

@@ -29,7 +29,8 @@ class MemoryPlanTest {
     private MemoryPlan plan(int longest, String... settings) {
         TrainingSettings training = ConfigReader.of(List.of(TrainingSettings.class)).parse(List.of(settings))
                 .get(TrainingSettings.class);
-        return MemoryPlan.of(policy, training, new MemoryPlan.Cut(longest, training.microbatchTokens()),
+        return MemoryPlan.of(policy, training, new MemoryPlan.Cut(longest, longest, Long.MAX_VALUE,
+                training.microbatchTokens(), Collective.ALONE, true),
                 policy.parameterCount() * 8, 0);
     }
 
@@ -92,7 +93,8 @@ class MemoryPlanTest {
     void aMicroBatchIsNeverLargerThanTheLargestStep() {
         TrainingSettings training = ConfigReader.of(List.of(TrainingSettings.class)).parse(List.of())
                 .get(TrainingSettings.class);
-        MemoryPlan small = MemoryPlan.of(policy, training, new MemoryPlan.Cut(64, 32, 128, 0, Collective.ALONE), 0, 0);
+        MemoryPlan small = MemoryPlan.of(policy, training,
+                new MemoryPlan.Cut(64, 32, 128, 0, Collective.ALONE, true), 0, 0);
         assertThat(small.stepTokens()).isEqualTo(128);
         assertThat(small.microbatchTokens()).isEqualTo(4096); // how rows are cut does not depend on it
         assertThat(small.stepBytes()).isLessThan(plan(64).stepBytes());

@@ -9,6 +9,7 @@ import dev.hone.model.backbone.Decoder;
 import dev.hone.rollout.RolloutEngine.EngineLimits;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
+import dev.hone.tensor.collective.Collective;
 import dev.hone.tensor.system.SimulatedSystems;
 import dev.hone.tensor.system.SystemFacts;
 import dev.hone.train.settings.TrainingSettings;
@@ -50,7 +51,9 @@ class OtherSystemsTest {
         EngineLimits limits = EngineLimits.of(Device.CPU);
         TrainingSettings settings = ConfigReader.of(List.of(TrainingSettings.class)).parse(List.of())
                 .get(TrainingSettings.class);
-        MemoryPlan step = MemoryPlan.of(model, settings, new MemoryPlan.Cut(TOKENS, 0), model.parameterCount() * 8, 0);
+        MemoryPlan step = MemoryPlan.of(model, settings,
+                new MemoryPlan.Cut(TOKENS, TOKENS, Long.MAX_VALUE, 0, Collective.ALONE, true),
+                model.parameterCount() * 8, 0);
         return new Plan(Math.min(limits.slots(), limits.cacheBytes() / model.cacheBytes(TOKENS)),
                 step.microbatchTokens(), step.checkpointedLayers());
     }

@@ -37,7 +37,9 @@ class StepInBackwardTest {
         return new Batch(java.util.Collections.nCopies(microbatches, List.of(row)), 0, List.of("row"));
     }
 
-    private static Trainer.Plan plan(double norm) { return new Trainer.Plan(step -> 1, 1e-2, norm, 1, 3); }
+    private static Trainer.Plan plan(double norm) {
+        return new Trainer.Plan(step -> 1, 1e-2, norm, 1, 3, GradientSum.NONE);
+    }
 
     private static long held(Decoder model) {
         return model.parameters().stream().map(Parameter::gradient).flatMap(Optional::stream)
@@ -107,7 +109,8 @@ class StepInBackwardTest {
         try (Decoder model = Models.decoder(Golden.path("models", "llama"), DType.FLOAT32, Device.CPU);
                 Optimizer optimizer = optimizer(OptimizerKind.SCHEDULE_FREE_ADAMW, model)) {
             Trainer trainer = new Trainer(model.parameters(),
-                    new TokenStep(model, new Sft(Sft.LossType.NLL, 0), ForwardOptions.PLAIN), optimizer, plan(1));
+                    new TokenStep(model, new Sft(Sft.LossType.NLL, 0), ForwardOptions.PLAIN), optimizer, plan(1),
+                    Optional.empty(), Optional.empty());
             trainer.step(batch(model, 0, 1));
             trainer.step(batch(model, 1, 1));
             Parameter head = model.head().weight();

@@ -3,6 +3,7 @@ package dev.hone.text.data.file;
 import module java.base;
 import dev.hone.config.Described;
 import dev.hone.config.Internal;
+import dev.hone.config.io.TryParse;
 import dev.hone.text.DataException;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
@@ -86,17 +87,18 @@ public final class DataFiles {
     private static List<Path> files(String input) {
         if (isFolder(input)) { return below(Path.of(input)); }
         if (!FeedbackRows.part(input).isEmpty()) {
-            List<Path> whole = path(FeedbackRows.withoutPart(input)).filter(Files::exists)
+            List<Path> whole = TryParse.path(FeedbackRows.withoutPart(input)).filter(Files::exists)
                     .map(path -> Files.isDirectory(path) ? below(path) : List.of(path)).orElse(List.of());
             if (!whole.isEmpty() && whole.stream().allMatch(FeedbackRows::isNamed)) {
                 return whole.stream().map(file -> Path.of(file + FeedbackRows.part(input))).toList();
             }
         }
-        List<Path> files = path(input).filter(path -> Files.isRegularFile(onDisk(path))).stream().toList();
+        List<Path> files = TryParse.path(input).filter(path -> Files.isRegularFile(onDisk(path))).stream().toList();
         if (files.isEmpty()) {
             Matcher glob = GLOB.matcher(input);
             if (!glob.find()) {
-                throw new DataException("data " + input + (path(input).isEmpty() ? " is not a path" : " does not exist")
+                throw new DataException("data " + input
+                        + (TryParse.path(input).isEmpty() ? " is not a path" : " does not exist")
                         + ": expected a file, a folder or a glob (looked in " + Path.of("").toAbsolutePath() + ")");
             }
             files = matching(input.replace(File.separatorChar, '/'), glob.start());
@@ -127,16 +129,7 @@ public final class DataFiles {
         return files;
     }
 
-    /** Empty for a text that cannot be a path, such as a glob on Windows. */
-    private static Optional<Path> path(String input) {
-        try {
-            return Optional.of(Path.of(input));
-        } catch (InvalidPathException e) {
-            return Optional.empty();
-        }
-    }
-
-    static boolean isFolder(String input) { return path(input).filter(Files::isDirectory).isPresent(); }
+    static boolean isFolder(String input) { return TryParse.path(input).filter(Files::isDirectory).isPresent(); }
 
     /** The file that holds a result of {@link #find}. For the sheet {@code faq.xlsx#Prices}, this is the workbook. */
     @Internal

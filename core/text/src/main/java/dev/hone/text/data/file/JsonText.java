@@ -1,6 +1,7 @@
 package dev.hone.text.data.file;
 
 import module java.base;
+import dev.hone.config.io.TryParse;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.json.JsonReadFeature;
 import tools.jackson.databind.DeserializationFeature;
@@ -35,11 +36,7 @@ public final class JsonText {
     public static Optional<JsonNode> container(String text) {
         String start = text.stripLeading();
         if (!start.startsWith("[") && !start.startsWith("{")) { return Optional.empty(); }
-        try {
-            return Optional.of(MAPPER.readTree(text));
-        } catch (JacksonException notJson) {
-            return PythonText.read(text);
-        }
+        return TryParse.json(MAPPER, text).or(() -> PythonText.read(text));
     }
 
     /** The list or object that a cell has as text; other values do not change. */

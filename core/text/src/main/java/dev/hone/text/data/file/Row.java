@@ -1,6 +1,7 @@
 package dev.hone.text.data.file;
 
 import module java.base;
+import dev.hone.config.io.TryParse;
 import dev.hone.text.RowTexts;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -37,11 +38,8 @@ public record Row(ObjectNode fields, Origin origin) {
     }
 
     private static boolean isRow(String text) {
-        try {
-            return JsonText.MAPPER.readTree(text).propertyNames().stream().anyMatch(ColumnNames::isUsual);
-        } catch (JacksonException e) {
-            return false; // a text that begins with a brace
-        }
+        return TryParse.json(JsonText.MAPPER, text)
+                .filter(row -> row.propertyNames().stream().anyMatch(ColumnNames::isUsual)).isPresent();
     }
 
     private static boolean isTexts(JsonNode value) {
@@ -81,12 +79,8 @@ public record Row(ObjectNode fields, Origin origin) {
     public double number(JsonNode value, String field) {
         double number = value.isNumber() ? value.doubleValue() : Double.NaN;
         if (value.isString()) {
-            try {
-                number = Double.parseDouble(value.stringValue().strip());
-            } catch (NumberFormatException e) {
-                throw unexpected(field, value,
-                        value.stringValue().matches("[-+\\d\\s]+,\\d+") ? "a number with a decimal point" : "a number");
-            }
+            number = TryParse.number(value.stringValue().strip()).orElseThrow(() -> unexpected(field, value,
+                    value.stringValue().matches("[-+\\d\\s]+,\\d+") ? "a number with a decimal point" : "a number"));
         }
         if (!Double.isFinite(number)) { throw unexpected(field, value, "a finite number"); }
         return number;

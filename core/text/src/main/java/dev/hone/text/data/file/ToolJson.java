@@ -1,7 +1,7 @@
 package dev.hone.text.data.file;
 
 import module java.base;
-import tools.jackson.core.JacksonException;
+import dev.hone.config.io.TryParse;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -54,12 +54,7 @@ public final class ToolJson {
     public static boolean isCalls(String text) {
         String list = text.strip();
         if (!list.startsWith("[") || !list.endsWith("]")) { return false; }
-        try {
-            JsonNode calls = JsonText.MAPPER.readTree(list);
-            return !calls.isEmpty() && calls.valueStream()
-                    .allMatch(call -> call.path("name").isString() && call.path("arguments").isObject());
-        } catch (JacksonException otherText) {
-            return false;
-        }
+        return TryParse.json(JsonText.MAPPER, list).filter(calls -> !calls.isEmpty() && calls.valueStream()
+                .allMatch(call -> call.path("name").isString() && call.path("arguments").isObject())).isPresent();
     }
 }

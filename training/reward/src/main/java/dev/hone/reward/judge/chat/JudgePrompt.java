@@ -1,8 +1,8 @@
 package dev.hone.reward.judge.chat;
 
 import module java.base;
+import dev.hone.config.io.TryParse;
 import dev.hone.text.Message;
-import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
@@ -183,13 +183,9 @@ public record JudgePrompt(String criteria, double lowest, double highest) {
         for (int from = text.lastIndexOf('{'); from >= 0; from = from == 0 ? -1 : text.lastIndexOf('{', from - 1)) {
             int end = text.lastIndexOf('}');
             if (end < from) { continue; }
-            try {
-                JsonNode object = JSON.readTree(text.substring(from, end + 1));
-                Optional<JsonNode> found = names.stream().filter(object::has).findFirst().map(object::get);
-                if (found.isPresent()) { return found; }
-            } catch (JacksonException notThere) {
-                // the object may start at an earlier bracket
-            }
+            Optional<JsonNode> found = TryParse.json(JSON, text.substring(from, end + 1))
+                    .flatMap(object -> names.stream().filter(object::has).findFirst().map(object::get));
+            if (found.isPresent()) { return found; } // else the object may start at an earlier bracket
         }
         return Optional.empty();
     }

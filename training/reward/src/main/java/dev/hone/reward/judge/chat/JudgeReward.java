@@ -127,12 +127,11 @@ public final class JudgeReward implements BatchReward, AutoCloseable {
                 : Score.unusable(missing)).toList();
     }
 
-    /** Compares two answers to one prompt in both orders; empty if a reply cannot be parsed. */
-    public Optional<JudgePrompt.Winner> compare(RewardInput first, RewardInput second) throws InterruptedException {
-        return compare(first, second, failure -> {});
-    }
-
-    /** @param failures receives the reasons of failed requests */
+    /**
+     * Compares two answers to one prompt in both orders; empty if a reply cannot be parsed.
+     *
+     * @param failures receives the reasons of failed requests
+     */
     private Optional<JudgePrompt.Winner> compare(RewardInput first, RewardInput second, Consumer<String> failures)
             throws InterruptedException {
         if (first.answerWithCalls().equals(second.answerWithCalls())) { return Optional.of(JudgePrompt.Winner.TIE); }

@@ -2,7 +2,7 @@ package dev.hone.reward.judge.chat;
 
 import module java.base;
 import dev.hone.config.io.Sha256;
-import tools.jackson.core.JacksonException;
+import dev.hone.config.io.TryParse;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -42,12 +42,8 @@ final class ReplyCache implements AutoCloseable {
     }
 
     private static Optional<JsonNode> entry(String line) {
-        try {
-            return Optional.of(JSON.readTree(line)).filter(
-                    entry -> entry.path("key").isString() && entry.path("reply").isString());
-        } catch (JacksonException torn) {
-            return Optional.empty();
-        }
+        return TryParse.json(JSON, line)
+                .filter(entry -> entry.path("key").isString() && entry.path("reply").isString());
     }
 
     private static String key(URI address, byte[] request) {

@@ -1,6 +1,7 @@
 package dev.hone.reward.judge.grader;
 
 import module java.base;
+import dev.hone.config.io.TryParse;
 
 /**
  * A formula over the scores of graders, such as {@code 0.8 * right + 0.2 * min(short, 1)}. Supports + - * / ^,
@@ -115,12 +116,9 @@ final class Formula {
             Matcher number = Pattern.compile("\\d*\\.?\\d*(?:[eE][+-]?\\d+)?").matcher(text).region(at, text.length());
             number.lookingAt();
             at = number.end();
-            try {
-                double value = Double.parseDouble(number.group());
-                return _ -> value;
-            } catch (NumberFormatException e) {
-                throw wrong("'" + number.group() + "' is not a number");
-            }
+            double value = TryParse.number(number.group())
+                    .orElseThrow(() -> wrong("'" + number.group() + "' is not a number"));
+            return _ -> value;
         }
         while (at < text.length() && (Character.isLetterOrDigit(text.charAt(at)) || text.charAt(at) == '_')) { at++; }
         String name = text.substring(from, at);

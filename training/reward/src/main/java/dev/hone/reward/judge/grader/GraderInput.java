@@ -1,8 +1,8 @@
 package dev.hone.reward.judge.grader;
 
 import module java.base;
+import dev.hone.config.io.TryParse;
 import dev.hone.text.Message;
-import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
@@ -41,10 +41,6 @@ public record GraderInput(ObjectNode values) {
     private static Optional<JsonNode> json(String answer) {
         String text = answer.strip().replaceFirst("(?s)^```(?:json)?\\s*(.*?)\\s*```$", "$1");
         if (!text.startsWith("{") && !text.startsWith("[")) { return Optional.empty(); }
-        try {
-            return Optional.of(JSON.readTree(text));
-        } catch (JacksonException other) {
-            return Optional.empty();
-        }
+        return TryParse.json(JSON, text);
     }
 }

@@ -35,10 +35,8 @@ public final class LogProbCheck implements StepCallback {
     /**
      * @param dtype determines the largest allowed mean |Δ log π|, in nats
      * @param sameReference whether the reference, if there is one, is the initial policy
+     * @param device of the policy; the check is off if Hone does not {@linkplain Gpu#compares compare} its numbers
      */
-    public LogProbCheck(DType dtype, boolean sameReference) { this(dtype, sameReference, Device.CPU); }
-
-    /** @param device of the policy; the check is off if Hone does not {@linkplain Gpu#compares compare} its numbers */
     public LogProbCheck(DType dtype, boolean sameReference, Device device) {
         this(dtype == DType.FLOAT32 || dtype == DType.FLOAT64 ? WIDE : NARROW, sameReference, Gpu.compares(device),
                 "Try dtype fp32 without top_k, top_p and min_p. If the error remains, it is a bug in Hone: please"

@@ -46,7 +46,7 @@ class LogProbCheckTest {
             Reinforce objective = (Reinforce) Objectives.find("reinforce").orElseThrow().make();
             Batch batch = new Batch(List.of(List.of(judged)), 0, List.of("one"), told);
             try {
-                return new LogProbCheck(DType.FLOAT32, true).after(batch, 0,
+                return new LogProbCheck(DType.FLOAT32, true, Device.CPU).after(batch, 0,
                         new SequenceStep<>(builder, objective).train(batch, 1, 0));
             } finally {
                 model.parameters().forEach(dev.hone.tensor.autograd.Parameter::clearGradient);
