@@ -88,9 +88,17 @@ final class Conversion {
         function.put("name", tool.name());
         function.put("description", given(tool.description()).orElse(""));
         function.put("parameters", tool.parameters() == null
-                ? Map.of("type", "object", "properties", Map.of())
+                ? typed("object", "properties", Map.of())
                 : JsonSchemaElementUtils.toMap(tool.parameters()));
-        return Map.of("type", "function", "function", function);
+        return typed("function", "function", function);
+    }
+
+    /** Templates write keys in their order, and models have learned tools with the type first. */
+    private static Map<String, Object> typed(String type, String key, Object value) {
+        Map<String, Object> ordered = new LinkedHashMap<>();
+        ordered.put("type", type);
+        ordered.put(key, value);
+        return ordered;
     }
 
     static Message message(ChatMessage message) {

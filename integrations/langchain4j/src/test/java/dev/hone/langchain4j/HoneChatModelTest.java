@@ -69,6 +69,14 @@ class HoneChatModelTest {
     }
 
     @Test
+    void aToolHasItsKeysInTheUsualOrder() {
+        ChatRequest request = ChatRequest.builder().messages(UserMessage.from("Hi"))
+                .toolSpecifications(ToolSpecification.builder().name("f").description("d").build()).build();
+        assertThat(Conversion.request(request, Set.of()).tools()).hasToString(
+                "[{type=function, function={name=f, description=d, parameters={type=object, properties={}}}}]");
+    }
+
+    @Test
     void toolsAreCalledAndTheirResultsRead() {
         ToolSpecification tool = ToolSpecification.builder().name("f").description("adds")
                 .parameters(JsonObjectSchema.builder().addBooleanProperty("x").required("x").build()).build();
