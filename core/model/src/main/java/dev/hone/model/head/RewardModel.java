@@ -60,6 +60,7 @@ public final class RewardModel implements Model {
     private final ModuleTree modules;
     /** Empty after its warning. */
     private final AtomicReference<Optional<ScorerReading.Guess>> guess = new AtomicReference<>(Optional.empty());
+    private final Queue<String> unsentWarnings = new ConcurrentLinkedQueue<>();
     private ScorerInput input = ScorerInput.PLAIN;
     private Consumer<String> notices = Log.NOTICES;
     private Pooling pooling;
@@ -205,9 +206,12 @@ public final class RewardModel implements Model {
         return ExampleEncoder.forScores(tokenizer, template, options, input, this::warnOfGuess);
     }
 
-    /** Warns, at most once, if the score of a row depends on a guess about the model's input. */
+    void warnAtFirstRow(String warning) { unsentWarnings.add(warning); }
+
+    /** Warns, at most once each, if the score of a row depends on a guess about the model's class or input. */
     @Internal
     public void warnOfGuess(Sample row) {
+        Optional.ofNullable(unsentWarnings.poll()).ifPresent(text -> Notice.warning("model", text).sendTo(notices));
         if (Objects.requireNonNull(guess.get()).filter(assumed -> assumed.affects(row)).isEmpty()) { return; }
         guess.getAndSet(Optional.empty()).ifPresent(assumed -> Notice.warning("model", assumed.warning()).sendTo(notices));
     }

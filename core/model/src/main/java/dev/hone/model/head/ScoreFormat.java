@@ -54,6 +54,19 @@ enum ScoreFormat {
         }
     }
 
+    /** A warning if a model with standard tensors has its own class, whose code may use them differently. */
+    static Optional<String> customClassWarning(HubConfig config) {
+        if (of(config) != TRANSFORMERS) { return Optional.empty(); }
+        String standard = "(?i)" + Pattern.quote(Families.of(config).label())
+                + "(Text)?(ForSequenceClassification|For(Causal|Masked)LM|(LMHead)?Model)";
+        return config.texts("architectures").stream().filter(name -> !name.matches(standard)).findFirst()
+                .or(config.json().at("/auto_map/AutoModelForSequenceClassification")::stringValueOpt)
+                .map(name -> "Hone does not run the code of the class " + name
+                        + config.folder().map(place -> " in " + place).orElse("") + ". It uses the tensors as a"
+                        + " standard score head. Compare the scores with the model card. If they differ, set"
+                        + " scorer_input, or run the model with its own code behind the reward http(url=…)");
+    }
+
     /** Whether the head has a bias that transformers' head lacks. Safe-RLHF's first models call the key {@code bias}. */
     static boolean addsBias(HubConfig config) {
         return config.flag(BIAS, of(config) == SAFE_RLHF && config.flag("bias", true));

@@ -49,6 +49,7 @@ public record ScorerLoader(Path folder, DType dtype, Device device, Quantisation
                     HeadOptions.reward(0).withLabels(ScoreConfig.labels(config)), source::make, name -> true);
             finish(source, config, sentence);
             model.readSaved(config);
+            checkClass(model, config);
             return model.reading(reading);
         }
     }
@@ -85,8 +86,14 @@ public record ScorerLoader(Path folder, DType dtype, Device device, Quantisation
                     .map(names -> new MatchedOutputs(source, output, names, classes).over(head, random)).orElse(head),
                     name -> source.shape(name).isPresent());
             finish(source, config, sentence);
+            if (saved.isPresent() && replaced.isEmpty() && adapter.isEmpty()) { checkClass(model, config); }
             return model.reading(reading);
         }
+    }
+
+    private void checkClass(RewardModel model, HubConfig config) {
+        ScoreFormat.customClassWarning(config).filter(_ -> !ScorerReading.isFromHone(folder, config))
+                .ifPresent(model::warnAtFirstRow);
     }
 
     /** See {@link RewardModel#random}. */

@@ -102,7 +102,7 @@ public record ScorerReading(ScorerInput input, Optional<Pooling> pooling, Option
      * Programs and early runs saved models without a {@link TrainingRecord}. Their {@code config.json} has a blank
      * before each colon, which Python does not write.
      */
-    private static boolean isFromHone(Path folder, HubConfig config) {
+    static boolean isFromHone(Path folder, HubConfig config) {
         if (TrainingRecord.isIn(folder) || config.has(ClassifierSpec.KEY)) { return true; }
         Path file = folder.resolve("config.json");
         try {

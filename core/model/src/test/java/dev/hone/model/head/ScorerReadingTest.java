@@ -107,6 +107,28 @@ class ScorerReadingTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"LlamaRewardModel, false", "MeanForSequenceClassification, false", "Judge, false", "code.Own, true"})
+    void warnsOnceOfACustomClassWithStandardTensors(String name, boolean mapped) throws IOException {
+        Path folder = copy(Golden.path("scorers", "chat"), temporary);
+        var config = HubConfig.read(folder).json();
+        if (mapped) {
+            config.putObject("auto_map").put("AutoModelForSequenceClassification", name);
+        } else {
+            config.putArray("architectures").add(name);
+        }
+        Files.writeString(folder.resolve("config.json"), config.toString());
+        try (RewardModel loaded = load(folder);
+                RewardModel started = RewardModel.start(folder, HeadOptions.reward(1), DType.FLOAT32, Device.CPU)) {
+            for (RewardModel model : List.of(loaded, started)) {
+                List<String> lines = new ArrayList<>();
+                model.report(ChatTemplate.ofModelFolder(folder), lines::add);
+                assertThat(scores(model, folder)).hasSizeGreaterThan(1);
+                assertThat(lines).hasSize(2).last().asString().contains(name, "scorer_input");
+            }
+        }
+    }
+
     @Test
     void earlierModelsAndRunsScoreAtAnAppendedEndToken() {
         Path folder = Golden.path("scorers", "gpt2");
