@@ -9,6 +9,7 @@ import dev.hone.config.ConfigReader;
 import dev.hone.config.Problem;
 import dev.hone.config.YamlFile.Section;
 import dev.hone.config.io.Notice;
+import dev.hone.model.StoredManifest;
 import dev.hone.model.hub.Models;
 import dev.hone.objective.Objective;
 import dev.hone.pipeline.PipelineStage;
@@ -108,7 +109,8 @@ record SweepPlan(SweepCommand.Settings settings, Section base, RunSettings run,
                     ReadFiles.requireApart(config.toMap());
                     requireHeldOut(config, settings);
                     stages.put(new PipelineStage(name, method, section, nothing, List.of(), run.out().resolve(name),
-                            Models.names(System.err::println).resolve(config)), each);
+                            Models.names(System.err::println)
+                                    .resuming(StoredManifest.read(run.out().resolve(name)).settings()).resolve(config)), each);
                 } catch (ConfigException refused) {
                     problems.addAll(refused.problems());
                 }

@@ -108,6 +108,19 @@ class HubNamesTest {
     }
 
     @Test
+    void aRunThatReadTwoFormatsResumesWithBoth() {
+        server.put("datasets/org/rows", Access.ALL, Map.of("train.csv", "prompt,completion\nc,d\n".getBytes()));
+        Path run = folder.resolve("run");
+        for (String more : List.of("org/rows:train.csv org/rows:train.jsonl --max_steps 1",
+                "org/rows --max_steps 2 --resume")) {
+            String words = "sft --model org/tiny --dtype fp32 --save_steps 1 --samples 0 --data " + more + " --out";
+            good(Stream.concat(Stream.of(words.split(" ")), Stream.of(run.toString())).toArray(String[]::new));
+        }
+        assertThat(run.resolve("checkpoint-2")).isDirectory();
+        assertThat(Golden.json(run.resolve("manifest.json")).at("/configuration/data")).hasSize(2);
+    }
+
+    @Test
     void onlyWhatACommandReads() {
         good("plan", "org/tiny");
         assertThat(folder.resolve("hf/hub/models--org--tiny/snapshots").resolve(commit).toFile().list())

@@ -6,8 +6,11 @@ import tools.jackson.databind.JsonNode;
 /**
  * Selects the files of one split of a data set. The {@code configs} of its card decide, as in the library datasets.
  * Without them, and for a part that names a folder, the names of the files decide.
+ *
+ * @param firstRules for runs that began with them: no text files, all formats unless one is Parquet, and no priority of
+ *     folders
  */
-record DataSelection(HubName name, Listing listing) {
+record DataSelection(HubName name, Listing listing, boolean firstRules) {
     private static final String TRAIN = "train";
     private static final Pattern TRAINING = word("train|training");
     /** Limits the list of parts in a message, since some data sets have thousands. */
@@ -30,11 +33,13 @@ record DataSelection(HubName name, Listing listing) {
         return Pattern.compile("(?i)(?:.*[^a-z])?(?:" + words + ")(?:[^a-z].*)?");
     }
 
+    DataSelection(HubName name, Listing listing) { this(name, listing, false); }
+
     /** @throws HubException with the available parts, if the name selects none or several */
     List<String> files() {
         if (listing.files().contains(name.part())) { return List.of(name.part()); }
         List<String> data = listing.files().stream().filter(Pattern.compile(DATA).asMatchPredicate())
-                .filter(NOTES.asMatchPredicate().negate()).toList();
+                .filter(file -> firstRules ? !format(file).equals("txt") : !NOTES.matcher(file).matches()).toList();
         String wanted = name.part().isEmpty() ? TRAIN : name.part();
         List<JsonNode> configs = listing.card().path("configs").valueStream().filter(JsonNode::isObject).toList();
         if (data.isEmpty()) {
@@ -77,7 +82,7 @@ record DataSelection(HubName name, Listing listing) {
     }
 
     /** The splits of a configuration. Their patterns are matched only on demand. */
-    private static Map<String, Supplier<List<String>>> splits(JsonNode config, List<String> data) {
+    private Map<String, Supplier<List<String>>> splits(JsonNode config, List<String> data) {
         String folder = (config.path("data_dir").asString("") + "/").replaceFirst("^\\.?/+", "").replaceFirst("/+$",
                 "/");
         JsonNode files = config.path("data_files");
@@ -101,13 +106,13 @@ record DataSelection(HubName name, Listing listing) {
         return splits;
     }
 
-    private static List<String> matching(List<String> data, String folder, JsonNode patterns) {
+    private List<String> matching(List<String> data, String folder, JsonNode patterns) {
         Set<String> found = new LinkedHashSet<>();
         for (JsonNode pattern : patterns.isArray() ? patterns.values() : List.of(patterns)) {
             Glob glob = new Glob(folder + pattern.asString("").replaceFirst("^\\.?/", ""));
             data.stream().filter(glob::matches).forEach(found::add);
         }
-        return oneFormat(List.copyOf(found));
+        return firstRules ? List.copyOf(found) : oneFormat(List.copyOf(found));
     }
 
     private List<String> byNames(List<String> files, String wanted, Collection<String> offered) {
@@ -132,8 +137,9 @@ record DataSelection(HubName name, Listing listing) {
      * Several formats repeat the same rows. Keeps Parquet, or else the format with the most files. Of files that differ
      * only in their endings, it keeps the first.
      */
-    private static List<String> oneFormat(List<String> files) {
+    private List<String> oneFormat(List<String> files) {
         Map<String, List<String>> formats = files.stream().collect(Collectors.groupingBy(DataSelection::format));
+        if (firstRules) { return formats.getOrDefault("parquet", files); }
         List<String> most = FORMATS.stream().flatMap(format -> Stream.ofNullable(formats.get(format)))
                 .reduce((best, next) -> next.size() > best.size() ? next : best).orElse(files);
         Set<String> names = new HashSet<>();
@@ -157,21 +163,22 @@ record DataSelection(HubName name, Listing listing) {
                 + name.repository() + ":PART");
     }
 
-    private static Map<String, List<String>> parts(List<String> files) {
-        return files.stream().collect(Collectors.groupingBy(DataSelection::part, TreeMap::new, Collectors.toList()));
+    private Map<String, List<String>> parts(List<String> files) {
+        return files.stream().collect(Collectors.groupingBy(this::part, TreeMap::new, Collectors.toList()));
     }
 
     /** Returns a file's split with its folder in front, since equal splits in different folders are different data. */
-    private static String part(String file) {
+    private String part(String file) {
         String folder = file.substring(0, file.lastIndexOf('/') + 1);
         String split = split(file).orElse(TRAIN);
         return folder.endsWith(split + "/") ? folder.substring(0, folder.length() - 1) : folder + split;
     }
 
     /** Folders decide before the file's name, unless this name is only a split, as in {@code train_data/test.csv}. */
-    private static Optional<String> split(String file) {
+    private Optional<String> split(String file) {
         Matcher shard = SHARD.matcher(file);
         if (shard.matches()) { return Optional.of(shard.group(1)); }
+        if (firstRules) { return splitIn(file); }
         int name = file.lastIndexOf('/') + 1;
         String stem = ENDING.matcher(file.substring(name)).replaceFirst("");
         if (stem.matches("[a-zA-Z]+") && splitIn(stem).isPresent()) { return splitIn(stem); }

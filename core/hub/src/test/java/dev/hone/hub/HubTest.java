@@ -110,6 +110,54 @@ class HubTest {
     }
 
     @Test
+    void sentenceModulesAreFetchedAndAnOlderCopyOpensWithoutThem() throws IOException {
+        List<String> modules = List.of("modules.json", "config_sentence_transformers.json", "sentence_bert_config.json",
+                "1_Pooling/config.json", "2_Dense/config.json", "2_Dense/model.safetensors",
+                "3_Dense/pytorch_model.bin");
+        Map<String, byte[]> files = new HashMap<>(MODEL);
+        modules.forEach(file -> files.put(file, bytes(file)));
+        files.put("2_Dense/pytorch_model.bin", bytes("no"));
+        server.put("models/org/model", Access.ALL, files);
+        Path folder = model();
+        assertThat(folder.resolve("2_Dense/pytorch_model.bin")).doesNotExist();
+        for (String file : modules) {
+            assertThat(folder.resolve(file)).hasContent(file);
+            Files.delete(folder.resolve(file));
+        }
+        variables.put("HF_HUB_OFFLINE", "1");
+        assertThat(model()).isEqualTo(folder);
+        assertThat(told.getLast()).contains("modules.json", "HF_HUB_OFFLINE", "Without the files of sentence");
+        variables.remove("HF_HUB_OFFLINE");
+        assertThat(model()).isEqualTo(folder);
+        assertThat(modules).allMatch(file -> Files.exists(folder.resolve(file)));
+
+        server.close();
+        told.clear();
+        Files.delete(folder.resolve("modules.json"));
+        assertThat(model()).isEqualTo(folder);
+        assertThat(told.getLast()).contains("Without the files of sentence");
+        Files.delete(folder.resolve("model.safetensors"));
+        refused(Names.MODEL, "org/model", "org/model");
+    }
+
+    @Test
+    void aResumedRunKeepsItsChoiceOfFiles() {
+        String commit = server.put("datasets/org/rows", Access.ALL, Map.of("train/a.csv", bytes("1"),
+                "train/a.jsonl", bytes("2"), "train/code_eval.jsonl", bytes("3"), "test/b.csv", bytes("4")));
+        String at = "org/rows@" + commit + ":train/";
+        BiFunction<String, List<String>, List<String>> files = (name, stored) -> hub()
+                .resuming(Map.of("data", stored.stream().map(at::concat).toList())).fetch(Names.DATASET, name(name))
+                .stream().map(file -> file.getFileName().toString()).toList();
+        List<String> first = List.of("a.csv", "a.jsonl");
+        List<String> current = List.of("a.jsonl", "code_eval.jsonl");
+        assertThat(files.apply("org/rows", List.of())).isEqualTo(current);
+        assertThat(files.apply("org/rows", current)).isEqualTo(current);
+        assertThat(files.apply("org/rows", first)).isEqualTo(first);
+        assertThat(files.apply("org/rows", List.of("{a.csv,a.jsonl}(size=2)"))).isEqualTo(first);
+        assertThat(files.apply("org/rows:test", first)).containsExactly("b.csv");
+    }
+
+    @Test
     void aNewCommitTakesOnlyWhatChanged() {
         server.put("models/org/model", Access.ALL, MODEL);
         Path first = model();

@@ -9,6 +9,7 @@ import dev.hone.config.Setting;
 import dev.hone.config.YamlFile.Section;
 import dev.hone.config.YamlFile;
 import dev.hone.hub.Hub;
+import dev.hone.model.StoredManifest;
 import dev.hone.model.hub.Models;
 import dev.hone.pipeline.PipelineSettings.Part;
 import dev.hone.pipeline.stage.Stage.Makes;
@@ -77,7 +78,8 @@ public final class PipelinePlan {
         Hub hub = Models.names(notes);
         requireColumns(selection);
         if (downloads(Setting.Names.DATASET)) {
-            stages.replaceAll(stage -> stage.with(hub.resolveData(stage.config())));
+            stages.replaceAll(stage -> stage
+                    .with(hub.resuming(StoredManifest.read(stage.folder()).settings()).resolveData(stage.config())));
             requireColumns(selection);
         }
         stages.replaceAll(stage -> stage.with(hub.resolve(stage.config())));

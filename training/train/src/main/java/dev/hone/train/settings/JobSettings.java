@@ -79,7 +79,8 @@ public record JobSettings(ModelSettings model, DataSettings data, TrainingSettin
      * The same run with local paths instead of hub names, and with the quantisation of the adapter to continue from.
      * Models and data sets are downloaded.
      */
-    public JobSettings resolved(Hub hub) {
+    public JobSettings resolved(Hub given) {
+        Hub hub = given.resuming(run.resumedSettings());
         JobSettings local = new JobSettings(hub.resolve(model), hub.resolve(data), training, learning,
                 hub.resolve(adapter), run,
                 own.stream().map(hub::resolve).toList(), origins);

@@ -158,6 +158,10 @@ public record RunSettings(
     @Internal
     public EarlierRun earlier() { return resume ? EarlierRun.in(out) : EarlierRun.NONE; }
 
+    /** The stored settings of the run that is resumed; empty for a new run. */
+    @Internal
+    public Map<String, Object> resumedSettings() { return resume ? EarlierRun.manifest(out).settings() : Map.of(); }
+
     /** Whether the run checks the trained model. */
     public boolean hasVerdict() { return verdict.orElse(samples > 0); }
 
