@@ -13,10 +13,8 @@ record Copies(List<List<Integer>> rows) {
     static Copies among(List<Question> questions) { return of(questions.stream().map(Question::key).toList()); }
 
     static Copies of(List<PromptKey> prompts) {
-        Map<PromptKey, List<Integer>> rows = new LinkedHashMap<>();
-        for (int i = 0; i < prompts.size(); i++) {
-            rows.computeIfAbsent(prompts.get(i).normalised(), _ -> new ArrayList<>()).add(i);
-        }
+        Map<PromptKey, List<Integer>> rows = IntStream.range(0, prompts.size()).boxed().collect(
+                Collectors.groupingBy(i -> prompts.get(i).normalised(), LinkedHashMap::new, Collectors.toList()));
         return new Copies(List.copyOf(rows.values()));
     }
 

@@ -255,7 +255,7 @@ public final class Evaluation {
             List<Question> questions = now.main().questions();
             Result compared = result(now, before, earlier.map(stored -> responder.rescored(stored, now.main())));
             Result result = grouped(judged(compared, questions), questions);
-            result.findings().forEach(finding -> Notice.warning("evaluation", finding.toString()).sendTo(notes));
+            warn(result.findings(), notes);
             Optional<String> other = comparison.before().or(settings::earlier).map(path -> Hub.named(path.toString()));
             EvaluationFiles.write(comparison.out(), result, now.main(), Hub.named(model.model().toString()), other);
             if (other.isPresent() || RunVerdict.read(comparison.out()).isPresent()) {
@@ -268,6 +268,10 @@ public final class Evaluation {
         } finally {
             owned.reversed().forEach(Evaluation::close);
         }
+    }
+
+    private static void warn(List<Finding> findings, Consumer<String> notes) {
+        findings.forEach(finding -> Notice.warning("evaluation", finding.toString()).sendTo(notes));
     }
 
     /** Opens the rewards, and the cost with the weight 0. */
@@ -354,8 +358,7 @@ public final class Evaluation {
             List<NamedReward> checks = checks(new ArrayList<>());
             Responder responder = responder(checks);
             Responder.Asked asked = responder.asked(model.model(), notes);
-            findings(asked.questions(), asked.text())
-                    .forEach(finding -> Notice.warning("evaluation", finding.toString()).sendTo(notes));
+            warn(findings(asked.questions(), asked.text()), notes);
             List<Optional<Answer>> others = Collections.nCopies(asked.questions().size(), Optional.empty());
             Optional<List<Optional<Answer>>> opponent = comparison.before().filter(folder -> !judge.label().isEmpty())
                     .map(folder -> responder(List.of()).answered(folder, Map.of(), notes).main().answers().stream()
@@ -363,10 +366,7 @@ public final class Evaluation {
             AtomicBoolean first = new AtomicBoolean(true);
             return () -> {
                 Responder.Answered answered = responder.answered(policy, asked);
-                if (first.getAndSet(false)) {
-                    unanswered(answered)
-                            .forEach(finding -> Notice.warning("evaluation", finding.toString()).sendTo(notes));
-                }
+                if (first.getAndSet(false)) { warn(unanswered(answered), notes); }
                 List<ScoreSummary> scores = new ArrayList<>(scores(answered, others));
                 opponent.ifPresent(answers -> scores.add(winRate(answered, answers)));
                 Map<String, Double> metrics = new LinkedHashMap<>();
@@ -420,21 +420,20 @@ public final class Evaluation {
                 .or(() -> earlier.flatMap(all -> all.get(i))))
                 .toList();
         boolean compares = before.isPresent() || earlier.isPresent();
-        List<Finding> findings = new ArrayList<>(unanswered(now).toList());
+        List<Finding> findings = new ArrayList<>(unanswered(now));
         findings.addAll(findings(questions, now.text()));
         findings.addAll(Finding.of("answers truncated at " + comparison.maxCompletionLength()
-                + " tokens (max_completion_length)", places(questions, i -> now.answers().get(i).cut())).toList());
+                + " tokens (max_completion_length)", places(questions, i -> now.answers().get(i).cut())));
         findings.addAll(Finding.of("answers that end inside their reasoning or have a malformed tool call, and count"
-                + " as empty", places(questions, now.malformed()::get)).toList());
+                + " as empty", places(questions, now.malformed()::get)));
         findings.addAll(ScoreFindings.of(questions, now.answers(), others,
                 textMetrics.stream().anyMatch(metric -> metric.key().equals("exact_match"))));
         if (compares) {
             findings.addAll(Finding.of("questions that the earlier evaluation does not have",
-                    places(questions, i -> others.get(i).isEmpty())).toList());
+                    places(questions, i -> others.get(i).isEmpty())));
             findings.addAll(Finding.of("questions for which only the other model's answer has a score",
                     places(questions, i -> !now.answers().get(i).total().usable()
-                            && others.get(i).filter(other -> other.total().usable()).isPresent()))
-                    .toList());
+                            && others.get(i).filter(other -> other.total().usable()).isPresent())));
         }
         List<ScoreSummary> scores = new ArrayList<>(scores(now, others));
         Map<String, Double> metrics = metrics(now);
@@ -467,7 +466,7 @@ public final class Evaluation {
     }
 
     /** Finds the questions without an expected answer, if a text metric or a check needed one. */
-    private Stream<Finding> unanswered(Responder.Answered now) {
+    private List<Finding> unanswered(Responder.Answered now) {
         Score missing = References.missing(ExpectedAnswer.FACT);
         return Finding.of("questions without an expected answer",
                 places(now.questions(), i -> now.questions().get(i).expected().isEmpty()

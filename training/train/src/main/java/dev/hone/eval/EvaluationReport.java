@@ -1,5 +1,7 @@
 package dev.hone.eval;
 
+import static dev.hone.train.report.ReportPage.row;
+
 import module java.base;
 import dev.hone.eval.statistics.Comparison.Verdict;
 import dev.hone.reward.Score;
@@ -16,7 +18,7 @@ final class EvaluationReport {
         ReportPage page = new ReportPage("Evaluation", result.headline()).subtitle(
                 model + other.map(name -> " compared with " + name).orElse("") + " · " + result.answers().size()
                         + " questions");
-        page.table("Scores", result.scores().stream().map(EvaluationReport::row).toList());
+        page.table("Scores", result.scores().stream().map(EvaluationReport::scoreRow).toList());
         for (ScoreSummary score : result.scores()) {
             if (score.value() >= 0 && score.value() <= 1 && score.other().isPresent()) {
                 ScoreSummary.Other before = score.other().get();
@@ -28,21 +30,17 @@ final class EvaluationReport {
             FieldAccuracy accuracy = result.fields();
             page.table("Fields", accuracy.fields().stream().map(field -> row("field", field.name(), "accuracy",
                     number(field.accuracy()), "questions", Integer.toString(field.rows()))).toList());
-            if (!accuracy.confusions().isEmpty()) {
-                page.table("Most frequent confusions",
-                        accuracy.confusions().stream().limit(MAX_LISTED).map(each -> row("field", each.field(),
-                                "expected", each.expected(), "found", each.found(), "questions",
-                                Integer.toString(each.count()))).toList());
-            }
+            page.table("Most frequent confusions", accuracy.confusions().stream().limit(MAX_LISTED)
+                    .map(each -> row("field", each.field(), "expected", each.expected(), "found", each.found(),
+                            "questions", Integer.toString(each.count())))
+                    .toList());
         }
         result.arena().ifPresent(arena -> page.table("Reward and cost", arena.counts().entrySet().stream()
                 .map(count -> row("answers", count.getKey(), "questions", count.getValue().toString())).toList()));
-        if (!result.findings().isEmpty()) {
-            page.table("Questions to check", result.findings().stream().map(finding -> row("questions",
-                    Integer.toString(finding.count()), "problem", finding.what(), "where",
-                    String.join(", ", finding.places()) + (finding.count() > finding.places().size() ? ", …" : "")))
-                    .toList());
-        }
+        page.table("Questions to check", result.findings().stream().map(finding -> row("questions",
+                Integer.toString(finding.count()), "problem", finding.what(), "where",
+                String.join(", ", finding.places()) + (finding.count() > finding.places().size() ? ", …" : "")))
+                .toList());
         List<Integer> worse = changed(result, -1);
         List<Integer> better = changed(result, 1);
         if (other.isPresent()) {
@@ -54,7 +52,7 @@ final class EvaluationReport {
         return page.folded().answers(other.isPresent() ? "Other answers" : "Answers", answers(result, rest));
     }
 
-    private static Map<String, String> row(ScoreSummary score) {
+    private static Map<String, String> scoreRow(ScoreSummary score) {
         Map<String, String> row = row("score", score.name(), "value", number(score.value()), "95 % interval",
                 score.interval().map(each -> number(each.low()) + " to " + number(each.high())).orElse(""),
                 "questions", score.judged() + " of " + score.questions());
@@ -99,10 +97,4 @@ final class EvaluationReport {
     }
 
     private static String number(double value) { return ScoreSummary.number(value); }
-
-    private static Map<String, String> row(String... namesAndTexts) {
-        Map<String, String> row = new LinkedHashMap<>();
-        for (int i = 0; i < namesAndTexts.length; i += 2) { row.put(namesAndTexts[i], namesAndTexts[i + 1]); }
-        return row;
-    }
 }

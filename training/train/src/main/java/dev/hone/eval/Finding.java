@@ -12,11 +12,11 @@ import module java.base;
 public record Finding(String what, int count, List<String> places) {
     private static final int MAX_LISTED = 5;
 
-    /** Returns a finding, or an empty stream if there are no places. */
-    static Stream<Finding> of(String what, List<String> places) {
+    /** Returns a finding, or an empty list if there are no places. */
+    static List<Finding> of(String what, List<String> places) {
         return places.isEmpty()
-                ? Stream.empty()
-                : Stream.of(new Finding(what, places.size(), places.stream().limit(MAX_LISTED).toList()));
+                ? List.of()
+                : List.of(new Finding(what, places.size(), places.stream().limit(MAX_LISTED).toList()));
     }
 
     @Override public String toString() {

@@ -8,13 +8,13 @@ import dev.hone.text.data.Columns;
 import dev.hone.text.data.Dataset;
 import dev.hone.text.data.ReadOptions;
 import dev.hone.text.data.Sample;
-import dev.hone.text.data.file.BadRowException;
 import dev.hone.text.data.file.DataFiles;
 import dev.hone.text.data.file.DataFolder;
 import dev.hone.text.data.file.Row;
 import dev.hone.text.data.file.RowReader;
 import dev.hone.text.tokenizer.Tokenizer;
 import dev.hone.train.data.PromptText;
+import dev.hone.train.data.RowGroups;
 import dev.hone.train.settings.DataPart;
 import dev.hone.train.settings.DataSettings;
 import tools.jackson.databind.JsonNode;
@@ -63,7 +63,7 @@ final class QuestionReport {
                 Finding.of("questions that are also in the training data", questions.stream()
                         .filter(question -> !unseen.contains(dialogue(question))).map(Question::place)
                         .toList()))
-                .flatMap(finding -> finding).toList();
+                .flatMap(List::stream).toList();
     }
 
     private static String dialogue(Question question) {
@@ -105,14 +105,8 @@ final class QuestionReport {
             }
         }
         try (RowReader rows = DataFiles.open(file, false)) {
-            while (true) {
-                try {
-                    Optional<Row> row = rows.next();
-                    if (row.isEmpty()) { break; }
-                    add(row.get().fields(), prompts);
-                } catch (BadRowException unreadable) { // training has already reported bad rows
-                    continue;
-                }
+            for (Optional<Row> row = RowGroups.next(rows); row.isPresent(); row = RowGroups.next(rows)) {
+                add(row.get().fields(), prompts);
             }
         }
     }

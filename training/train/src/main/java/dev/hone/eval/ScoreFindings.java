@@ -36,9 +36,9 @@ final class ScoreFindings {
         }
         List<Finding> findings = new ArrayList<>(
                 Finding.of("answers that contain the expected one but score 0 in exact_match;"
-                        + " the reward words(fact=answer) counts them", wordy).toList());
+                        + " the reward words(fact=answer) counts them", wordy));
         places.forEach((name, where) -> findings.addAll(Finding.of("answers of the other model that " + name
-                + " could not score (the first: " + firstReasons.get(name) + ")", where).toList()));
+                + " could not score (the first: " + firstReasons.get(name) + ")", where)));
         return findings;
     }
 

@@ -16,7 +16,6 @@ public record CheckpointFolder(Path folder, Consumer<String> warnings) {
 
     /** Steps of all checkpoints, including damaged ones, newest first. Empty if the folder does not exist. */
     public List<Long> steps() {
-        if (!Files.isDirectory(folder)) { return List.of(); }
         return names().stream().map(RunFiles::step).filter(step -> step.isPresent())
                 .map(step -> step.getAsLong()).sorted(Comparator.reverseOrder()).toList();
     }
@@ -26,14 +25,12 @@ public record CheckpointFolder(Path folder, Consumer<String> warnings) {
 
     /** Opens the newest valid checkpoint. Damaged ones are skipped with a warning. The caller closes the result. */
     public Optional<Checkpoint> newestGood() {
-        if (Files.isDirectory(folder)) {
-            names().stream()
-                    .filter(name -> name.startsWith(RunFiles.CHECKPOINT) && !RunFiles.aside(name)
-                            && !name.startsWith(RunFolder.HEALTHY)
-                            && RunFiles.step(name).isEmpty())
-                    .sorted().forEach(name -> warn(folder.resolve(name) + " is ignored: its name is not "
-                            + RunFiles.CHECKPOINT + "STEP with a whole number for STEP."));
-        }
+        names().stream()
+                .filter(name -> name.startsWith(RunFiles.CHECKPOINT) && !RunFiles.aside(name)
+                        && !name.startsWith(RunFolder.HEALTHY)
+                        && RunFiles.step(name).isEmpty())
+                .sorted().forEach(name -> warn(folder.resolve(name) + " is ignored: its name is not "
+                        + RunFiles.CHECKPOINT + "STEP with a whole number for STEP."));
         return newest(checkpoint -> true);
     }
 
@@ -42,11 +39,8 @@ public record CheckpointFolder(Path folder, Consumer<String> warnings) {
      * closes the result.
      */
     Optional<Checkpoint> goodUpTo(long most) {
-        Optional<Checkpoint> found = newest(checkpoint -> checkpoint.state().step() <= most);
-        return found.isPresent()
-                ? found
-                : steps().stream().sorted().flatMap(step -> open(folder.resolve(RunFiles.checkpoint(step))).stream())
-                        .findFirst();
+        return newest(checkpoint -> checkpoint.state().step() <= most)
+                .or(() -> steps().stream().sorted().flatMap(step -> open(path(step)).stream()).findFirst());
     }
 
     /**
@@ -104,7 +98,7 @@ public record CheckpointFolder(Path folder, Consumer<String> warnings) {
 
     private List<String> names() {
         try {
-            return RunFiles.names(folder);
+            return Files.isDirectory(folder) ? RunFiles.names(folder) : List.of();
         } catch (UncheckedIOException failure) {
             throw new CheckpointException(failure);
         }

@@ -3,28 +3,19 @@ package dev.hone.train.checkpoint;
 import module java.base;
 import dev.hone.config.io.Notice;
 
-/** Waits for free space, if a run would otherwise lose steps. */
-public final class DiskSpace {
+/**
+ * Waits for free space, if a run would otherwise lose steps.
+ *
+ * @param stop whether the user has asked the run to end
+ */
+public record DiskSpace(Path folder, BooleanSupplier stop, Consumer<String> messages, LongSupplier free) {
     private static final Duration LONGEST = Duration.ofHours(1);
     private static final Duration INTERVAL = Duration.ofMillis(200);
     /** Room for the tokenizer and other small files. */
     private static final long SMALL_FILES = 64 << 20;
 
-    private final Path folder;
-    private final BooleanSupplier stop;
-    private final Consumer<String> messages;
-    private final LongSupplier free;
-
-    /** @param stop whether the user has asked the run to end */
     public DiskSpace(Path folder, BooleanSupplier stop, Consumer<String> messages) {
         this(folder, stop, messages, () -> RunFiles.free(folder));
-    }
-
-    DiskSpace(Path folder, BooleanSupplier stop, Consumer<String> messages, LongSupplier free) {
-        this.folder = folder;
-        this.stop = stop;
-        this.messages = messages;
-        this.free = free;
     }
 
     /**

@@ -22,8 +22,7 @@ public record EarlierRun(Path folder, StoredManifest manifest, List<Path> checkp
     /** The run in a folder. Within {@link #during}, the folder is not read again. */
     public static EarlierRun in(Path folder) {
         return known(folder).orElseGet(() -> {
-            CheckpointFolder all = new CheckpointFolder(folder, _ -> {});
-            List<Path> checkpoints = all.steps().stream().map(all::path).toList();
+            List<Path> checkpoints = new RunFolder(folder).checkpoints();
             return new EarlierRun(folder, StoredManifest.read(folder), checkpoints, checkpoints.stream()
                     .flatMap(each -> intact(() -> CheckpointJson.MAPPER.readTree(each.resolve(Checkpoint.RUN)))).toList());
         });

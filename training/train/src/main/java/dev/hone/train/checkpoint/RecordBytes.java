@@ -113,8 +113,7 @@ public final class RecordBytes {
             int gap = 0;
             int next = 0x80;
             for (int shift = 0; next >= 0x80; shift += 7) {
-                next = in.read();
-                if (next < 0) { throw new EOFException(); }
+                next = in.readUnsignedByte();
                 gap |= (next & 0x7F) << shift;
             }
             before += gap >>> 1 ^ -(gap & 1);

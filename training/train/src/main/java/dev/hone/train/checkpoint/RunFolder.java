@@ -101,7 +101,7 @@ public record RunFolder(Path root) {
 
     private List<Path> models() { return MODELS.stream().map(root::resolve).toList(); }
 
-    private List<Path> checkpoints() {
+    List<Path> checkpoints() {
         CheckpointFolder checkpoints = new CheckpointFolder(root, warning -> {});
         return checkpoints.steps().stream().map(checkpoints::path).toList();
     }

@@ -49,11 +49,9 @@ public record StateDict(Map<String, Object> values, Map<String, Tensor> tensors)
 
     /** Adds another state under a name; {@link #part} returns it. */
     public StateDict with(String name, StateDict part) {
-        Map<String, Object> allValues = new LinkedHashMap<>(values);
-        if (!part.values.isEmpty()) { allValues.put(name, part.values); }
-        Map<String, Tensor> allTensors = new LinkedHashMap<>(tensors);
-        part.tensors.forEach((key, tensor) -> allTensors.put(name + "/" + key, tensor));
-        return new StateDict(allValues, allTensors);
+        Map<String, Tensor> prefixed = new LinkedHashMap<>();
+        part.tensors.forEach((key, tensor) -> prefixed.put(name + "/" + key, tensor));
+        return and(new StateDict(part.values.isEmpty() ? Map.of() : Map.of(name, part.values), prefixed));
     }
 
     /** Returns the state that {@link #with} added under this name, or an empty state. */
@@ -72,9 +70,7 @@ public record StateDict(Map<String, Object> values, Map<String, Tensor> tensors)
     /** Adds records, bit for bit; see {@link RecordBytes} for the supported types. */
     public StateDict withRecords(String name, List<?> records) {
         byte[] bytes = RecordBytes.of(records);
-        Map<String, Tensor> all = new LinkedHashMap<>(tensors);
-        all.put(name, Tensors.copyOf(MemorySegment.ofArray(bytes), DType.UINT8, bytes.length));
-        return new StateDict(values, all);
+        return and(ofTensors(Map.of(name, Tensors.copyOf(MemorySegment.ofArray(bytes), DType.UINT8, bytes.length))));
     }
 
     /** Returns the records that {@link #withRecords} added. */

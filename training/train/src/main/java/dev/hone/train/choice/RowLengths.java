@@ -59,10 +59,7 @@ record RowLengths(int rows, int heldOut, double tokens, double shared, double tr
                                 ScoreSettings.reading(job).input())
                         : TrainingData.load(kind(plan), job.text(), job.data(), labelled, reads);
         List<Example> units = data.units(job.data());
-        SampleOrder order = data.order();
-        int rows = job.data().packing()
-                ? units.size()
-                : order.mixture().map(Mixture::size).orElse(order.whole() ? units.size() : order.samples());
+        int rows = job.data().packing() ? units.size() : data.order().size();
         List<Packed> packed = units.stream().map(Example::packed).toList();
         int heldOut = data.evaluation().map(held -> job.data().packing()
                 ? (int) Math.ceilDiv(held.tokens(), job.data().maxLength())
@@ -87,11 +84,9 @@ record RowLengths(int rows, int heldOut, double tokens, double shared, double tr
     }
 
     private static int most(List<Packed> rows, ToIntBiFunction<Packed, Integer> ofSequence) {
-        int most = 1;
-        for (Packed row : rows) {
-            for (int i = 0; i < row.sequences(); i++) { most = Math.max(most, ofSequence.applyAsInt(row, i)); }
-        }
-        return most;
+        return rows.stream()
+                .flatMapToInt(row -> IntStream.range(0, row.sequences()).map(i -> ofSequence.applyAsInt(row, i)))
+                .reduce(1, Math::max);
     }
 
     private static RowLengths prompts(JobSettings job) {

@@ -173,17 +173,14 @@ public final class SettingChoice {
 
     /** Bytes of the teacher and of the reward models, which stay on each device with the policy. */
     private double otherModels() {
-        double bytes = 0;
-        for (Record settings : config.records()) {
-            if (settings instanceof TeacherSettings teacher && teacher.teacherTopK() == 0) {
-                double each = teacher.codes().equals(Quantisation.NONE) ? hardware.computed().bytes() : 1;
-                bytes += teacher.teacherModel().map(folder -> otherModel(folder, each)).orElse(0.0);
-            } else if (settings instanceof RewardSettings rewards) {
-                bytes += RewardPlan.models(rewards.chosen()).stream()
-                        .mapToDouble(folder -> otherModel(folder, hardware.computed().bytes())).sum();
-            }
-        }
-        return bytes;
+        double each = hardware.computed().bytes();
+        double teacher = config.find(TeacherSettings.class).filter(given -> given.teacherTopK() == 0)
+                .flatMap(given -> given.teacherModel()
+                        .map(folder -> otherModel(folder, given.codes().equals(Quantisation.NONE) ? each : 1)))
+                .orElse(0.0);
+        return teacher + config.find(RewardSettings.class).stream()
+                .flatMap(rewards -> RewardPlan.models(rewards.chosen()).stream())
+                .mapToDouble(folder -> otherModel(folder, each)).sum();
     }
 
     /** A model on the policy's own weights takes no memory. The run reports a missing one. */

@@ -1,5 +1,7 @@
 package dev.hone.train.classes;
 
+import static dev.hone.train.report.ReportPage.row;
+
 import module java.base;
 import dev.hone.model.head.ClassifierSpec;
 import dev.hone.text.data.ClassColumns;
@@ -50,12 +52,6 @@ public final class ClassReport {
         all.put("Classes", IntStream.range(0, classes.names().size())
                 .mapToObj(k -> row("class", names(List.of(k)), "rows", Integer.toString(classes.count(k)))).toList());
         return all;
-    }
-
-    private static Map<String, String> row(String... namesAndValues) {
-        Map<String, String> row = new LinkedHashMap<>();
-        for (int i = 0; i < namesAndValues.length; i += 2) { row.put(namesAndValues[i], namesAndValues[i + 1]); }
-        return row;
     }
 
     private String names(List<Integer> labels) {

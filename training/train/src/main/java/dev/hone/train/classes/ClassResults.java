@@ -43,8 +43,7 @@ public record ClassResults(ClassifierSpec spec, List<double[]> scores, List<List
     public double accuracy() { return IntStream.range(0, size()).filter(this::isRight).count() / (double) size(); }
 
     public ClassResults part(int[] rows) {
-        return new ClassResults(spec, IntStream.of(rows).mapToObj(scores::get).toList(),
-                IntStream.of(rows).mapToObj(targets::get).toList());
+        return new ClassResults(spec, RowList.part(scores, rows), RowList.part(targets, rows));
     }
 
     public ClassResults with(ClassifierSpec other) { return new ClassResults(other, scores, targets); }

@@ -1,6 +1,7 @@
 package dev.hone.train.classes;
 
 import module java.base;
+import dev.hone.config.io.RowList;
 import dev.hone.model.head.ClassifierSpec;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
@@ -43,16 +44,14 @@ public record FittedHead(float[] weight, float[] bias, Optional<ClassResults> va
         }
 
         private Tensor tensor(int[] rows) {
-            return Tensors.of(Example.concat(IntStream.of(rows).mapToObj(features::get).toList()), rows.length,
-                    features.getFirst().length);
+            return Tensors.of(Example.concat(RowList.part(features, rows)), rows.length, features.getFirst().length);
         }
 
         private LinearHead without(int fold) {
             int[] rows = IntStream
                     .concat(IntStream.of(where(each -> each != fold)), IntStream.range(folds.length, features.size()))
                     .toArray();
-            return new LinearHead(tensor(rows), IntStream.of(rows).mapToObj(targets::get).toList(), classes,
-                    spec.multiLabel(), whitens);
+            return new LinearHead(tensor(rows), RowList.part(targets, rows), classes, spec.multiLabel(), whitens);
         }
 
         /** The scores that a layer [classes × D] gives the rows. */

@@ -20,7 +20,15 @@ record DataSplit(Dataset training, Optional<Dataset> evaluation) {
     /** Reads the data and splits it. */
     static DataSplit of(SplitRule.Rows kind, DataSettings settings, Function<List<String>, Dataset> reader) {
         Dataset whole = reader.apply(DataFolder.forTraining(settings.inputs()));
-        return of(whole, heldOut(kind, whole.samples(), settings), settings, reader);
+        boolean[] out = heldOut(kind, whole.samples(), settings);
+        if (!settings.evalData().isEmpty()) {
+            Dataset other = reader.apply(DataFolder.forEvaluation(settings.evalInputs()));
+            return new DataSplit(whole,
+                    Optional.of(other.part(Mixture.heldOut(settings.evalParts(), other.samples()))));
+        }
+        int[] held = IntStream.range(0, out.length).filter(i -> out[i]).toArray();
+        int[] kept = IntStream.range(0, out.length).filter(i -> !out[i]).toArray();
+        return new DataSplit(whole.part(kept), held.length == 0 ? Optional.empty() : Optional.of(whole.part(held)));
     }
 
     /** Marks the samples to hold out. It takes whole groups in the order of the rule, and skips too large ones. */
@@ -64,17 +72,5 @@ record DataSplit(Dataset training, Optional<Dataset> evaluation) {
                     + (held == 0 ? "none to evaluate" : "none to train on") + ": choose another share");
         }
         return held;
-    }
-
-    private static DataSplit of(Dataset whole, boolean[] out, DataSettings settings,
-            Function<List<String>, Dataset> reader) {
-        if (!settings.evalData().isEmpty()) {
-            Dataset other = reader.apply(DataFolder.forEvaluation(settings.evalInputs()));
-            return new DataSplit(whole,
-                    Optional.of(other.part(Mixture.heldOut(settings.evalParts(), other.samples()))));
-        }
-        int[] held = IntStream.range(0, out.length).filter(i -> out[i]).toArray();
-        int[] kept = IntStream.range(0, out.length).filter(i -> !out[i]).toArray();
-        return new DataSplit(whole.part(kept), held.length == 0 ? Optional.empty() : Optional.of(whole.part(held)));
     }
 }

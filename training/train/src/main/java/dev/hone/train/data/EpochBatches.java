@@ -42,10 +42,6 @@ public final class EpochBatches implements BatchSource {
      */
     public record Plan(int rowsPerStep, int leastRows, int microbatchTokens, boolean shuffle, long seed,
             PrefixSharing sharing, DataPosition start) {
-        public Plan(int rowsPerStep, int leastRows, int microbatchTokens, boolean shuffle, long seed) {
-            this(rowsPerStep, leastRows, microbatchTokens, shuffle, seed, PrefixSharing.NONE, DataPosition.START);
-        }
-
         public Plan {
             if (leastRows < 1 || rowsPerStep < leastRows || microbatchTokens < 1) {
                 throw new IllegalArgumentException("a step of " + rowsPerStep + " rows in micro-batches of "
@@ -54,12 +50,8 @@ public final class EpochBatches implements BatchSource {
         }
     }
 
-    /** @param samples the samples from which the rows were encoded */
-    public EpochBatches(List<Example> rows, SampleOrder samples, Plan plan) {
-        this(rows, samples, plan, RowColumns.NONE, Long.MAX_VALUE);
-    }
-
     /**
+     * @param samples the samples from which the rows were encoded
      * @param columns added to the rows before their first step
      * @param end the step before which the run ends
      */

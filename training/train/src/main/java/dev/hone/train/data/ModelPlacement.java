@@ -18,19 +18,9 @@ import dev.hone.train.settings.ModelRole;
  * @param device of this rank's models, where it receives results
  */
 public record ModelPlacement(List<Set<ModelRole>> models, Collective neighbours, Collective peers, Device device) {
-    /** For models on the CPU. */
-    public ModelPlacement(List<Set<ModelRole>> models, Collective neighbours, Collective peers) {
-        this(models, neighbours, peers, Device.CPU);
-    }
-
     /** Every rank has all models. */
     public static ModelPlacement everywhere(Collective ranks) {
-        return new ModelPlacement(List.of(), Collective.ALONE, ranks);
-    }
-
-    /** For models on the CPU. */
-    public static ModelPlacement of(List<Set<ModelRole>> models, Collective ranks) {
-        return of(models, ranks, Device.CPU);
+        return new ModelPlacement(List.of(), Collective.ALONE, ranks, Device.CPU);
     }
 
     /** All ranks must call this together. Their number must be 1 or a multiple of the number of neighbours. */

@@ -19,6 +19,7 @@ import dev.hone.text.image.ImageTokens;
 import dev.hone.text.template.ChatTemplate;
 import dev.hone.text.tokenizer.Tokenizer;
 import dev.hone.train.checkpoint.FileDigest;
+import dev.hone.train.settings.DataPart;
 import dev.hone.train.settings.DataSettings;
 
 /**
@@ -43,8 +44,9 @@ public record PromptText(ModelText modelText, List<PromptRow> training,
         int[] kept = IntStream.range(0, held.length).filter(i -> !held[i]).toArray();
         List<PromptRow> evaluation = data.evalData().isEmpty()
                 ? IntStream.range(0, held.length).filter(i -> held[i]).mapToObj(whole::get).toList()
-                : heldOut(data, rows(DataFolder.forEvaluation(data.evalInputs()), data, encoder, modelText, warnings));
-        List<PromptRow> training = RowList.derived(kept.length, i -> whole.get(kept[i]), whole);
+                : selected(data.evalParts(),
+                        rows(DataFolder.forEvaluation(data.evalInputs()), data, encoder, modelText, warnings));
+        List<PromptRow> training = RowList.part(whole, kept);
         DataWarnings.seen(samples(training), samples(evaluation)).ifPresent(warnings::add);
         ModelText trained = new ModelText(modelText.folder(), tokenizer,
                 template.map(PromptDefaults.shared(samples(training), template)::applyTo));
@@ -55,14 +57,12 @@ public record PromptText(ModelText modelText, List<PromptRow> training,
     /** Reads the data as questions of an evaluation, which become {@link #training}. Options select rows once. */
     public static PromptText questions(Path model, DataSettings data) {
         PromptText all = load(model, data.with(DataFolder.forEvaluation(data.inputs())));
-        List<PromptRow> rows = IntStream.of(Mixture.heldOut(data.parts(), samples(all.training)))
-                .mapToObj(all.training::get).toList();
+        List<PromptRow> rows = selected(data.parts(), all.training);
         return new PromptText(all.modelText, rows, List.of(), Optional.empty(), all.warnings);
     }
 
-    private static List<PromptRow> heldOut(DataSettings data, List<PromptRow> rows) {
-        return IntStream.of(Mixture.heldOut(data.evalParts(), samples(rows)))
-                .mapToObj(rows::get).toList();
+    private static List<PromptRow> selected(List<DataPart> parts, List<PromptRow> rows) {
+        return IntStream.of(Mixture.heldOut(parts, samples(rows))).mapToObj(rows::get).toList();
     }
 
     private static List<Sample> samples(List<PromptRow> rows) { return RowList.map(rows, PromptRow::prompt); }
@@ -141,7 +141,7 @@ public record PromptText(ModelText modelText, List<PromptRow> training,
         for (PromptRow row : rows) {
             StringBuilder text = new StringBuilder();
             for (int id : row.ids()) { text.append(id).append(' '); }
-            new java.util.TreeMap<>(row.prompt().fields())
+            new TreeMap<>(row.prompt().fields())
                     .forEach((name, value) -> text.append(name).append('=').append(value).append('\n'));
             digest.update(text.append('\0').toString().getBytes(StandardCharsets.UTF_8));
         }

@@ -69,7 +69,8 @@ public final class RowGroups {
         }
     }
 
-    private static Optional<Row> next(RowReader rows) {
+    /** The next readable row. */
+    public static Optional<Row> next(RowReader rows) {
         while (true) {
             try {
                 return rows.next();

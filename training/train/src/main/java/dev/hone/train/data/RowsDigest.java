@@ -33,17 +33,15 @@ public final class RowsDigest {
 
     /** The digest of a row without its labels. */
     public static byte[] sha256(Packed row) {
-        MessageDigest digest = FileDigest.newSha256();
-        digest.update(bytes(row));
-        return digest.digest();
+        return FileDigest.newSha256().digest(bytes(row));
     }
 
-    private static ByteBuffer bytes(Packed row) {
+    private static byte[] bytes(Packed row) {
         ByteBuffer bytes = ByteBuffer.allocate(4 * (2 + row.starts().length + 2 * row.sequences() + 2 * row.tokens()));
         bytes.putInt(row.sequences()).putInt(row.tokens());
         for (int start : row.starts()) { bytes.putInt(start); }
         for (int n = 0; n < row.sequences(); n++) { bytes.putInt(row.parents()[n]).putInt(row.shared()[n]); }
         for (int i = 0; i < row.tokens(); i++) { bytes.putInt(row.ids()[i]).putFloat(row.weight()[i]); }
-        return bytes.flip();
+        return bytes.array();
     }
 }

@@ -90,5 +90,5 @@ public record SampleOrder(int samples, int[] places, boolean whole, Optional<Mix
     }
 
     /** Number of rows in an epoch; the maximum if not all samples were encoded. */
-    int size() { return mixture.map(Mixture::size).orElse(whole ? places.length : samples); }
+    public int size() { return mixture.map(Mixture::size).orElse(whole ? places.length : samples); }
 }

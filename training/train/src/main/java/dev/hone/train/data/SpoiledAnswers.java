@@ -10,7 +10,7 @@ import dev.hone.text.data.Sample;
  * Makes good answers worse in ways that a policy tries and that people rarely rate. It reads only characters, so it works
  * in any language. The results depend only on the answers and the seed.
  */
-public final class SpoiledAnswers {
+public record SpoiledAnswers(List<Answer> answers, long seed) {
     /** Scripts that are written without blanks between words. */
     static final String UNSPACED = "\\p{IsHan}\\p{IsHiragana}\\p{IsKatakana}\\p{IsThai}\\p{IsLao}\\p{IsKhmer}"
             + "\\p{IsMyanmar}\\p{IsTibetan}";
@@ -23,9 +23,6 @@ public final class SpoiledAnswers {
     private static final Pattern ENDS_UNSPACED = Pattern.compile("[。！？，、」』）" + UNSPACED + "]\\z");
     /** Draws in search of another prompt with another answer. */
     private static final int TRIES = 32;
-
-    private final List<Answer> answers;
-    private final long seed;
 
     /** A way to spoil an answer. */
     public enum Kind {
@@ -71,11 +68,6 @@ public final class SpoiledAnswers {
             int start = text.indexOf(text.strip());
             return text.substring(0, start) + other + text.substring(start + text.strip().length());
         }
-    }
-
-    public SpoiledAnswers(List<Answer> answers, long seed) {
-        this.answers = answers;
-        this.seed = seed;
     }
 
     /** The first answer of a sample with another text, in place of {@link Answer#text}. */

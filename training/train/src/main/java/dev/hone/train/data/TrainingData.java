@@ -55,15 +55,6 @@ public record TrainingData(DataKind kind, ModelText modelText, EncodedDataset tr
         trainingSamples = RowList.copyOf(trainingSamples);
     }
 
-    /** @deprecated Use {@link #reportSamples}. */
-    @Deprecated
-    public List<Sample> shown() { return reportSamples; }
-
-    /** Reads and encodes all data in the settings. */
-    public static TrainingData load(DataKind kind, Path model, DataSettings data, LabelledSettings labelled) {
-        return load(kind, model, data, labelled, SampleOrder.Reads.ALL);
-    }
-
     /**
      * Loads the data to inspect it before training. All rows are read once. If the text is too large for the memory,
      * only evenly spaced rows remain.
@@ -79,8 +70,7 @@ public record TrainingData(DataKind kind, ModelText modelText, EncodedDataset tr
     }
 
     /**
-     * As {@link #load(DataKind, Path, DataSettings, LabelledSettings)}, for a run that may read only a part of the
-     * data. Packing always encodes all of it.
+     * Reads the data, and encodes the part that a run reads. Packing always encodes all of it.
      *
      * @throws dev.hone.config.ConfigException if a setting does not apply to the kind of data
      * @throws DataException if the data cannot be read as this kind or gives no training signal
@@ -112,6 +102,9 @@ public record TrainingData(DataKind kind, ModelText modelText, EncodedDataset tr
                 + order.mixture().map(mixture -> "; " + mixture).orElse("")
                 + defaults.describe().map(text -> "; " + text).orElse("");
     }
+
+    /** Empty if there is no evaluation. */
+    public List<Example> heldOut() { return evaluation.map(EncodedDataset::examples).orElse(List.of()); }
 
     /** Whether a row for training or evaluation has an image. */
     public boolean hasImages() {

@@ -30,7 +30,7 @@ record ClassRows(List<Example> fitting, List<Sample> samples, List<Example> held
     private static final int MOST_FITTED = 20_000;
 
     static ClassRows of(TrainingData data, ScoreSettings options) {
-        List<Example> heldOut = data.evaluation().map(EncodedDataset::examples).orElse(List.of());
+        List<Example> heldOut = data.heldOut();
         boolean promises = options.targetAccuracy().isPresent();
         boolean tuned = options.headFit() != ScoreSettings.HeadFit.ONLY;
         int[] calibration = IntStream.range(0, heldOut.size())

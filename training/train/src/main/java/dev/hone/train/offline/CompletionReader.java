@@ -34,10 +34,6 @@ public record CompletionReader(Decoder policy, ForwardOptions options, Optional<
         this(policy, options, moving, temperature, TokenStatistic.ALL);
     }
 
-    public CompletionReader(Decoder policy, ForwardOptions options, Optional<Decoder> moving) {
-        this(policy, options, moving, 1);
-    }
-
     /** Reads completions with a frozen model. */
     public CompletionReader(Decoder reference, double temperature) {
         this(reference, ForwardOptions.PLAIN, Optional.empty(), temperature, Set.of());

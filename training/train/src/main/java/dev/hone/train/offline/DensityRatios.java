@@ -32,16 +32,11 @@ final class DensityRatios {
 
     /** Adds the ratio of each row. */
     static List<Example> add(Decoder model, List<Example> rows, Microbatches microbatches) {
-        double[] ratios = of(model, rows, microbatches);
-        return IntStream.range(0, ratios.length)
-                .mapToObj(i -> rows.get(i).with(Label.DENSITY_RATIO, List.of(ratios[i]))).toList();
-    }
-
-    private static double[] of(Decoder model, List<Example> rows, Microbatches microbatches) {
-        double[][] features = standardised(embeddings(model, rows, microbatches));
         boolean[] desirable = new boolean[rows.size()];
         for (int i = 0; i < desirable.length; i++) { desirable[i] = rows.get(i).is(Label.DESIRABLE, 0); }
-        return ratios(features, desirable);
+        double[] ratios = ratios(standardised(embeddings(model, rows, microbatches)), desirable);
+        return IntStream.range(0, ratios.length)
+                .mapToObj(i -> rows.get(i).with(Label.DENSITY_RATIO, List.of(ratios[i]))).toList();
     }
 
     private static double[][] embeddings(Decoder model, List<Example> rows, Microbatches microbatches) {
@@ -95,15 +90,14 @@ final class DensityRatios {
     /** p/(1−p) of a logistic regression, fitted by gradient descent. Each class has a total weight of ½. */
     static double[] ratios(double[][] rows, boolean[] desirable) {
         int width = rows[0].length;
-        int good = 0;
-        for (boolean label : desirable) { good += label ? 1 : 0; }
-        double[] sharesPrompt = {0.5 / Math.max(1, rows.length - good), 0.5 / Math.max(1, good)};
+        long good = IntStream.range(0, desirable.length).filter(i -> desirable[i]).count();
+        double[] classWeights = {0.5 / Math.max(1, rows.length - good), 0.5 / Math.max(1, good)};
         double[] weights = new double[width + 1];
         for (int step = 0; step < STEPS; step++) {
             double[] gradient = new double[width + 1];
             for (int i = 0; i < rows.length; i++) {
                 double error = (probability(weights, rows[i]) - (desirable[i] ? 1 : 0))
-                        * sharesPrompt[desirable[i] ? 1 : 0];
+                        * classWeights[desirable[i] ? 1 : 0];
                 for (int c = 0; c < width; c++) { gradient[c] += error * rows[i][c]; }
                 gradient[width] += error;
             }

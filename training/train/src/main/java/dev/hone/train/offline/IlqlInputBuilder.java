@@ -78,9 +78,7 @@ record IlqlInputBuilder(IlqlModel model, ForwardOptions options) implements Loss
 
     /** The index of the state after each token; the last token of a completion keeps the index of its own state. */
     private static int[] following(int[] states, float[] goesOn) {
-        int[] following = new int[states.length];
-        Arrays.setAll(following, i -> goesOn[i] == 0 ? states[i] : states[i + 1]);
-        return following;
+        return IntStream.range(0, states.length).map(i -> goesOn[i] == 0 ? states[i] : states[i + 1]).toArray();
     }
 
     @Override public LossDivisors counts(Example row) { return new LossDivisors(1, row.packed().trained()); }

@@ -74,17 +74,9 @@ record ImitationNeed(double samples, OptionalDouble yardstick) {
     private static int[] borrowed(Example pair, List<Example> rows) {
         int[] prompt = prompt(pair);
         Set<Long> grams = grams(prompt);
-        int[] answer = {};
-        double best = -1;
-        for (Example row : rows) {
-            int[] other = prompt(row);
-            double overlap = Arrays.equals(prompt, other) ? -1 : overlap(grams, grams(other));
-            if (overlap > best) {
-                best = overlap;
-                answer = answer(row, 0);
-            }
-        }
-        return answer;
+        return rows.stream().filter(row -> !Arrays.equals(prompt, prompt(row)))
+                .map(row -> Map.entry(row, overlap(grams, grams(prompt(row))))).max(Map.Entry.comparingByValue())
+                .map(nearest -> answer(nearest.getKey(), 0)).orElse(new int[0]);
     }
 
     private static double[] overlaps(List<Example> pairs, IntFunction<int[]> answers) {

@@ -8,7 +8,6 @@ import dev.hone.model.head.PrefixSharing;
 import dev.hone.rollout.sampling.LogitsProcessor;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Shape;
-import dev.hone.text.encode.EncodedDataset;
 import dev.hone.text.encode.Example;
 import dev.hone.train.data.SampleOrder;
 import dev.hone.train.data.TrainingData;
@@ -41,7 +40,7 @@ public abstract class OfflineRecipe<M extends Model> implements Recipe<M> {
 
     @Override public boolean hasImages() { return data.hasImages(); }
 
-    @Override public int heldOut() { return data.evaluation().map(EncodedDataset::size).orElse(0); }
+    @Override public int heldOut() { return data.heldOut().size(); }
 
     /**
      * The training and held-out rows. With packing, each training row contains several examples.
@@ -49,7 +48,7 @@ public abstract class OfflineRecipe<M extends Model> implements Recipe<M> {
      * @param change converts examples to the form that the objective reads; packed rows are not converted
      */
     protected final TrainingRows rows(UnaryOperator<List<Example>> change) {
-        return rows(data.evaluation().map(EncodedDataset::examples).orElse(List.of()), change);
+        return rows(data.heldOut(), change);
     }
 
     final TrainingRows rows(List<Example> evaluated, UnaryOperator<List<Example>> change) {

@@ -87,7 +87,7 @@ public final class PreferenceRecipe extends OfflineRecipe<Decoder> {
                 ? encoded.map(part -> DensityRatios.add(policy, part, plan.microbatches()))
                 : encoded;
         RowColumns reference = needs(Need.REFERENCE) && moving.isEmpty() ? columns(policy, plan, run) : RowColumns.NONE;
-        CompletionReader reader = new CompletionReader(policy, plan.options(), moving.map(FollowingCopy::decoder))
+        CompletionReader reader = new CompletionReader(policy, plan.options(), moving.map(FollowingCopy::decoder), 1)
                 .serving(objective);
         TrainStep step = switch (objective) {
             case PreferenceObjective pairs -> pairStep(run, policy, plan, new PairInputBuilder(reader), pairs);

@@ -22,12 +22,8 @@ public record RankingQuality(int lists, double exact, double kendall, double spe
         private double[] merits() { return Arrays.stream(places).map(place -> 0 - place).toArray(); }
 
         private boolean isExact() {
-            for (int i = 0; i < scores.length; i++) {
-                for (int j = 0; j < scores.length; j++) {
-                    if (places[i] < places[j] && !(scores[i] > scores[j])) { return false; }
-                }
-            }
-            return true;
+            return IntStream.range(0, scores.length).allMatch(i -> IntStream.range(0, scores.length)
+                    .filter(j -> places[i] < places[j]).allMatch(j -> scores[i] > scores[j]));
         }
     }
 

@@ -127,7 +127,7 @@ public class RewardModelRecipe<S extends LossInputs> extends OfflineRecipe<Rewar
     }
 
     @Override public Training prepare(Run run, RewardModel model) {
-        List<Example> heldOut = data.evaluation().map(EncodedDataset::examples).orElse(List.of());
+        List<Example> heldOut = data.heldOut();
         return steps(run, model, heldOut, new Subject.Scorer(model, data)).training().endingWith(() -> quality(model));
     }
 

@@ -95,15 +95,10 @@ public record RewardQuality(int pairs, double accuracy, Interval interval, doubl
     }
 
     private static OptionalDouble lengthCorrelation(List<Pair> pairs) {
-        double[] scores = new double[2 * pairs.size()];
-        double[] lengths = new double[scores.length];
-        for (int i = 0; i < pairs.size(); i++) {
-            scores[2 * i] = pairs.get(i).chosen();
-            scores[2 * i + 1] = pairs.get(i).rejected();
-            lengths[2 * i] = pairs.get(i).chosenLength();
-            lengths[2 * i + 1] = pairs.get(i).rejectedLength();
-        }
-        return correlation(scores, lengths);
+        return correlation(
+                pairs.stream().flatMapToDouble(pair -> DoubleStream.of(pair.chosen, pair.rejected)).toArray(),
+                pairs.stream().flatMapToDouble(pair -> DoubleStream.of(pair.chosenLength, pair.rejectedLength))
+                        .toArray());
     }
 
     /** Pearson correlation; empty if either input is constant. */

@@ -7,6 +7,7 @@ import dev.hone.model.backbone.Decoder;
 import dev.hone.model.head.ActorCritic;
 import dev.hone.model.head.Critic;
 import dev.hone.model.head.HeadOptions;
+import dev.hone.model.head.PrefixSharing;
 import dev.hone.model.head.RewardModel;
 import dev.hone.model.head.ScoreMeaning;
 import dev.hone.objective.Need;
@@ -24,7 +25,9 @@ import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.text.encode.Example;
 import dev.hone.train.checkpoint.RunFolder;
+import dev.hone.train.data.DataPosition;
 import dev.hone.train.data.EpochBatches;
+import dev.hone.train.data.RowColumns;
 import dev.hone.train.data.SampleOrder;
 import dev.hone.train.data.TrainingData;
 import dev.hone.train.loop.Resources;
@@ -231,7 +234,8 @@ public final class PolicyGradientRecipe extends OnlineRecipe<ActorCritic> {
         TrainingData data = demonstrations.orElseThrow();
         Objective<TokenInputs> imitation = new Sft(Sft.LossType.NLL, 0);
         EpochBatches batches = new EpochBatches(data.training().examples(), data.order(), new EpochBatches.Plan(
-                ptx.ptxBatchSize(), 1, steps.microbatches().tokens(), true, settings.training().seed()));
+                ptx.ptxBatchSize(), 1, steps.microbatches().tokens(), true, settings.training().seed(),
+                PrefixSharing.NONE, DataPosition.START), RowColumns.NONE, Long.MAX_VALUE);
         return new MixedStep(step, batches, new TokenStep(policy,
                 inputs -> imitation.compute(inputs).mul(ptx.ptxCoef()), steps.options()), ptx.ptxCoef());
     }

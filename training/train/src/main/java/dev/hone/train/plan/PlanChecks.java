@@ -26,22 +26,12 @@ import dev.hone.train.settings.ShareLimit;
 import dev.hone.train.settings.TrainMode;
 
 /** Finds the conflicts in a plan. */
-final class PlanChecks {
-    private final JobSettings settings;
-    private final OnlinePlan online;
-    private final Optional<PolicyGradientPlan> gradient;
-
-    private PlanChecks(JobSettings settings, OnlinePlan online) {
-        this.settings = settings;
-        this.online = online;
-        this.gradient = online.gradient();
-    }
-
+record PlanChecks(JobSettings settings, OnlinePlan online, Optional<PolicyGradientPlan> gradient) {
     /** @throws ConfigException with all conflicts */
     static void require(RunPlan plan) {
         List<Problem> problems = problems(() -> requireReference(plan), () -> requireUpdateShare(plan.settings()));
         plan.online().ifPresent(online -> {
-            PlanChecks checks = new PlanChecks(plan.settings(), online);
+            PlanChecks checks = new PlanChecks(plan.settings(), online, online.gradient());
             RewardPlan rewards = online.rewards();
             problems.addAll(rewards.problems());
             problems.addAll(problems(checks::requireReward, checks::requireSteps, checks::requireOffPolicy,

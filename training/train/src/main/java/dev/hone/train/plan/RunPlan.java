@@ -93,17 +93,14 @@ public record RunPlan(JobSettings settings, MethodKind kind, List<PlannedModel> 
 
     /** @param origin the source of the new values, for messages and the manifest */
     public RunPlan with(Map<String, ?> changes, String origin) {
-        return of(changed(settings, changes, origin),
-                online.map(each -> each.rewards().program()).orElse(ProgramInputs.NONE));
-    }
-
-    private static JobSettings changed(JobSettings job, Map<String, ?> changes, String origin) {
-        Map<String, String> origins = new LinkedHashMap<>(job.origins());
+        Map<String, String> origins = new LinkedHashMap<>(settings.origins());
         changes.keySet().forEach(key -> origins.put(key, origin));
-        return new JobSettings(Config.with(job.model(), changes), Config.with(job.data(), changes),
-                Config.with(job.training(), changes), Config.with(job.learning(), changes),
-                Config.with(job.adapter(), changes), Config.with(job.run(), changes),
-                job.own().stream().map(each -> Config.with(each, changes)).toList(), origins);
+        JobSettings changed = new JobSettings(Config.with(settings.model(), changes),
+                Config.with(settings.data(), changes), Config.with(settings.training(), changes),
+                Config.with(settings.learning(), changes), Config.with(settings.adapter(), changes),
+                Config.with(settings.run(), changes),
+                settings.own().stream().map(each -> Config.with(each, changes)).toList(), origins);
+        return of(changed, online.map(each -> each.rewards().program()).orElse(ProgramInputs.NONE));
     }
 
     /** The plan with only some of its models. */

@@ -1,6 +1,7 @@
 package dev.hone.train.report;
 
 import module java.base;
+import dev.hone.config.Internal;
 import dev.hone.config.io.JarFiles;
 import dev.hone.text.DataException;
 import dev.hone.text.Image;
@@ -71,11 +72,23 @@ public final class ReportPage {
                 + "</tr></thead><tbody>\n" + cells + "</tbody></table></div>\n");
     }
 
+    /** A row of a table, from names and texts in turn. */
+    @Internal
+    public static Map<String, String> row(String... namesAndTexts) {
+        Map<String, String> row = new LinkedHashMap<>();
+        for (int i = 0; i < namesAndTexts.length; i += 2) { row.put(namesAndTexts[i], namesAndTexts[i + 1]); }
+        return row;
+    }
+
     /** Adds a table of names and values, one pair per row. */
     public ReportPage facts(String heading, Map<String, String> values) {
         String rows = join(values.entrySet(), fact -> "<tr><th scope=\"row\">" + escape(fact.getKey())
                 + "</th><td>" + escape(fact.getValue()) + "</td></tr>\n");
-        return section(heading, values.isEmpty()
+        return keys(heading, rows);
+    }
+
+    private ReportPage keys(String heading, String rows) {
+        return section(heading, rows.isEmpty()
                 ? ""
                 : "<div class=\"card scroll\"><table class=\"keys\"><tbody>\n" + rows + "</tbody></table></div>\n");
     }
@@ -143,10 +156,7 @@ public final class ReportPage {
     public ReportPage links(String heading, Map<Path, String> files) {
         String rows = join(files.entrySet(), link -> "<tr><td><a href=\"" + address(link.getKey()) + "\">"
                 + escape(link.getValue()) + "</a></td></tr>\n");
-        return section(heading, files.isEmpty()
-                ? ""
-                : "<div class=\"card scroll\"><table class=\"keys\"><tbody>\n"
-                        + rows + "</tbody></table></div>\n");
+        return keys(heading, rows);
     }
 
     private static String address(Path file) {

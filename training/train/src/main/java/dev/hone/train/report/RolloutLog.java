@@ -17,16 +17,14 @@ record RolloutLog(AppendFile file) implements RunListener {
     private static void cutTornLine(Path path) {
         try (RandomAccessFile open = new RandomAccessFile(path.toFile(), "rw")) {
             long end = open.length();
-            while (end > 0 && !endsLine(open, end)) { end--; }
+            for (; end > 0; end--) {
+                open.seek(end - 1);
+                if (open.read() == '\n') { break; }
+            }
             open.setLength(end);
         } catch (IOException failure) {
             throw RunFiles.unwritable(path, failure);
         }
-    }
-
-    private static boolean endsLine(RandomAccessFile file, long end) throws IOException {
-        file.seek(end - 1);
-        return file.read() == '\n';
     }
 
     @Override public void answers(long step, List<Map<String, Object>> rows) {

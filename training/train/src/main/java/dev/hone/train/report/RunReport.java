@@ -1,6 +1,7 @@
 package dev.hone.train.report;
 
 import static dev.hone.train.report.ReportPage.escape;
+import static dev.hone.train.report.ReportPage.row;
 
 import module java.base;
 import dev.hone.config.Internal;
@@ -83,12 +84,6 @@ public record RunReport(RunHistory history, RunManifest manifest, List<String> w
                 "memory", Numbers.bytes(where.memoryBytes()), "system", where.os(), "java", where.java());
         machine.putAll(manifest.versions());
         return machine;
-    }
-
-    private static Map<String, String> row(String... namesAndTexts) {
-        Map<String, String> row = new LinkedHashMap<>();
-        for (int i = 0; i < namesAndTexts.length; i += 2) { row.put(namesAndTexts[i], namesAndTexts[i + 1]); }
-        return row;
     }
 
     /** Formats the number of steps and tokens for the subtitle. */

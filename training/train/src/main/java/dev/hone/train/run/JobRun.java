@@ -53,14 +53,13 @@ final class JobRun implements Run, AutoCloseable {
             Consumer<List<Parameter>> complete, boolean dropout) {}
 
     /** @param planned called after the settings were found to match the resumed run */
-    JobRun(JobSettings settings, Collective ranks, RunListener listener, RunModels models, Learner learner,
-            Resumption resumption, Runnable planned) {
-        this.settings = settings;
-        this.ranks = ranks;
-        this.listener = listener;
-        this.models = models;
+    JobRun(OpenedRun<?> opened, RunHost host, Learner learner, Runnable planned) {
+        this.settings = opened.settings();
+        this.ranks = host.ranks();
+        this.listener = host.listener();
+        this.models = opened.models();
         this.learner = learner;
-        this.resumption = resumption;
+        this.resumption = opened.resumption();
         this.planned = planned;
     }
 

@@ -20,7 +20,7 @@ import dev.hone.train.verdict.RunCheck;
  */
 record PreparedRun(OpenedRun<?> opened, RunManifest manifest, ModelFiles files, Optimizer optimizer, Shards shards,
         Training training, Trainer trainer, Checkpointing checkpointing, Optional<CheckpointState> resumed, long total,
-        RunCheck check, UpdateShare share) {
+        RunCheck check, UpdateShare share, Optional<CollapseStop> collapseStop) {
     JobSettings settings() { return opened.settings(); }
 
     Model policy() { return opened.policy(); }

@@ -127,7 +127,8 @@ record RunIdentity(Map<String, Object> settings, Map<String, Object> data, Map<S
         Class<R> type = (Class<R>) now.getClass();
         ConfigReader reader = ConfigReader.of(List.of(type));
         Map<String, Object> values = values(now, true);
-        stored.forEach((key, value) -> { if (reader.knows(key)) { values.put(key, value); } });
+        values.putAll(stored);
+        values.keySet().removeIf(key -> !reader.knows(key));
         return reader.bind(values, "").get(type);
     }
 

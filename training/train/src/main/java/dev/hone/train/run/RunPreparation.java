@@ -86,8 +86,7 @@ final class RunPreparation<M extends Model> {
         JobRun.Learner learner = new JobRun.Learner(policy, optimizer, shards, parameters.frozenLayers(), length,
                 inBackward.<Consumer<List<Parameter>>>map(steps -> steps).orElse(gradients),
                 options.dropout(recipe.dropout()));
-        JobRun run = resources.add(new JobRun(settings, host.ranks(), host.listener(), opened.models(), learner,
-                opened.resumption(), () -> claimFolder(manifest)));
+        JobRun run = resources.add(new JobRun(opened, host, learner, () -> claimFolder(manifest)));
         Training prepared = recipe.prepare(run, policy);
         long total = run.identity().totalSteps();
 
@@ -95,7 +94,8 @@ final class RunPreparation<M extends Model> {
         if (host.isFirst() && settings.run().hasVerdict()) {
             check.begin(prepared.subject(), task, recipe.reading(), total);
         }
-        Training training = prepared.with(watchCollapse(check, total, SavedModel.of(settings, files, optimizer)));
+        Optional<CollapseStop> collapseStop = watchCollapse(check, total, SavedModel.of(settings, files, optimizer));
+        Training training = prepared.with(collapseStop);
         training.start().ifPresent(Runnable::run);
         UpdateShare share = resources.add(new UpdateShare(settings, policy, optimizer, check, host.notices()));
 
@@ -115,7 +115,7 @@ final class RunPreparation<M extends Model> {
                 inBackward, draws, run.routerLoss(), run.fallback());
         tryLongest(training.batches(), total, trainer, gradients);
         return new PreparedRun(opened, manifest, files, optimizer, shards, training, trainer, checkpointing, resumed,
-                total, check, share);
+                total, check, share, collapseStop);
     }
 
     /** Starts to watch the completions. Returns the callback that ends the run after a collapse, if the user wants that. */

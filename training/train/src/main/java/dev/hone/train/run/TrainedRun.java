@@ -9,7 +9,6 @@ import dev.hone.train.loop.Evaluator;
 import dev.hone.train.loop.ModelEvaluation;
 import dev.hone.train.loop.Resources;
 import dev.hone.train.loop.RunLoop;
-import dev.hone.train.loop.StepCallback;
 import dev.hone.train.settings.ForecastSettings.Sharding;
 import dev.hone.train.settings.RunSettings;
 
@@ -42,7 +41,8 @@ record TrainedRun(RunLoop.End end, long done, long kept, Duration time, List<Str
                     "the steps did not lower the held-out loss, so the model keeps its weights from before them");
         }
         run.optimizer().finished(true);
-        OptionalLong healthy = end.isComplete() ? restoreHealthy(run) : OptionalLong.empty();
+        OptionalLong healthy = run.collapseStop().filter(_ -> end.isComplete()).map(stop -> stop.restore(run))
+                .orElse(OptionalLong.empty());
         resources.add(run.shards()::meet); // the first rank reads the parts of the other ranks until it has finished
 
         List<String> warnings = new ArrayList<>(loop.warnings());
@@ -56,14 +56,6 @@ record TrainedRun(RunLoop.End end, long done, long kept, Duration time, List<Str
             host.warn("collapse", warnings.getLast());
         }
         return new TrainedRun(end, done, healthy.orElse(kept), time, warnings, loop.phases(), loop.unsaved());
-    }
-
-    /** Returns the step of the restored weights; empty unless the run stops on a collapse and has seen one. */
-    private static OptionalLong restoreHealthy(PreparedRun run) {
-        for (StepCallback callback : run.training().callbacks()) {
-            if (callback instanceof CollapseStop stop) { return stop.restore(run); }
-        }
-        return OptionalLong.empty();
     }
 
     private static Optional<ModelEvaluation> evaluation(PreparedRun run, RunHost host) {

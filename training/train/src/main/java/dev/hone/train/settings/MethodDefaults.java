@@ -15,7 +15,7 @@ import org.snakeyaml.engine.v2.api.LoadSettings;
  * run, the defaults of that run apply, so that runs and pipelines of earlier versions can resume after defaults have
  * changed.
  */
-final class MethodDefaults implements Defaults {
+record MethodDefaults(Map<String, String> ofMethod) implements Defaults {
     private static final Map<String, Map<String, String>> ALL = all();
     private static final String RATE = "learning_rate";
     private static final String CRITIC_RATE = "critic_learning_rate";
@@ -24,10 +24,6 @@ final class MethodDefaults implements Defaults {
     private static final BigDecimal LORA_FACTOR = BigDecimal.TEN;
     /** TRL's keys for an adapter. A configuration with one of them keeps TRL's learning rate. */
     private static final List<String> TRL_ADAPTERS = List.of("use_peft", "load_in_4bit", "load_in_8bit");
-
-    private final Map<String, String> ofMethod;
-
-    private MethodDefaults(Map<String, String> ofMethod) { this.ofMethod = ofMethod; }
 
     static MethodDefaults of(String method) { return new MethodDefaults(ALL.getOrDefault(method, Map.of())); }
 

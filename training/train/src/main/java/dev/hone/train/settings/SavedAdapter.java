@@ -1,8 +1,8 @@
 package dev.hone.train.settings;
 
 import module java.base;
+import dev.hone.config.Config;
 import dev.hone.config.ConfigReader;
-import dev.hone.config.ConfigWriter;
 import dev.hone.model.AdapterFolder;
 import dev.hone.model.HubConfig;
 import dev.hone.model.TrainingRecord;
@@ -82,10 +82,7 @@ record SavedAdapter(ObjectNode config, ObjectNode trained) {
                 ? resumed
                 : TrainingRecord.read(job.formerAdapter().get());
         if (!training.isQlora()) { return settings; }
-        Map<String, Object> values = ConfigWriter.toMap(settings);
         ObjectNode trained = training.settings().json().retain(AdapterChecks.OF_CODES);
-        trained.forEachEntry(
-                (key, value) -> values.put(key, JsonMapper.shared().readerFor(Object.class).readValue(value)));
-        return ConfigReader.record(AdapterSettings.class, values);
+        return Config.with(settings, JsonMapper.shared().readerForMapOf(Object.class).readValue(trained));
     }
 }

@@ -34,12 +34,6 @@ public record Task(Supervision supervision, Optional<ClassColumns> columns, Answ
 
     public Task { sample = List.copyOf(sample); }
 
-    /** A task without classes. */
-    public Task(Supervision supervision, Optional<ClassColumns> columns, AnswerForm answers, Optional<JsonNode> schema,
-            boolean facts, int rows, int prompts, List<Sample> sample) {
-        this(supervision, columns, answers, schema, facts, rows, prompts, sample, Optional.empty());
-    }
-
     /**
      * Describes rows that have been read.
      *

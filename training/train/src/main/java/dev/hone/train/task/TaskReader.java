@@ -130,7 +130,7 @@ public final class TaskReader {
     public Task read(Supervision supervision, Path model, RunSettings run) {
         if (data.hasStreams()) {
             return new Task(supervision, Optional.empty(), AnswerForm.LONG, Optional.empty(), false, STREAM_ROWS, 0,
-                    List.of());
+                    List.of(), Optional.empty());
         }
         List<String> files = DataFolder.forTraining(data.inputs());
         ReadOptions reading = data.forModel(options(supervision), data.text(model)).withFields(data.fields());

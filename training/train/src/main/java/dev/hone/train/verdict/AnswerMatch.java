@@ -1,6 +1,7 @@
 package dev.hone.train.verdict;
 
 import module java.base;
+import dev.hone.config.io.TryParse;
 import dev.hone.reward.RewardInput;
 import dev.hone.reward.answer.AnswerGrader;
 import dev.hone.reward.answer.FinalAnswer;
@@ -15,11 +16,14 @@ import dev.hone.text.template.ReplyParts;
 import dev.hone.train.checkpoint.CheckpointJson;
 import dev.hone.train.task.AnswerForm;
 import dev.hone.train.task.Task;
-import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
-/** Finds the answer in a reply, and compares it with the answer in the data. */
-public final class AnswerMatch {
+/**
+ * Finds the answer in a reply, and compares it with the answer in the data.
+ *
+ * @param labels all answers of the task, if they are labels
+ */
+public record AnswerMatch(AnswerForm form, List<String> labels) {
     /** A long answer counts as given if the reply has this much of its wording. */
     private static final double RECITED = 0.9;
     /** Answers of this mean size are sentences. UTF-8 bytes make English and Chinese comparable. */
@@ -28,19 +32,6 @@ public final class AnswerMatch {
     private static final Pattern FENCED = Pattern.compile("(?s)```\\w*\\s(.*?)```");
     private static final Pattern NUMBER = Pattern.compile("[-+]?\\d[\\d.,]*");
     private static final AnswerGrader GRADER = new AnswerGrader(0, 0);
-
-    private final AnswerForm form;
-    private final List<String> labels;
-
-    /** @param labels all answers of the task, if they are labels */
-    AnswerMatch(AnswerForm form, List<String> labels) {
-        this.form = form;
-        this.labels = labels;
-    }
-
-    AnswerForm form() { return form; }
-
-    List<String> labels() { return labels; }
 
     static AnswerMatch of(Task task) {
         return new AnswerMatch(task.answers(), task.answers() != AnswerForm.LABELS
@@ -148,11 +139,7 @@ public final class AnswerMatch {
 
     private static Optional<JsonNode> json(String text) {
         if (!text.startsWith("{") && !text.startsWith("[")) { return Optional.empty(); }
-        try {
-            return Optional.of(CheckpointJson.MAPPER.readTree(text));
-        } catch (JacksonException plain) {
-            return Optional.empty();
-        }
+        return TryParse.json(CheckpointJson.MAPPER, text);
     }
 
     private static String plain(String text) {

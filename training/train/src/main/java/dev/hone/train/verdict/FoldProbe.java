@@ -10,7 +10,6 @@ import dev.hone.train.data.PromptGroups;
 import dev.hone.train.loop.Subject;
 import dev.hone.train.report.Metric;
 import dev.hone.train.report.Verdict.Status;
-import dev.hone.train.task.Task;
 
 /**
  * Measures the head of a frozen model by cross-validation. Each row is held out once, also for the alternatives. Copies of
@@ -23,8 +22,6 @@ record FoldProbe(Subject.Validated subject, int[] checked, int shown, Runnable g
     FoldProbe(Subject.Validated subject, int shown, Runnable guard) {
         this(subject, PromptGroups.independent(subject.rows(), List.of()), shown, guard);
     }
-
-    @Override public Optional<Task> task() { return Optional.empty(); }
 
     @Override public RowKind rows() { return RowKind.HELD_OUT; }
 

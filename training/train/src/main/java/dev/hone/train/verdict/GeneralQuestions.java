@@ -1,6 +1,7 @@
 package dev.hone.train.verdict;
 
 import dev.hone.config.ConfigReader;
+import dev.hone.config.io.JarFiles;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.rollout.Rollout;
 import dev.hone.rollout.StopReason;
@@ -14,14 +15,9 @@ import dev.hone.text.data.Sample;
 import dev.hone.text.data.file.DataFolder;
 import dev.hone.train.data.Mixture;
 import dev.hone.train.settings.DataSettings;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.stream.IntStream;
 
 /** Questions outside the task, which show what a model has forgotten. A reply is right if it contains the answer. */
@@ -66,14 +62,10 @@ final class GeneralQuestions {
 
     /** @param chat whether the model has a chat template */
     static List<Question> builtIn(String name, boolean chat) {
-        try (InputStream in = Objects.requireNonNull(GeneralQuestions.class.getResourceAsStream(name), name)) {
-            return new String(in.readAllBytes(), StandardCharsets.UTF_8).lines().map(line -> List.of(line.split("\t")))
-                    .map(cells -> new Question(chat ? cells.getFirst() : "Question: " + cells.getFirst() + "\nAnswer:",
-                            cells.subList(1, cells.size())))
-                    .toList();
-        } catch (IOException failure) {
-            throw new UncheckedIOException("the resource " + name + " of this program cannot be read", failure);
-        }
+        return JarFiles.text(GeneralQuestions.class, name).lines().map(line -> List.of(line.split("\t")))
+                .map(cells -> new Question(chat ? cells.getFirst() : "Question: " + cells.getFirst() + "\nAnswer:",
+                        cells.subList(1, cells.size())))
+                .toList();
     }
 
     /** @throws DataException if the files cannot be read, or if a question has no answer */

@@ -20,13 +20,11 @@ import dev.hone.train.offline.SpoiledWins;
 import dev.hone.train.report.Metric;
 import dev.hone.train.report.Verdict.Status;
 import dev.hone.train.settings.JobSettings;
-import dev.hone.train.task.Task;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.IntToDoubleFunction;
 import java.util.stream.Collectors;
 import java.util.stream.DoubleStream;
@@ -60,8 +58,6 @@ final class ScorerProbe implements TaskProbe {
         this.facts = subject.facts();
         this.guard = guard;
     }
-
-    @Override public Optional<Task> task() { return Optional.empty(); }
 
     @Override
     public RowKind rows() { return facts && rows.source() == RowKind.TRAINED ? RowKind.FACTS : rows.source(); }

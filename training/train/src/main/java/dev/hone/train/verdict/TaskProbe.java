@@ -33,7 +33,7 @@ interface TaskProbe {
     }
 
     /** Empty for a reward model or a classifier, whose rows the verdict reads without it. */
-    Optional<Task> task();
+    default Optional<Task> task() { return Optional.empty(); }
 
     RowKind rows();
 

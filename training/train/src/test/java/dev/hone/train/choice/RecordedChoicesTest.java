@@ -46,7 +46,8 @@ class RecordedChoicesTest {
     }
 
     private static Task task(Supervision supervision, AnswerForm answers, boolean facts, int rows) {
-        return new Task(supervision, Optional.empty(), answers, Optional.empty(), facts, rows, rows, List.of());
+        return new Task(supervision, Optional.empty(), answers, Optional.empty(), facts, rows, rows, List.of(),
+                Optional.empty());
     }
 
     private static List<Case> cases(int rows) {

@@ -33,7 +33,7 @@ class SettingRulesTest {
 
     private static Task task(Supervision supervision, int rows, AnswerForm answers) {
         return new Task(supervision, Optional.empty(), answers, Optional.empty(), answers == AnswerForm.SHORT, rows,
-                rows, List.of());
+                rows, List.of(), Optional.empty());
     }
 
     @Test
@@ -132,7 +132,7 @@ class SettingRulesTest {
     @EnumSource(Supervision.class)
     void examplesOfEveryKindAreHeldOutAndNotRepeatedLikeFacts(Supervision supervision) {
         Task task = new Task(supervision, Optional.empty(), AnswerForm.SHORT, Optional.empty(), false, 200, 200,
-                List.of());
+                List.of(), Optional.empty());
         Map<String, Object> chosen = SettingRules.choose(task, SMALL, Map.of(), true).settings();
         assertThat(chosen).containsEntry("eval_split", 40);
         assertThat(SettingRules.choose(task, SMALL, Map.of(), false).settings()).containsEntry("eval_split", 10);

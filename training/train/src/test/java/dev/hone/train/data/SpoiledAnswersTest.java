@@ -121,7 +121,7 @@ class SpoiledAnswersTest {
         return TrainingData.load(kind, RecipeRuns.POLICY,
                 ConfigReader.record(DataSettings.class, Map.of("data", List.of(file.toString()), "eval_split", 8,
                         "chat_template", "none", "max_length", maxLength)),
-                ConfigReader.record(LabelledSettings.class, labelled));
+                ConfigReader.record(LabelledSettings.class, labelled), SampleOrder.Reads.ALL);
     }
 
     @ParameterizedTest

@@ -41,11 +41,15 @@ class TrainingDataTest {
 
     private static TrainingData pairs(Path file, String... flags) {
         Settings settings = settings(file, flags);
-        return TrainingData.load(DataKind.PREFERENCES, MODEL, settings.data(), settings.labelled());
+        return load(DataKind.PREFERENCES, settings);
     }
 
     private static String pair(String prompt, String chosen, String rejected) {
         return "{\"prompt\": \"%s\", \"chosen\": \"%s\", \"rejected\": \"%s\"}".formatted(prompt, chosen, rejected);
+    }
+
+    private static TrainingData load(DataKind kind, Settings settings) {
+        return TrainingData.load(kind, MODEL, settings.data(), settings.labelled(), SampleOrder.Reads.ALL);
     }
 
     @Test
@@ -91,7 +95,7 @@ class TrainingDataTest {
                         .formatted(i % 4, i))
                 .toArray(String[]::new));
         Settings settings = settings(file, "--messages_field", "question", "--eval_split", "0.3");
-        TrainingData reportSamples = TrainingData.load(DataKind.PROMPTS, MODEL, settings.data(), settings.labelled());
+        TrainingData reportSamples = load(DataKind.PROMPTS, settings);
         PromptText read = PromptText.load(MODEL, settings.data());
         assertThat(read.training()).extracting(PromptRow::ids)
                 .containsExactlyElementsOf(
@@ -102,7 +106,7 @@ class TrainingDataTest {
         Settings same = settings(file, "--messages_field", "question", "--eval_data", file.toString());
         List<String> warnings = PromptText.load(MODEL, same.data()).warnings();
         assertThat(warnings).anyMatch(warning -> warning.contains("10 of 10 held-out rows"));
-        assertThat(TrainingData.load(DataKind.PROMPTS, MODEL, same.data(), same.labelled()).report().warnings())
+        assertThat(load(DataKind.PROMPTS, same).report().warnings())
                 .containsAll(warnings);
     }
 
@@ -133,10 +137,10 @@ class TrainingDataTest {
                 .getFirst();
         assertThat(pair.numbers(Label.MARGIN)).containsExactly(4.0);
         Settings lists = settings(scored);
-        EncodedDataset ranked = TrainingData.load(DataKind.RANKED, MODEL, lists.data(), lists.labelled()).training();
+        EncodedDataset ranked = load(DataKind.RANKED, lists).training();
         assertThat(ranked.examples().getFirst().numbers(Label.PLACE)).containsExactly(0.0, 1.0, 2.0);
         Settings paired = settings(file("pairs.jsonl", pair("p", "yes", "no"), pair("q", "a", "b")));
-        EncodedDataset judged = TrainingData.load(DataKind.JUDGED, MODEL, paired.data(), paired.labelled()).training();
+        EncodedDataset judged = load(DataKind.JUDGED, paired).training();
         assertThat(judged.examples().stream().map(row -> row.is(Label.DESIRABLE, 0))).containsExactly(true, true, false,
                 false);
     }
@@ -145,22 +149,22 @@ class TrainingDataTest {
     void scoresSafetyAndStepsAreReadAndReported() throws IOException {
         Settings graded = settings(file("g.jsonl", "{\"sentence\": \"fine\", \"label\": 1}",
                 "{\"sentence\": \"poor\", \"label\": 0}"));
-        TrainingData texts = TrainingData.load(DataKind.GRADED, MODEL, graded.data(), graded.labelled());
+        TrainingData texts = load(DataKind.GRADED, graded);
         assertThat(texts.training().examples().stream().map(row -> row.numbers(Label.SCORE).getFirst()))
                 .containsExactly(1.0, 0.0);
         Settings safe = settings(file("s.jsonl",
                 "{\"prompt\": \"p\", \"response_0\": \"a\", \"response_1\": \"b\", \"better_response_id\": 0, "
                         + "\"safer_response_id\": 1, \"is_response_0_safe\": false, \"is_response_1_safe\": true}"));
-        TrainingData safety = TrainingData.load(DataKind.SAFETY, MODEL, safe.data(), safe.labelled());
+        TrainingData safety = load(DataKind.SAFETY, safe);
         assertThat(safety.report().shares()).containsEntry("safe answers", 0.5);
         Settings solved = settings(file("p.jsonl",
                 "{\"prompt\": \"p\", \"completions\": [\"one\", \"two\"], \"labels\": [true, false]}"),
                 "--step_separator", "\\n\\n");
         assertThat(solved.labelled().separator()).isEqualTo("\n\n");
-        Example steps = TrainingData.load(DataKind.STEPS, MODEL, solved.data(), solved.labelled()).training().examples()
+        Example steps = load(DataKind.STEPS, solved).training().examples()
                 .getFirst();
         assertThat(steps.numbers(Label.CORRECT)).containsExactly(1.0, 0.0);
-        assertThat(TrainingData.load(DataKind.STEPS, MODEL, solved.data(), solved.labelled()).report().lengths())
+        assertThat(load(DataKind.STEPS, solved).report().lengths())
                 .containsKey("solution");
     }
 
@@ -183,7 +187,7 @@ class TrainingDataTest {
                 .hasMessageContainingAll("5 mistakes", "packing", "truncation_mode", "step_separator",
                         "completion_only_loss", "dataset_text_field");
         Settings judged = settings(file, "--pair_choice", "random", "--length_penalty", "0.1");
-        assertThatThrownBy(() -> TrainingData.load(DataKind.JUDGED, MODEL, judged.data(), judged.labelled()))
+        assertThatThrownBy(() -> load(DataKind.JUDGED, judged))
                 .isInstanceOf(ConfigException.class).hasMessageContainingAll("pair_choice", "length_penalty");
     }
 
@@ -225,7 +229,7 @@ class TrainingDataTest {
         String row = "{\"prompt\": \"%s\", \"completion\": \"%s\", \"label\": %s}";
         Settings settings = settings(file("a.jsonl", row.formatted("p", "a", true), row.formatted("q", "b", false),
                 row.formatted("r", "c", true), row.formatted("s", "d", true)), "--eval_split", "0.5");
-        assertThatThrownBy(() -> TrainingData.load(DataKind.JUDGED, MODEL, settings.data(), settings.labelled()))
+        assertThatThrownBy(() -> load(DataKind.JUDGED, settings))
                 .isInstanceOf(DataException.class).hasMessageContainingAll("held-out rows", "label true");
     }
 

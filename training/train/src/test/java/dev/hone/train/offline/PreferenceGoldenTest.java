@@ -68,7 +68,7 @@ class PreferenceGoldenTest {
             try (Decoder policy = Models.decoder(Golden.path("runs", "init"), DType.FLOAT32, TestDevice.HERE);
                     Decoder reference = Models.decoder(Golden.path("runs", "init"), DType.FLOAT32, TestDevice.HERE);
                     Fixture batches = Fixture.open(run.resolve("batches.safetensors"))) {
-                CompletionReader reader = new CompletionReader(policy, ForwardOptions.PLAIN, Optional.empty());
+                CompletionReader reader = new CompletionReader(policy, ForwardOptions.PLAIN, Optional.empty(), 1);
                 if (objective instanceof UnpairedObjective judged) {
                     replay(run, policy, new SequenceStep<>(new UnpairedInputBuilder(reader), judged),
                             prefix -> judged(batches, prefix, reference));

@@ -222,7 +222,8 @@ class VisionRunsTest {
         assertThat(data.report().render(false)).contains("sft0.jsonl, line 3: the row has", "would cut an image",
                 "images          4 in 4 of 8 rows", "smallest 16 × 24", "image tokens    shortest 6");
         DataSettings pairs = ConfigReader.record(DataSettings.class, Map.of("data", List.of(file), "max_length", 45));
-        assertThatThrownBy(() -> TrainingData.load(DataKind.PREFERENCES, MODEL, pairs, LabelledSettings.defaults()))
+        assertThatThrownBy(() -> TrainingData.load(DataKind.PREFERENCES, MODEL, pairs, LabelledSettings.defaults(),
+                SampleOrder.Reads.ALL))
                 .hasMessageContainingAll("dpo0.jsonl, line ", "would cut an image");
     }
 

@@ -4,6 +4,7 @@ import module java.base;
 import dev.hone.config.io.Notice;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.head.ActorCritic;
+import dev.hone.model.head.PrefixSharing;
 import dev.hone.objective.MetricTotals;
 import dev.hone.objective.policy.TrustRegion;
 import dev.hone.objective.policy.TrustRegionObjective;
@@ -47,7 +48,7 @@ public final class TrustRegionStep implements TrainStep {
 
     @Override public Result train(Batch shared, long seed, long step) {
         Batch batch = new Batch(shared.microbatches(), shared.epoch(), shared.names(), shared.metrics(), shared.ranks(),
-                shared.context(), GradientSum.NONE); // the search sums gradients itself
+                shared.context(), GradientSum.NONE, PrefixSharing.NONE); // the search sums gradients itself
         MetricTotals metrics = MetricTotals.NONE;
         double loss = 0;
         if (step % steps == 0) {
