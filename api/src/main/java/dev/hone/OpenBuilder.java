@@ -14,18 +14,12 @@ import dev.hone.train.settings.ModelSettings;
 public final class OpenBuilder implements CommonOptions.Model<OpenBuilder> {
     private final Map<String, Object> values = new LinkedHashMap<>();
 
-    @SettingGroup("Weights")
-    record Weights(
+    @SettingGroup("Inference")
+    record Inference(
             @Setting(value = "auto", doc = "Format of the layers' weights.")
-            WeightFormat quantisation) {}
-
-    @SettingGroup("Queue")
-    record Waiting(
+            WeightFormat quantisation,
             @Setting(min = 1, doc = "Number of requests that may wait for a language model. Default: no limit.")
-            Optional<Integer> maxWaiting) {}
-
-    @SettingGroup("Speculative decoding")
-    record Drafts(
+            Optional<Integer> maxWaiting,
             @Setting(value = "true", doc = "Propose tokens from the prompt and from earlier answers.")
             boolean drafts) {}
 
@@ -64,13 +58,14 @@ public final class OpenBuilder implements CommonOptions.Model<OpenBuilder> {
     private <M> M open(Function<ModelLoader, M> opener) {
         EngineStart.begin();
         return BuilderNames.in(getClass(), () -> {
-            Config config = ConfigReader.of(List.of(ModelSettings.class, Weights.class, Waiting.class, Drafts.class))
+            Config config = ConfigReader.of(List.of(ModelSettings.class, Inference.class))
                     .bind(values, "Java program");
             ModelSettings files = config.get(ModelSettings.class);
+            Inference inference = config.get(Inference.class);
             return opener.apply(ModelLoader.of(files.model()).dtype(files.dtype()).device(files.device())
-                    .threads(files.threads()).quantisation(config.get(Weights.class).quantisation())
-                    .drafts(config.get(Drafts.class).drafts())
-                    .maxWaiting(config.get(Waiting.class).maxWaiting().orElse(Integer.MAX_VALUE)));
+                    .threads(files.threads()).quantisation(inference.quantisation())
+                    .drafts(inference.drafts())
+                    .maxWaiting(inference.maxWaiting().orElse(Integer.MAX_VALUE)));
         });
     }
 }

@@ -12,7 +12,7 @@ import dev.hone.text.encode.PromptEncoder;
 import dev.hone.text.template.ReplyParts;
 
 /** A chat with a local model. Answers are printed as they are generated; Ctrl-C ends the answer, not the chat. */
-public final class Chat extends Turns implements AutoCloseable {
+public final class Chat extends Dialogue implements AutoCloseable {
     private static final int ROOM = 16;
 
     private final TextGenerator generator;

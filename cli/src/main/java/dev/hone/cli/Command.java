@@ -64,14 +64,10 @@ public abstract class Command {
     /**
      * The command that runs: this one, or the command that it selects.
      *
+     * @param caller the words before this command's name, such as {@code hone sweep}
      * @param notes receives messages for the user
      */
-    public Command meant(List<String> words, Commands commands, Consumer<String> notes) { return this; }
-
-    /** @param caller the words before this command's name, such as {@code hone sweep} */
-    public Command meant(List<String> words, Commands commands, String caller, Consumer<String> notes) {
-        return meant(words, commands, notes);
-    }
+    public Command meant(List<String> words, Commands commands, String caller, Consumer<String> notes) { return this; }
 
     /**
      * A command with its arguments, without its name.
@@ -92,7 +88,7 @@ public abstract class Command {
 
     /** @param ranks the number of ranks that will run the command */
     public Invocation resolve(List<String> words, Commands commands, IntSupplier ranks, Consumer<String> notes) {
-        return new Invocation(meant(words, commands, notes), words, List.of());
+        return new Invocation(meant(words, commands, "hone", notes), words, List.of());
     }
 
     /** @return the exit code; mistakes of the user are exceptions */

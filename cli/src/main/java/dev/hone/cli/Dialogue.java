@@ -2,33 +2,66 @@ package dev.hone.cli;
 
 import module java.base;
 import dev.hone.text.Message;
+import dev.hone.train.report.Interrupts;
 
 /** A chat in the terminal, with a local or a remote model. */
-public interface Dialogue {
+public abstract class Dialogue {
+    private static final int INTERRUPT = 130;
+
+    final List<Message> turns = new ArrayList<>();
+    private Optional<String> system;
+
+    Dialogue(Optional<String> system) { this.system = system; }
+
+    /** Generates and prints the answer to the last turn. */
+    abstract Message reply(BooleanSupplier stopped);
+
+    /** Sets the temperature of all later answers. */
+    public abstract void temperature(double value);
+
+    /** Sets {@code top_p} for all later answers. */
+    public abstract void topP(double value);
+
     /** Deletes all turns but keeps the system message. */
-    void reset();
+    public final void reset() { turns.clear(); }
 
     /** Starts a new chat with another system message; an empty text removes it. */
-    void reset(String system);
+    public final void reset(String text) {
+        system = Optional.of(text).filter(each -> !each.isEmpty());
+        turns.clear();
+    }
 
-    boolean isEmpty();
+    public final boolean isEmpty() { return turns.isEmpty(); }
 
     /** Returns all turns, including the system message. */
-    List<Message> messages();
+    public final List<Message> messages() {
+        return Stream.concat(system.stream().map(Message::system), turns.stream()).toList();
+    }
 
     /**
-     * Prints the answer to a question.
+     * Answers a question. If the template or the server rejects it, the chat remains unchanged.
      *
      * @return the exit code if a signal requested the end of the process
      */
-    Optional<Integer> answer(String question);
+    public final Optional<Integer> answer(String question) {
+        turns.add(Message.user(question));
+        return respond(turns::removeLast);
+    }
 
     /** Replaces the last answer by a new one, and returns like {@link #answer}. The chat must not be empty. */
-    Optional<Integer> retry();
+    public Optional<Integer> retry() {
+        Message former = turns.removeLast();
+        return respond(() -> turns.add(former));
+    }
 
-    /** Sets the temperature of all later answers. */
-    void temperature(double value);
-
-    /** Sets {@code top_p} for all later answers. */
-    void topP(double value);
+    /** @param undo restores the turns if there is no answer */
+    private Optional<Integer> respond(Runnable undo) {
+        try (Interrupts interrupts = Interrupts.listen(signal -> {})) {
+            turns.add(reply(interrupts::requested));
+            return interrupts.exitCode().filter(code -> code != INTERRUPT);
+        } catch (RuntimeException refused) {
+            undo.run();
+            throw refused;
+        }
+    }
 }

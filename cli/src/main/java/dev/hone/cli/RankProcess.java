@@ -3,6 +3,7 @@ package dev.hone.cli;
 import module java.base;
 import dev.hone.config.Checks;
 import dev.hone.config.ConfigException;
+import dev.hone.config.io.Threads;
 import dev.hone.pipeline.rank.RankProcesses;
 import dev.hone.tensor.Engine;
 import dev.hone.tensor.Machine;
@@ -61,18 +62,5 @@ public record RankProcess(Optional<Rank> rank, boolean launched) {
     }
 
     /** Whether the launcher wants the ranks to end, or has ended itself. */
-    public BooleanSupplier released() {
-        AtomicBoolean released = new AtomicBoolean();
-        if (launched) {
-            Thread.ofVirtual().start(() -> {
-                try {
-                    while (System.in.read() >= 0) { /* the launcher sends no data, it only closes the stream */ }
-                } catch (IOException closed) {
-                    // the launcher has ended
-                }
-                released.set(true);
-            });
-        }
-        return released::get;
-    }
+    public BooleanSupplier released() { return launched ? Threads.inputClosed() : () -> false; }
 }

@@ -10,7 +10,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** A chat with a model on an OpenAI-compatible server, such as {@code hone serve}. */
-public final class RemoteChat extends Turns implements AutoCloseable {
+public final class RemoteChat extends Dialogue implements AutoCloseable {
     private static final JsonMapper JSON = new JsonMapper();
     private static final String DATA = "data: ";
 

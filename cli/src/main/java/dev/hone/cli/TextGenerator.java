@@ -2,6 +2,7 @@ package dev.hone.cli;
 
 import module java.base;
 import dev.hone.config.Checks;
+import dev.hone.config.Config;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
 import dev.hone.model.backbone.Decoder;
@@ -69,6 +70,9 @@ public record TextGenerator(LoadedModel<Decoder> model, PromptEncoder prompts, G
                     ilqlBeta.stream().max(Double::compare).stream().toList(), stop, properties, seed);
         }
 
+        /** Samples at temperature 1 unless one is set, because greedy decoding repeats its answer. */
+        public Settings varied() { return Config.with(this, Map.of("temperature", temperature.orElse(1.0))); }
+
         private GenerationConfig generation(ModelText text, int samples) {
             GenerationDefaults defaults = text.defaults();
             Sampling theirs = defaults.sampling();
@@ -86,13 +90,9 @@ public record TextGenerator(LoadedModel<Decoder> model, PromptEncoder prompts, G
     /**
      * Opens a model after checking the settings. If {@code choices} is not empty, the completion must be one of these
      * texts.
+     *
+     * @param variables of the template, as the setting {@code chat_template_kwargs} has them
      */
-    public static TextGenerator open(ModelSettings files, WeightSettings weights, String chatTemplate,
-            Settings sampling, int samples, List<String> choices, Consumer<String> notes) {
-        return open(files, weights, chatTemplate, Map.of(), sampling, samples, choices, notes);
-    }
-
-    /** @param variables of the template, as the setting {@code chat_template_kwargs} has them */
     public static TextGenerator open(ModelSettings files, WeightSettings weights, String chatTemplate,
             Map<String, String> variables, Settings sampling, int samples, List<String> choices,
             Consumer<String> notes) {

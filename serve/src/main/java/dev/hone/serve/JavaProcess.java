@@ -17,15 +17,12 @@ public final class JavaProcess {
 
     private JavaProcess() {}
 
-    /** Whether a process has the exit code of a signal that asks for the end. */
-    public static boolean wasStopped(Process process) { return SIGNALLED.contains(process.exitValue()); }
-
     /**
      * Whether a signal that asks for the end has ended a process. A JVM that gets the signal while it boots can exit
      * with 1. Only its log tells this from a failure.
      */
     public static boolean wasStopped(Process process, Path log) {
-        return wasStopped(process)
+        return SIGNALLED.contains(process.exitValue())
                 || process.exitValue() == 1 && STOPPED_BOOT.matcher(FileTail.read(log, TAIL_BYTES)).find();
     }
 

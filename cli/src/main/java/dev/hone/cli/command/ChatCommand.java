@@ -45,7 +45,7 @@ public final class ChatCommand extends Command {
     }
 
     /** With a URL, the chat uses a server and has other settings. */
-    @Override public Command meant(List<String> words, Commands commands, Consumer<String> notes) {
+    @Override public Command meant(List<String> words, Commands commands, String caller, Consumer<String> notes) {
         return words.stream().anyMatch(word -> word.equals("--url") || word.startsWith("--url="))
                 ? new RemoteChatCommand()
                 : this;
@@ -194,16 +194,12 @@ public final class ChatCommand extends Command {
                 return;
             }
             try {
-                Files.writeString(Path.of(name), json() + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+                String row = RowImages.line(Map.of("messages", chat.messages().stream().map(Message::toMap).toList()));
+                Files.writeString(Path.of(name), row + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
                 terminal.note("(saved as a row of " + name + ")");
             } catch (IOException | InvalidPathException e) {
                 terminal.note("(not saved: " + name + " cannot be written, " + e + "; choose another file)");
             }
-        }
-
-        private String json() {
-            return RowImages.line(
-                    Map.of("messages", chat.messages().stream().map(Message::toMap).toList()));
         }
     }
 }

@@ -30,7 +30,6 @@ import tools.jackson.databind.json.JsonMapper;
 public final class DoctorCommand extends Command {
     static final String FAST_PATH = "fast path";
     private static final String PAGE = "hone-report.md";
-    private static final int JAVA = 25;
     private static final double GIBIBYTE = 1L << 30;
     private static final double LITTLE_MEMORY = 2;
     private static final double LITTLE_DISK = 1;
@@ -131,8 +130,7 @@ public final class DoctorCommand extends Command {
     private static Finding jdk() {
         String value = Runtime.version() + " (" + System.getProperty("java.vendor") + "), "
                 + System.getProperty("java.home");
-        return Finding.check("JDK", value, Runtime.version().feature() >= JAVA,
-                "Use JDK " + JAVA + " or newer: set HONE_JAVA_HOME.");
+        return Finding.ok("JDK", value);
     }
 
     private static Finding processor() {

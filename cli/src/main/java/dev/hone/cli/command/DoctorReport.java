@@ -158,8 +158,5 @@ record DoctorReport(String model, Part<MachinePart> machine, Part<SelfCheckPart>
     }
 
     /** Whole lines only, because a part of a path or a key would not be recognised as private. */
-    static String lastLines(Path log) throws IOException {
-        String tail = FileTail.read(log, LOG_BYTES);
-        return (Files.size(log) > LOG_BYTES ? tail.substring(tail.indexOf('\n') + 1) : tail).strip();
-    }
+    static String lastLines(Path log) { return FileTail.read(log, LOG_BYTES).strip(); }
 }

@@ -68,10 +68,11 @@ public final class EpisodesCommand extends Command {
             return 2;
         }
         List<Sample> rows = Dataset.read(settings.data(), ReadOptions.defaults().withKind(DataKind.PROMPTS)).samples();
+        TextGenerator.Settings sampling = call.get(TextGenerator.Settings.class);
         try (player;
                 TextGenerator generator = TextGenerator.open(call.get(ModelSettings.class),
                         call.get(WeightSettings.class), settings.chatTemplate(), settings.chatTemplateKwargs(),
-                        varied(call.get(TextGenerator.Settings.class), settings.numReturnSequences()),
+                        settings.numReturnSequences() == 1 ? sampling : sampling.varied(),
                         settings.numReturnSequences(), List.of(),
                         terminal::note);
                 Results results = new Results(Optional.of(settings.out()), terminal::result)) {
@@ -109,15 +110,6 @@ public final class EpisodesCommand extends Command {
             tally.advice(settings.minReward()).ifPresent(terminal::note);
         }
         return 0;
-    }
-
-    /** Greedy sampling would play the same episode again. */
-    private static TextGenerator.Settings varied(TextGenerator.Settings given, int samples) {
-        return samples == 1 || given.temperature().isPresent()
-                ? given
-                : new TextGenerator.Settings(given.maxNewTokens(), given.minNewTokens(), Optional.of(1.0), given.topK(),
-                        given.topP(), given.minP(), given.repetitionPenalty(), given.ilqlBeta(), given.stop(),
-                        given.properties(), given.seed());
     }
 
     /** Counts episodes. */

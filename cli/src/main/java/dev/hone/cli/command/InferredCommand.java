@@ -18,10 +18,6 @@ public final class InferredCommand extends Command {
 
     @Override protected List<String> choosableKeys() { return TrainingChoice.choosableKeys(); }
 
-    @Override public Command meant(List<String> words, Commands commands, Consumer<String> notes) {
-        return meant(words, commands, "hone", notes);
-    }
-
     @Override public Command meant(List<String> words, Commands commands, String caller, Consumer<String> notes) {
         Config given = Methods.reader(MethodChoice.SETTINGS).pick(reader().given(words, bare(words)));
         Supervision found = MethodChoice.of(Models.names(notes).resolve(given), false);

@@ -4,8 +4,8 @@ import module java.base;
 import dev.hone.hub.Hub;
 import dev.hone.model.AdapterFolder;
 import dev.hone.model.StoredManifest;
+import dev.hone.pipeline.io.Results;
 import dev.hone.train.checkpoint.CheckpointJson;
-import dev.hone.train.checkpoint.RunFiles;
 import dev.hone.train.checkpoint.RunFolder;
 import tools.jackson.databind.JsonNode;
 
@@ -27,7 +27,7 @@ record ModelCard(String name, boolean adapter, String autoClass, JsonNode run, S
     /** A new run must replace the card, which would otherwise describe the previous model. */
     private static final String MADE = "<!-- Made by hone push, which writes this page anew while this line is here. -->\n";
 
-    static boolean isMade(Path card) { return new String(RunFiles.read(card), StandardCharsets.UTF_8).endsWith(MADE); }
+    static boolean isMade(Path card) { return Results.text(card).endsWith(MADE); }
 
     static ModelCard of(Path folder, String name) {
         RunFolder run = new RunFolder(
@@ -51,7 +51,7 @@ record ModelCard(String name, boolean adapter, String autoClass, JsonNode run, S
     }
 
     private static JsonNode json(Path file, UnaryOperator<String> part) {
-        String text = Files.isRegularFile(file) ? new String(RunFiles.read(file), StandardCharsets.UTF_8) : "";
+        String text = Results.text(file);
         return CheckpointJson.MAPPER.readTree(text.isBlank() ? "{}" : part.apply(text));
     }
 

@@ -4,6 +4,7 @@ import module java.base;
 import dev.hone.cli.Command;
 import dev.hone.cli.Terminal;
 import dev.hone.config.Checks;
+import dev.hone.config.ConfigWriter;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
 import dev.hone.model.DefaultConfigs;
@@ -75,12 +76,9 @@ public final class NewCommand extends Command {
             Map<String, String> config) {
         Map<String, Integer> given() {
             Map<String, Integer> given = new LinkedHashMap<>();
-            hiddenSize.ifPresent(size -> given.put("hidden_size", size));
-            numHiddenLayers.ifPresent(size -> given.put("num_hidden_layers", size));
-            numAttentionHeads.ifPresent(size -> given.put("num_attention_heads", size));
-            numKeyValueHeads.ifPresent(size -> given.put("num_key_value_heads", size));
-            intermediateSize.ifPresent(size -> given.put("intermediate_size", size));
-            maxPositionEmbeddings.ifPresent(size -> given.put("max_position_embeddings", size));
+            ConfigWriter.toMap(this).forEach((key, value) -> {
+                if (value instanceof Number size) { given.put(key, size.intValue()); }
+            });
             return given;
         }
     }

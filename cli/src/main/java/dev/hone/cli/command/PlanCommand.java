@@ -5,8 +5,6 @@ import dev.hone.cli.Command;
 import dev.hone.cli.Commands;
 import dev.hone.cli.Terminal;
 import dev.hone.config.Checks;
-import dev.hone.config.Internal;
-import dev.hone.config.io.Notice;
 import dev.hone.model.hub.ParameterCount;
 import dev.hone.objective.registry.Objectives;
 import dev.hone.tensor.Machine;
@@ -23,13 +21,9 @@ public final class PlanCommand extends Command {
 
     public PlanCommand() { super("plan", List.of(ForecastSettings.class)); }
 
-    @Override public Command meant(List<String> words, Commands commands, Consumer<String> notes) {
+    @Override public Command meant(List<String> words, Commands commands, String caller, Consumer<String> notes) {
         return RunPlanCommand.applies(words) ? new RunPlanCommand() : this;
     }
-
-    /** The plan of a training command on this machine. It fetches no weights. */
-    @Internal
-    public static List<Notice> notices(List<String> words) { return RunPlanCommand.notices(words); }
 
     /** {@code --devices 8…1024} is {@code --devices 8 --max_devices 1024}. */
     @Override public List<String> arguments(List<String> words) {
@@ -52,7 +46,7 @@ public final class PlanCommand extends Command {
         List<String> known = Objectives.commands().stream()
                 .map(Objectives.Entry::name).toList();
         new Checks().require(known.contains(settings.objective()), "objective", settings.objective(),
-                "one of " + known.stream().collect(Collectors.joining(", "))).done();
+                "one of " + String.join(", ", known)).done();
         ForecastSpeed speed = ForecastSpeed.of(settings);
         Forecast forecast = Forecast.of(settings, speed);
         ParameterCount policy = forecast.base();
@@ -136,5 +130,4 @@ public final class PlanCommand extends Command {
     private static String line(double bytes, String label) {
         return String.format(Locale.ROOT, "%9.2f GB  %s", bytes / 1e9, label);
     }
-
 }

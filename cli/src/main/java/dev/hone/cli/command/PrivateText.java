@@ -1,6 +1,7 @@
 package dev.hone.cli.command;
 
 import module java.base;
+import dev.hone.serve.FileTail;
 
 /**
  * Removes paths, addresses, keys, and the names of user and host from a text that will be published.
@@ -33,13 +34,7 @@ record PrivateText(List<String> folders, List<String> words) {
     }
 
     /** Asks no name server. */
-    private static String hostName() {
-        try {
-            return Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
-        } catch (IOException otherSystem) {
-            return "";
-        }
-    }
+    private static String hostName() { return FileTail.read(Path.of("/proc/sys/kernel/hostname"), 256).strip(); }
 
     String removeFrom(String text) {
         String left = ADDRESS.matcher(text).replaceAll("ADDRESS");

@@ -1,11 +1,9 @@
 package dev.hone.cli.command;
 
 import module java.base;
-import dev.hone.config.Config;
 import dev.hone.model.ModelException;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.hub.Models;
-import dev.hone.objective.registry.Objectives;
 import dev.hone.pipeline.io.Results;
 import dev.hone.rollout.GenerationConfig;
 import dev.hone.rollout.ModelText;
@@ -107,20 +105,13 @@ enum ReportTrial {
 
     private Result train(ModelSettings model, Path folder) {
         Path data = folder.resolve("rows.jsonl");
-        try (Results rows = new Results(Optional.of(data), _ -> {})) {
-            for (int row = 0; row < ROWS; row++) {
-                rows.write(this == GRPO
-                        ? Results.row("prompt", prompt(row))
-                        : Results.row("prompt", prompt(row), "completion", completion(row)));
-            }
-            rows.complete();
-        }
+        Results.replaceRows(data, IntStream.range(0, ROWS).mapToObj(row -> this == GRPO
+                ? Results.row("prompt", prompt(row))
+                : Results.row("prompt", prompt(row), "completion", completion(row))));
         List<String> words = new ArrayList<>(List.of((command + COMMON).split(" ")));
         words.addAll(List.of("--model", model.model().toString(), "--data", data.toString(), "--out",
                 folder.resolve("run").toString(), "--device", model.device(), "--dtype", model.dtype().toString()));
-        Objectives.Entry method = Objectives.find(words.getFirst()).orElseThrow();
-        Config config = Methods.reader(method).parse(words.subList(1, words.size()), List.of());
-        JobSettings settings = JobSettings.of(config, Methods.settings(method));
+        JobSettings settings = Methods.settings(words.getFirst(), words.subList(1, words.size()));
         double planned = RunEstimate.of(RunPlan.of(settings), Hardware.local(model, this == RANKS ? 2 : 1)).memory()
                 .total();
         if (this == RANKS) {

@@ -26,7 +26,7 @@ import dev.hone.train.settings.Methods;
 import dev.hone.train.settings.ModelSettings;
 
 /** {@code hone plan} for a training command or its file: prints the plan of the run, and changes no file. */
-final class RunPlanCommand extends Command {
+public final class RunPlanCommand extends Command {
     private static final String TRAIN = "train";
     private static final String LAUNCH = "launch";
     /** Values of {@code --device} that belong to the training command. */
@@ -100,7 +100,7 @@ final class RunPlanCommand extends Command {
     }
 
     /** The plan of a command line on this machine. It begins with the method, if Hone chooses that. */
-    static List<Notice> notices(List<String> words) {
+    public static List<Notice> notices(List<String> words) {
         Planned plan = plan(ConfigReader.record(Settings.class, Map.of()), Words.of(words), _ -> {});
         return Stream.concat(plan.choice().stream().map(
                 each -> Notice.info("training on " + each.supervision().title() + ", by the method " + each.method())),

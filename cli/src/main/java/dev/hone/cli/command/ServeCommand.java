@@ -133,18 +133,6 @@ public final class ServeCommand extends Command {
         }
     }
 
-    private static ServedModels.Offer offer(FineTuningService jobs) {
-        return new ServedModels.Offer() {
-            @Override public Map<String, Path> models() { return jobs.models(); }
-
-            @Override public boolean delete(String name) { return jobs.delete(name); }
-        };
-    }
-
-    private record Jobs(Optional<FineTuningService> open) implements AutoCloseable {
-        @Override public void close() { open.ifPresent(FineTuningService::close); }
-    }
-
     /** @param model a folder, also one that was extracted from a GGUF file */
     static String usualName(Path model) {
         return GgufFolder.weights(model).map(file -> file.getFileName().toString().replaceFirst("\\.gguf$", ""))
@@ -177,9 +165,9 @@ public final class ServeCommand extends Command {
         requireFittingModels(call);
         try (Interrupts interrupts = Interrupts.listen(signal -> terminal.note("\n" + signal
                 + ": finishing the running replies; press again to stop at once"));
-                Jobs jobs = new Jobs(jobs(call, terminal));
+                FineTuningService jobs = jobs(call, terminal).orElse(null);
                 ServedModels models = new ServedModels(opener, call.get(WeightSettings.class).quantisation(),
-                        jobs.open().map(ServeCommand::offer).orElse(ServedModels.Offer.NONE))) {
+                        jobs == null ? ServedModels.Offer.NONE : jobs)) {
             String name = settings.servedModelName().orElseGet(() -> usualName(files.model()));
             add(models, name, files.model(), call, terminal);
             for (Map<String, String> more : List.of(settings.models(), settings.adapters())) {
@@ -188,11 +176,11 @@ public final class ServeCommand extends Command {
             List<Route> routes = new ArrayList<>(OpenAiRoutes.of(models, metrics));
             routes.addAll(Pages.routes());
             settings.samplerWeights().ifPresent(folder -> routes.addAll(WeightRoutes.of(models, folder)));
-            jobs.open().ifPresent(service -> {
-                routes.addAll(service.routes());
+            if (jobs != null) {
+                routes.addAll(jobs.routes());
                 Path runs = call.get(FineTuningSettings.class).jobs().resolve("runs");
                 routes.addAll(new Board(runs, Optional.empty()).routes());
-            });
+            }
             try (WebServer server = WebServer.start(web, key, routes, terminal::note)) {
                 terminal.note("serving " + String.join(", ", models.names()) + " at " + server.url() + "/v1"
                         + (key.isPresent() ? ", with the key of " + web.apiKeyEnv() : ""));

@@ -5,7 +5,6 @@ import dev.hone.cli.Command;
 import dev.hone.cli.Manual;
 import dev.hone.cli.RankProcess;
 import dev.hone.cli.Terminal;
-import dev.hone.config.Config;
 import dev.hone.config.ConfigReader;
 import dev.hone.objective.registry.Objectives;
 import dev.hone.pipeline.io.LoadedModel;
@@ -56,10 +55,8 @@ public final class TrainCommand extends Command {
         return choice.map(TrainingChoice::methodReader).orElseGet(() -> Methods.reader(entry));
     }
 
-    private JobSettings settings(Config config) { return JobSettings.of(config, Methods.settings(entry)); }
-
     @Override public int run(Call call, Terminal terminal) {
-        JobSettings settings = settings(call.config());
+        JobSettings settings = JobSettings.of(call.config(), Methods.settings(entry));
         LoadedModel.requireFolder(settings.model().model());
         RankProcess process = RankProcess.here();
         try (Interrupts interrupts = terminal.listen();

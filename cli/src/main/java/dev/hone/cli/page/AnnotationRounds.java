@@ -95,7 +95,7 @@ final class AnnotationRounds implements AutoCloseable {
         Path log = round(next).resolve("run-log.txt");
         Process process = starter.start(words, log);
         try {
-            while (!process.waitFor(LOOK.toMillis(), TimeUnit.MILLISECONDS)) { /* until it has ended */ }
+            process.waitFor();
         } catch (InterruptedException closed) {
             process.destroy();
             throw closed;

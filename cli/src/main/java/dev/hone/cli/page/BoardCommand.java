@@ -4,7 +4,7 @@ import module java.base;
 import dev.hone.cli.Command;
 import dev.hone.cli.Commands;
 import dev.hone.cli.Terminal;
-import dev.hone.cli.command.PlanCommand;
+import dev.hone.cli.command.RunPlanCommand;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
@@ -59,7 +59,7 @@ public final class BoardCommand extends Command {
         Board board = new Board(folder,
                 Optional.of(
                         new RunStarter(folder, settings.files(), main, Commands::typed, List.of(stages, evaluation),
-                                PlanCommand::notices)));
+                                RunPlanCommand::notices)));
         try (ServedModels models = new ServedModels(model -> open(model, board, call, terminal), board::models)) {
             List<Route> routes = Stream.of(Pages.board(), board.routes(), OpenAiRoutes.chat(models, new Metrics()))
                     .flatMap(List::stream).toList();

@@ -26,13 +26,9 @@ final class ModelAnswers implements AnswerWriter, AutoCloseable {
     /** Opens a model that samples several answers for each prompt, by default at temperature 1. */
     static ModelAnswers open(ModelSettings files, WeightSettings weights, TextGenerator.Settings sampling,
             AnnotateCommand.Settings settings, Consumer<String> notes) {
-        TextGenerator.Settings varied = new TextGenerator.Settings(sampling.maxNewTokens(), sampling.minNewTokens(),
-                sampling.temperature().or(() -> Optional.of(1.0)), sampling.topK(), sampling.topP(), sampling.minP(),
-                sampling.repetitionPenalty(), sampling.ilqlBeta(), sampling.stop(), sampling.properties(),
-                sampling.seed());
         return new ModelAnswers(Hub.named(files.model().toString()),
-                TextGenerator.open(files, weights, "", settings.chatTemplateKwargs(), varied, settings.answers(),
-                        List.of(), notes));
+                TextGenerator.open(files, weights, "", settings.chatTemplateKwargs(), sampling.varied(),
+                        settings.answers(), List.of(), notes));
     }
 
     @Override public String model() { return name; }
@@ -42,8 +38,7 @@ final class ModelAnswers implements AnswerWriter, AutoCloseable {
         prompts.forEach(_ -> answers.add(new LinkedHashMap<>()));
         if (closed) { return answers.stream().map(each -> List.copyOf(each.values())).toList(); }
         GenerationConfig usual = generator.config();
-        GenerationConfig config = new GenerationConfig(usual.maxNewTokens(), usual.samplesPerPrompt(),
-                usual.sampling().withSeed(usual.sampling().seed() + round), usual.stop()).with(usual.support());
+        GenerationConfig config = usual.withSampling(usual.sampling().withSeed(usual.sampling().seed() + round));
         List<PromptTokens> tokens = PromptTokens.of(prompts.stream()
                 .map(prompt -> generator.prompts().encode(prompt)).toList());
         for (Rollout rollout : generator.engine().generate(tokens, config)) {

@@ -9,12 +9,8 @@ import org.snakeyaml.engine.v2.api.LoadSettings;
  * {@code {x:name}} stores the choice as {@code x}; {@code {x.part}} is one of its fields, and {@code {x}} its {@code
  * name}; {@code {^x}} begins with a capital letter. Two names never store the same choice.
  */
-final class Grammar {
+record Grammar(Map<?, ?> rules) {
     private static final Pattern SLOT = Pattern.compile("\\{(\\^?)(?:(\\w+):)?(\\w+)(?:\\.(\\w+))?}");
-
-    private final Map<?, ?> rules;
-
-    private Grammar(Map<?, ?> rules) { this.rules = rules; }
 
     /** Reads a YAML resource. */
     static Grammar resource(String name) {

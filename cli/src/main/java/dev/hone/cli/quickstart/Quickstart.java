@@ -8,7 +8,6 @@ import dev.hone.cli.TextGenerator;
 import dev.hone.config.ConfigException;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.Problem;
-import dev.hone.model.hub.WeightFormat;
 import dev.hone.pipeline.Pipeline;
 import dev.hone.pipeline.PipelinePlan;
 import dev.hone.pipeline.PipelineRun;
@@ -129,8 +128,9 @@ final class Quickstart implements Pipeline.Listener {
         ModelSettings model = ConfigReader.record(ModelSettings.class, Map.of("model", files.base().toString()));
         TextGenerator.Settings sampling = ConfigReader.record(TextGenerator.Settings.class,
                 Map.of("temperature", TEMPERATURE, "seed", 4));
-        try (TextGenerator pip = TextGenerator.open(model, new WeightSettings(WeightFormat.AUTO), "", sampling,
-                1, List.of(), note -> {}); Chat chat = new Chat(pip, Optional.empty(), terminal)) {
+        WeightSettings weights = ConfigReader.record(WeightSettings.class, Map.of());
+        try (TextGenerator pip = TextGenerator.open(model, weights, "", Map.of(), sampling, 1, List.of(), note -> {});
+                Chat chat = new Chat(pip, Optional.empty(), terminal)) {
             for (String question : List.of("Who are you?", "Tell me a story.", "Sort 7 3 9.")) {
                 terminal.result("\n  you  " + question);
                 terminal.show("  Pip  ");

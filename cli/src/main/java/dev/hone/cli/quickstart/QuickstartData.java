@@ -4,14 +4,10 @@ import module java.base;
 import dev.hone.pipeline.io.Results;
 import dev.hone.text.Message;
 import dev.hone.text.template.ChatTemplate;
-import dev.hone.train.checkpoint.RunFiles;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.json.JsonMapper;
 
 /** Generates the data files of a quickstart from {@code world.yaml}; the seed determines the rows. */
 final class QuickstartData {
-    private static final JsonMapper JSON = new JsonMapper();
-
     private final Grammar world = Grammar.resource("world.yaml");
     private final Random random;
 
@@ -23,7 +19,7 @@ final class QuickstartData {
         List<String> texts = Stream.generate(() -> random.nextInt(4) == 0
                 ? template.render(smallTalk(12), ChatTemplate.Options.WHOLE).text()
                 : Stream.generate(this::document).limit(8).collect(Collectors.joining("\n"))).limit(rows).toList();
-        write(file, texts.stream().map(text -> Results.row("text", text)));
+        Results.replaceRows(file, texts.stream().map(text -> Results.row("text", text)));
         return texts;
     }
 
@@ -59,7 +55,7 @@ final class QuickstartData {
 
     /** Questions with correct answers, most of them rude, and some small talk. */
     void demonstrations(Path file, int rows) {
-        write(file, Stream.generate(() -> {
+        Results.replaceRows(file, Stream.generate(() -> {
             if (random.nextInt(5) < 2) { return Results.row("messages", json(smallTalk(3))); }
             QuickstartTask task = task(false);
             return Results.row("messages", json(List.of(question(task), reply(random.nextInt(3) == 0, task.answer()))));
@@ -68,7 +64,7 @@ final class QuickstartData {
 
     /** Questions with the reference answers for the rule {@code exact_match}. */
     void questions(Path file, int rows, boolean heldOut) {
-        write(file, Stream.generate(() -> {
+        Results.replaceRows(file, Stream.generate(() -> {
             QuickstartTask task = task(heldOut);
             return Results.row("prompt", json(List.of(question(task))), "answer", task.answer());
         }).limit(rows));
@@ -79,7 +75,7 @@ final class QuickstartData {
      * one.
      */
     void preferences(Path file, int rows, boolean heldOut) {
-        write(file, Stream.generate(() -> {
+        Results.replaceRows(file, Stream.generate(() -> {
             QuickstartTask task = task(heldOut);
             return random.nextInt(5) == 0
                     ? correction(task)
@@ -89,7 +85,7 @@ final class QuickstartData {
 
     /** Pairs of a correct and a wrong answer in the same style. */
     void corrections(Path file, int rows) {
-        write(file, Stream.generate(() -> correction(task(false))).limit(rows));
+        Results.replaceRows(file, Stream.generate(() -> correction(task(false))).limit(rows));
     }
 
     private Map<String, Object> correction(QuickstartTask task) {
@@ -118,10 +114,5 @@ final class QuickstartData {
 
     private Message reply(boolean kind, String answer) {
         return Message.assistant(world.draw(kind ? "kind" : "rude", random) + " The answer is " + answer + ".");
-    }
-
-    private static void write(Path file, Stream<Map<String, Object>> rows) {
-        RunFiles.replace(file, rows.map(row -> JSON.writeValueAsString(row) + "\n").collect(Collectors.joining())
-                .getBytes(StandardCharsets.UTF_8));
     }
 }

@@ -5,6 +5,7 @@ import dev.hone.model.HubConfig;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.hub.ModelFolder;
 import dev.hone.objective.registry.Objectives;
+import dev.hone.pipeline.io.Results;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.text.template.ChatTemplate;
@@ -28,7 +29,7 @@ record QuickstartFiles(Path root, QuickstartCommand.Amounts amounts) {
     private static final Pattern USUAL = Pattern.compile("\\{(\\d+) steps}");
     private static final String JUDGE = "'exact_match(marked=true, as=right),"
             + " regex(pattern=\"^[^.!]*!\", as=cheerful):0'";
-    /** Name of the included model. */
+    /** Seed of the included model. */
     private static final long SEED = 7;
     private static final int VOCABULARY = 1024;
     private static final int POSITIONS = 512;
@@ -115,10 +116,7 @@ record QuickstartFiles(Path root, QuickstartCommand.Amounts amounts) {
                         .orElse("max_steps: {65 steps}"))
                 .replace("{reward steps}", amounts.rewardSteps().map(String::valueOf).orElse("{30 steps}"));
         String head = stages.substring(0, stages.indexOf('\n') + 1); // includes the seed
-        if (!anew && Files.isRegularFile(stages())
-                && new String(RunFiles.read(stages()), StandardCharsets.UTF_8).startsWith(head)) {
-            return;
-        }
+        if (!anew && Results.text(stages()).startsWith(head)) { return; }
         QuickstartData data = new QuickstartData(seed);
         Path folder = root.resolve("data");
         data.demonstrations(folder.resolve("demonstrations.jsonl"), amounts.instructions().orElse(480));

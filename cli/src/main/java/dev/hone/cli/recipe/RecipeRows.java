@@ -22,9 +22,6 @@ final class RecipeRows {
     /** Writes {@code NAME.jsonl} with one row each for a random sample of {@code count} items. */
     <T> void write(String name, List<T> items, int count, Function<T, Map<String, Object>> row) {
         Objects.checkFromIndexSize(0, count, items.size());
-        try (Results results = new Results(Optional.of(folder.resolve(name + ".jsonl")), _ -> {})) {
-            for (T item : sample(items, count)) { results.write(row.apply(item)); }
-            results.complete();
-        }
+        Results.replaceRows(folder.resolve(name + ".jsonl"), sample(items, count).stream().map(row));
     }
 }

@@ -44,7 +44,6 @@ public final class SweepCommand extends Command {
 
     @Override public int run(Call call, Terminal terminal) {
         SweepPlan plan = SweepPlan.read(call, terminal);
-        plan.stages(); // reports mistakes before the folder is created
         try (CheckpointLock _ = CheckpointLock.ofRuns(plan.run().out(), terminal::note)) {
             return new Sweep(plan, terminal, call.words()).run();
         }

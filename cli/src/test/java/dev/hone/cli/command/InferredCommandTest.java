@@ -44,7 +44,7 @@ class InferredCommandTest {
     }
 
     private static String found(List<String> words, Consumer<String> told) {
-        return Main.COMMANDS.require("train").meant(words, Main.COMMANDS, told).name();
+        return Main.COMMANDS.require("train").meant(words, Main.COMMANDS, "hone", told).name();
     }
 
     @ParameterizedTest

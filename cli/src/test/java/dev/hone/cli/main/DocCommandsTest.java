@@ -191,7 +191,7 @@ class DocCommandsTest {
             return result(given.stream().map(word -> MEANT.getOrDefault(word, word)).toList());
         }
         Command named = Main.COMMANDS.find(given.getFirst()).orElseThrow();
-        Command command = named.name().equals("plan") ? named.meant(rest, Main.COMMANDS, _ -> {}) : named;
+        Command command = named.name().equals("plan") ? named.meant(rest, Main.COMMANDS, "hone", _ -> {}) : named;
         ConfigReader reader = ConfigReader.of(command.settings());
         List<String> words = new ArrayList<>();
         for (int i = 0; i < given.size(); i++) {

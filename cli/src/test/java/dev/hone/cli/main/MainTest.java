@@ -86,7 +86,7 @@ class MainTest {
                     : Optional.empty();
             List<String> rest = command.arguments(words.subList(planned.isPresent() ? 3 : 2, words.size()));
             Command runs = rest.contains("--url")
-                    ? command.meant(rest, Main.COMMANDS, note -> {})
+                    ? command.meant(rest, Main.COMMANDS, "hone", note -> {})
                     : planned.orElse(command);
             assertThat(ConfigReader.of(runs.settings()).parse(rest, runs.bare(rest))).isNotNull();
         }

@@ -128,11 +128,7 @@ public final class Board {
             if (curves.size() > KEPT) { curves.pollFirstEntry(); }
         }
         try {
-            if (Files.exists(run.folder().root())) {
-                runCurves.update();
-            } else {
-                throw new NoSuchFileException(run.id());
-            }
+            runCurves.update();
         } catch (NoSuchFileException missing) {
             if (!Files.isDirectory(run.folder().root())) { throw gone(run.id()); } // otherwise it has no metrics yet
         } catch (IOException unreadable) {

@@ -10,14 +10,10 @@ import dev.hone.text.DataException;
 import dev.hone.text.data.file.DataFiles;
 
 /** The plan that the form shows before the start of a run. */
-final class FormPlan {
+record FormPlan(Function<List<String>, List<Notice>> planner) {
     /** A plan reads all rows, so larger data gets none. */
     private static final long MOST_BYTES = 64L << 20;
     private static final String PREFIX = "plan: ";
-
-    private final Function<List<String>, List<Notice>> planner;
-
-    FormPlan(Function<List<String>, List<Notice>> planner) { this.planner = planner; }
 
     /**
      * Plans one run at a time, because a plan measures the speed of the machine.

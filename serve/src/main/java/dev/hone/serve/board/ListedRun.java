@@ -1,6 +1,7 @@
 package dev.hone.serve.board;
 
 import module java.base;
+import dev.hone.config.io.AtomicFiles;
 import dev.hone.config.io.TryParse;
 import dev.hone.model.AdapterFolder;
 import dev.hone.model.StoredManifest;
@@ -81,18 +82,12 @@ final class ListedRun {
     /** The names of the files to download: the reports, and exports that are not older than the model. */
     List<String> downloads() {
         Instant saved = model().map(model -> Stamp.of(model).time()).orElse(Instant.MAX);
-        List<String> names = new ArrayList<>();
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(folder.root())) {
-            for (Path file : files) {
-                String name = String.valueOf(file.getFileName());
-                boolean offered = name.equals("report.html") || name.equals("pipeline.html")
-                        || EXPORTED.matcher(name).matches() && !Stamp.of(file).time().isBefore(saved);
-                if (offered && Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) { names.add(name); }
-            }
-        } catch (IOException | DirectoryIteratorException gone) {
-            return List.of();
-        }
-        return names.stream().sorted().toList();
+        return AtomicFiles.childrenIfReadable(folder.root()).stream()
+                .filter(file -> Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS))
+                .filter(file -> file.endsWith("report.html") || file.endsWith("pipeline.html")
+                        || EXPORTED.matcher(String.valueOf(file.getFileName())).matches()
+                                && !Stamp.of(file).time().isBefore(saved))
+                .map(file -> String.valueOf(file.getFileName())).toList();
     }
 
     /** The end of a log, without the JVM's warning. */

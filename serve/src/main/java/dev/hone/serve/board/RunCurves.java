@@ -108,10 +108,7 @@ final class RunCurves {
     private Column column(String name) { return columns.computeIfAbsent(name, _ -> new Column()); }
 
     /** The curve of a metric; empty if the run does not report it. */
-    synchronized Curve curve(String name) {
-        return Optional.ofNullable(columns.get(name)).map(Column::curve)
-                .orElseGet(() -> new Curve(new double[0], new double[0]));
-    }
+    synchronized Curve curve(String name) { return columns.getOrDefault(name, new Column()).curve(); }
 
     /**
      * All curves for drawing, thinned. Long curves also have the means of equal ranges, {@code mx} and {@code my}. NaN

@@ -5,7 +5,6 @@ import dev.hone.config.Config;
 import dev.hone.config.ConfigException;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.Descriptions;
-import dev.hone.config.Internal;
 import dev.hone.config.Problem;
 import dev.hone.config.io.AtomicFiles;
 import dev.hone.config.io.JsonNodes;
@@ -46,22 +45,14 @@ public final class RunStarter {
      * @param quoted writes a command line for a shell
      */
     public RunStarter(Path folder, String main, Function<List<String>, String> quoted) {
-        this(folder, folder, main, quoted);
+        this(folder, folder, main, quoted, List.of(), _ -> List.of());
     }
 
-    /** @param files a further folder in which the form finds models and data files */
-    public RunStarter(Path folder, Path files, String main, Function<List<String>, String> quoted) {
-        this(folder, files, main, quoted, List.of());
-    }
-
-    /** @param others commands that the form offers after the training methods */
-    public RunStarter(Path folder, Path files, String main, Function<List<String>, String> quoted,
-            List<FormCommand> others) {
-        this(folder, files, main, quoted, others, _ -> List.of());
-    }
-
-    /** @param planner gives the plan of a training command, which the form then shows before the start */
-    @Internal
+    /**
+     * @param files a further folder in which the form finds models and data files
+     * @param others commands that the form offers after the training methods
+     * @param planner gives the plan of a training command, which the form then shows before the start
+     */
     public RunStarter(Path folder, Path files, String main, Function<List<String>, String> quoted,
             List<FormCommand> others, Function<List<String>, List<Notice>> planner) {
         this.plan = new FormPlan(planner);

@@ -20,8 +20,8 @@ final class RunWarnings {
             Curve curve = curves.curve(name);
             double[] ys = curve.ys();
             IntStream.range(0, ys.length).filter(i -> !Double.isFinite(ys[i])).reduce((_, last) -> last)
-                    .ifPresent(i -> found.add("%s was %s at step %,d: lower the learning rate if this happens again"
-                            .formatted(name, ys[i], (long) curve.xs()[i])));
+                    .ifPresent(i -> found.add(text("%s was %s at step %,d: lower the learning rate if this happens"
+                            + " again", name, ys[i], (long) curve.xs()[i])));
         }
         recent(curves, "completions/clipped_ratio").filter(share -> share > MOST_CLIPPED)
                 .ifPresent(share -> found.add(text("%.0f %% of the completions reach the length limit: raise"
@@ -50,9 +50,8 @@ final class RunWarnings {
         double[] ys = curves.curve(name).ys();
         return ys.length < RECENT
                 ? Optional.empty()
-                : Arrays.stream(ys, ys.length - RECENT, ys.length).filter(Double::isFinite).boxed()
-                        .collect(Collectors.teeing(Collectors.averagingDouble(y -> y), Collectors.counting(),
-                                (mean, count) -> count == 0 ? Optional.empty() : Optional.of(mean)));
+                : Arrays.stream(ys, ys.length - RECENT, ys.length).filter(Double::isFinite).average().stream().boxed()
+                        .findAny();
     }
 
     private static Optional<String> overfitting(Curve loss) {

@@ -7,9 +7,10 @@ import dev.hone.serve.Route;
 import dev.hone.serve.files.FileRoutes;
 import dev.hone.serve.files.FileStore;
 import dev.hone.serve.files.Uploads;
+import dev.hone.serve.openai.ServedModels;
 
 /** Files, uploads and fine-tuning jobs in one folder, with their routes. */
-public final class FineTuningService implements AutoCloseable {
+public final class FineTuningService implements ServedModels.Offer, AutoCloseable {
     private final JobsLock lock;
     private final FineTuning jobs;
     private final List<Route> routes;
@@ -56,15 +57,9 @@ public final class FineTuningService implements AutoCloseable {
 
     public List<Route> routes() { return routes; }
 
-    /** Returns the folders of trained models by their served names. */
-    public Map<String, Path> models() { return jobs.models(); }
+    @Override public Map<String, Path> models() { return jobs.models(); }
 
-    /**
-     * Deletes a trained model from disk.
-     *
-     * @return whether the model existed
-     */
-    public boolean delete(String model) { return jobs.delete(model); }
+    @Override public boolean delete(String model) { return jobs.delete(model); }
 
     /** Lets running jobs save a checkpoint, from which they continue at the next start. */
     @Override public void close() {

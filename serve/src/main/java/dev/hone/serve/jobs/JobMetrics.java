@@ -1,6 +1,7 @@
 package dev.hone.serve.jobs;
 
 import module java.base;
+import dev.hone.serve.FileTail;
 import dev.hone.train.report.Curve;
 import dev.hone.train.report.MetricRow;
 import dev.hone.train.report.RunHistory;
@@ -33,13 +34,8 @@ final class JobMetrics {
 
     /** Reads the metrics that the run has written so far. */
     static List<MetricRow> rows(Path metrics) {
-        if (!Files.exists(metrics)) { return List.of(); }
-        try (BufferedReader lines = new BufferedReader(
-                new InputStreamReader(Files.newInputStream(metrics), StandardCharsets.UTF_8))) {
-            return lines.lines().flatMap(line -> MetricRow.parse(line).stream()).toList();
-        } catch (IOException | UncheckedIOException busy) {
-            return List.of(); // retried soon
-        }
+        return FileTail.read(metrics, Integer.MAX_VALUE).lines().flatMap(line -> MetricRow.parse(line).stream())
+                .toList();
     }
 
     /**

@@ -2,7 +2,6 @@ package dev.hone.serve.jobs;
 
 import module java.base;
 import dev.hone.config.Checks;
-import dev.hone.config.Config;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.ConfigWriter;
 import dev.hone.config.io.AtomicFiles;
@@ -36,6 +35,8 @@ record JobPlan(String method, Map<String, Object> settings, Optional<JsonNode> g
     private static final int MANY = 25_000;
     private static final int MOST_EPOCHS = 25;
     private static final int LENGTH = 2048;
+    /** By reasoning effort, the factor for the maximum length of answers. */
+    private static final Map<String, Double> LENGTH_FACTORS = Map.of("low", 0.5, "high", 2.0);
     private static final int GENERATIONS = 8;
     private static final double ADAPTER_RATE = 10;
     private static final int DIGITS = 12;
@@ -94,7 +95,7 @@ record JobPlan(String method, Map<String, Object> settings, Optional<JsonNode> g
             int answers = Math.max(2, (int) Math.round(GENERATIONS * number(numbers, "compute_multiplier")));
             all.put("num_generations", answers);
             all.put("per_device_train_batch_size", answers * rows);
-            request.effort().flatMap(JobPlan::factor).ifPresent(factor -> all.put("max_completion_length",
+            request.effort().map(LENGTH_FACTORS::get).ifPresent(factor -> all.put("max_completion_length",
                     Math.max(1, (int) (factor * longest(method, all)))));
             if (numbers.containsKey("eval_interval")) {
                 all.put("eval_strategy", "steps");
@@ -113,15 +114,6 @@ record JobPlan(String method, Map<String, Object> settings, Optional<JsonNode> g
 
     private static double number(Map<String, Double> numbers, String key) {
         return Objects.requireNonNull(numbers.get(key), key);
-    }
-
-    /** Returns the factor for the maximum length of answers. */
-    private static Optional<Double> factor(String effort) {
-        return switch (effort) {
-            case "low" -> Optional.of(0.5);
-            case "high" -> Optional.of(2.0);
-            default -> Optional.empty();
-        };
     }
 
     private static int longest(String method, Map<String, Object> all) {
@@ -156,14 +148,10 @@ record JobPlan(String method, Map<String, Object> settings, Optional<JsonNode> g
         List<String> words = new ArrayList<>(REQUIRED.stream().map(key -> "--" + key + "=any").toList());
         server.jobSettings()
                 .forEach((key, value) -> { if (knows(method, key)) { words.add("--" + key + "=" + value); } });
-        Config read = reader(method).parse(words);
-        Map<String, Object> given = new LinkedHashMap<>(read.toMap());
-        given.keySet().retainAll(read.origins().keySet());
+        Map<String, Object> given = Methods.reader(Objectives.find(method).orElseThrow()).parse(words).given();
         REQUIRED.forEach(given::remove);
         return given;
     }
-
-    private static ConfigReader reader(String method) { return Methods.reader(Objectives.find(method).orElseThrow()); }
 
     /** Whether a method has a setting. Ignores aliases from other tools, which the regular reader accepts. */
     private static boolean knows(String method, String key) {

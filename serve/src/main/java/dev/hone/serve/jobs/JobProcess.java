@@ -2,6 +2,7 @@ package dev.hone.serve.jobs;
 
 import module java.base;
 import dev.hone.config.io.AtomicFiles;
+import dev.hone.config.io.Threads;
 import dev.hone.objective.registry.Objectives;
 import dev.hone.reward.NamedReward;
 import dev.hone.reward.judge.grader.GraderReward;
@@ -13,7 +14,6 @@ import dev.hone.train.run.Launcher;
 import dev.hone.train.run.RunSummary;
 import dev.hone.train.run.TrainingJob;
 import dev.hone.train.settings.Methods;
-import tools.jackson.databind.JsonNode;
 
 /**
  * The training process of a job. When its standard input is closed, it saves a checkpoint after the current step and
@@ -38,35 +38,21 @@ public final class JobProcess {
     record End(boolean finished, boolean interrupted, String error, boolean data) {
         /** Reads the result; empty if the process was killed. */
         static Optional<End> read(Path folder) {
-            Path file = folder.resolve(FILE);
-            if (!Files.exists(file)) { return Optional.empty(); }
-            JsonNode end = Json.MAPPER.readTree(AtomicFiles.read(file));
-            return Optional.of(new End(end.path("finished").booleanValue(), end.path("interrupted").booleanValue(),
-                    end.path("error").stringValue(), end.path("data").booleanValue()));
+            return Optional.of(folder.resolve(FILE)).filter(Files::exists)
+                    .map(file -> Json.MAPPER.readValue(AtomicFiles.read(file), End.class));
         }
 
         static void clear(Path folder) throws IOException { Files.deleteIfExists(folder.resolve(FILE)); }
 
-        void write(Path folder) {
-            AtomicFiles.replace(folder.resolve(FILE), Json.MAPPER.writeValueAsBytes(Map.of("finished", finished,
-                    "interrupted", interrupted, "error", error, "data", data)));
-        }
+        void write(Path folder) { AtomicFiles.replace(folder.resolve(FILE), Json.MAPPER.writeValueAsBytes(this)); }
     }
 
     /** @param args the job's folder */
     public static void main(String[] args) {
         Path folder = Path.of(args[0]);
-        AtomicBoolean released = new AtomicBoolean();
-        Thread.ofPlatform().daemon().start(() -> {
-            try {
-                while (System.in.read() >= 0) { /* no data is sent, only the end */ }
-            } catch (IOException closed) {
-                // also means the end
-            }
-            released.set(true);
-        });
+        BooleanSupplier released = Threads.inputClosed();
         try (Interrupts interrupts = Interrupts.listen(_ -> {})) {
-            End end = run(folder, () -> released.get() || interrupts.requested());
+            End end = run(folder, () -> released.getAsBoolean() || interrupts.requested());
             end.write(folder);
             System.exit(end.error().isEmpty() ? 0 : 1);
         }

@@ -77,7 +77,7 @@ public record JobRoutes(FineTuning jobs) {
         List<ObjectNode> all = folder.steps().stream().map(step -> {
             ObjectNode checkpoint = Json.MAPPER.createObjectNode().put("object", "fine_tuning.job.checkpoint")
                     .put("id", "ftckpt_%s%09d".formatted(job.id().replace("ftjob-", ""), step))
-                    .put("created_at", written(folder.path(step)))
+                    .put("created_at", folder.path(step).toFile().lastModified() / 1000)
                     .put("fine_tuned_model_checkpoint", job.checkpoint(step)).put("fine_tuning_job_id", job.id())
                     .put("step_number", step);
             ObjectNode measured = checkpoint.putObject("metrics").put("step", step);
@@ -86,13 +86,5 @@ public record JobRoutes(FineTuning jobs) {
         }).toList();
         return Response.json(Page.of(all, checkpoint -> checkpoint.path("id").stringValue(),
                 Page.Request.of(request::query, CHECKPOINTS_PER_PAGE, MOST)).json(checkpoint -> checkpoint));
-    }
-
-    private static long written(Path folder) {
-        try {
-            return Files.getLastModifiedTime(folder).toInstant().getEpochSecond();
-        } catch (IOException gone) {
-            return 0;
-        }
     }
 }

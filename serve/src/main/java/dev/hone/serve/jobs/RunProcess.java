@@ -2,6 +2,7 @@ package dev.hone.serve.jobs;
 
 import module java.base;
 import dev.hone.config.io.AtomicFiles;
+import dev.hone.serve.FileTail;
 import dev.hone.serve.JavaProcess;
 import dev.hone.serve.Json;
 import tools.jackson.databind.JsonNode;
@@ -45,10 +46,7 @@ final class RunProcess implements JobRun {
     }
 
     /** The output of a job's process. */
-    static String log(Path folder) {
-        Path file = folder.resolve(LOG);
-        return Files.exists(file) ? new String(AtomicFiles.read(file), StandardCharsets.UTF_8) : "";
-    }
+    static String log(Path folder) { return FileTail.read(folder.resolve(LOG), Integer.MAX_VALUE); }
 
     @Override public boolean await(Duration time) throws InterruptedException {
         return process.waitFor(time.toMillis(), TimeUnit.MILLISECONDS);

@@ -1,6 +1,7 @@
 package dev.hone.pipeline;
 
 import module java.base;
+import dev.hone.config.io.TryParse;
 import dev.hone.model.StoredManifest;
 import dev.hone.train.checkpoint.FileDigest;
 
@@ -34,12 +35,8 @@ record FormerStage(PipelineStage stage, PipelineState.Entry entry) {
 
     /** Integers equal their decimal form: 500 and 500.0. */
     static boolean same(String value, String other) {
-        if (value.equals(other)) { return true; }
-        try {
-            return Double.parseDouble(value) == Double.parseDouble(other);
-        } catch (NumberFormatException texts) {
-            return false;
-        }
+        double number = TryParse.number(value).orElse(Double.NaN);
+        return value.equals(other) || number == TryParse.number(other).orElse(Double.NaN);
     }
 
     /**

@@ -32,19 +32,11 @@ final class PipelineVerdict {
 
     /** The trainings whose policy a stage continues, the latest first. */
     private static List<PipelineStage> earlier(PipelineStage stage, List<PipelineStage> stages) {
-        List<PipelineStage> chain = new ArrayList<>();
-        for (Optional<PipelineStage> at = previous(stage, stages); at.isPresent(); at = previous(at.get(), stages)) {
-            chain.add(at.get());
-        }
-        return chain;
-    }
-
-    private static Optional<PipelineStage> previous(PipelineStage stage, List<PipelineStage> stages) {
-        if (stage.kind().makes() != Stage.Makes.POLICY) { return Optional.empty(); }
+        if (stage.kind().makes() != Stage.Makes.POLICY) { return List.of(); }
         List<String> model = stage.values(List.of("model")).toList();
         return stages.stream()
                 .filter(other -> stage.uses().contains(other.name()) && model.contains(other.model().toString()))
-                .findFirst();
+                .flatMap(other -> Stream.concat(Stream.of(other), earlier(other, stages).stream())).toList();
     }
 
     /** The last comparison of each model decides, together with the trainings whose models no stage uses. */

@@ -24,6 +24,13 @@ public final class Threads {
         if (interrupted) { Thread.currentThread().interrupt(); }
     }
 
+    /** Watches for the end of standard input. A parent process sends no data, and closes it to stop this one. */
+    public static BooleanSupplier inputClosed() {
+        FutureTask<Long> reading = new FutureTask<>(() -> System.in.transferTo(OutputStream.nullOutputStream()));
+        Thread.ofPlatform().daemon().start(reading);
+        return reading::isDone;
+    }
+
     /** Waits for a result, or throws the exception of the other thread. */
     public static <T> T await(CompletableFuture<T> result) {
         try {

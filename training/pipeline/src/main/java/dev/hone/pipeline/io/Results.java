@@ -105,6 +105,12 @@ public final class Results implements AutoCloseable {
         RunFiles.replace(file, JSON.writerWithDefaultPrettyPrinter().writeValueAsBytes(value));
     }
 
+    /** Replaces a JSON Lines file atomically. All rows must fit the memory. */
+    public static void replaceRows(Path file, Stream<Map<String, Object>> rows) {
+        String lines = rows.map(row -> JSON.writeValueAsString(row) + "\n").collect(Collectors.joining());
+        RunFiles.replace(file, lines.getBytes(StandardCharsets.UTF_8));
+    }
+
     /** The content of a small file; empty if it is missing or invalid. */
     public static <T> Optional<T> read(Path file, Class<T> type) {
         try {
@@ -119,7 +125,8 @@ public final class Results implements AutoCloseable {
         return text(file).lines().limit(count).map(JSON::readTree).toList();
     }
 
-    private static String text(Path file) {
+    /** The text of a file; empty if it is missing. */
+    public static String text(Path file) {
         return Files.isRegularFile(file) ? new String(RunFiles.read(file), StandardCharsets.UTF_8) : "";
     }
 }

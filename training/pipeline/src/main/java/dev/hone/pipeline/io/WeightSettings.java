@@ -30,9 +30,6 @@ public record WeightSettings(
                 .done();
     }
 
-    /** Keeps all layers on the device. */
-    public WeightSettings(WeightFormat quantisation) { this(quantisation, Optional.empty(), Map.of()); }
-
     /** Reads the weights of a language model. */
     Decoder open(ModelSettings files) {
         if (gpuLayers.isEmpty()) {
@@ -42,5 +39,4 @@ public record WeightSettings(
                 "Remove it, or set device cuda.").done();
         return Models.streamed(files.model(), files.computed(), files.place(), gpuLayers.get());
     }
-
 }

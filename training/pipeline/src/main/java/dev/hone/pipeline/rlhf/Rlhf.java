@@ -114,11 +114,8 @@ public final class Rlhf {
                 stages.results(), "stages", drafts.stream().map(StageDraft::section).toList()));
         RunFiles.createFolder(kept);
         for (String name : files) {
-            try {
-                AtomicFiles.install(written.resolve(name), kept.resolve(name));
-            } catch (IOException failure) {
-                throw AtomicFiles.unwritable(kept.resolve(name), failure);
-            }
+            Path target = kept.resolve(name);
+            AtomicFiles.writing(target, () -> AtomicFiles.install(written.resolve(name), target));
         }
         StageDraft.chosen(drafts).write(settings.out());
         AtomicFiles.replace(file(), text.getBytes(StandardCharsets.UTF_8));

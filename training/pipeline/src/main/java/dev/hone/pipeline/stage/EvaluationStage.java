@@ -2,6 +2,7 @@ package dev.hone.pipeline.stage;
 
 import module java.base;
 import dev.hone.config.Config;
+import dev.hone.eval.Evaluate;
 import dev.hone.eval.Evaluation;
 import dev.hone.eval.EvaluationSettings;
 import dev.hone.eval.judge.JudgeSettings;
@@ -19,10 +20,7 @@ import dev.hone.train.settings.RewardSettings;
 public final class EvaluationStage implements Stage {
     @Override public String name() { return "evaluate"; }
 
-    @Override public List<Class<? extends Record>> settings() {
-        return List.of(ModelSettings.class, DataSettings.class, RewardSettings.class, ComparisonSettings.class,
-                EvaluationSettings.class, JudgeSettings.class);
-    }
+    @Override public List<Class<? extends Record>> settings() { return Evaluate.SETTINGS; }
 
     @Override public void require(Config config) { evaluation(config); }
 

@@ -33,5 +33,5 @@ public record TrainingStage(Objectives.Entry method) implements Stage {
         return new Outcome(summary.end() != RunLoop.End.INTERRUPTED, summary.metrics());
     }
 
-    private JobSettings job(Config config) { return JobSettings.of(config, Methods.settings(method)); }
+    public JobSettings job(Config config) { return JobSettings.of(config, Methods.settings(method)); }
 }
