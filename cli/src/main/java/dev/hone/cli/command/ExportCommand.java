@@ -120,7 +120,7 @@ public final class ExportCommand extends Command {
     private static String remedy(Settings settings) {
         return switch (settings.type()) {
             case F16 -> ": use the model's folder instead";
-            case Q8_0 -> ": export it with --type f16";
+            case Q8_0 -> ": use the model's folder, or try --type f16";
             default -> ": export it with --type q8_0";
         };
     }
