@@ -121,6 +121,21 @@ class HubNamesTest {
     }
 
     @Test
+    void rlhfKeepsTheRowsOfTwoFormats() throws IOException {
+        BiFunction<String, String, byte[]> rows = (heading, row) -> IntStream.range(0, 150).mapToObj(row::formatted)
+                .collect(Collectors.joining("\n", heading, "\n")).getBytes(StandardCharsets.UTF_8);
+        server.put("datasets/org/pairs", Access.ALL, Map.of(
+                "train.csv", rows.apply("prompt,chosen,rejected\n", "a %d,yes,no"),
+                "train.tsv", rows.apply("prompt\tchosen\trejected\n", "b %d\tyes\tno")));
+        String out = folder.resolve("run").toString();
+        good("rlhf", "org/pairs:train.csv", "org/pairs:train.tsv", "--model", "org/tiny", "--out", out, "--write_only");
+        Path file = Path.of(out, "pipeline.yaml");
+        Files.writeString(file, Files.readString(file).replaceFirst(":train.csv.*org/pairs:train.tsv", ""));
+        assertThat(good("rlhf", "org/pairs", "--model", "org/tiny", "--out", out, "--write_only").err())
+                .contains("keeps the rows with which it began");
+    }
+
+    @Test
     void onlyWhatACommandReads() {
         good("plan", "org/tiny");
         assertThat(folder.resolve("hf/hub/models--org--tiny/snapshots").resolve(commit).toFile().list())

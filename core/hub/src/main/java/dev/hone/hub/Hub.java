@@ -33,36 +33,44 @@ public final class Hub {
     private final Consumer<String> lines;
     private final Consumer<Path> usable;
     private final UnaryOperator<Path> opened;
-    private final ResumedData resumed;
+    private final BiFunction<HubName, Listing, List<String>> dataChoice;
 
     /** @param settings are read at the first hub name, since most commands use local files */
     Hub(Supplier<HubSettings> settings, Duration pause, Consumer<String> lines) {
-        this(settings, pause, lines, folder -> {}, UnaryOperator.identity(), new ResumedData(Map.of()));
+        this(settings, pause, lines, folder -> {}, UnaryOperator.identity(),
+                (name, listing) -> Selection.of(Setting.Names.DATASET, name, listing));
     }
 
     private Hub(Supplier<HubSettings> settings, Duration pause, Consumer<String> lines, Consumer<Path> usable,
-            UnaryOperator<Path> opened, ResumedData resumed) {
+            UnaryOperator<Path> opened, BiFunction<HubName, Listing, List<String>> dataChoice) {
         this.settings = settings;
         this.pause = pause;
         this.lines = lines;
         this.usable = usable;
         this.opened = opened;
-        this.resumed = resumed;
+        this.dataChoice = dataChoice;
     }
 
     /**
      * Returns a hub that passes a model's folder to {@code first} as soon as {@code config.json} has arrived. By
      * throwing, {@code first} rejects a model before gigabytes of weights are fetched.
      */
-    public Hub looking(Consumer<Path> first) { return new Hub(settings, pause, lines, first, opened, resumed); }
+    public Hub looking(Consumer<Path> first) { return new Hub(settings, pause, lines, first, opened, dataChoice); }
 
     /** Returns a hub that converts each existing model path to a folder with this function. */
-    public Hub opening(UnaryOperator<Path> folder) { return new Hub(settings, pause, lines, usable, folder, resumed); }
+    public Hub opening(UnaryOperator<Path> folder) { return new Hub(settings, pause, lines, usable, folder, dataChoice); }
 
     /** Returns a hub that chooses the files of data sets as for the run whose manifest has these settings. */
     @Internal
     public Hub resuming(Map<String, Object> stored) {
-        return new Hub(settings, pause, lines, usable, opened, new ResumedData(stored));
+        return new Hub(settings, pause, lines, usable, opened, new ResumedData(stored)::files);
+    }
+
+    /** Returns a hub that chooses the files of data sets by the first rules, for stored rows without a manifest. */
+    @Internal
+    public Hub withFirstDataRules() {
+        return new Hub(settings, pause, lines, usable, opened,
+                (name, listing) -> new DataSelection(name, listing, true).files());
     }
 
     /**
@@ -259,7 +267,7 @@ public final class Hub {
         boolean readsCard = !oneFile && listing.card().isEmpty() && listing.files().contains(README)
                 && (!settings.offline() || Files.exists(readme));
         if (readsCard) { fetch(List.of(README), settings, download); }
-        List<String> files = resumed.files(name, readsCard ? listing.withCard(readme) : listing);
+        List<String> files = dataChoice.apply(name, readsCard ? listing.withCard(readme) : listing);
         if (!oneFile) {
             lines.accept(name + " is " + files.stream().limit(SHOWN).collect(Collectors.joining(", "))
                     + (files.size() > SHOWN ? " and " + (files.size() - SHOWN) + " more files" : ""));

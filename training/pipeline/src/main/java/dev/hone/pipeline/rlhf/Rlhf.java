@@ -7,6 +7,7 @@ import dev.hone.config.ConfigException;
 import dev.hone.config.ConfigWriter;
 import dev.hone.config.io.AtomicFiles;
 import dev.hone.config.io.Notice;
+import dev.hone.hub.HubException;
 import dev.hone.model.HubFolder;
 import dev.hone.model.hub.Models;
 import dev.hone.objective.registry.Objectives;
@@ -81,7 +82,7 @@ public final class Rlhf {
                 HubFolder.remove(written);
                 write(local, RlhfData.write(local, written, notes), written);
             } catch (DataException | ConfigException refused) {
-                if (!keepsEarlierRows(local, written)) { throw refused; }
+                if (!keepsEarlierRows(written)) { throw refused; }
             } finally {
                 HubFolder.remove(written);
             }
@@ -121,13 +122,14 @@ public final class Rlhf {
         AtomicFiles.replace(file(), text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Whether the folder has this pipeline with the rows that an earlier reading of judgements gave. They stay. */
-    private boolean keepsEarlierRows(RlhfSettings local, Path written) {
+    /** Whether the folder has this pipeline with the rows of earlier rules for files and judgements. They stay. */
+    private boolean keepsEarlierRows(Path written) {
         if (!Files.exists(file()) || settings.overwrite()) { return false; }
         try {
             HubFolder.remove(written);
+            RlhfSettings local = Models.names(notes).withFirstDataRules().resolve(settings);
             write(local, TokenRules.SECOND.during(() -> RlhfData.write(local, written, _ -> {})), written);
-        } catch (DataException | ConfigException different) {
+        } catch (DataException | ConfigException | HubException different) {
             return false;
         }
         notes.accept("the pipeline keeps the rows with which it began; --overwrite true reads the judgements anew");
