@@ -309,20 +309,17 @@ public final class Benchmark {
                 before.map(other -> other.scores().getOrDefault(name, List.of()).stream().map(Optional::of).toList())
                         .orElse(List.of()))));
         scores.addAll(totals(now, before, IntStream.range(0, items.size()).boxed().toList()));
+        Map<String, List<Integer>> subjects = IntStream.range(0, items.size()).boxed()
+                .collect(Collectors.groupingBy(i -> items.get(i).group(), LinkedHashMap::new, Collectors.toList()));
         Map<String, List<ScoreSummary>> files = new LinkedHashMap<>();
-        if (suite == Suite.TEXT && items.stream().map(Item::group).distinct().count() > 1) {
-            IntStream.range(0, items.size()).boxed()
-                    .collect(Collectors.groupingBy(i -> items.get(i).group(), LinkedHashMap::new, Collectors.toList()))
-                    .forEach((file, rows) -> files.put(file, totals(now, before, rows)));
+        if (suite == Suite.TEXT && subjects.size() > 1) {
+            subjects.forEach((file, rows) -> files.put(file, totals(now, before, rows)));
         }
         Map<String, ScoreSummary> groups = new TreeMap<>();
-        if (!now.scores().isEmpty() && items.stream().map(Item::group).distinct().count() > 1) {
+        if (!now.scores().isEmpty() && subjects.size() > 1) {
             Map.Entry<String, List<Score>> first = now.scores().entrySet().iterator().next();
-            Map<String, List<Score>> split = new TreeMap<>();
-            for (int i = 0; i < items.size(); i++) {
-                split.computeIfAbsent(items.get(i).group(), key -> new ArrayList<>()).add(first.getValue().get(i));
-            }
-            split.forEach((group, all) -> groups.put(group, ScoreSummary.of(first.getKey(), all, List.of())));
+            subjects.forEach((group, rows) -> groups.put(group,
+                    ScoreSummary.of(first.getKey(), rows.stream().map(first.getValue()::get).toList(), List.of())));
         }
         return new Result(suite, List.copyOf(scores), groups, files);
     }
@@ -342,10 +339,7 @@ public final class Benchmark {
         settings.before().ifPresent(folder -> json.put("before_model", Hub.named(folder.toString())));
         ObjectNode scores = json.putObject("scores");
         result.scores().forEach(score -> score.write(scores.putObject(score.name())));
-        if (!result.groups().isEmpty()) {
-            ObjectNode groups = json.putObject("groups");
-            result.groups().forEach((group, score) -> score.write(groups.putObject(group)));
-        }
+        result.groups().forEach((group, score) -> score.write(json.withObjectProperty("groups").putObject(group)));
         result.files().forEach((file, all) -> all.forEach(score -> score
                 .write(json.withObjectProperty("files").withObjectProperty(file).putObject(score.name()))));
         if (result.suite() == Suite.TEXT) {

@@ -169,14 +169,12 @@ public final class IfEval {
 
     private static boolean paragraphs(Arguments given, String text) {
         String[] parts = text.split("\\s?\\*\\*\\*\\s?", -1);
-        int count = parts.length;
-        for (int i = 0; i < parts.length; i++) {
-            if (parts[i].isBlank()) {
-                if (i > 0 && i < parts.length - 1) { return false; }
-                count--;
-            }
-        }
-        return count == given.number("num_paragraphs");
+        return !hasBlankInside(parts)
+                && Arrays.stream(parts).filter(part -> !part.isBlank()).count() == given.number("num_paragraphs");
+    }
+
+    private static boolean hasBlankInside(String[] parts) {
+        return IntStream.range(1, parts.length - 1).anyMatch(i -> parts[i].isBlank());
     }
 
     private static boolean firstWord(Arguments given, String text) {
@@ -213,7 +211,6 @@ public final class IfEval {
     private static boolean twoResponses(String text) {
         String[] parts = text.split("\\*{6}", -1);
         List<String> filled = Arrays.stream(parts).map(String::strip).filter(part -> !part.isEmpty()).toList();
-        boolean emptyInside = IntStream.range(1, parts.length - 1).anyMatch(i -> parts[i].isBlank());
-        return !emptyInside && filled.size() == 2 && !filled.getFirst().equals(filled.getLast());
+        return !hasBlankInside(parts) && filled.size() == 2 && !filled.getFirst().equals(filled.getLast());
     }
 }

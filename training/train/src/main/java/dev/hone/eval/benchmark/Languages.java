@@ -15,11 +15,8 @@ final class Languages {
 
     static {
         try {
-            List<String> profiles = new ArrayList<>();
-            for (String code : CODES) {
-                profiles.add(JarFiles.text(DetectorFactory.class, "/profiles/" + code));
-            }
-            DetectorFactory.loadProfile(profiles);
+            DetectorFactory.loadProfile(
+                    CODES.stream().map(code -> JarFiles.text(DetectorFactory.class, "/profiles/" + code)).toList());
             DetectorFactory.setSeed(0);
         } catch (UncheckedIOException | LangDetectException broken) {
             throw new IllegalStateException("the language profiles cannot be read", broken);

@@ -84,11 +84,7 @@ public final class Likelihood {
         int[] plain = tokenizer.encode(text);
         int[] special = tokenizer.encodeWithSpecialTokens(text);
         boolean begins = special.length > plain.length && plain.length > 0 && special[0] != plain[0];
-        if (!begins) { return plain; }
-        int[] ids = new int[plain.length + 1];
-        ids[0] = special[0];
-        System.arraycopy(plain, 0, ids, 1, plain.length);
-        return ids;
+        return begins ? IntStream.concat(IntStream.of(special[0]), IntStream.of(plain)).toArray() : plain;
     }
 
     List<Found> scoreTokens(List<Tokens> requests) {

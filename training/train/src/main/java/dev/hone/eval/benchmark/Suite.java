@@ -297,13 +297,9 @@ public enum Suite {
         List<String> options = List.of(row.path("option1").asString(""), row.path("option2").asString(""));
         OptionalInt right = index(row, "answer", options, 1);
         String rest = sentence.substring(gap + 1).strip();
-        return new Choice(options.stream().map(option -> sentence.substring(0, Math.max(0, gap)) + option).toList(),
-                List.of(rest), right(right), false,
-                right.isPresent()
-                        ? Optional.of(
-                                sentence.substring(0, Math.max(0, gap)) + options.get(right.getAsInt()) + " " + rest)
-                        : Optional.empty(),
-                "");
+        List<String> contexts = options.stream().map(sentence.substring(0, Math.max(0, gap))::concat).toList();
+        return new Choice(contexts, List.of(rest), right(right), false,
+                right.stream().mapToObj(index -> contexts.get(index) + " " + rest).findFirst(), "");
     }
 
     private static String capitalised(String text) {

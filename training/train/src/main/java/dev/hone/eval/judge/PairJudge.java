@@ -71,23 +71,18 @@ public final class PairJudge {
         }
         List<Judge.Reply> replies = judge.ask(prompts);
         List<Score> scores = new ArrayList<>();
-        double first = 0;
-        int verdicts = 0;
         for (int i = 0; i < pairs.size(); i++) {
             Optional<JudgePrompt.Winner> one = replies.get(2 * i).text().flatMap(JudgePrompt::verdict);
             Optional<JudgePrompt.Winner> other = replies.get(2 * i + 1).text().flatMap(JudgePrompt::verdict);
-            for (JudgePrompt.Winner verdict : Stream.of(one, other).flatMap(Optional::stream).toList()) {
-                first += verdict.points();
-                verdicts++;
-            }
             scores.add(one.isPresent() && other.isPresent()
                     ? Score.of(one.get().with(other.get()).points())
                     : Score.unusable(replies.subList(2 * i, 2 * i + 2).stream().map(Judge.Reply::failure)
                             .filter(failure -> !failure.isEmpty()).findFirst().orElse("the judge gave no verdict")));
         }
         JudgeException.requireScore(scores);
-        return new Result(List.copyOf(scores), verdicts == 0 ? Double.NaN : first / verdicts,
-                controlled(pairs, scores));
+        double firstPlace = replies.stream().flatMap(reply -> reply.text().flatMap(JudgePrompt::verdict).stream())
+                .mapToDouble(JudgePrompt.Winner::points).average().orElse(Double.NaN);
+        return new Result(List.copyOf(scores), firstPlace, controlled(pairs, scores));
     }
 
     private static double controlled(List<Pair> pairs, List<Score> scores) {

@@ -1,6 +1,7 @@
 package dev.hone.eval.statistics;
 
 import module java.base;
+import dev.hone.config.Internal;
 import dev.hone.train.offline.RewardQuality.Interval;
 
 /** Estimates from a sample of questions: mean, standard error and intervals. */
@@ -76,7 +77,8 @@ public final class Sample {
                 : FEWEST[below] + (events - below) * (FEWEST[below + 1] - FEWEST[below]);
     }
 
-    static boolean rightOrWrong(double[] values) {
+    @Internal
+    public static boolean rightOrWrong(double[] values) {
         return Arrays.stream(values).allMatch(value -> value == 0 || value == 1);
     }
 

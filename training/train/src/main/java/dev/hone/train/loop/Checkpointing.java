@@ -63,19 +63,15 @@ public final class Checkpointing implements AutoCloseable {
         store.awaitIdle(); // before any communication between ranks
         optimizer.finished(true); // because a checkpoint is also a model folder
         try (Scope scope = Scope.open()) {
-            write(state, last);
+            StateDict all = stateDict();
+            CheckpointState whole = state.with(all.values());
+            if (last) {
+                store.saveLast(whole, weights(), all.tensors(), companions);
+            } else {
+                store.saveAsync(whole, weights(), all.tensors(), companions);
+            }
         } finally {
             optimizer.finished(false);
-        }
-    }
-
-    private void write(CheckpointState state, boolean last) {
-        StateDict all = stateDict();
-        CheckpointState whole = state.with(all.values());
-        if (last) {
-            store.saveLast(whole, weights(), all.tensors(), companions);
-        } else {
-            store.saveAsync(whole, weights(), all.tensors(), companions);
         }
     }
 

@@ -56,7 +56,4 @@ public record DryRun(Batch batch, long tokens) {
     private static long longest(Batch batch) {
         return batch.microbatches().stream().mapToLong(batch::load).max().orElse(0);
     }
-
-    /** Runs forward and backward without updating the weights. */
-    public void run(Trainer trainer) { trainer.rehearse(batch); }
 }

@@ -22,15 +22,11 @@ public record Evaluations(Optional<ModelEvaluation> heldOut, List<ModelEvaluatio
 
     @Override public Result evaluate() {
         Map<String, Double> metrics = new LinkedHashMap<>();
-        OptionalDouble loss = OptionalDouble.empty();
-        for (ModelEvaluation each : Stream.concat(heldOut.stream(), more.stream()).toList()) {
-            Result result = each.evaluate();
-            metrics.putAll(result.metrics());
-            if (loss.isEmpty()) { loss = OptionalDouble.of(result.loss()); }
-        }
+        List<Result> results = Stream.concat(heldOut.stream(), more.stream()).map(ModelEvaluation::evaluate).toList();
+        results.forEach(result -> metrics.putAll(result.metrics()));
         double local = ranks.isFirst()
                 ? settings.metricForBestModel().map(name -> named(name, metrics))
-                        .orElse(loss.orElse(Double.NaN))
+                        .orElse(results.isEmpty() ? Double.NaN : results.getFirst().loss())
                 : 0;
         return new Result(ranks.size() == 1 ? local : ranks.sum(local)[0], metrics);
     }

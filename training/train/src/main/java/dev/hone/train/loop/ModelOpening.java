@@ -256,7 +256,8 @@ public record ModelOpening(ModelSettings model, AdapterSettings adapter, long se
     /** @param fitted adjusts the specification of a new adapter */
     private <M extends Model> M withAdapter(M base, Path weights, Optional<Path> saved,
             UnaryOperator<AdapterSpec> fitted) {
-        try {
+        return Resources.opening(open -> {
+            open.add(base);
             unfrozen().keySet().forEach(part -> base.backbone().vision().include(base, part, true));
             if (adapter.trainMode().adapts()) {
                 saved.ifPresentOrElse(folder -> Adapter.load(base, folder).nameBase(weights), () -> Adapter.fresh(base,
@@ -265,10 +266,7 @@ public record ModelOpening(ModelSettings model, AdapterSettings adapter, long se
                 unfrozen().forEach((part, key) -> requireAdapted(base, part, key));
             }
             return base;
-        } catch (RuntimeException e) {
-            base.close();
-            throw e;
-        }
+        });
     }
 
     /** The parts of a model that sees which train, each with its setting. */

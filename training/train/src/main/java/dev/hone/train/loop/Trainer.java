@@ -152,7 +152,7 @@ public final class Trainer {
     }
 
     /** Runs forward and backward without updating the weights, to test whether there is enough memory. */
-    void rehearse(Batch batch) {
+    public void rehearse(Batch batch) {
         fittingPass("the dry run", batch, 0);
         batch.gradients().forget(parameters);
     }

@@ -199,7 +199,7 @@ final class RunPreparation<M extends Model> {
         boolean whole = settings.training().optimFusedBackward() || settings.leastRows() > 1;
         DryRun.of(batches, opened.resumption().step(), total, whole, gradients).ifPresent(dryRun -> {
             host.listener().message("dry run of the longest micro-batch, " + dryRun.tokens() + " tokens");
-            dryRun.run(trainer);
+            trainer.rehearse(dryRun.batch());
         });
     }
 }

@@ -82,5 +82,5 @@ public record DataPart(
     public boolean isStream() { return stream || DataFiles.isTokens(path); }
 
     /** Whether an epoch differs from reading each row once. */
-    public boolean draws() { return share != 1 || size > 0 || weight.isPresent() || !priority.isEmpty(); }
+    public boolean draws() { return !isWhole(); }
 }

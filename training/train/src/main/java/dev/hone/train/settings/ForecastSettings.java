@@ -2,8 +2,7 @@ package dev.hone.train.settings;
 
 import module java.base;
 import dev.hone.config.Checks;
-import dev.hone.config.ConfigReader;
-import dev.hone.config.ConfigWriter;
+import dev.hone.config.Config;
 import dev.hone.config.Internal;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
@@ -178,12 +177,8 @@ public record ForecastSettings(
 
     /** The same run on other devices. */
     public ForecastSettings on(int count, Sharding spread, int writers, List<Set<ModelRole>> placed) {
-        Map<String, Object> values = new LinkedHashMap<>(ConfigWriter.toMap(this));
-        values.put("devices", count);
-        values.put("sharding", spread.name().toLowerCase(Locale.ROOT));
-        values.put("tensor_parallel_size", writers);
-        values.put("model_placement", ModelRole.text(placed));
-        return ConfigReader.record(ForecastSettings.class, values);
+        return Config.with(this, Map.of("devices", count, "sharding", spread.name().toLowerCase(Locale.ROOT),
+                "tensor_parallel_size", writers, "model_placement", ModelRole.text(placed)));
     }
 
     /** The models of each device in a group that processes the same rows; empty if each device has all models. */

@@ -5,22 +5,18 @@ import dev.hone.train.optim.LearningSettings;
 
 /** The settings with which a run must save its whole update, so that {@code update_share} must be 1. */
 public enum ShareLimit {
-    SHARDING("sharding", "sharding"),
-    AVERAGING("weight_averaging", "weight_averaging"),
-    LISA("lisa_activated_layers", "lisa_activated_layers"),
-    VIRTUAL_TOKENS("train_mode", "virtual tokens");
+    SHARDING("sharding"),
+    AVERAGING("weight_averaging"),
+    LISA("lisa_activated_layers"),
+    VIRTUAL_TOKENS("train_mode");
 
     private final String key;
-    private final String title;
 
-    ShareLimit(String key, String title) {
-        this.key = key;
-        this.title = title;
-    }
+    ShareLimit(String key) { this.key = key; }
 
     public String key() { return key; }
 
-    public String title() { return title; }
+    public String title() { return this == VIRTUAL_TOKENS ? "virtual tokens" : key; }
 
     /** The limits that apply to a run. */
     public static List<ShareLimit> of(JobSettings settings) {

@@ -54,7 +54,7 @@ public record Difference(Metric metric, double before, double after, Comparison 
         double[] old = means(before, groups);
         double[] now = means(after, groups);
         Comparison comparison = Comparison.of(now, old);
-        double p = isBinary(old) && isBinary(now) ? midP(old, now) : comparison.p();
+        double p = Sample.rightOrWrong(old) && Sample.rightOrWrong(now) ? midP(old, now) : comparison.p();
         return Optional
                 .of(new Difference(metric, Sample.mean(old), Sample.mean(now), comparison, p, unit(metric, old, now)));
     }
@@ -62,10 +62,6 @@ public record Difference(Metric metric, double before, double after, Comparison 
     private static double[] means(double[] values, Map<Object, List<Integer>> groups) {
         return groups.values().stream()
                 .mapToDouble(rows -> rows.stream().mapToDouble(i -> values[i]).average().orElseThrow()).toArray();
-    }
-
-    private static boolean isBinary(double[] values) {
-        return Arrays.stream(values).allMatch(value -> value == 0 || value == 1);
     }
 
     /** McNemar's test with the mid-p value. The exact test stays far below its level, and so misses true gains. */
