@@ -37,7 +37,7 @@ import tools.jackson.databind.node.ObjectNode;
 class FamilyTableTest {
     /** The families of the models in testing/checks/published.py and docs/scorers.md. */
     private static final Set<String> PUBLISHED = Set.of("llama", "gpt2", "t5", "bert", "distilbert", "roberta",
-            "modernbert", "mpnet", "deberta-v2");
+            "modernbert", "mpnet", "deberta-v2", "granitemoehybrid");
     /** Multimodal forms with a name other than the family's. */
     private static final Map<String, String> WRAPPERS = Map.of("llama", "llava", "mistral", "llava", "qwen2",
             "qwen2_5_vl", "qwen3", "qwen3_vl", "ministral3", "mistral3");
