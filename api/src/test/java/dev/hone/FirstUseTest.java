@@ -53,8 +53,10 @@ class FirstUseTest {
         assertThat(advice.apply("Compare them with hone evaluate --before, or give rows as --eval_data."))
                 .isEqualTo("Compare them with Hone.evaluate(…).against(…), or give rows as evalData(…).");
         assertThat(advice.apply("Run hone merge --model m")).isEqualTo("Run hone merge --model m");
-        assertThat(BuilderNames.calls(Advice.of("Again").with("lr_scheduler_type", "cosine").with("learning_rate", 2e-4),
-                Builders.Sft.class)).isEqualTo("Again: with(\"lr_scheduler_type\", \"cosine\").learningRate(2e-4)");
+        assertThat(
+                BuilderNames.calls(Advice.of("Again").with("lr_scheduler_type", "cosine").with("learning_rate", 2e-4),
+                        Builders.Sft.class))
+                .isEqualTo("Again: with(\"lr_scheduler_type\", \"cosine\").learningRate(2e-4)");
 
         Trained run = Tiny.steps(2, Hone.sft(Tiny.MODEL), folder).data(Tiny.demonstrations(2)).verdict(true).run();
         assertThat(RunVerdict.read(run.folder()).orElseThrow().advice()).contains("hone evaluate --before");

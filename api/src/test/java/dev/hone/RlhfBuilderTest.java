@@ -50,7 +50,8 @@ class RlhfBuilderTest {
         builder.run();
         Path file = folder.resolve("pipeline.yaml");
         String indent = Files.readString(file).replaceFirst("(?s).*\nstages:\n( *).*", "$1");
-        Files.writeString(file, indent + "- {name: sample, command: generate, model: stage sft, prompt: Hi, max_new_tokens: 2}\n",
+        Files.writeString(file,
+                indent + "- {name: sample, command: generate, model: stage sft, prompt: Hi, max_new_tokens: 2}\n",
                 StandardOpenOption.APPEND);
         builder.run();
         assertThat(folder.resolve("sample/rows.jsonl")).isNotEmptyFile();

@@ -67,7 +67,9 @@ public abstract class Command {
      * @param caller the words before this command's name, such as {@code hone sweep}
      * @param notes receives messages for the user
      */
-    public Command meant(List<String> words, Commands commands, String caller, Consumer<String> notes) { return this; }
+    public Command meant(List<String> words, Commands commands, String caller, Consumer<String> notes) {
+        return this;
+    }
 
     /**
      * A command with its arguments, without its name.

@@ -80,9 +80,7 @@ public final class RemoteChat extends Dialogue implements AutoCloseable {
         throw new ModelException(url + " refuses the request with status " + status + ": " + message);
     }
 
-    private static JsonNode parsed(String body) {
-        return TryParse.json(JSON, body).orElseGet(JSON::createObjectNode);
-    }
+    private static JsonNode parsed(String body) { return TryParse.json(JSON, body).orElseGet(JSON::createObjectNode); }
 
     @Override Message reply(BooleanSupplier stopped) {
         Map<String, Object> body = new LinkedHashMap<>(options);

@@ -38,7 +38,8 @@ public final class ClassArchive {
         training.command().add(1, "-XX:ArchiveClassesAtExit=" + archive);
         ChildJvm.Result result = ChildJvm.run(training, joined(jars.stream()), MAIN, "dpo", "--model",
                 Golden.path("runs", "init").toString(), "--data", Clone.path("examples/capital-pairs.jsonl").toString(),
-                "--out", archive.resolveSibling("run").toString(), "--overwrite", "--max_steps", "2", "--verdict", "false",
+                "--out", archive.resolveSibling("run").toString(), "--overwrite", "--max_steps", "2", "--verdict",
+                "false",
                 "--device", "cpu");
         if (!Files.exists(archive)) { throw new AssertionError("No class archive was written: " + result); }
     }

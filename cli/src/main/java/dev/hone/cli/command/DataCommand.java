@@ -82,7 +82,8 @@ public final class DataCommand extends Command {
     }
 
     /** Shows the account of ratings that {@code hone train} reads, although SFT ignores them. */
-    private static void showFeedback(TaskReader reader, DataSettings data, LabelledSettings labelled, Terminal terminal) {
+    private static void showFeedback(TaskReader reader, DataSettings data, LabelledSettings labelled,
+            Terminal terminal) {
         Optional<DataKind> rated = reader.supervision(true)
                 .map(Map.of(Supervision.VERDICTS, DataKind.JUDGED, Supervision.SCORES, DataKind.GRADED)::get);
         if (rated.isEmpty()) { return; }
@@ -92,7 +93,8 @@ public final class DataCommand extends Command {
             schema.feedback().ifPresent(account -> terminal.result("feedback        " + account));
             schema.warnings().forEach(warning -> terminal.result(Notice.warning("data", warning).line()));
         } catch (DataException unreadable) {
-            terminal.result(Notice.warning("data", "as " + rated.get().title() + ": " + unreadable.getMessage()).line());
+            terminal.result(
+                    Notice.warning("data", "as " + rated.get().title() + ": " + unreadable.getMessage()).line());
         }
     }
 

@@ -24,7 +24,9 @@ public final class ExportCommand extends Command {
     private static final int CHECK_ROWS = 100;
 
     /** The constants of {@link GgufExport.Kind}, and ONNX. */
-    enum Type { F16, Q8_0, Q4_K, Q4_K_M, Q5_K_M, Q6_K, ONNX }
+    enum Type {
+        F16, Q8_0, Q4_K, Q4_K_M, Q5_K_M, Q6_K, ONNX
+    }
 
     @SettingGroup("Export")
     record Settings(
@@ -41,8 +43,9 @@ public final class ExportCommand extends Command {
             @Setting(value = "true", doc = "Convert the chat template to a TEMPLATE in the Modelfile. Without one,"
                     + " Ollama 0.30 or newer runs the model's own template.")
             boolean ollamaTemplate,
-            @Setting(value = "" + CHECK_ROWS, doc = "Compare a GGUF file with the model on at most this many held-out rows of"
-                    + " its run; 0 skips the comparison.")
+            @Setting(value = ""
+                    + CHECK_ROWS, doc = "Compare a GGUF file with the model on at most this many held-out rows of"
+                            + " its run; 0 skips the comparison.")
             int checkRows) {
         Settings {
             boolean gguf = type != Type.ONNX;
@@ -64,15 +67,18 @@ public final class ExportCommand extends Command {
 
     private static int onnx(Settings settings, Terminal terminal) {
         OnnxExport.Written written = OnnxExport.write(settings.model(), settings.out());
-        terminal.note(String.format(Locale.ROOT, "%.1f MB in fp32, without rounding; %s", written.bytes() / 1e6, written.input()));
+        terminal.note(String.format(Locale.ROOT, "%.1f MB in fp32, without rounding; %s", written.bytes() / 1e6,
+                written.input()));
         terminal.result("folder: " + settings.out());
-        terminal.result("java:   " + (written.classifies() ? "OnnxClassifier" : "OnnxScorer") + ".open(folder), of dev.hone:hone-onnx");
+        terminal.result("java:   " + (written.classifies() ? "OnnxClassifier" : "OnnxScorer")
+                + ".open(folder), of dev.hone:hone-onnx");
         return 0;
     }
 
     private static int gguf(Settings settings, Terminal terminal) {
         if (OnnxExport.accepts(settings.model())) {
-            throw new ModelException(settings.model() + " has an encoder, but GGUF is for language models: export it with --type onnx");
+            throw new ModelException(
+                    settings.model() + " has an encoder, but GGUF is for language models: export it with --type onnx");
         }
         GgufArchitecture architecture = GgufArchitecture.of(HubConfig.read(settings.model()));
         ModelText text = ModelText.open(settings.model(), "");

@@ -12,7 +12,8 @@ public final class PipelineCommand extends Command {
 
     @Override public List<String> bare(List<String> words) { return List.of("file"); }
 
-    @Override public List<String> arguments(List<String> words) { return StageFlags.select(words, reader(), true); }
+    @Override
+    public List<String> arguments(List<String> words) { return StageFlags.select(words, reader(), true); }
 
     @Override public int run(Call call, Terminal terminal) {
         PipelineSettings settings = call.get(PipelineSettings.class);

@@ -15,7 +15,8 @@ public final class RlhfCommand extends Command {
 
     @Override public List<String> bare(List<String> words) { return List.of("preferences"); }
 
-    @Override public List<String> arguments(List<String> words) { return StageFlags.select(words, reader(), true); }
+    @Override
+    public List<String> arguments(List<String> words) { return StageFlags.select(words, reader(), true); }
 
     /** The file keeps the names of models on the hub, which the call's settings no longer have. */
     @Override public int run(Call call, Terminal terminal) {

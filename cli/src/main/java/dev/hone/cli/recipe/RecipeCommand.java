@@ -48,7 +48,8 @@ public final class RecipeCommand extends Command {
 
     @Override public List<String> bare(List<String> words) { return List.of("name"); }
 
-    @Override public List<String> arguments(List<String> words) { return StageFlags.select(words, reader(), true); }
+    @Override
+    public List<String> arguments(List<String> words) { return StageFlags.select(words, reader(), true); }
 
     @Override public int run(Call call, Terminal terminal) {
         Settings settings = call.get(Settings.class);

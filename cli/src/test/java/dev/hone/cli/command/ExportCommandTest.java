@@ -127,8 +127,10 @@ class ExportCommandTest {
         Path data = Files.write(folder.resolve("a.csv"),
                 Stream.concat(Stream.of(labels ? "prompt,completion" : "prompt,chosen,rejected"),
                         IntStream.range(0, 40).mapToObj(i -> row.formatted(i, i % 2 == 0 ? "even" : "odd"))).toList());
-        Cli.run(labels ? "sft" : "dpo", "--model", base.toString(), "--data", data.toString(), "--out", folder.resolve("run").toString(),
-                "--max_steps", "1", "--chat_template", "none", "--eval_split", "0.3", "--verdict_time", "0.001", "--dtype", "fp32");
+        Cli.run(labels ? "sft" : "dpo", "--model", base.toString(), "--data", data.toString(), "--out",
+                folder.resolve("run").toString(),
+                "--max_steps", "1", "--chat_template", "none", "--eval_split", "0.3", "--verdict_time", "0.001",
+                "--dtype", "fp32");
         BiFunction<String, String, String> export = (type, rows) -> Cli.run("export", "--model",
                 folder.resolve("run/model").toString(), "--out", folder.resolve("m.gguf").toString(), "--type", type,
                 "--check_rows", rows).err();

@@ -53,7 +53,8 @@ class FeedbackTest {
             for (String command : List.of("train", "dpo", "kto")) {
                 Cli run = train(command, command, feedback);
                 assertThat(run.code()).as(run.err()).isZero();
-                assertThat(run.out() + run.err()).contains((command.equals("train") ? "plan: " : "") + "6 judgements read");
+                assertThat(run.out() + run.err())
+                        .contains((command.equals("train") ? "plan: " : "") + "6 judgements read");
             }
             assertThat(folder.resolve("train/manifest.json")).content().contains("\"sft\"");
             assertThat(Stream.of(DataKind.DEMONSTRATIONS, DataKind.PREFERENCES, DataKind.JUDGED).map(

@@ -114,17 +114,23 @@ class OnnxExportTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"scorers/cross_encoder, --train_mode lora --lora_r 4", "sentence_models/all_poolings, --train_mode full",
+    @CsvSource({"scorers/cross_encoder, --train_mode lora --lora_r 4",
+            "sentence_models/all_poolings, --train_mode full",
             "sentence_models/dense, --chat_template alpaca"})
     void aTrainedRewardModelAlsoRunsInLangChain4j(String base, String flags) throws IOException {
-        Path data = Files.writeString(folder.resolve("pairs.csv"), "prompt,chosen,rejected\nred?,yes,no\nsea?,it is,a\n");
+        Path data = Files.writeString(folder.resolve("pairs.csv"),
+                "prompt,chosen,rejected\nred?,yes,no\nsea?,it is,a\n");
         run("reward --max_steps 2 --learning_rate 1e-2 --verdict false " + flags, "--data", data, "--model",
                 Golden.path(base.split("/")[0], base.split("/")[1]), "--out", folder.resolve("run"));
         Path out = export(folder.resolve("run/model"));
         List<JsonNode> expected = scoresOfHone(folder.resolve("run/model"), PROMPT);
-        try (OnnxScorer scorer = OnnxScorer.open(out, 1)) { assertScores(scorer.scores(PROMPT, ANSWERS), expected); }
-        assertScores(new OnnxScoringModel(out.resolve("model.onnx").toString(), out.resolve("tokenizer.json").toString())
-                .scoreAll(ANSWERS.stream().map(TextSegment::from).toList(), PROMPT).content(), expected);
+        try (OnnxScorer scorer = OnnxScorer.open(out, 1)) {
+            assertScores(scorer.scores(PROMPT, ANSWERS), expected);
+        }
+        assertScores(
+                new OnnxScoringModel(out.resolve("model.onnx").toString(), out.resolve("tokenizer.json").toString())
+                        .scoreAll(ANSWERS.stream().map(TextSegment::from).toList(), PROMPT).content(),
+                expected);
     }
 
     private Path classifier(String header, IntFunction<String> row) throws IOException {
@@ -138,7 +144,8 @@ class OnnxExportTest {
     private static void assertSame(Prediction found, LocalClassifier.Prediction expected) {
         assertThat(found).usingRecursiveComparison().ignoringFields("confidence", "probabilities").isEqualTo(expected);
         assertThat(found.confidence()).isCloseTo(expected.confidence(), within(1e-4));
-        expected.probabilities().forEach((name, p) -> assertThat(found.probabilities().get(name)).isCloseTo(p, within(1e-4)));
+        expected.probabilities()
+                .forEach((name, p) -> assertThat(found.probabilities().get(name)).isCloseTo(p, within(1e-4)));
     }
 
     @Test
@@ -180,7 +187,8 @@ class OnnxExportTest {
                 .run("export", "--model", model.toString(), "--out", out.toString(), "--type", type).refusal();
         Path encoder = golden("ernie");
         assertThat(refusal.apply(Cli.MODEL, "onnx")).contains("as GGUF, with --type f16");
-        assertThat(refusal.apply(Golden.path("runs", "init_reward"), "onnx")).contains("only its folder of safetensors");
+        assertThat(refusal.apply(Golden.path("runs", "init_reward"), "onnx"))
+                .contains("only its folder of safetensors");
         assertThat(refusal.apply(TinyEncoder.write(folder.resolve("base")), "onnx")).contains("without a head");
         assertThat(refusal.apply(encoder, "q8_0")).contains("--type onnx");
         Files.writeString(Files.createDirectory(out).resolve("config.json"), "mine");

@@ -96,7 +96,8 @@ class ReleasedRunsTest {
             assertThat(row.propertyNames()).containsExactlyElementsOf(expected.propertyNames());
             Stream.of("label", "declined", "token_count")
                     .forEach(key -> assertThat(row.path(key).toString()).isEqualTo(expected.path(key).toString()));
-            assertThat(row.get("probability").asDouble()).isCloseTo(expected.get("probability").asDouble(), within(1e-5));
+            assertThat(row.get("probability").asDouble()).isCloseTo(expected.get("probability").asDouble(),
+                    within(1e-5));
             expected.get("scores").forEachEntry((label, score) -> assertThat(row.get("scores").get(label).asDouble())
                     .isCloseTo(score.asDouble(), within(1e-5)));
         });

@@ -39,7 +39,8 @@ class JdkDownloadTest {
         for (String name : List.of("hone", "mvnw", "packaging/launcher/build.sh", "packaging/launcher/jdk.sh",
                 "packaging/launcher/jdk.ps1", "packaging/launcher/jdk.txt")) {
             // Even a launcher that ignored the mirror could not reach the vendor.
-            write("a clone/" + name, Files.readString(Clone.path(name)).replace("https://github.com", "file:///absent"));
+            write("a clone/" + name,
+                    Files.readString(Clone.path(name)).replace("https://github.com", "file:///absent"));
         }
         write("a clone/cli/target/classpath", write("library.jar", "").toString());
         tool("uname", "echo Linux x86_64");
@@ -62,7 +63,8 @@ class JdkDownloadTest {
         Path file = folder.resolve(name);
         Files.createDirectories(file.getParent());
         Files.deleteIfExists(file);
-        return Files.setPosixFilePermissions(Files.writeString(file, text), PosixFilePermissions.fromString("rwx------"));
+        return Files.setPosixFilePermissions(Files.writeString(file, text),
+                PosixFilePermissions.fromString("rwx------"));
     }
 
     private void tool(String name, String script) throws IOException { write("tools/" + name, "#!/bin/sh\n" + script); }
@@ -82,7 +84,8 @@ class JdkDownloadTest {
         mirror = CuttingServer.of(Files.readAllBytes(folder.resolve("archive")));
         environment.put("HONE_JDK_MIRROR", mirror.address() + "/");
         environment.put("HONE_JDK_SHA256",
-                HexFormat.of().withUpperCase().formatHex(MessageDigest.getInstance("SHA-256").digest(mirror.content())));
+                HexFormat.of().withUpperCase()
+                        .formatHex(MessageDigest.getInstance("SHA-256").digest(mirror.content())));
     }
 
     private Process start(String script, String word) throws IOException {

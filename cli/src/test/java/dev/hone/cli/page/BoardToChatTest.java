@@ -54,7 +54,7 @@ class BoardToChatTest {
         Path base = SmallServer.folder(Files.createDirectory(folder.resolve("base")));
         Path data = Files.write(folder.resolve("greetings.jsonl"), Collections.nCopies(16, ROW));
         try (RunningCommand board = RunningCommand.start("board", folder.resolve("runs").toString(), "--files",
-                        folder.toString(), "--port", "0", "--dtype", "fp32")) {
+                folder.toString(), "--port", "0", "--dtype", "fp32")) {
             Page page = browser.page(1280, ColorScheme.LIGHT);
             page.navigate(board.address());
             button(page, "Start a run").click();
@@ -101,7 +101,7 @@ class BoardToChatTest {
         Path pairs = Files.writeString(folder.resolve("pairs.csv"), "prompt,chosen,rejected\n"
                 + IntStream.range(0, 60).mapToObj(i -> "Hi " + i + ",Yes,Go away now\n").collect(Collectors.joining()));
         try (RunningCommand board = RunningCommand.start("board", folder.resolve("runs").toString(), "--files",
-                        folder.toString(), "--port", "0")) {
+                folder.toString(), "--port", "0")) {
             Page page = browser.page(1280, ColorScheme.LIGHT);
             page.navigate(board.address());
             button(page, "Start a run").click();
@@ -131,7 +131,7 @@ class BoardToChatTest {
                         .collect(Collectors.joining()));
         Path questions = Files.writeString(folder.resolve("test.csv"), "question,answer\nHi 20,Hello\nHi 21,Hello\n");
         try (RunningCommand board = RunningCommand.start("board", folder.resolve("runs").toString(), "--files",
-                        folder.toString(), "--port", "0")) {
+                folder.toString(), "--port", "0")) {
             Page page = browser.page(390, ColorScheme.LIGHT);
             page.navigate(board.address());
             button(page, "Start a run").click();

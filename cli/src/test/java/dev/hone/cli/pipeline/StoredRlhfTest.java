@@ -49,7 +49,8 @@ class StoredRlhfTest {
             }
         }
         for (Path file : List.of(out.resolve("pipeline.yaml"), out.resolve(PipelineState.FILE))) {
-            Files.writeString(file, Pattern.compile("(?<!\\w)/data(/runs/0714b485/rlhf)?").matcher(Files.readString(file))
+            Files.writeString(file, Pattern.compile("(?<!\\w)/data(/runs/0714b485/rlhf)?")
+                    .matcher(Files.readString(file))
                     .replaceAll(place -> Matcher.quoteReplacement((place.group(1) == null ? stored : out).toString())));
         }
     }

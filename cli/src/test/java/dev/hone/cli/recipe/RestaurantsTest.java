@@ -30,8 +30,9 @@ class RestaurantsTest {
                 .mapToObj(i -> "\"name[N%d], eatType[pub]\",N%d is a pub.\n".formatted(i, i))
                 .collect(Collectors.joining("", "mr,ref\n", "")));
         Files.writeString(sources.resolve("quality.csv"), IntStream.range(0, 40)
-                .mapToObj(i -> "Nowhere,\"name[N%d], eatType[pub]\",N%d is a pub.,A pub.,A bar.,Extreme.,,100,90,75,111111,\n"
-                        .formatted(i, i))
+                .mapToObj(
+                        i -> "Nowhere,\"name[N%d], eatType[pub]\",N%d is a pub.,A pub.,A bar.,Extreme.,,100,90,75,111111,\n"
+                                .formatted(i, i))
                 .collect(Collectors.joining("",
                         "_city,mr,ref1,ref2,ref3,ref4,ref5,quality1,quality2,quality3,quality4,quality5\n", "")));
         return sources;
@@ -51,7 +52,8 @@ class RestaurantsTest {
                 .allMatch(pair -> pair.path("rejected").toString().contains("A bar."));
         try (Stream<Path> files = Files.list(data)) {
             assertThat(files.filter(file -> !file.endsWith("test.jsonl"))).isNotEmpty()
-                    .allSatisfy(file -> assertThat(file).content().doesNotContain(names).doesNotContain("Nowhere", "Extreme"));
+                    .allSatisfy(file -> assertThat(file).content().doesNotContain(names).doesNotContain("Nowhere",
+                            "Extreme"));
         }
     }
 

@@ -93,7 +93,8 @@ class SweepCommandTest {
         stage.config().toMap().forEach((key, value) -> older.put(key, String.valueOf(value)));
         older.keySet().removeAll(Set.of("out", "resume", "overwrite", "max_skipped_steps"));
         Path state = folder.resolve("out/sweep.json");
-        Files.writeString(state, Files.readString(state).replaceAll("\\p{XDigit}{64}", stage.digest(older, Map.of(), Map.of())));
+        Files.writeString(state,
+                Files.readString(state).replaceAll("\\p{XDigit}{64}", stage.digest(older, Map.of(), Map.of())));
         assertThat(sweep(trials + " --resume").refusal()).contains("other settings");
         Path manifest = trial.resolve(StoredManifest.FILE);
         Files.writeString(manifest, Files.readString(manifest).replaceFirst("\"max_skipped_steps\"[^,]*,", ""));

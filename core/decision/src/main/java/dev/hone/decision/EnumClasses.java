@@ -25,7 +25,8 @@ public final class EnumClasses {
         this.constants = new ClassValue<>() {
             @Override protected Constants computeValue(Class<?> type) {
                 Map<String, ?> named = names.apply(type);
-                return new Constants(List.copyOf(named.keySet()), List.copyOf(named.values()), new ConcurrentHashMap<>());
+                return new Constants(List.copyOf(named.keySet()), List.copyOf(named.values()),
+                        new ConcurrentHashMap<>());
             }
         };
     }
@@ -41,7 +42,9 @@ public final class EnumClasses {
 
     private static int index(List<String> names, String name) {
         int index = ClassSpelling.index(names, name);
-        return index >= 0 ? index : ClassSpelling.index(names, name.replaceAll("(?U)\\W+", " ").strip().replace(' ', '_'));
+        return index >= 0
+                ? index
+                : ClassSpelling.index(names, name.replaceAll("(?U)\\W+", " ").strip().replace(' ', '_'));
     }
 
     /** The probability of each constant, in the order of the classes. A constant without a class gets 0. */

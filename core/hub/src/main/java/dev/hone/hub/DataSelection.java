@@ -98,8 +98,8 @@ record DataSelection(HubName name, Listing listing, boolean firstRules) {
         } else {
             Map<String, List<String>> named = structured(data.stream().filter(file -> file.startsWith(folder)).toList())
                     .stream().collect(Collectors
-                    .groupingBy(file -> split(file.substring(folder.length())).orElse(""), TreeMap::new,
-                            Collectors.toList()));
+                            .groupingBy(file -> split(file.substring(folder.length())).orElse(""), TreeMap::new,
+                                    Collectors.toList()));
             if (named.size() > 1) { named.remove(""); }
             named.forEach((split, found) -> splits.put(split.isEmpty() ? TRAIN : split, () -> oneFormat(found)));
         }

@@ -58,7 +58,9 @@ public final class Hub {
     public Hub looking(Consumer<Path> first) { return new Hub(settings, pause, lines, first, opened, dataChoice); }
 
     /** Returns a hub that converts each existing model path to a folder with this function. */
-    public Hub opening(UnaryOperator<Path> folder) { return new Hub(settings, pause, lines, usable, folder, dataChoice); }
+    public Hub opening(UnaryOperator<Path> folder) {
+        return new Hub(settings, pause, lines, usable, folder, dataChoice);
+    }
 
     /** Returns a hub that chooses the files of data sets as for the run whose manifest has these settings. */
     @Internal

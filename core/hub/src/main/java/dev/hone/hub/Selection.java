@@ -48,8 +48,10 @@ record Selection(HubName name, List<String> files) {
     private List<String> model() {
         String weights = WEIGHTS + "|" + Pattern.quote(FORMS.stream().filter(files::contains).findFirst().orElse(""));
         if (!matching(weights).isEmpty()) {
-            return matching(TOKENIZER + "|" + SENTENCE + "|" + weights).stream().filter(file -> !file.endsWith("/pytorch_model.bin")
-                    || !files.contains(file.replace("pytorch_model.bin", "model.safetensors"))).toList();
+            return matching(TOKENIZER + "|" + SENTENCE + "|" + weights).stream()
+                    .filter(file -> !file.endsWith("/pytorch_model.bin")
+                            || !files.contains(file.replace("pytorch_model.bin", "model.safetensors")))
+                    .toList();
         }
         List<String> comet = List.of("hparams.yaml", "checkpoints/model.ckpt");
         if (files.containsAll(comet)) { return comet; }

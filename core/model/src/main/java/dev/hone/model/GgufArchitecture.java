@@ -345,7 +345,9 @@ public enum GgufArchitecture {
         int width = MixedGguf.ofLayer(key.apply("expert_feed_forward_length"), 0);
         if (width > 0) { config.put(onlyExperts ? "intermediate_size" : "moe_intermediate_size", width); }
         int shared = key.apply("expert_shared_feed_forward_length").asInt(0);
-        if (shared > 0) { config.put(isGranite() ? "shared_intermediate_size" : "shared_expert_intermediate_size", shared); }
+        if (shared > 0) {
+            config.put(isGranite() ? "shared_intermediate_size" : "shared_expert_intermediate_size", shared);
+        }
         if (this == GEMMA4) { config.put("enable_moe_block", true); }
         if (this == QWEN3MOE) { config.put("norm_topk_prob", true); }
     }
@@ -387,7 +389,8 @@ public enum GgufArchitecture {
         requireSupported(spec);
         ModelSpec.Attention attention = spec.attention();
         ObjectNode keys = JSON.objectNode().put(NAME, title);
-        BiConsumer<String, Object> put = (key, value) -> keys.set(title + "." + key, JsonMapper.shared().valueToTree(value));
+        BiConsumer<String, Object> put = (key, value) -> keys.set(title + "." + key,
+                JsonMapper.shared().valueToTree(value));
         put.accept("context_length", spec.size().positions());
         put.accept("embedding_length", spec.size().hidden());
         put.accept(BLOCKS, spec.size().layers());

@@ -45,7 +45,9 @@ final class GraniteGguf {
     }
 
     /** In llama.cpp, 0 is the same as a missing scale. */
-    private static double scale(JsonNode value, double usual) { return value.asDouble(0) == 0 ? usual : value.asDouble(0); }
+    private static double scale(JsonNode value, double usual) {
+        return value.asDouble(0) == 0 ? usual : value.asDouble(0);
+    }
 
     static void requireRotary(Function<String, JsonNode> key) {
         if (!key.apply(ROTARY).asBoolean(true)) {
@@ -55,8 +57,9 @@ final class GraniteGguf {
     }
 
     static void hybridKeys(ModelSpec spec, BiConsumer<String, Object> put) {
-        LayerSpec.Mamba mamba = mamba(spec).orElseThrow(() -> new ModelException("Hone exports a Granite 4 without Mamba"
-                + " layers only if it has rotary positions and no experts: use the model's folder instead"));
+        LayerSpec.Mamba mamba = mamba(spec)
+                .orElseThrow(() -> new ModelException("Hone exports a Granite 4 without Mamba"
+                        + " layers only if it has rotary positions and no experts: use the model's folder instead"));
         int inner = mamba.heads() * mamba.headSize();
         if (inner != 2 * spec.size().hidden()) {
             throw new ModelException("mamba_expand is " + inner / spec.size().hidden() + ", expected 2: llama.cpp"

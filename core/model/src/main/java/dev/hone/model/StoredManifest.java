@@ -44,7 +44,9 @@ public final class StoredManifest {
     }
 
     /** The name of the command, or the method of a program's run. Earlier versions did not store the latter. */
-    public Optional<String> method() { return command().stream().findFirst().or(json.path("method")::stringValueOpt); }
+    public Optional<String> method() {
+        return command().stream().findFirst().or(json.path("method")::stringValueOpt);
+    }
 
     /** All settings by today's names, including the defaults. Numbers, lists and maps are as a JSON parser gives them. */
     public Map<String, Object> settings() {

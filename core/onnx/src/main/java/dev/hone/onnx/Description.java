@@ -49,7 +49,8 @@ record Description(boolean classifier, List<String> outputs, DecisionRule rule, 
                 keys.flag("classifier"));
         DecisionRule rule = new DecisionRule(keys.flag("multi_label"), keys.get("threshold").getAsDouble(),
                 keys.get("slope").getAsDouble());
-        return new Description(keys.flag("classifier"), keys.list("outputs").map(JsonElement::getAsString).toList(), rule,
+        return new Description(keys.flag("classifier"), keys.list("outputs").map(JsonElement::getAsString).toList(),
+                rule,
                 keys.flag("pairs"), keys.flag("replace_blank"), layout);
     }
 
@@ -63,7 +64,9 @@ record Description(boolean classifier, List<String> outputs, DecisionRule rule, 
 
         boolean flag(String key) { return get(key).getAsBoolean(); }
 
-        Stream<JsonElement> list(String key) { return StreamSupport.stream(get(key).getAsJsonArray().spliterator(), false); }
+        Stream<JsonElement> list(String key) {
+            return StreamSupport.stream(get(key).getAsJsonArray().spliterator(), false);
+        }
 
         int[] ids(String key) { return list(key).mapToInt(JsonElement::getAsInt).toArray(); }
     }

@@ -87,8 +87,11 @@ final class EncoderSession implements AutoCloseable {
     }
 
     private Row row(String first, String text) {
-        Row row = description.layout().row(first, description.replacesBlank() ? KeptTexts.nonBlank(text) : text, this::encode);
-        if (row.ids().length == 0) { throw new IllegalArgumentException("a text has no tokens, expected at least one"); }
+        Row row = description.layout().row(first, description.replacesBlank() ? KeptTexts.nonBlank(text) : text,
+                this::encode);
+        if (row.ids().length == 0) {
+            throw new IllegalArgumentException("a text has no tokens, expected at least one");
+        }
         return row;
     }
 
@@ -142,7 +145,9 @@ final class EncoderSession implements AutoCloseable {
                             LongBuffer.wrap(input.getValue()), new long[]{batch.size(), width}));
                 }
             }
-            try (OrtSession.Result result = session.run(inputs)) { return (float[][]) result.get(0).getValue(); }
+            try (OrtSession.Result result = session.run(inputs)) {
+                return (float[][]) result.get(0).getValue();
+            }
         } finally {
             inputs.values().forEach(OnnxTensor::close);
         }

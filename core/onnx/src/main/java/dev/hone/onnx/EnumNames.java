@@ -16,7 +16,9 @@ final class EnumNames {
     static Map<String, Object> of(Class<?> type) {
         Map<String, Object> names = new LinkedHashMap<>();
         try {
-            for (Object constant : type.getEnumConstants()) { names.putIfAbsent(annotated((Enum<?>) constant), constant); }
+            for (Object constant : type.getEnumConstants()) {
+                names.putIfAbsent(annotated((Enum<?>) constant), constant);
+            }
         } catch (ReflectiveOperationException e) {
             throw new OnnxException("the @JsonValue of " + type.getName() + " cannot be read: " + e, e);
         }
@@ -29,7 +31,9 @@ final class EnumNames {
         for (Method method : type.getDeclaredMethods()) {
             if (isValue(method)) { return String.valueOf(method.invoke(constant)); }
         }
-        for (Field field : type.getDeclaredFields()) { if (isValue(field)) { return String.valueOf(field.get(constant)); } }
+        for (Field field : type.getDeclaredFields()) {
+            if (isValue(field)) { return String.valueOf(field.get(constant)); }
+        }
         JsonProperty property = type.getField(constant.name()).getAnnotation(JsonProperty.class);
         return property == null || property.value().isEmpty() ? constant.name() : property.value();
     }

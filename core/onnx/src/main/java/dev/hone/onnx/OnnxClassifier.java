@@ -43,7 +43,9 @@ public final class OnnxClassifier implements AutoCloseable {
     public <E extends Enum<E>> E answer(String text, Class<E> type) { return answers(List.of(text), type).get(0); }
 
     /** The most probable class of each text, computed in batches. */
-    public List<String> answers(List<String> texts) { return predict(texts).stream().map(Prediction::answer).toList(); }
+    public List<String> answers(List<String> texts) {
+        return predict(texts).stream().map(Prediction::answer).toList();
+    }
 
     /** {@link #answers(List)} as constants. */
     public <E extends Enum<E>> List<E> answers(List<String> texts, Class<E> type) {
@@ -81,18 +83,22 @@ public final class OnnxClassifier implements AutoCloseable {
     /** The result for each text, in their order and computed in batches. */
     public List<Prediction> predict(List<String> texts) {
         if (description.pairs()) {
-            throw new IllegalArgumentException("found a single text, but the classifier reads pairs: call predict(first, second)");
+            throw new IllegalArgumentException(
+                    "found a single text, but the classifier reads pairs: call predict(first, second)");
         }
         return compute(Collections.nCopies(texts.size(), ""), texts);
     }
 
     /** @throws IllegalArgumentException unless the classifier reads pairs of texts */
-    public Prediction predict(String first, String second) { return predict(List.of(first), List.of(second)).get(0); }
+    public Prediction predict(String first, String second) {
+        return predict(List.of(first), List.of(second)).get(0);
+    }
 
     /** The result for each pair. Both lists have the same size. */
     public List<Prediction> predict(List<String> first, List<String> second) {
         if (!description.pairs() && description.layout().marks().middle().length == 0) {
-            throw new IllegalArgumentException("found a pair, but the classifier reads single texts: call predict(text)");
+            throw new IllegalArgumentException(
+                    "found a pair, but the classifier reads single texts: call predict(text)");
         }
         return compute(first, second);
     }
@@ -100,7 +106,8 @@ public final class OnnxClassifier implements AutoCloseable {
     private List<Prediction> compute(List<String> first, List<String> second) {
         List<EncoderSession.Scored> all = session.score(first, second);
         return IntStream.range(0, all.size())
-                .mapToObj(i -> description.rule().predict(classes(), all.get(i).scores(), second.get(i), all.get(i).cut()))
+                .mapToObj(i -> description.rule().predict(classes(), all.get(i).scores(), second.get(i),
+                        all.get(i).cut()))
                 .toList();
     }
 

@@ -36,9 +36,11 @@ public final class OnnxScorer implements AutoCloseable {
     /** The {@link #score} of each answer, computed in batches. */
     public List<Double> scores(String prompt, List<String> answers) {
         if (names.size() != 1) {
-            throw new OnnxException("the model gives " + names.size() + " scores, expected one: call outputs(prompt, answer)");
+            throw new OnnxException(
+                    "the model gives " + names.size() + " scores, expected one: call outputs(prompt, answer)");
         }
-        return session.score(Collections.nCopies(answers.size(), prompt), answers).stream().map(each -> each.scores()[0])
+        return session.score(Collections.nCopies(answers.size(), prompt), answers).stream()
+                .map(each -> each.scores()[0])
                 .toList();
     }
 

@@ -23,7 +23,8 @@ import dev.hone.text.data.Sample;
 public class LocalClassifier implements AutoCloseable {
     /** The constants of an enum by Jackson's names and by Java's. */
     private static final EnumClasses ENUMS = new EnumClasses(
-            type -> AnswerType.of(type, new TrainedAnswers(Optional.empty(), TrainedAnswers.Names.UNKNOWN)).constants(), ModelException::new);
+            type -> AnswerType.of(type, new TrainedAnswers(Optional.empty(), TrainedAnswers.Names.UNKNOWN)).constants(),
+            ModelException::new);
 
     /** Other threads get their turn after this many texts. */
     private static final int BATCH = 256;
@@ -81,7 +82,8 @@ public class LocalClassifier implements AutoCloseable {
 
     /** {@link #answers(List)} as constants; see {@link #probabilities(String, Class)}. */
     public <E extends Enum<E>> List<E> answers(List<String> texts, Class<E> type) {
-        return probabilities(texts).stream().map(each -> ENUMS.probabilities(each, type).firstEntry().getKey()).toList();
+        return probabilities(texts).stream().map(each -> ENUMS.probabilities(each, type).firstEntry().getKey())
+                .toList();
     }
 
     /** The {@link #confidentAnswer(String)} of each text, computed in batches. */

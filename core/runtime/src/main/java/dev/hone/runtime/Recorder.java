@@ -130,8 +130,9 @@ public final class Recorder implements AutoCloseable {
      */
     public String recordClass(String model, String text, String predicted) {
         String id = newId();
-        return store(id, predicted, true, () -> new Item(id, List.of(Message.user(redactor.text(text))), List.of(predicted), model,
-                Set.of()));
+        return store(id, predicted, true,
+                () -> new Item(id, List.of(Message.user(redactor.text(text))), List.of(predicted), model,
+                        Set.of()));
     }
 
     private String store(String wanted, String answer, boolean isClass, Supplier<Item> redacted) {

@@ -49,9 +49,7 @@ public final class CLibrary {
      * Returns freed memory to the system. By default glibc keeps most of it for later allocations, so the process would
      * not shrink after a model is closed.
      */
-    public static void returnFreed() {
-        if (SYSTEM.find("malloc_trim").isPresent()) { C.call("malloc_trim", 0L); }
-    }
+    public static void returnFreed() { if (SYSTEM.find("malloc_trim").isPresent()) { C.call("malloc_trim", 0L); } }
 
     /**
      * Suppresses native output to standard output while a body runs. This affects the whole process. If several threads

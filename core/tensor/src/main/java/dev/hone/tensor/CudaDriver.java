@@ -51,7 +51,8 @@ final class CudaDriver {
         try (Arena arena = Arena.ofConfined()) {
             SymbolLookup driver = driver(arena);
             MemorySegment bytes = arena.allocate(UUID_BYTES);
-            int error = NativeCalls.call(driver, "cuInit", 0) | NativeCalls.call(driver, "cuDeviceGetUuid_v2", bytes, device);
+            int error = NativeCalls.call(driver, "cuInit", 0)
+                    | NativeCalls.call(driver, "cuDeviceGetUuid_v2", bytes, device);
             if (error != 0) {
                 throw new IllegalStateException("cannot read the identity of device " + device + " from the CUDA"
                         + " driver: check that nvidia-smi lists it");

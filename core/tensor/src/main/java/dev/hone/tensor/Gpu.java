@@ -53,7 +53,8 @@ public record Gpu(boolean natives, boolean loaded, List<String> missing, Optiona
     static int onBus(Path devices) {
         return (int) AtomicFiles.childrenIfReadable(devices).stream()
                 .filter(device -> SystemFiles.text(device.resolve("vendor")).startsWith("0x10de")
-                        && SystemFiles.text(device.resolve("class")).startsWith("0x03")).count();
+                        && SystemFiles.text(device.resolve("class")).startsWith("0x03"))
+                .count();
     }
 
     /** Whether the class path has libtorch for GPUs. */
@@ -137,7 +138,8 @@ public record Gpu(boolean natives, boolean loaded, List<String> missing, Optiona
     /** The version of NVIDIA's kernel module, such as 580.82.07; empty if the system does not show it. */
     @Internal
     public static Optional<String> driverRelease() {
-        return Pattern.compile("\\b\\d{3}\\.\\d+(\\.\\d+)?\\b").matcher(SystemFiles.text(DRIVER_FILE)).results().findFirst()
+        return Pattern.compile("\\b\\d{3}\\.\\d+(\\.\\d+)?\\b").matcher(SystemFiles.text(DRIVER_FILE)).results()
+                .findFirst()
                 .map(MatchResult::group);
     }
 

@@ -33,6 +33,7 @@ final class WindowsDriver {
     /** Containers under WSL 2 have its kernel, but not its variables. */
     private static boolean isPresent() {
         return System.getenv("WSL_DISTRO_NAME") != null
-                || SystemFiles.text(Path.of("/proc/sys/kernel/osrelease")).toLowerCase(Locale.ROOT).contains("microsoft");
+                || SystemFiles.text(Path.of("/proc/sys/kernel/osrelease")).toLowerCase(Locale.ROOT)
+                        .contains("microsoft");
     }
 }

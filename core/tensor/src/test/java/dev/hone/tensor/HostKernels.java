@@ -16,7 +16,8 @@ public final class HostKernels {
     public static synchronized CudaModule.Launcher launcher() {
         if (library == null) { library = compile(); }
         return (kernel, blocks, arguments) -> assertThat(
-                NativeCalls.call(library, "hone_host_launch", Arena.ofAuto().allocateFrom(kernel), blocks, arguments, 0L))
+                NativeCalls.call(library, "hone_host_launch", Arena.ofAuto().allocateFrom(kernel), blocks, arguments,
+                        0L))
                 .as(kernel).isZero();
     }
 

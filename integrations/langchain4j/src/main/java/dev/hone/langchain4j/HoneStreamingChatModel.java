@@ -35,7 +35,8 @@ public record HoneStreamingChatModel(LocalModel model,
     @Override public void doChat(ChatRequest request, StreamingChatResponseHandler handler) {
         ReplyStream stream = new ReplyStream(model, request);
         THREADS.execute(
-                () -> guarded(handler, () -> stream.forEach(event -> guarded(handler, () -> send(event, stream, handler)))));
+                () -> guarded(handler,
+                        () -> stream.forEach(event -> guarded(handler, () -> send(event, stream, handler)))));
     }
 
     /** Each subscription starts a request. Cancelling the subscription ends the request at its next event. */

@@ -136,11 +136,12 @@ class HoneChatModelTest {
                 .parameters(JsonObjectSchema.builder().addBooleanProperty("x").required("x").build()).build();
         List<ChatRequest> requests = new CopyOnWriteArrayList<>();
         CompletableFuture<ChatResponse> end = new CompletableFuture<>();
-        assistant(100).tools(Map.of(tool, (_, _) -> "42")).executeToolsConcurrently().chatRequestTransformer(request -> {
-            requests.add(request);
-            return ChatRequest.builder().messages(request.messages()).toolSpecifications(tool)
-                    .toolChoice(requests.size() == 1 ? ToolChoice.REQUIRED : ToolChoice.NONE).build();
-        }).build().stream("Hi").onCompleteResponse(end::complete).onError(end::completeExceptionally).start();
+        assistant(100).tools(Map.of(tool, (_, _) -> "42")).executeToolsConcurrently()
+                .chatRequestTransformer(request -> {
+                    requests.add(request);
+                    return ChatRequest.builder().messages(request.messages()).toolSpecifications(tool)
+                            .toolChoice(requests.size() == 1 ? ToolChoice.REQUIRED : ToolChoice.NONE).build();
+                }).build().stream("Hi").onCompleteResponse(end::complete).onError(end::completeExceptionally).start();
         end.get();
         List<ChatMessage> messages = requests.getLast().messages();
         assertThat(messages.getLast()).isInstanceOfSatisfying(ToolExecutionResultMessage.class, result -> {

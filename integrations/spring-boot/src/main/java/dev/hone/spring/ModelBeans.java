@@ -78,7 +78,8 @@ final class ModelBeans implements ImportBeanDefinitionRegistrar {
                         .getIfUnique(() -> ObservationRegistry.NOOP);
                 ChatModel chat = new HoneChatModel(model.get(), name, defaults("hone.models." + name, properties),
                         beans.getBeanProvider(ToolCallingManager.class)
-                                .getIfUnique(() -> ToolCallingManager.builder().observationRegistry(observations).build()),
+                                .getIfUnique(
+                                        () -> ToolCallingManager.builder().observationRegistry(observations).build()),
                         observations, beans.getBeanProvider(ChatModelObservationConvention.class).getIfUnique());
                 Recorder recorder = beans.getBeanProvider(Recorder.class).getIfUnique();
                 return recorder == null ? chat : new RecordingChatModel(chat, recorder);

@@ -73,7 +73,8 @@ public final class RecordingChatModel implements ChatModel {
     private static Prompt withoutThinking(Prompt prompt) {
         List<Message> all = prompt.getInstructions();
         return new Prompt(IntStream.range(0, all.size())
-                .filter(i -> !(isThinking(all.get(i)) && i + 1 < all.size() && all.get(i + 1) instanceof AssistantMessage))
+                .filter(i -> !(isThinking(all.get(i)) && i + 1 < all.size()
+                        && all.get(i + 1) instanceof AssistantMessage))
                 .mapToObj(all::get).toList());
     }
 
@@ -96,7 +97,8 @@ public final class RecordingChatModel implements ChatModel {
             }
             if (modelName.isEmpty()) { modelName = Objects.toString(metadata.getModel(), ""); }
             Optional<Generation> answer = part.getResults().stream()
-                    .filter(result -> !isThinking(result.getOutput()) && StringUtils.hasLength(result.getOutput().getText()))
+                    .filter(result -> !isThinking(result.getOutput())
+                            && StringUtils.hasLength(result.getOutput().getText()))
                     .findFirst();
             answer.ifPresent(result -> text.append(result.getOutput().getText()));
             Generation reply = answer.orElseGet(part::getResult);
@@ -111,7 +113,8 @@ public final class RecordingChatModel implements ChatModel {
                     .anyMatch(message -> message instanceof MediaContent content && !content.getMedia().isEmpty());
             if (id.isEmpty() || callsTools || media) { return; }
             try {
-                id = recorder.record(id, modelName, Conversion.messages(withoutThinking(prompt)), text.toString(), truncated);
+                id = recorder.record(id, modelName, Conversion.messages(withoutThinking(prompt)), text.toString(),
+                        truncated);
             } catch (DataException _) {
                 // An earlier tool call has arguments that are no JSON. No training could use this conversation.
             }

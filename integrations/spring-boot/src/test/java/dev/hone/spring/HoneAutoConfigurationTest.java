@@ -222,7 +222,8 @@ class HoneAutoConfigurationTest {
             ChatModel chat = context.getBean(ChatModel.class);
             String answer = chat.call("Hi");
             Observation parent = Observation.start("request", registry);
-            chat.stream("Hi").contextWrite(values -> values.put(ObservationThreadLocalAccessor.KEY, parent)).blockLast();
+            chat.stream("Hi").contextWrite(values -> values.put(ObservationThreadLocalAccessor.KEY, parent))
+                    .blockLast();
             assertThat(seen).map(each -> each.getResponse().getResult().getOutput().getText()).containsExactly(answer,
                     answer);
             assertThat(seen.getLast().getParentObservation()).isSameAs(parent);

@@ -208,7 +208,8 @@ class SpringChatTest {
             String whole = reasoning.apply(chat.call(new Prompt("Hi")));
             List<ChatResponse> joined = new ArrayList<>();
             assertThat(new MessageAggregator().aggregate(chat.stream(new Prompt("Hi")), joined::add).map(reasoning)
-                    .distinct().collectList().block()).hasSizeGreaterThan(2).allMatch(part -> whole.startsWith(part.strip()));
+                    .distinct().collectList().block()).hasSizeGreaterThan(2)
+                    .allMatch(part -> whole.startsWith(part.strip()));
             assertThat(joined).map(reasoning).containsExactly(whole);
         }
     }

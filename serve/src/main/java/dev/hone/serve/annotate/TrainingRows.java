@@ -127,9 +127,11 @@ final class TrainingRows {
         int answers = item.answers().size();
         if (task == Task.RANK) {
             return Judgements.means(
-                    done.stream().map(each -> each.places(answers).stream().map(Integer::doubleValue).toList()), answers);
+                    done.stream().map(each -> each.places(answers).stream().map(Integer::doubleValue).toList()),
+                    answers);
         }
-        List<Double> means = IntStream.range(0, answers).boxed().flatMap(i -> Stream.ofNullable(labels.get(key(item, i))))
+        List<Double> means = IntStream.range(0, answers).boxed()
+                .flatMap(i -> Stream.ofNullable(labels.get(key(item, i))))
                 .map(DoubleSummaryStatistics::getAverage).toList();
         return means.size() == answers ? means : List.of();
     }

@@ -108,7 +108,9 @@ final class RunCurves {
     private Column column(String name) { return columns.computeIfAbsent(name, _ -> new Column()); }
 
     /** The curve of a metric; empty if the run does not report it. */
-    synchronized Curve curve(String name) { return columns.getOrDefault(name, new Column()).curve(); }
+    synchronized Curve curve(String name) {
+        return columns.getOrDefault(name, new Column()).curve();
+    }
 
     /**
      * All curves for drawing, thinned. Long curves also have the means of equal ranges, {@code mx} and {@code my}. NaN

@@ -49,7 +49,8 @@ class FeedbackSourcesTest {
     private Path table(List<Rated> all) throws IOException {
         Stream<String> rows = all.stream().flatMap(each -> IntStream.range(0, each.answers.size())
                 .mapToObj(i -> each.prompt + "," + each.answers.get(i) + "," + each.values.get(i)));
-        return Files.write(folder.resolve("table.csv"), Stream.concat(Stream.of("prompt,response,rating"), rows).toList());
+        return Files.write(folder.resolve("table.csv"),
+                Stream.concat(Stream.of("prompt,response,rating"), rows).toList());
     }
 
     private Path annotations(List<Rated> all, String task) throws IOException {
@@ -90,18 +91,22 @@ class FeedbackSourcesTest {
         List<Rated> all = draw(random, 2, 0, 1);
         Map<List<String>, Double> leads = new HashMap<>();
         all.forEach(each -> IntStream.range(0, 2)
-                .forEach(i -> leads.merge(List.of(each.prompt, each.answers.get(i)), each.values.get(i) - 0.5, Double::sum)));
+                .forEach(i -> leads.merge(List.of(each.prompt, each.answers.get(i)), each.values.get(i) - 0.5,
+                        Double::sum)));
         List<Sample> majority = leads.entrySet().stream().filter(lead -> lead.getValue() != 0)
                 .map(lead -> Sample.labelled(Passage.user(lead.getKey().getFirst()),
                         Passage.assistant(lead.getKey().getLast()), Label.DESIRABLE, lead.getValue() > 0 ? 1 : 0))
                 .toList();
         Feedback.Choice choice = Feedback.choose(majority);
         Path recorded = recorders(shuffled(all, random), random);
-        for (Path source : List.of(table(all), recorded, annotations(shuffled(all, random), "yes_no").resolve("labels.jsonl"))) {
+        for (Path source : List.of(table(all), recorded,
+                annotations(shuffled(all, random), "yes_no").resolve("labels.jsonl"))) {
             assertThat(read(source, DataKind.JUDGED).samples()).containsExactlyInAnyOrderElementsOf(majority);
-            assertThat(read(source, DataKind.PREFERENCES).samples()).containsExactlyInAnyOrderElementsOf(choice.pairs());
+            assertThat(read(source, DataKind.PREFERENCES).samples())
+                    .containsExactlyInAnyOrderElementsOf(choice.pairs());
         }
-        assertThat(read(recorded, DataKind.DEMONSTRATIONS).samples()).containsExactlyInAnyOrderElementsOf(choice.preferred());
+        assertThat(read(recorded, DataKind.DEMONSTRATIONS).samples())
+                .containsExactlyInAnyOrderElementsOf(choice.preferred());
     }
 
     @ParameterizedTest
@@ -111,7 +116,8 @@ class FeedbackSourcesTest {
         List<Rated> all = draw(random, 1, 1, 5);
         Path annotated = annotations(shuffled(all, random), "scale").resolve("scores.jsonl");
         for (DataKind kind : List.of(DataKind.GRADED, DataKind.PREFERENCES)) {
-            assertThat(read(annotated, kind).samples()).containsExactlyInAnyOrderElementsOf(read(table(all), kind).samples());
+            assertThat(read(annotated, kind).samples())
+                    .containsExactlyInAnyOrderElementsOf(read(table(all), kind).samples());
         }
     }
 
@@ -124,7 +130,8 @@ class FeedbackSourcesTest {
             recorder.rate(recorder.record("", "m", List.of(Message.user("Why?")), "Beca", true), true);
         }
         Dataset rows = read(folder, DataKind.DEMONSTRATIONS);
-        assertThat(rows.samples()).map(row -> row.answers().getFirst().text()).containsExactly("Ask [email]", "At [email]");
+        assertThat(rows.samples()).map(row -> row.answers().getFirst().text()).containsExactly("Ask [email]",
+                "At [email]");
         assertThat(rows.schema().feedback()).contains("14 judgements read, 9 combined with an earlier one, 12 unused;"
                 + " 1 answer with contradictory judgements, 2 changed by the redactor");
         assertThat(rows.schema().warnings()).singleElement().asString().contains("the redactor changed 2 good answers");

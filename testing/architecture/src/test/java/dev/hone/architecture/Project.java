@@ -6,7 +6,8 @@ import dev.hone.testkit.Clone;
 /** The files of the project, as they lie in the clone. */
 final class Project {
     /** The modules whose code is the product, each a folder and a package of the same name. */
-    static final List<String> MODULES = List.of("config", "decision", "onnx", "hub", "text", "tensor", "objective", "model", "rollout",
+    static final List<String> MODULES = List.of("config", "decision", "onnx", "hub", "text", "tensor", "objective",
+            "model", "rollout",
             "runtime", "reward", "environment", "train", "eval", "tracker", "pipeline", "serve", "cli");
 
     private static final Map<String, List<Path>> SOURCES = new ConcurrentHashMap<>();

@@ -22,7 +22,8 @@ final class StageLaunch {
     }
 
     /** @param added the settings that the pipeline gives to the stage */
-    static Outcome perform(PipelineStage stage, Map<String, Object> added, int devices, TrainingJob.RunContext context) {
+    static Outcome perform(PipelineStage stage, Map<String, Object> added, int devices,
+            TrainingJob.RunContext context) {
         RankProcesses.requireTransport(devices);
         Map<String, Object> settings = new LinkedHashMap<>(stage.config().given());
         settings.putAll(added);

@@ -30,9 +30,7 @@ final class EvaluationVerdict {
     /** @param judge name of the judge's score */
     static Verdict of(Evaluation.Result result, List<Question> questions, String judge) {
         int[] paired = IntStream.range(0, questions.size()).filter(i -> result.others().get(i).isPresent()).toArray();
-        if (paired.length == 0) {
-            return Verdict.unchecked("there are no answers of another model to compare with");
-        }
+        if (paired.length == 0) { return Verdict.unchecked("there are no answers of another model to compare with"); }
         List<Question> asked = IntStream.of(paired).mapToObj(questions::get).toList();
         List<Answer> now = IntStream.of(paired).mapToObj(result.answers()::get).toList();
         List<Answer> before = IntStream.of(paired).mapToObj(i -> result.others().get(i).orElseThrow()).toList();

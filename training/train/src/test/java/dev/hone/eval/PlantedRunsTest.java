@@ -219,8 +219,10 @@ class PlantedRunsTest {
 
     @Test
     void freeAnswersAreNotMatchedExactlyEvenIfOneIsCommon() throws IOException {
-        assertThat(untrained("sft", i -> row("Say " + i + ":", sentence(i % 3 == 0 ? 0 : i, 12)), "--task_kind examples")
-                .change().orElseThrow().metric()).isEqualTo("loss");
+        assertThat(
+                untrained("sft", i -> row("Say " + i + ":", sentence(i % 3 == 0 ? 0 : i, 12)), "--task_kind examples")
+                        .change().orElseThrow().metric())
+                .isEqualTo("loss");
     }
 
     @Test
@@ -234,7 +236,8 @@ class PlantedRunsTest {
     @CsvSource({"dpo", "reward"})
     void intervalsCountPromptsAndNotPairs(String method) throws IOException {
         assertThat(untrained(method,
-                i -> Map.of("prompt", "Say " + i / 4 + ":", "chosen", words(i), "rejected", words(i) + " cat"), "").text())
+                i -> Map.of("prompt", "Say " + i / 4 + ":", "chosen", words(i), "rejected", words(i) + " cat"), "")
+                .text())
                 .contains("on 16 held-out prompts");
     }
 
@@ -273,8 +276,10 @@ class PlantedRunsTest {
         expect(run, Outcome.MIXED, "group");
         assertThat(run.report()).content().contains("in the group plain, mean reward fell", "in the group rare",
                 "too few prompts for a decision", "groups/colours/reward");
-        assertThatThrownBy(() -> run("grpo", rows, flags + "kind", colour)).hasMessageContainingAll("column kind", "topic");
-        assertThatThrownBy(() -> run("grpo", rows, flags + "prompt", colour)).hasMessageContaining("more than 50 values");
+        assertThatThrownBy(() -> run("grpo", rows, flags + "kind", colour)).hasMessageContainingAll("column kind",
+                "topic");
+        assertThatThrownBy(() -> run("grpo", rows, flags + "prompt", colour))
+                .hasMessageContaining("more than 50 values");
     }
 
     @Test
@@ -294,8 +299,9 @@ class PlantedRunsTest {
         Pattern.compile("(--\\w+) ([\\w.-]*\\w)").matcher(advice).results()
                 .forEach(flag -> words.addAll(List.of(flag.group(1), flag.group(2))));
         assertThat(words).contains("--learning_rate");
-        assertThat(Launcher.choose(words, List.of(), TrainingChoice.Site.local(1, _ -> {})).settings()).as(advice).containsEntry("train_mode",
-                "lora");
+        assertThat(Launcher.choose(words, List.of(), TrainingChoice.Site.local(1, _ -> {})).settings()).as(advice)
+                .containsEntry("train_mode",
+                        "lora");
     }
 
     @Test

@@ -81,9 +81,7 @@ public final class AtomicFiles {
         }
     }
 
-    public static void createFolder(Path folder) {
-        writing(folder, () -> Files.createDirectories(folder));
-    }
+    public static void createFolder(Path folder) { writing(folder, () -> Files.createDirectories(folder)); }
 
     public static Path folderOf(Path path) {
         Path parent = path.toAbsolutePath().getParent();

@@ -61,7 +61,8 @@ public final class Encoder extends Backbone {
     @Override public ModuleTree.Body body() {
         ModuleTree.Body body = super.body();
         return new ModuleTree.Body(
-                Stream.concat(body.linears().stream(), relative.stream().flatMap(each -> each.projections().stream())).toList(),
+                Stream.concat(body.linears().stream(), relative.stream().flatMap(each -> each.projections().stream()))
+                        .toList(),
                 Stream.concat(body.embeddings().stream(), relative.stream().map(RelativeAttention::table)).toList(),
                 Stream.of(body.norms().stream(), relative.flatMap(RelativeAttention::norm).stream(),
                         convolution.stream().map(ConvolutionBranch::norm)).flatMap(stream -> stream).toList(),
@@ -133,7 +134,8 @@ public final class Encoder extends Backbone {
     private Attending attending(Tape tape, TokenBatch rows) {
         double dropout = tape.drops() ? spec.dropout().attention() : 0;
         if (relative.isPresent()) {
-            return relative.get().of(rows.starts(), layer -> layers.get(layer).linears().findFirst().orElseThrow(), dtype,
+            return relative.get().of(rows.starts(), layer -> layers.get(layer).linears().findFirst().orElseThrow(),
+                    dtype,
                     device, dropout);
         }
         Kernels kernels = Kernels.of(device);

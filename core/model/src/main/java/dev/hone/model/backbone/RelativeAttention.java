@@ -42,8 +42,10 @@ record RelativeAttention(RelativePositions form, ModelSpec spec, Embedding table
         return new RelativeAttention(form, spec, new Embedding(source.make(form.table(), start, form.rows(), width)),
                 embedded.norm().map(name -> NormLayer.make(source, name, width, spec.norm())),
                 IntStream.range(0, own.isEmpty() ? 0 : spec.size().layers()).mapToObj(names.layer().prefix()::formatted)
-                        .map(prefix -> Linear.make(source::make, new Linear.Shape(own.stream().map(prefix::concat).toList(),
-                                Collections.nCopies(own.size(), width), width, true, false), start))
+                        .map(prefix -> Linear.make(source::make,
+                                new Linear.Shape(own.stream().map(prefix::concat).toList(),
+                                        Collections.nCopies(own.size(), width), width, true, false),
+                                start))
                         .toList());
     }
 
@@ -63,7 +65,8 @@ record RelativeAttention(RelativePositions form, ModelSpec spec, Embedding table
      */
     Attending of(int[] starts, IntFunction<Linear> ofTokens, DType dtype, Device device, double dropout) {
         IntUnaryOperator length = n -> starts[n + 1] - starts[n];
-        Map<Integer, List<Integer>> similar = IntStream.range(0, starts.length - 1).filter(n -> length.applyAsInt(n) > 0)
+        Map<Integer, List<Integer>> similar = IntStream.range(0, starts.length - 1)
+                .filter(n -> length.applyAsInt(n) > 0)
                 .boxed().collect(Collectors.groupingBy(n -> Integer.highestOneBit((length.applyAsInt(n) - 1) / SHORT),
                         TreeMap::new, Collectors.toList()));
         List<Group> groups = new ArrayList<>();
@@ -72,7 +75,8 @@ record RelativeAttention(RelativePositions form, ModelSpec spec, Embedding table
         for (List<Integer> sequences : similar.values()) {
             int[] rows = sequences.stream().flatMapToInt(n -> IntStream.range(starts[n], starts[n + 1])).toArray();
             for (int row : rows) { places[row] = place++; }
-            PaddedAttention.Texts texts = PaddedAttention.Texts.of(sequences.stream().mapToInt(length::applyAsInt).toArray(), device);
+            PaddedAttention.Texts texts = PaddedAttention.Texts
+                    .of(sequences.stream().mapToInt(length::applyAsInt).toArray(), device);
             groups.add(group(TokenBatch.index(rows, device),
                     PaddedAttention.of(texts, texts, false, spec.attention(), dtype, dropout)));
         }
@@ -80,10 +84,13 @@ record RelativeAttention(RelativePositions form, ModelSpec spec, Embedding table
         Tensor needed = TokenBatch.index(IntStream.range(widest.first, widest.first + widest.count).toArray(), device);
         Tensor order = TokenBatch.index(places, device);
         return (tape, qkv, layer) -> {
-            Tensor distances = distances(tape, needed, projections.isEmpty() ? ofTokens.apply(layer) : projections.get(layer));
+            Tensor distances = distances(tape, needed,
+                    projections.isEmpty() ? ofTokens.apply(layer) : projections.get(layer));
             List<Tensor> parts = groups.stream().map(group -> group.attention.attend(tape,
-                    List.of(Ops.rows(tape, qkv, group.rows)), List.of(distances), (queries, keys, given) -> scores(queries,
-                            keys, given.getFirst().narrow(0, group.first - widest.first, group.count), group.distances)))
+                    List.of(Ops.rows(tape, qkv, group.rows)), List.of(distances),
+                    (queries, keys, given) -> scores(queries,
+                            keys, given.getFirst().narrow(0, group.first - widest.first, group.count),
+                            group.distances)))
                     .toList();
             return parts.size() == 1
                     ? parts.getFirst()
@@ -97,7 +104,8 @@ record RelativeAttention(RelativePositions form, ModelSpec spec, Embedding table
         IntSummaryStatistics used = IntStream.of(byDistance).summaryStatistics();
         int[] distances = new int[length * length];
         Arrays.setAll(distances, i -> byDistance[i / length - i % length + length - 1] - used.getMin());
-        return new Group(rows, attention, TokenBatch.index(distances, rows.device()).view(length, length), used.getMin(),
+        return new Group(rows, attention, TokenBatch.index(distances, rows.device()).view(length, length),
+                used.getMin(),
                 used.getMax() - used.getMin() + 1);
     }
 
@@ -115,7 +123,8 @@ record RelativeAttention(RelativePositions form, ModelSpec spec, Embedding table
         long heads = queries.size(1);
         Tensor scores = queries.mul(factor).matmul(keys.transpose(2, 3));
         if (!(form instanceof Disentangled embedded)) {
-            return scores.add(distances.t().indexSelect(1, index.view(-1)).view(1, heads, index.size(0), index.size(1)));
+            return scores
+                    .add(distances.t().indexSelect(1, index.view(-1)).view(1, heads, index.size(0), index.size(1)));
         }
         List<Tensor> blocks = PaddedAttention.columns(List.of(distances), spec.size().hidden());
         UnaryOperator<Tensor> byHead = block -> block.mul(factor).reshape(block.size(0), heads, -1).transpose(0, 1);

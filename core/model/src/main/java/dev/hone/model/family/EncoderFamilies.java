@@ -138,7 +138,8 @@ final class EncoderFamilies {
             throw config.wrong("position_buckets", buckets, "-1, or 2 to " + (2 * farthest - 3));
         }
         RelativePositions form = new RelativePositions.Disentangled("deberta.encoder.rel_embeddings.weight",
-                Optional.of("deberta.encoder.LayerNorm").filter(_ -> words(config, "norm_rel_ebd").contains("layer_norm")),
+                Optional.of("deberta.encoder.LayerNorm")
+                        .filter(_ -> words(config, "norm_rel_ebd").contains("layer_norm")),
                 buckets, farthest, terms.contains("c2p"), terms.contains("p2c"), config.flag("share_att_key", false));
         if (!config.flag("relative_attention", false)) { return Optional.empty(); }
         if (Collections.disjoint(terms, List.of("c2p", "p2c"))) {
@@ -154,7 +155,8 @@ final class EncoderFamilies {
         int taps = config.wholeNumber("conv_kernel_size", 0);
         if (taps == 0) { return Optional.empty(); }
         if (taps % 2 == 0) { throw config.wrong("conv_kernel_size", taps, "0 or an odd number"); }
-        return Optional.of(new InputConvolution("deberta.encoder.conv.conv", "deberta.encoder.conv.LayerNorm", taps, activation));
+        return Optional.of(
+                new InputConvolution("deberta.encoder.conv.conv", "deberta.encoder.conv.LayerNorm", taps, activation));
     }
 
     private static Activation activation(HubConfig config, String key, String otherwise) {
@@ -163,7 +165,8 @@ final class EncoderFamilies {
     }
 
     private static HeadPlan debertaHead(HubConfig config) {
-        return head("pooler.dense", activation(config, "pooler_hidden_act", "gelu"), config.probability("pooler_dropout", 0) > 0,
+        return head("pooler.dense", activation(config, "pooler_hidden_act", "gelu"),
+                config.probability("pooler_dropout", 0) > 0,
                 config.probability("cls_dropout", config.probability("hidden_dropout_prob", 0.1)), "classifier");
     }
 

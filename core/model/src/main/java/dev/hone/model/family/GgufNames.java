@@ -97,7 +97,9 @@ public final class GgufNames {
     /** The names of gate and up, if files can store the halves of this tensor separately; else only its own name. */
     public static List<String> separated(String name) {
         Matcher joint = JOINT.matcher(name);
-        return joint.find() ? List.of(joint.replaceFirst("$1gate_proj"), joint.replaceFirst("$1up_proj")) : List.of(name);
+        return joint.find()
+                ? List.of(joint.replaceFirst("$1gate_proj"), joint.replaceFirst("$1up_proj"))
+                : List.of(name);
     }
 
     private void modules(List<String> roles, String prefix, List<String> modules) {

@@ -61,7 +61,8 @@ public final class MeanLayer {
     }
 
     /** The tensors of the layer that follows the layers of this model. */
-    public static List<SafetensorsEntry> tensors(HubConfig config, ModelSpec spec, TensorNames.Layer names, DType dtype) {
+    public static List<SafetensorsEntry> tensors(HubConfig config, ModelSpec spec, TensorNames.Layer names,
+            DType dtype) {
         String prefix = names.prefix().formatted(spec.size().layers());
         long width = spec.size().hidden();
         long inner = spec.layers().getLast().width();
@@ -75,7 +76,8 @@ public final class MeanLayer {
         if (relative instanceof RelativePositions.Disentangled embedded) { scoring.addAll(embedded.projections()); }
         for (String module : scoring) {
             entries.add(constant(prefix + module + ".weight", 0, dtype, width, width));
-            entries.add(constant(prefix + module + ".bias", relative instanceof RelativePositions.Bias ? ABOVE_BIAS : 0, dtype, width));
+            entries.add(constant(prefix + module + ".bias", relative instanceof RelativePositions.Bias ? ABOVE_BIAS : 0,
+                    dtype, width));
         }
         for (String module : List.of(names.projections().getLast(), names.output())) {
             add.accept(module, HubFolder.entry(prefix + module + ".weight", dtype, new long[]{width, width},

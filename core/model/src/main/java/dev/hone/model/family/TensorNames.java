@@ -222,7 +222,8 @@ public record TensorNames(StoredNames stored, String words, Optional<String> wor
 
     static final TensorNames MPNET = encoder("mpnet.", List.of("lm_head.", "mpnet.pooler.", "pooler."), false,
             new Layer("mpnet.encoder.layer.%d.", Norms.ofSum("attention.LayerNorm"), qkv("attention.attn."), List.of(),
-                    "attention.attn.o", Norms.ofSum("output.LayerNorm"), new Inner("intermediate.dense", "output.dense")));
+                    "attention.attn.o", Norms.ofSum("output.LayerNorm"),
+                    new Inner("intermediate.dense", "output.dense")));
 
     /** The files of DeBERTa v3 also have a position table that only its pretraining has read. */
     static TensorNames deberta(boolean positions, boolean types) {

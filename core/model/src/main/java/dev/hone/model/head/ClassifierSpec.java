@@ -105,7 +105,8 @@ public record ClassifierSpec(boolean multiLabel, ClassColumns columns, String se
      */
     public Input input(String first, String text, Tokenizer tokenizer, int window) {
         ToIntFunction<String> tokens = each -> each.isEmpty() ? 0 : tokenizer.encode(each).length;
-        KeptTexts kept = KeptTexts.of(first, readsPairs() ? separator : "", text, window - tokens.applyAsInt(prefix), tokens);
+        KeptTexts kept = KeptTexts.of(first, readsPairs() ? separator : "", text, window - tokens.applyAsInt(prefix),
+                tokens);
         return new Input(Sample.labelled(new Passage.Plain(kept.first().isEmpty() ? "" : kept.first() + separator),
                 new Passage.Plain(kept.text()), Label.SCORE, 0), kept.cut());
     }

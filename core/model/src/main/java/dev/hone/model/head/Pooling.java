@@ -53,7 +53,8 @@ public enum Pooling {
     @Internal
     public static Optional<Pooling> ofFrozen(HubConfig config) {
         if (SentenceModules.of(config).isPresent()) { return Optional.empty(); }
-        return Optional.of(SentenceModules.read(config).map(SentenceModules::nearest).orElseGet(() -> pretrained(config)));
+        return Optional
+                .of(SentenceModules.read(config).map(SentenceModules::nearest).orElseGet(() -> pretrained(config)));
     }
 
     /**

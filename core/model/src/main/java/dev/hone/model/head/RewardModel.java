@@ -91,10 +91,12 @@ public final class RewardModel implements Model {
                 .filter(stored.negate()).toList();
         ModuleTree.Body body = backbone.body();
         this.modules = new ModuleTree(new ModuleTree.Body(
-                Stream.concat(body.linears().stream(), sentence.stream().flatMap(each -> each.linears().stream())).toList(),
+                Stream.concat(body.linears().stream(), sentence.stream().flatMap(each -> each.linears().stream()))
+                        .toList(),
                 Stream.concat(body.embeddings().stream(), roles.stream()).toList(), body.norms(), body.routers()),
                 head.linears().toList(), Stream.of(backbone.parameters().stream(),
-                        sentence.stream().flatMap(SentenceEmbedding::parameters), added()).flatMap(each -> each).toList());
+                        sentence.stream().flatMap(SentenceEmbedding::parameters), added()).flatMap(each -> each)
+                        .toList());
     }
 
     /** The parameters of the head and the role embeddings. */
@@ -213,7 +215,8 @@ public final class RewardModel implements Model {
     public void warnOfGuess(Sample row) {
         Optional.ofNullable(unsentWarnings.poll()).ifPresent(text -> Notice.warning("model", text).sendTo(notices));
         if (Objects.requireNonNull(guess.get()).filter(assumed -> assumed.affects(row)).isEmpty()) { return; }
-        guess.getAndSet(Optional.empty()).ifPresent(assumed -> Notice.warning("model", assumed.warning()).sendTo(notices));
+        guess.getAndSet(Optional.empty())
+                .ifPresent(assumed -> Notice.warning("model", assumed.warning()).sendTo(notices));
     }
 
     /** Describes the input to a receiver, which then also gets the warning about a guess. */
@@ -361,12 +364,15 @@ public final class RewardModel implements Model {
             Tensor mean = pooling.pool(tape, hidden(tape, rows, options), starts);
             return normalisesMean ? Ops.composed(tape, List.of(mean), inputs -> normalised(inputs.getFirst())) : mean;
         }
-        int[] read = IntStream.range(0, sequences).map(n -> pooling == Pooling.LAST ? last(rows.packed(), n) : starts[n])
+        int[] read = IntStream.range(0, sequences)
+                .map(n -> pooling == Pooling.LAST ? last(rows.packed(), n) : starts[n])
                 .toArray();
         // Fewer rows would change the dropout masks of a stored run.
         boolean readsAll = tape.drops() && options.dropout();
         return Pooling.select(tape,
-                hidden(tape, rows, readsAll ? options : options.reading(IntStream.of(read).distinct().sorted().toArray())), read);
+                hidden(tape, rows,
+                        readsAll ? options : options.reading(IntStream.of(read).distinct().sorted().toArray())),
+                read);
     }
 
     /** The row of the last token that counts. It can be in a prefix that the sequence shares. */
@@ -402,8 +408,8 @@ public final class RewardModel implements Model {
         ForwardOptions embedded = roles.map(table -> options.with((on, x, all) -> on.add(x,
                 table.rows(on, TokenBatch.index(roles(all.packed()), backbone.device()))))).orElse(options);
         return backbone instanceof Encoder encoder && readsTokenTypes()
-                        ? encoder.hidden(tape, rows, embedded, types(rows.packed()))
-                        : backbone.hidden(tape, rows, embedded);
+                ? encoder.hidden(tape, rows, embedded, types(rows.packed()))
+                : backbone.hidden(tape, rows, embedded);
     }
 
     /** Whether the second text of a pair has its own token type. */

@@ -73,9 +73,7 @@ public final class ScoreConfig {
     /**
      * Whether the model is a cross-encoder of sentence-transformers, which reads question and answer as separate texts.
      */
-    static boolean readsPairs(HubConfig config) {
-        return ScorerFolder.PAIR_KEYS.stream().anyMatch(config::has);
-    }
+    static boolean readsPairs(HubConfig config) { return ScorerFolder.PAIR_KEYS.stream().anyMatch(config::has); }
 
     public static int labels(HubConfig config) {
         if (ScoreFormat.of(config) != ScoreFormat.TRANSFORMERS) { return config.count("score_dim", 1); }

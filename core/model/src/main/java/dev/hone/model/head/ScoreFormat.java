@@ -29,7 +29,8 @@ enum ScoreFormat {
     private static final Set<String> OPEN_RLHF_CLASSES = Set.of("RewardModel", "CriticModel",
             "LLMForSequenceRegression");
     /** Words in the names of classes that score texts. */
-    private static final Pattern SCORING = Pattern.compile("Reward|Classif|Scor|Critic|Regress|Value|[Rr]ank|Preference|RM");
+    private static final Pattern SCORING = Pattern
+            .compile("Reward|Classif|Scor|Critic|Regress|Value|[Rr]ank|Preference|RM");
     /** The head on the embeddings of a sentence model. */
     private static final HeadPlan ON_EMBEDDINGS = new HeadPlan(Optional.empty(), HeadPlan.SCORE.output(), true, 0);
 

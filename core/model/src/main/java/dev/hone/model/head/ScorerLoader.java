@@ -102,7 +102,8 @@ public record ScorerLoader(Path folder, DType dtype, Device device, Quantisation
         ScorerReading reading = ScorerReading.of(config);
         ParameterSource source = ParameterSource.random(options.seed(), dtype, device);
         Optional<SentenceEmbedding> sentence = saved(config)
-                .map(all -> SentenceEmbedding.make(all, width(config), dense -> SentenceEmbedding.linear(dense, source)));
+                .map(all -> SentenceEmbedding.make(all, width(config),
+                        dense -> SentenceEmbedding.linear(dense, source)));
         return new RewardModel(Backbone.make(config, source, dtype, device), sentence, options, source, name -> false)
                 .reading(reading);
     }

@@ -36,7 +36,8 @@ record SentenceEmbedding(SentenceModules modules, List<Linear> linears, long wid
         for (Dense dense : layers) {
             if (dense.inputs() != width) {
                 throw new ModelException("the module " + dense.path() + " has in_features " + dense.inputs()
-                        + ", expected " + width + ", the width of its input: use the modules that belong to this model");
+                        + ", expected " + width
+                        + ", the width of its input: use the modules that belong to this model");
             }
             width = dense.outputs();
         }

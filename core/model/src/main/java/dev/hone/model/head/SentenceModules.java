@@ -161,7 +161,9 @@ public record SentenceModules(List<Mode> pooling, List<Step> steps, List<ObjectN
     }
 
     private static List<ObjectNode> list(HubConfig config) {
-        if (config.has(KEY)) { return objects(config.json().path(KEY), KEY + " in the config.json of " + place(config)); }
+        if (config.has(KEY)) {
+            return objects(config.json().path(KEY), KEY + " in the config.json of " + place(config));
+        }
         return TokenRules.current().readsScorersAsPublished() && !ScoreConfig.scores(config)
                 ? config.folder().map(SentenceModules::inFolder).orElse(List.of())
                 : List.of();
@@ -191,14 +193,16 @@ public record SentenceModules(List<Mode> pooling, List<Step> steps, List<ObjectN
                 throw new ModelException("no " + own + ", expected the settings of the module " + type + " in " + file
                         + ": copy the model again with its subfolders");
             }
-            modules.add((configured ? HubConfig.readFile(own).json() : entry.objectNode()).put("type", type).put("path", path));
+            modules.add((configured ? HubConfig.readFile(own).json() : entry.objectNode()).put("type", type).put("path",
+                    path));
         }
         return List.copyOf(modules);
     }
 
     private static List<ObjectNode> objects(JsonNode list, String where) {
         if (!list.isArray() || !list.valueStream().allMatch(module -> module.path("type").isString())) {
-            throw new ModelException(where + " is damaged, expected a list of modules with types: copy the model again");
+            throw new ModelException(
+                    where + " is damaged, expected a list of modules with types: copy the model again");
         }
         return list.valueStream().map(ObjectNode.class::cast).toList();
     }

@@ -40,7 +40,9 @@ public final class OnnxExport {
     private static boolean isEncoder(HubConfig config) { return Families.encoders().contains(config.modelType()); }
 
     private static boolean scores(Path folder) {
-        return AdapterFolder.isAdapter(folder) ? AdapterFolder.scores(folder) : ScoreConfig.scores(HubConfig.read(folder));
+        return AdapterFolder.isAdapter(folder)
+                ? AdapterFolder.scores(folder)
+                : ScoreConfig.scores(HubConfig.read(folder));
     }
 
     /** @throws ModelException for another kind of model, or if {@code out} has files and is no earlier export */
@@ -81,7 +83,9 @@ public final class OnnxExport {
     }
 
     /** hone-onnx refuses such a folder, and the next export may replace it. */
-    private static void markUnfinished(Path out) throws IOException { Files.writeString(out.resolve(RowLayout.FILE), "{}"); }
+    private static void markUnfinished(Path out) throws IOException {
+        Files.writeString(out.resolve(RowLayout.FILE), "{}");
+    }
 
     private static long install(Path aside, Path out) throws IOException {
         markUnfinished(out);

@@ -60,7 +60,8 @@ public final class WeightLayout implements AutoCloseable {
     public List<SafetensorsEntry> arrange(List<SafetensorsEntry> tensors, Optional<DType> copied) {
         List<SafetensorsEntry> entries = new ArrayList<>(ExpertTensors.stacked(tensors, names.stored().experts()));
         withMean.ifPresent(model -> entries
-                .addAll(MeanLayer.tensors(source, model.backbone().spec(), names.layer(), copied.orElse(model.dtype()))));
+                .addAll(MeanLayer.tensors(source, model.backbone().spec(), names.layer(),
+                        copied.orElse(model.dtype()))));
         if (origin.isEmpty()) { return entries; }
         StoredTensors stored = origin.get();
         String words = words(stored);

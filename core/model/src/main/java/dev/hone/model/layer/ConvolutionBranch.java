@@ -31,7 +31,8 @@ public record ConvolutionBranch(InputConvolution form, Parameter weight, Paramet
             Tensor matrix = given.get(1).transpose(1, 2).reshape(rows.size(1), -1); // [D, taps·D]
             return padded.indexSelect(0, neighbours).view(rows.size(0), -1).matmul(matrix.t()).add(given.get(2));
         });
-        Tensor change = form.activation().apply(tape, Ops.dropout(tape, convolved, tape.residualDropout().orElse(dropout)));
+        Tensor change = form.activation().apply(tape,
+                Ops.dropout(tape, convolved, tape.residualDropout().orElse(dropout)));
         return norm.apply(tape, tape.add(layer.apply(x), change));
     }
 

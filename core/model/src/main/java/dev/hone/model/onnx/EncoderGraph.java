@@ -69,16 +69,19 @@ final class EncoderGraph {
     /** The first layer plus the convolution of its input, in which padding counts as zero. */
     private String convolved(InputConvolution form, String x) {
         String channels = graph.transpose(graph.op("Mul", x, graph.unsqueeze(mask, 2)), 0, 2, 1);
-        String sums = graph.op("Conv", OnnxGraph.listAttribute("pads", form.taps() / 2, (form.taps() - 1) / 2), channels,
+        String sums = graph.op("Conv", OnnxGraph.listAttribute("pads", form.taps() / 2, (form.taps() - 1) / 2),
+                channels,
                 modules.weight(form.name() + ".weight"), modules.weight(form.name() + ".bias"));
-        return norm(form.norm(), graph.op("Add", layer(0, x), modules.activate(form.activation(), graph.transpose(sums, 0, 2, 1))));
+        return norm(form.norm(),
+                graph.op("Add", layer(0, x), modules.activate(form.activation(), graph.transpose(sums, 0, 2, 1))));
     }
 
     private String embeddings(boolean typed) {
         List<String> parts = new ArrayList<>(List.of(modules.rows(names.words(), ids)));
         names.positions().ifPresent(table -> parts
                 .add(modules.rows(table, graph.op("Add", positions, graph.index(spec.embedding().firstPosition())))));
-        names.types().ifPresent(table -> parts.add(modules.rows(table, typed ? graph.input("token_type_ids") : graph.index(0))));
+        names.types().ifPresent(
+                table -> parts.add(modules.rows(table, typed ? graph.input("token_type_ids") : graph.index(0))));
         if (spec.embedding().taskTypes() > 0) {
             parts.add(modules.rows(names.stored().root() + TensorNames.TASK_TYPES, graph.index(0)));
         }
@@ -103,7 +106,8 @@ final class EncoderGraph {
         boolean gated = spec.feedForward().gated();
         List<String> inner = modules.projections(prefix, names.layer().inner().in(), gated ? 2 : 1, x);
         String active = modules.activate(spec.feedForward().activation(), inner.getFirst());
-        return modules.linear(prefix + names.layer().inner().out(), gated ? graph.op("Mul", active, inner.getLast()) : active);
+        return modules.linear(prefix + names.layer().inner().out(),
+                gated ? graph.op("Mul", active, inner.getLast()) : active);
     }
 
     private String attention(int index, String prefix, String x) {
@@ -140,10 +144,12 @@ final class EncoderGraph {
             throw GraphModules.unsupported("rotary positions for a part of each head (partial_rotary_factor)");
         }
         String angles = once(rope, () -> {
-            String half = graph.op("Mul", graph.unsqueeze(graph.toFloat(positions), 1), graph.numbers(rope.frequencies(1)));
+            String half = graph.op("Mul", graph.unsqueeze(graph.toFloat(positions), 1),
+                    graph.numbers(rope.frequencies(1)));
             return graph.op("Concat", axis(-1), half, half);
         });
-        UnaryOperator<String> table = op -> once(List.of(rope, op), () -> graph.times(graph.op(op, angles), rope.length()));
+        UnaryOperator<String> table = op -> once(List.of(rope, op),
+                () -> graph.times(graph.op(op, angles), rope.length()));
         String turned = graph.op("Concat", axis(-1), graph.op("Neg", graph.columns(x, size / 2, size)),
                 graph.columns(x, 0, size / 2));
         return graph.op("Add", graph.op("Mul", x, table.apply("Cos")), graph.op("Mul", turned, table.apply("Sin")));

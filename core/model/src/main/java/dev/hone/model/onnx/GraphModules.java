@@ -35,7 +35,8 @@ record GraphModules(OnnxGraph graph, Map<String, SafetensorsEntry> tensors) {
         List<String> all = modules.stream().map(module -> linear(prefix + module, x)).toList();
         if (all.size() == results) { return all; }
         long width = tensor(prefix + modules.getFirst() + ".weight").shape()[0] / results;
-        return LongStream.range(0, results).mapToObj(i -> graph.columns(all.getFirst(), i * width, (i + 1) * width)).toList();
+        return LongStream.range(0, results).mapToObj(i -> graph.columns(all.getFirst(), i * width, (i + 1) * width))
+                .toList();
     }
 
     String layerNorm(String module, double epsilon, String x) {
@@ -70,6 +71,7 @@ record GraphModules(OnnxGraph graph, Map<String, SafetensorsEntry> tensors) {
     }
 
     static ModelException unsupported(String part) {
-        return new ModelException("Hone cannot write " + part + " as ONNX: run this model with hone serve or hone-runtime");
+        return new ModelException(
+                "Hone cannot write " + part + " as ONNX: run this model with hone serve or hone-runtime");
     }
 }

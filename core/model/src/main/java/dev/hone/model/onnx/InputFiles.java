@@ -27,7 +27,8 @@ import tools.jackson.databind.node.ObjectNode;
 /** Finds the {@link RowLayout} that gives a scorer's tokens, and describes it for hone-onnx and for other programs. */
 public final class InputFiles {
     /** They differ in case, in white space, and in whether a token could join both texts. */
-    private static final List<List<String>> PROBES = List.of(List.of("Is it?", "Yes, it is."), List.of("in th", "e end"),
+    private static final List<List<String>> PROBES = List.of(List.of("Is it?", "Yes, it is."),
+            List.of("in th", "e end"),
             List.of(" Why\n", "\n so. "), List.of("a", " b"));
     private static final int PROBE_WINDOW = 1 << 16;
     private static final Pattern RENDERED = Pattern.compile("(?s)(.*)QQQQ(.*)AAAA(.*)");
@@ -78,7 +79,8 @@ public final class InputFiles {
         List<int[]> middles = List.of(new int[0], new int[]{last}, new int[]{last, last}, new int[]{dressed[0]});
         List<Integer> lengths = IntStream.rangeClosed(0, Math.min(2, ids.length)).boxed().toList();
         return middles.stream().flatMap(middle -> lengths.stream().flatMap(begin -> lengths.stream().map(
-                end -> new Marks(Arrays.copyOf(ids, begin), middle, Arrays.copyOfRange(ids, ids.length - end, ids.length)))));
+                end -> new Marks(Arrays.copyOf(ids, begin), middle,
+                        Arrays.copyOfRange(ids, ids.length - end, ids.length)))));
     }
 
     private boolean givesTheTokens(RowLayout candidate) {

@@ -54,7 +54,9 @@ public final class OnnxGraph {
 
     String op(String type, String... inputs) { return node(type, List.of(), name(type), inputs); }
 
-    String op(String type, Proto attribute, String... inputs) { return node(type, List.of(attribute), name(type), inputs); }
+    String op(String type, Proto attribute, String... inputs) {
+        return node(type, List.of(attribute), name(type), inputs);
+    }
 
     private String node(String type, List<Proto> attributes, String output, String... inputs) {
         Proto node = new Proto().text(2, output).text(3, output).text(4, type);
@@ -144,7 +146,8 @@ public final class OnnxGraph {
         long offset = 0;
         for (SafetensorsEntry weight : weights.values()) {
             Proto tensor = tensor(weight.name(), FLOAT, weight.shape());
-            graph.message(INITIALIZER, inline ? tensor.tensor(RAW_DATA, weight) : external(tensor, data, offset, weight.bytes()));
+            graph.message(INITIALIZER,
+                    inline ? tensor.tensor(RAW_DATA, weight) : external(tensor, data, offset, weight.bytes()));
             offset += weight.bytes();
         }
         try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(file))) {

@@ -23,14 +23,17 @@ final class Proto {
     Proto number(int field, long value) { return tag(field, VARINT).varint(value); }
 
     Proto real(int field, float value) {
-        return tag(field, FIXED32).raw(ByteBuffer.allocate(Float.BYTES).order(ByteOrder.LITTLE_ENDIAN).putFloat(value).array());
+        return tag(field, FIXED32)
+                .raw(ByteBuffer.allocate(Float.BYTES).order(ByteOrder.LITTLE_ENDIAN).putFloat(value).array());
     }
 
     Proto text(int field, String value) { return bytes(field, value.getBytes(StandardCharsets.UTF_8)); }
 
     Proto bytes(int field, byte[] value) { return tag(field, DELIMITED).varint(value.length).raw(value); }
 
-    Proto message(int field, Proto value) { return tag(field, DELIMITED).varint(value.size).add(value.size, value::write); }
+    Proto message(int field, Proto value) {
+        return tag(field, DELIMITED).varint(value.size).add(value.size, value::write);
+    }
 
     Proto tensor(int field, SafetensorsEntry value) {
         return tag(field, DELIMITED).varint(value.bytes()).add(value.bytes(), out -> copy(value, out));
@@ -40,7 +43,8 @@ final class Proto {
         tensor.source().lend(memory -> {
             try {
                 for (long at = 0; at < memory.byteSize(); at += PIECE) {
-                    out.write(memory.asSlice(at, Math.min(PIECE, memory.byteSize() - at)).toArray(ValueLayout.JAVA_BYTE));
+                    out.write(
+                            memory.asSlice(at, Math.min(PIECE, memory.byteSize() - at)).toArray(ValueLayout.JAVA_BYTE));
                 }
             } catch (IOException e) {
                 throw new UncheckedIOException(e);

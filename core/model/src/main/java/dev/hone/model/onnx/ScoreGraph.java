@@ -24,7 +24,8 @@ public final class ScoreGraph {
 
     private ScoreGraph(RewardModel model, List<SafetensorsEntry> tensors) {
         this.model = model;
-        this.modules = new GraphModules(graph, tensors.stream().collect(Collectors.toMap(SafetensorsEntry::name, each -> each)));
+        this.modules = new GraphModules(graph,
+                tensors.stream().collect(Collectors.toMap(SafetensorsEntry::name, each -> each)));
         this.encoder = new EncoderGraph(modules, model.backbone().config(), model.backbone().spec());
     }
 
@@ -66,12 +67,14 @@ public final class ScoreGraph {
 
     private String sentence(SentenceModules all, String hidden) {
         String x = graph.op("Concat", axis(1),
-                all.pooling().stream().map(mode -> pool(mode, hidden, model.input().unpooledTokens())).toArray(String[]::new));
+                all.pooling().stream().map(mode -> pool(mode, hidden, model.input().unpooledTokens()))
+                        .toArray(String[]::new));
         for (SentenceModules.Step step : all.steps()) {
             x = switch (step) {
                 case SentenceModules.Dense dense -> {
                     String projected = modules.linear(dense.name(), x);
-                    yield dense.activation().map(activation -> modules.activate(activation, projected)).orElse(projected);
+                    yield dense.activation().map(activation -> modules.activate(activation, projected))
+                            .orElse(projected);
                 }
                 case SentenceModules.Normalize _ -> graph.op("LpNormalization", x);
             };
@@ -91,15 +94,18 @@ public final class ScoreGraph {
             case WEIGHTEDMEAN -> mean(hidden, graph.op("Mul", mask.get(), counts.get()));
             case MEAN_SQRT_LEN_TOKENS -> graph.op("Mul", mean(hidden, mask.get()), graph.op("Sqrt", sum(mask.get())));
             case MAX -> {
-                String bias = graph.times(graph.op("Sub", graph.number(1), graph.unsqueeze(mask.get(), 2)), EncoderGraph.HIDDEN);
-                yield graph.op("Flatten", graph.op("ReduceMax", OnnxGraph.listAttribute("axes", 1), graph.op("Add", hidden, bias)));
+                String bias = graph.times(graph.op("Sub", graph.number(1), graph.unsqueeze(mask.get(), 2)),
+                        EncoderGraph.HIDDEN);
+                yield graph.op("Flatten",
+                        graph.op("ReduceMax", OnnxGraph.listAttribute("axes", 1), graph.op("Add", hidden, bias)));
             }
         };
     }
 
     /** @param weights [N, T] */
     private String mean(String hidden, String weights) {
-        return graph.op("Div", graph.op("Flatten", graph.op("MatMul", graph.unsqueeze(weights, 1), hidden)), sum(weights));
+        return graph.op("Div", graph.op("Flatten", graph.op("MatMul", graph.unsqueeze(weights, 1), hidden)),
+                sum(weights));
     }
 
     /** The sum of each row, [N, 1]. */
@@ -109,7 +115,8 @@ public final class ScoreGraph {
         HeadPlan plan = model.head().plan();
         return modules.linear(plan.output(), plan.dense().map(dense -> {
             String active = modules.activate(dense.activation(), modules.linear(dense.name(), pooled));
-            return dense.norm().map(norm -> modules.layerNorm(norm.name(), norm.form().epsilon(), active)).orElse(active);
+            return dense.norm().map(norm -> modules.layerNorm(norm.name(), norm.form().epsilon(), active))
+                    .orElse(active);
         }).orElse(pooled));
     }
 
@@ -122,7 +129,8 @@ public final class ScoreGraph {
 
     private String expected(String scores) {
         ScoreMeaning bins = model.meaning();
-        double[] values = IntStream.range(0, model.labels()).mapToDouble(k -> bins.lowest() + k * bins.width()).toArray();
+        double[] values = IntStream.range(0, model.labels()).mapToDouble(k -> bins.lowest() + k * bins.width())
+                .toArray();
         return sum(graph.op("Mul", graph.op("Softmax", scores), graph.numbers(values)));
     }
 }

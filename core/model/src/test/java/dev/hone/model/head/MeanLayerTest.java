@@ -44,7 +44,8 @@ class MeanLayerTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"bert", "roberta", "distilbert", "ernie", "modernbert", "mpnet", "deberta-v2", "deberta-v3"})
+    @ValueSource(strings = {"bert", "roberta", "distilbert", "ernie", "modernbert", "mpnet", "deberta-v2",
+            "deberta-v3"})
     void aProgramThatIgnoresHonesKeysGetsTheSameScores(String family) {
         double[] trained = saved(start(Golden.path("models", family + "_seqcls"), "a", "b", "c", "d"));
         assertThat(scores(RewardModel.load(folder, DType.FLOAT32, Device.CPU))).containsExactly(trained, within(1e-6));

@@ -79,7 +79,8 @@ class ScorerReadingTest {
             ModelFolder.save(model, temporary, ModelFolder.Format.of(DType.FLOAT32));
         }
         assertThat(lines.removeFirst()).startsWith("scorer input: ");
-        assertThat(lines).hasSize(golden.path("guessed").asBoolean(false) ? 1 : 0).allMatch(line -> line.contains("scorer_input"));
+        assertThat(lines).hasSize(golden.path("guessed").asBoolean(false) ? 1 : 0)
+                .allMatch(line -> line.contains("scorer_input"));
         try (RewardModel saved = load(temporary)) {
             assertThat(scores(saved, folder)).containsExactly(expected, within(1e-4));
         }
@@ -135,7 +136,8 @@ class ScorerReadingTest {
         try (RewardModel model = load(folder); RewardModel resumed = TokenRules.SECOND.during(() -> load(folder))) {
             double[] published = scores(model, folder);
             ModelFolder.save(model, temporary, ModelFolder.Format.of(DType.FLOAT32));
-            HubFolder.write(temporary.resolve("config.json"), HubConfig.read(temporary).json().without(ScorerInput.KEY));
+            HubFolder.write(temporary.resolve("config.json"),
+                    HubConfig.read(temporary).json().without(ScorerInput.KEY));
             double[] ended = scores(model.reading(ScorerReading.of(folder, "", Map.of("end_token", "always"))), folder);
             try (RewardModel earlier = load(temporary)) {
                 assertThat(ended).isNotEqualTo(published).containsExactly(scores(earlier, folder), within(1e-6))

@@ -102,7 +102,8 @@ class SentenceModulesTest {
 
     @Test
     void anEarlierRunContinuesWithoutModulesAndPrompt() {
-        try (RewardModel model = TokenRules.SECOND.during(() -> start(Golden.path("sentence_models", "all_poolings")))) {
+        try (RewardModel model = TokenRules.SECOND
+                .during(() -> start(Golden.path("sentence_models", "all_poolings")))) {
             assertThat(model.sentenceModules()).isEmpty();
             assertThat(model.pooling()).isEqualTo(Pooling.MEAN);
             assertThat(model.input()).isEqualTo(ScorerInput.PLAIN);

@@ -49,7 +49,8 @@ class GgufExportTest {
              "sliding_attention": {"rope_type": "default", "rope_theta": 100.0}}""";
     private static final Map<String, String> QWEN_EXPERTS = Map.of("linear_num_key_heads", "2", "num_experts", "5",
             "num_experts_per_tok", "2", "moe_intermediate_size", "32", "shared_expert_intermediate_size", "64");
-    private static final Map<String, String> GRANITE = Map.of("attention_multiplier", "0.1", "embedding_multiplier", "3",
+    private static final Map<String, String> GRANITE = Map.of("attention_multiplier", "0.1", "embedding_multiplier",
+            "3",
             "residual_multiplier", "0.6", "logits_scaling", "0.8");
 
     @TempDir

@@ -20,7 +20,9 @@ public record TrainedAnswers(Optional<JsonNode> schema, Names names) {
     public static final TrainedAnswers JAVA_NAMES = new TrainedAnswers(Optional.empty(), Names.JAVA);
 
     /** Early versions of Hone ignored Jackson's annotations and used the names in Java. */
-    public enum Names { JACKSON, JAVA, UNKNOWN }
+    public enum Names {
+        JACKSON, JAVA, UNKNOWN
+    }
 
     /** @param folder of a model or an adapter */
     public static TrainedAnswers of(Path folder) {

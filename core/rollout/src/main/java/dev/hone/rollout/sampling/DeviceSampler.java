@@ -128,7 +128,8 @@ public record DeviceSampler(Sampling sampling, boolean keepsSupport) {
         boolean[] whole = new boolean[questions.size()];
         for (int row = 0; row < whole.length; row++) {
             whole[row] = !keepsSupport || Double.isNaN(draw.row(row)[2])
-                    || sampling.unfiltered() && !sampling.penalises() && questions.get(row).banned().size(vocabulary) == 0;
+                    || sampling.unfiltered() && !sampling.penalises()
+                            && questions.get(row).banned().size(vocabulary) == 0;
         }
         if (IntStream.range(0, whole.length).allMatch(row -> whole[row])) {
             return Collections.nCopies(whole.length, TokenSet.ALL);

@@ -113,7 +113,8 @@ public final class TextClassifier implements AutoCloseable {
     public List<Scored> score(List<Sample> rows) {
         List<ClassifierSpec.Input> inputs = rows.stream().map(this::input).toList();
         List<Example> encoded = IntStream.range(0, rows.size())
-                .mapToObj(i -> encoder.encode(inputs.get(i).sample().at(rows.get(i).origin()), DataKind.GRADED)).toList();
+                .mapToObj(i -> encoder.encode(inputs.get(i).sample().at(rows.get(i).origin()), DataKind.GRADED))
+                .toList();
         List<double[]> scores = Threads.await(batches.submit(encoded.stream().map(row -> row.sequence(0)).toList()));
         return IntStream.range(0, rows.size())
                 .mapToObj(i -> new Scored(predict(spec(), classes, scores.get(i), rows.get(i), inputs.get(i).cut()),

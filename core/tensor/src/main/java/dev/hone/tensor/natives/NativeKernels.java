@@ -89,7 +89,8 @@ public final class NativeKernels {
         if (fitting.contains(wanted) || wanted.equals(EMULATED)) { return open(wanted, resources); }
         if (!wanted.equals("native")) { return Choice.java("hone.kernels is " + wanted + ", not native"); }
         if (fitting.isEmpty()) {
-            return Choice.java("the native kernels need Apple silicon, or Linux with AVX2 in the processor and the JVM");
+            return Choice
+                    .java("the native kernels need Apple silicon, or Linux with AVX2 in the processor and the JVM");
         }
         // an older compiler cannot build the newest variants
         return fitting.reversed().stream().map(variant -> open(variant, resources))

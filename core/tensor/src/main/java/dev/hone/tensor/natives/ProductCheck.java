@@ -49,7 +49,8 @@ final class ProductCheck {
             MemorySegment y = arena.allocate(JAVA_FLOAT, ROWS * OUTPUTS);
             kernels.pack(layout, packed, arena.allocateFrom(JAVA_FLOAT, weights).address(), 0, TILES, 0,
                     arena.allocate(JAVA_LONG).address());
-            kernels.arrange(arena.allocateFrom(JAVA_FLOAT, x).address(), INPUTS, ROWS, INPUTS, Float.BYTES, arranged, 0);
+            kernels.arrange(arena.allocateFrom(JAVA_FLOAT, x).address(), INPUTS, ROWS, INPUTS, Float.BYTES, arranged,
+                    0);
             kernels.panels(new MatrixKernels.Operands(layout, packed, arranged, ROWS, y.address(), OUTPUTS), 0, OUTPUTS,
                     false, false, false);
             return y.toArray(JAVA_FLOAT);

@@ -12,7 +12,8 @@ public final class JvmOptions {
 
     /** Logs the warning for this JVM, if there is one. Of several ranks on a machine, only the first does. */
     public static void warn() {
-        if ("false".equals(System.getProperty(SWITCH)) || !System.getenv().getOrDefault("LOCAL_RANK", "0").equals("0")) {
+        if ("false".equals(System.getProperty(SWITCH))
+                || !System.getenv().getOrDefault("LOCAL_RANK", "0").equals("0")) {
             return;
         }
         warning(ManagementFactory.getRuntimeMXBean().getInputArguments())

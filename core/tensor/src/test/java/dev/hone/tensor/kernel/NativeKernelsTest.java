@@ -22,8 +22,9 @@ class NativeKernelsTest {
     /** Otherwise a broken build would only skip the other tests. */
     @Test
     void aMachineWithACompilerGetsTheLibrary() {
-        assumeTrue(Files.isExecutable(Path.of("/usr/bin/cc")) && !NativeKernels.variants(Machine.instructions()).isEmpty()
-                && System.getProperty("hone.kernels") == null);
+        assumeTrue(
+                Files.isExecutable(Path.of("/usr/bin/cc")) && !NativeKernels.variants(Machine.instructions()).isEmpty()
+                        && System.getProperty("hone.kernels") == null);
         assertThat(NativeKernels.isLoaded()).as(NativeKernels.choice().text()).isTrue();
     }
 

@@ -66,8 +66,10 @@ record LayerReference(KernelBuffers buffers, int rows, int width) {
         float[] v = buffers.numbers(rows * width);
         float scale = 0.03f;
         double[] weights = new double[rows * rows];
-        Arrays.setAll(weights, n -> Math.exp(scale * sum(width, i -> q[n / rows * width + i] * k[n % rows * width + i])));
-        var head = new LayerKernels.Head(buffers.address(q), buffers.address(k), buffers.address(v), width, rows, width);
+        Arrays.setAll(weights,
+                n -> Math.exp(scale * sum(width, i -> q[n / rows * width + i] * k[n % rows * width + i])));
+        var head = new LayerKernels.Head(buffers.address(q), buffers.address(k), buffers.address(v), width, rows,
+                width);
         long scratch = buffers.allocate(4 * LayerKernels.scratch(rows, width)).address();
         compare("attend", y -> LayerKernels.attend(head, scale, y, width, scratch),
                 i -> sum(rows, t -> weights[i / width * rows + t] * v[t * width + i % width])

@@ -21,7 +21,8 @@ public final class SimulatedSystems {
     private static SystemFacts linux(Path root, long available) throws IOException {
         Files.writeString(Files.createDirectories(root.resolve("proc/self")).resolve("status"),
                 "VmHWM:\t  307200 kB\nVmRSS:\t  102400 kB\n");
-        Files.writeString(root.resolve("proc/meminfo"), "MemFree:  9 kB\nMemAvailable:  " + (available >> 10) + " kB\n");
+        Files.writeString(root.resolve("proc/meminfo"),
+                "MemFree:  9 kB\nMemAvailable:  " + (available >> 10) + " kB\n");
         Files.writeString(Files.createDirectories(root.resolve("sys/devices/system/cpu/cpu0/topology"))
                 .resolve("thread_siblings_list"), "0,4\n");
         return new LinuxFacts(root, () -> TOTAL);

@@ -115,9 +115,7 @@ public final class SyncedLog implements AutoCloseable {
     public void appendWithoutSync(Object row) { write(row, false); }
 
     /** Writes all rows to the disk. Other threads can append meanwhile. */
-    public void sync() {
-        AtomicFiles.writing(path, () -> file.getFD().sync());
-    }
+    public void sync() { AtomicFiles.writing(path, () -> file.getFD().sync()); }
 
     private void write(Object row, boolean sync) {
         byte[] bytes = (JSON.writeValueAsString(row) + "\n").getBytes(StandardCharsets.UTF_8);

@@ -226,7 +226,8 @@ public record ClassColumns(String first, String text, String label, boolean seve
             }
         }
         if (names.isEmpty()) { return rows; }
-        return new Dataset(RowList.map(rows.samples(), row -> withName(row, names.getOrDefault(row.origin().file(), List.of()))),
+        return new Dataset(
+                RowList.map(rows.samples(), row -> withName(row, names.getOrDefault(row.origin().file(), List.of()))),
                 rows.schema(), rows.skipped());
     }
 

@@ -54,7 +54,8 @@ public final class ClassNames {
         boolean lists = !kept && given.stream().anyMatch(cell -> list(cell).isPresent());
         boolean hashes = interprets && known.stream().noneMatch(HASH.asPredicate())
                 && (partsRecur(given, HASH, columns.namesClasses()) || (columns.several() || knownMultiLabel)
-                        && given.stream().anyMatch(HASH.asPredicate()) && given.stream().noneMatch(SEPARATOR.asPredicate()));
+                        && given.stream().anyMatch(HASH.asPredicate())
+                        && given.stream().noneMatch(SEPARATOR.asPredicate()));
         this.separator = hashes ? HASH : SEPARATOR;
         boolean joined = partsRecur(given, separator, columns.namesClasses());
         boolean sentences = !columns.namesClasses() && !lists && !joined
@@ -117,7 +118,8 @@ public final class ClassNames {
 
     /** A list of 0 and 1 with a repeated value marks the labels by their positions. */
     private static List<String> positions(List<String> values) {
-        boolean marks = values.size() > 2 && values.stream().allMatch(value -> ClassSpelling.tidy(value).matches("[01]"));
+        boolean marks = values.size() > 2
+                && values.stream().allMatch(value -> ClassSpelling.tidy(value).matches("[01]"));
         return marks
                 ? IntStream.range(0, values.size()).filter(i -> ClassSpelling.tidy(values.get(i)).equals("1"))
                         .mapToObj(Integer::toString).toList()

@@ -113,7 +113,8 @@ final class DatasetReader {
     private Schema withFeedback(Schema read) {
         warnings.addAll(feedback.warnings());
         if (unrated > 0) {
-            warnings.add("skipped " + Feedback.counted(unrated, "row") + " without a judgement; the first: " + firstUnrated);
+            warnings.add(
+                    "skipped " + Feedback.counted(unrated, "row") + " without a judgement; the first: " + firstUnrated);
         }
         if (unsafe > 0) {
             warnings.add("the preferred answer is marked unsafe in " + Feedback.counted(unsafe, "pair")

@@ -154,8 +154,9 @@ public final class Feedback {
         List<String> warnings = new ArrayList<>();
         long redacted = count(tally -> tally.used && tally.marks.contains(Mark.REDACTED) && rating(tally) > NEUTRAL);
         if (redacted > 0) {
-            warnings.add("the redactor changed " + counted(redacted, "good answer") + ", so the model learns to write its"
-                    + " placeholders: let the redactor keep public text, such as your own addresses");
+            warnings.add(
+                    "the redactor changed " + counted(redacted, "good answer") + ", so the model learns to write its"
+                            + " placeholders: let the redactor keep public text, such as your own addresses");
         }
         if (kind == DataKind.GRADED && areAll(-1)) { warnings.add(advice()); }
         return warnings;
@@ -191,7 +192,8 @@ public final class Feedback {
     private static Optional<Range> range(DoubleSummaryStatistics scores) {
         return Stream.of(new Range(1, 5), new Range(0, 1), new Range(0, 4), new Range(0, 5), new Range(0, 10),
                 new Range(0, 100), new Range(-5, 5))
-                .filter(range -> scores.getMax() >= 0 && range.low <= scores.getMin() && scores.getMax() <= range.high).findFirst();
+                .filter(range -> scores.getMax() >= 0 && range.low <= scores.getMin() && scores.getMax() <= range.high)
+                .findFirst();
     }
 
     /**
@@ -274,7 +276,9 @@ public final class Feedback {
     private static List<Object> content(Message turn) {
         List<?> calls = turn.extras().get("tool_calls") instanceof List<?> given ? given : List.of();
         return List.of(turn.role().text(), turn.content().strip(), turn.reasoning(), calls.stream()
-                .map(call -> call instanceof Map<?, ?> map && map.get("function") instanceof Object function ? function : call)
+                .map(call -> call instanceof Map<?, ?> map && map.get("function") instanceof Object function
+                        ? function
+                        : call)
                 .toList());
     }
 

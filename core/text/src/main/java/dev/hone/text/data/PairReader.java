@@ -26,7 +26,8 @@ final class PairReader extends PassageReader {
     Sample read() {
         JsonNode chosen = AnswerText.of(row.required(chosenField));
         JsonNode rejected = AnswerText.of(row.required(rejectedField));
-        if (Part.MESSAGES.isNamed(chosenField) && TurnReader.isDialogue(chosen) && TokenRules.current().interpretsLabels()
+        if (Part.MESSAGES.isNamed(chosenField) && TurnReader.isDialogue(chosen)
+                && TokenRules.current().interpretsLabels()
                 && (!TurnReader.isDialogue(rejected) || turns(rejectedField).getFirst().role() == Role.ASSISTANT)) {
             return lastReply(rejected);
         }

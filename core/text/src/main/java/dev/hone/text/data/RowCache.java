@@ -15,7 +15,8 @@ public final class RowCache {
 
     static Dataset read(List<String> inputs, ReadOptions options, Supplier<Dataset> reader) {
         return CURRENT.isBound()
-                ? CURRENT.get().datasets.computeIfAbsent(List.of(inputs, options, TokenRules.current()), _ -> reader.get())
+                ? CURRENT.get().datasets.computeIfAbsent(List.of(inputs, options, TokenRules.current()),
+                        _ -> reader.get())
                 : reader.get();
     }
 }

@@ -365,8 +365,9 @@ public final class SampleReader extends PassageReader {
             throw row.bad(field,
                     "found 0, which is neutral in data with -1 and 1: expected -1 or 1");
         }
-        return (interprets ? BinaryLabel.ofRating(value) : BinaryLabel.of(value)).orElseThrow(() -> row.unexpected(field, value,
-                "true or false (or yes and no, 1 and 0, good and bad …)")) == BinaryLabel.GOOD ? 1 : 0;
+        return (interprets ? BinaryLabel.ofRating(value) : BinaryLabel.of(value))
+                .orElseThrow(() -> row.unexpected(field, value,
+                        "true or false (or yes and no, 1 and 0, good and bad …)")) == BinaryLabel.GOOD ? 1 : 0;
     }
 
     private Sample steps() {

@@ -145,18 +145,21 @@ public record Schema(Shape shape, Map<String, String> fields, List<String> unuse
         return parts() + (unused.isEmpty()
                 ? ""
                 : (shape == Shape.PROMPT ? "; for rewards: " : "; not used: ") + String.join(", ", unused))
-                + others.stream().filter(other -> !other.startsWith(FEEDBACK)).map(other -> "; " + other).collect(Collectors.joining());
+                + others.stream().filter(other -> !other.startsWith(FEEDBACK)).map(other -> "; " + other)
+                        .collect(Collectors.joining());
     }
 
     /** A warning with the unused columns; empty if there are none, or if rewards receive them. */
     public Optional<String> unusedColumns() {
         if (unused.isEmpty() || shape == Shape.PROMPT) { return Optional.empty(); }
-        List<String> counting = unused.stream().filter(name -> Part.counts(name) || RatingCell.isJudgement(name)).toList();
+        List<String> counting = unused.stream().filter(name -> Part.counts(name) || RatingCell.isJudgement(name))
+                .toList();
         String columns = "training does not use the column" + (unused.size() == 1 ? " " : "s ")
                 + String.join(", ", unused);
         if (counting.isEmpty()) { return Optional.of(columns); }
         boolean verdicts = shape.demonstrates() && counting.stream().anyMatch(column -> Part.LABEL.isNamed(column)
-                || Part.SCORE.isNamed(column) || RatingCell.isJudgement(column) || Part.normal(column).equals("weight"));
+                || Part.SCORE.isNamed(column) || RatingCell.isJudgement(column)
+                || Part.normal(column).equals("weight"));
         return Optional.of(columns + ". Should " + String.join(" or ", counting) + " count? " + (verdicts
                 ? "All rows have the same weight: remove bad rows, set how often rows are used with"
                         + " 'FILE(priority=COLUMN)', or choose a method for labelled data"

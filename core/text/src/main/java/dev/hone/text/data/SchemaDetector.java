@@ -49,7 +49,8 @@ public final class SchemaDetector {
                 }).toList();
         boolean named = TokenRules.current().interpretsLabels()
                 && found.stream().anyMatch(schema -> obeys(schema, options.columns()));
-        return found.stream().filter(schema -> !named || schema.shape().demonstrates() || obeys(schema, options.columns()))
+        return found.stream()
+                .filter(schema -> !named || schema.shape().demonstrates() || obeys(schema, options.columns()))
                 .map(schema -> DataKind.of(schema.shape())).distinct().sorted().toList();
     }
 
@@ -223,7 +224,8 @@ public final class SchemaDetector {
         List<String> texts = sampled.withWords().stream().filter(id.negate()).toList();
         for (String vote : sampled.all().stream().filter(id.negate()).toList().reversed()) {
             List<String> others = texts.stream().filter(column -> !column.equals(vote)).limit(3).toList();
-            if (others.size() == 3 && !sampled.ratings(vote).isEmpty() && sampled.mostly(vote, value -> value.isValueNode()
+            if (others.size() == 3 && !sampled.ratings(vote).isEmpty() && sampled.mostly(vote, value -> value
+                    .isValueNode()
                     && (value.asString("").matches(".|-?[0-3]\\.0") || TwoAnswers.place(value, others.subList(1, 3))
                             .isPresent() && value.asString("").split(" ").length <= 3))) {
                 return "--columns prompt=%s first=%s second=%s better=%s".formatted(

@@ -120,7 +120,8 @@ final class ShapeReader {
                     || ratedTurns("label", this::hasThumbs))
                     && note(Schema.Note.NEUTRAL, isSigned(columns.ratings(fields.getOrDefault("label", "")).stream()));
             case GRADED -> answer(distinct(Part.TEXT.names(), Part.COMPLETION.names())) && score() && withPrompt()
-                    && withSafety() || ratedTurns(scorePart(), column -> Part.SCORE.isNamed(field(column)) && hasScores(column));
+                    && withSafety()
+                    || ratedTurns(scorePart(), column -> Part.SCORE.isNamed(field(column)) && hasScores(column));
             case SCORED -> several() && numbers("scores", Part.SCORES) && withPrompt();
             case RANKED -> ranked();
             case COMPARED -> new TwoAnswers(columns, named, where).take(fields, kind != DataKind.DEMONSTRATIONS)
@@ -357,7 +358,8 @@ final class ShapeReader {
             }
         }
         fields.clear(); // ms-swift adds the rejected answer to an ordinary demonstration
-        return interprets && take("rejected", List.of("rejected_response", "rejected_messages"), SampledColumns::isSpeech)
+        return interprets
+                && take("rejected", List.of("rejected_response", "rejected_messages"), SampledColumns::isSpeech)
                 && take("chosen", List.of("response", "messages"), SampledColumns::isSpeech);
     }
 

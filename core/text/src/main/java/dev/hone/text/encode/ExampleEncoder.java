@@ -259,9 +259,7 @@ public final class ExampleEncoder {
         };
     }
 
-    private Fitted answers(Sample sample) {
-        return example(scorer.encode(sample), sample.numbers());
-    }
+    private Fitted answers(Sample sample) { return example(scorer.encode(sample), sample.numbers()); }
 
     private Fitted example(PartsEncoder.Parts parts, Map<Label, List<Double>> numbers) {
         PartsEncoder.Parts fitted = parts.fitted(options.maxLength(), tokenizer.vocabulary().bos());

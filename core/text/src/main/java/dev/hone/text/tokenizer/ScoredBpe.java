@@ -58,9 +58,7 @@ public final class ScoredBpe {
             }
         }
         Comparator<Merge> rising = Comparator.comparingDouble(Merge::score);
-        if (TokenRules.current().mergesByScore()) {
-            rising = rising.thenComparingInt(merge -> merge.left.length());
-        }
+        if (TokenRules.current().mergesByScore()) { rising = rising.thenComparingInt(merge -> merge.left.length()); }
         merges.sort(rising.reversed());
         return merges;
     }

@@ -51,11 +51,12 @@ final class SlowTokenizer {
 
     /** The vocabulary file of a folder, if it has one. */
     static Optional<Path> in(Path folder) {
-        return Stream.of(WORDS, PIECES, UNIGRAM, ENCODER_UNIGRAM, SCORED).filter(name -> has(folder, name) && switch (name) {
-            case PIECES -> has(folder, MERGES);
-            case SCORED -> CONVERSIONS.containsKey(kind(folder));
-            default -> true;
-        }).findFirst().map(folder::resolve);
+        return Stream.of(WORDS, PIECES, UNIGRAM, ENCODER_UNIGRAM, SCORED)
+                .filter(name -> has(folder, name) && switch (name) {
+                    case PIECES -> has(folder, MERGES);
+                    case SCORED -> CONVERSIONS.containsKey(kind(folder));
+                    default -> true;
+                }).findFirst().map(folder::resolve);
     }
 
     /** The name of the tokenizer's class or else of the model's family, without a version. */
@@ -92,7 +93,8 @@ final class SlowTokenizer {
                 case WORDS -> tokenizer.wordPiece(Files.readAllLines(file));
                 case PIECES -> tokenizer.byteLevel(file);
                 case SCORED -> tokenizer.scored(SentencePieceModel.read(file, SentencePieceModel.BPE));
-                case ENCODER_UNIGRAM -> tokenizer.encoderUnigram(SentencePieceModel.read(file, SentencePieceModel.UNIGRAM));
+                case ENCODER_UNIGRAM ->
+                    tokenizer.encoderUnigram(SentencePieceModel.read(file, SentencePieceModel.UNIGRAM));
                 default -> tokenizer.unigram(SentencePieceModel.read(file, SentencePieceModel.UNIGRAM));
             }
         } catch (IOException | JacksonException e) {

@@ -34,7 +34,8 @@ class ParquetClassesTest {
     }
 
     private static Dataset read(List<String> files) {
-        return ClassColumns.find(files, ReadOptions.defaults(), false).orElseThrow().read(files, ReadOptions.defaults());
+        return ClassColumns.find(files, ReadOptions.defaults(), false).orElseThrow().read(files,
+                ReadOptions.defaults());
     }
 
     @Test
@@ -57,9 +58,11 @@ class ParquetClassesTest {
     @Test
     void earlierRunsAndModelsKeepTheirNumbers() throws SQLException {
         List<String> files = file("[0, -1, 1]", TEAMS);
-        assertThat(TokenRules.SECOND.during(() -> read(files)).samples()).map(COLUMNS::cell).containsExactly("0", "-1", "1");
+        assertThat(TokenRules.SECOND.during(() -> read(files)).samples()).map(COLUMNS::cell).containsExactly("0", "-1",
+                "1");
         List<Sample> rows = read(files).samples();
-        assertThat(rows).flatMap(new ClassNames(COLUMNS, rows, List.of("0", "1"), false)::written).containsExactly("0", "1");
+        assertThat(rows).flatMap(new ClassNames(COLUMNS, rows, List.of("0", "1"), false)::written).containsExactly("0",
+                "1");
     }
 
     @Test

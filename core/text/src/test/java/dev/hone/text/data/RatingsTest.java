@@ -25,18 +25,21 @@ class RatingsTest {
 
     private static ReadOptions options(String... roles) {
         return ReadOptions.defaults().withColumns(Columns.ofParts(
-                Stream.of(roles).map(role -> role.split("=")).collect(Collectors.toMap(role -> role[0], role -> role[1]))));
+                Stream.of(roles).map(role -> role.split("="))
+                        .collect(Collectors.toMap(role -> role[0], role -> role[1]))));
     }
 
     private Dataset read(DataKind kind, String... roles) { return Dataset.read(files, options(roles).withKind(kind)); }
 
     private static String text(Sample row) {
-        return (row.prompt().text() + ": " + row.answers().stream().map(Passage::text).collect(Collectors.joining(" > ")))
+        return (row.prompt().text() + ": "
+                + row.answers().stream().map(Passage::text).collect(Collectors.joining(" > ")))
                 .replace('\n', '/');
     }
 
     private List<String> pairs(String... roles) {
-        return AnswerChoice.rankings(read(DataKind.PREFERENCES, roles)).samples().stream().map(RatingsTest::text).toList();
+        return AnswerChoice.rankings(read(DataKind.PREFERENCES, roles)).samples().stream().map(RatingsTest::text)
+                .toList();
     }
 
     @ParameterizedTest
@@ -44,7 +47,8 @@ class RatingsTest {
             "user_feedback|upvote|not helpful|JUDGED", "rating|4,5|1,5|GRADED", "stars|★★★★☆|★☆☆☆☆|GRADED",
             "score|4/5|1 star|GRADED", "rating|+2|−2|GRADED", "rating|[{\"rating\": 5}]|[{\"rating\": 1}]|GRADED"})
     void theRatingsOfEqualAnswersAreCombined(String column, String good, String bad, DataKind kind) throws IOException {
-        write("prompt;response;" + column, "q;x;" + good, "q;y;" + good, "q;x;" + bad, "q;z;n/a", "q;x;" + bad, "r;w;" + bad);
+        write("prompt;response;" + column, "q;x;" + good, "q;y;" + good, "q;x;" + bad, "q;z;n/a", "q;x;" + bad,
+                "r;w;" + bad);
         assertThat(SchemaDetector.kinds(files, options())).element(1).isEqualTo(kind);
         assertThat(pairs()).containsExactly("q: y > x");
         assertThat(Feedback.choose(read(kind).samples()).preferred()).map(RatingsTest::text).containsExactly("q: y");
@@ -68,7 +72,8 @@ class RatingsTest {
         assertThat(pairs()).isEqualTo(pairs("ranks=points")).containsExactly("q: y > x");
         assertThat(pairs("score=points")).containsExactly("q: x > y");
         assertThat(SchemaDetector.kinds(files, options("score=points"))).doesNotContain(DataKind.JUDGED);
-        write("prompt;response_a;response_b;judge_score_a;judge_score_b;winner", "q;x;y;1;9;b", "q;x;y;1;9;a", "q;y;x;9;1;b");
+        write("prompt;response_a;response_b;judge_score_a;judge_score_b;winner", "q;x;y;1;9;b", "q;x;y;1;9;a",
+                "q;y;x;9;1;b");
         assertThat(pairs()).containsExactly("q: x > y");
     }
 
@@ -88,13 +93,15 @@ class RatingsTest {
     void theAdviceNamesAVote() throws IOException {
         write("Frage;Eins;Zwei;Wahl", "Wo?;hier;dort;B");
         assertThatThrownBy(this::pairs).hasMessageContaining("prompt=Frage first=Eins second=Zwei better=Wahl");
-        assertThat(pairs("prompt=Frage", "first=Eins", "second=Zwei", "better=Wahl")).containsExactly("Wo?: dort > hier");
+        assertThat(pairs("prompt=Frage", "first=Eins", "second=Zwei", "better=Wahl"))
+                .containsExactly("Wo?: dort > hier");
     }
 
     @ParameterizedTest
     @CsvSource({"feedback, up, down, label", "rating, 5, 1, score"})
     void turnsHaveTheirOwnRatings(String column, String good, String bad, String role) throws IOException {
-        write("conversation_id;role;content;" + column, "1;user;q;", "1;assistant;x;" + bad, "1;user;r;", "1;assistant;z;",
+        write("conversation_id;role;content;" + column, "1;user;q;", "1;assistant;x;" + bad, "1;user;r;",
+                "1;assistant;z;",
                 "2;user;q;", "2;assistant;y;" + good, "2;user;thanks;");
         assertThat(pairs()).isEqualTo(pairs(role + "=messages." + column)).containsExactly("q: y > x");
         assertThat(read(DataKind.DEMONSTRATIONS).schema().unused()).containsExactly("messages." + column);
@@ -114,7 +121,8 @@ class RatingsTest {
 
     @Test
     void aLateJudgementForbidsTheFallbackToSft() throws IOException {
-        write("{'prompt': 'q', 'completion': 'x'}\n".repeat(SchemaDetector.ROWS) + "{'prompt': 'q', 'completion': 'y', 'userRating': 1}");
+        write("{'prompt': 'q', 'completion': 'x'}\n".repeat(SchemaDetector.ROWS)
+                + "{'prompt': 'q', 'completion': 'y', 'userRating': 1}");
         assertThatThrownBy(() -> Feedback.requireUnjudged(files, read(DataKind.DEMONSTRATIONS).schema()))
                 .hasMessageContainingAll("score=userRating", "hone sft");
         assertThat(read(DataKind.GRADED, "score=userRating").samples()).map(RatingsTest::text).containsExactly("q: y");
@@ -131,23 +139,27 @@ class RatingsTest {
 
     @Test
     void arenaHasATextForEachTurn() throws IOException {
-        write("prompt;response_a;response_b;winner_model_a;winner_model_b;winner_tie", "['q', 'r'];['a', 'b'];['c', 'd'];0;1;0",
+        write("prompt;response_a;response_b;winner_model_a;winner_model_b;winner_tie",
+                "['q', 'r'];['a', 'b'];['c', 'd'];0;1;0",
                 "['s'];['a'];['c'];0;0;1");
         assertThat(pairs()).containsExactly("q: c/r/d > a/r/b");
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"'messages': [Q, X], 'rejected_response': 'y'", "'messages': [Q, X], 'rejected_messages': [Q, Y]",
+    @ValueSource(strings = {"'messages': [Q, X], 'rejected_response': 'y'",
+            "'messages': [Q, X], 'rejected_messages': [Q, Y]",
             "'messages': [Q, X], 'rejected_response': [Y]", "'query': 'q', 'response': 'x', 'rejected_response': 'y'"})
     void swiftAddsARejectedAnswer(String row) throws IOException {
-        write("{" + row.replace("Q", "{'role': 'user', 'content': 'q'}").replace("X", "{'role': 'assistant', 'content': 'x'}")
+        write("{" + row.replace("Q", "{'role': 'user', 'content': 'q'}")
+                .replace("X", "{'role': 'assistant', 'content': 'x'}")
                 .replace("Y", "{'role': 'assistant', 'content': 'y'}") + "}");
         assertThat(pairs()).containsExactly("q: x > y");
     }
 
     @Test
     void openWebUiRatesAReplyInATree() throws IOException {
-        BiFunction<Integer, String, String> row = (rating, id) -> "{'data': {'rating': " + rating + "}, 'meta': {'message_id': '"
+        BiFunction<Integer, String, String> row = (rating, id) -> "{'data': {'rating': " + rating
+                + "}, 'meta': {'message_id': '"
                 + id + "'}, 'snapshot': {'chat': {'chat': {'history': {'messages': {"
                 + "'u': {'parentId': null, 'role': 'user', 'content': 'q'}, 'a': {'parentId': 'u', 'role': 'assistant', 'content': 'x'},"
                 + "'b': {'parentId': 'u', 'role': 'assistant', 'content': 'y'}, 'loop': {'parentId': 'loop', 'content': ''}}}}}}}";

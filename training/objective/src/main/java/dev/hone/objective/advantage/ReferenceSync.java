@@ -9,8 +9,9 @@ import dev.hone.config.SettingGroup;
  */
 @SettingGroup("Reference model updates")
 public record ReferenceSync(
-        @Setting(value = "false", needs = {"reference_free false", "REFERENCE_LOSS"}, doc = "Update the reference"
-                + " model from the policy (TR-DPO).")
+        @Setting(value = "false", needs = {
+                "reference_free false", "REFERENCE_LOSS"}, doc = "Update the reference"
+                        + " model from the policy (TR-DPO).")
         boolean syncRefModel,
         @Setting(value = "0.6", above = 0, max = 1, needs = {
                 "sync_ref_model true", "REFERENCE_LOSS"}, doc = "Share of the policy's weights in each update.")

@@ -31,11 +31,11 @@ public record Grpo(
         ImportanceLevel importanceSamplingLevel,
         @Setting(value = "0.2", above = 0, below = 1, needs = {
                 "loss_type other than sapo, vespo, cispo", "CLIPPING"}, doc = "Clip range of the importance ratio: 1 ±"
-                + " epsilon.")
+                        + " epsilon.")
         double epsilon,
         @Setting(value = "", above = 0, needs = {
                 "loss_type other than sapo, vespo, spo", "CLIPPING"}, doc = "Upper clip range; with cispo the maximum"
-                + " ratio itself. Default: epsilon.")
+                        + " ratio itself. Default: epsilon.")
         Optional<Double> epsilonHigh,
         @Setting(value = "", above = 1, needs = "CLIPPING", doc = "Maximum importance ratio of tokens with a negative"
                 + " advantage (arXiv 2505.07291).")

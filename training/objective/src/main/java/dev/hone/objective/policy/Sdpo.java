@@ -41,11 +41,11 @@ public record Sdpo(
         double distillationAlpha,
         @Setting(value = "100", min = 1, needs = {
                 "distillation_mode topk_logits", "distillation_weight above 0"}, doc = "Number of tokens that"
-                + " topk_logits compares.")
+                        + " topk_logits compares.")
         int distillationTopk,
         @Setting(value = "false", needs = {
                 "distillation_mode topk_logits", "distillation_weight above 0"}, doc = "With topk_logits: keep all"
-                + " other tokens as one class.")
+                        + " other tokens as one class.")
         boolean distillationAddTail,
         @Setting(value = "2", above = 0, needs = "distillation_weight above 0", doc = "Maximum importance weight"
                 + " π/π_old of a token.")

@@ -20,7 +20,7 @@ public record SolutionHint(
         double teacherUpdateRate,
         @Setting(value = "1", min = 1, needs = {
                 "distillation_weight above 0", "teacher_update_rate above 0"}, doc = "Steps between updates of the"
-                + " teacher.")
+                        + " teacher.")
         int teacherSyncSteps) {
     static final String TEMPLATE = "{prompt}\\nCorrect solution:\\n\\n{solution}\\n\\n\\n\\nCorrectly solve the original question.\\n";
 

@@ -62,7 +62,8 @@ public record Preferences(List<Sample> rows, List<Sample> pairs, List<Sample> pr
             singles.values().forEach(places -> rows.add(joined(places.stream().map(read.samples()::get).toList())));
             return new Preferences(rows, pairs(rows, read.schema()));
         }
-        List<Sample> rated = read.part(singles.values().stream().flatMap(List::stream).mapToInt(i -> i).toArray()).samples();
+        List<Sample> rated = read.part(singles.values().stream().flatMap(List::stream).mapToInt(i -> i).toArray())
+                .samples();
         Feedback.Choice choice = Feedback.choose(rated);
         return new Preferences(both(rows, rated), both(pairs(rows, read.schema()), choice.pairs()),
                 both(preferred(rows, bad(rows)), choice.preferred()), choice.unused());

@@ -41,8 +41,9 @@ record RlhfData(StageRows rows, int longestAnswer, boolean plain, Optional<Strin
         LabelledSettings labelled = ConfigReader.record(LabelledSettings.class, Map.of("columns", settings.columns()));
         Preferences preferences = Preferences.read(judged, labelled, text, read -> report("preferences", read, notes));
         if (preferences.unused() > 0) {
-            notes.accept("preferences: no stage uses " + preferences.unused() + " of the rated answers, because they are"
-                    + " in no pair and are not preferred");
+            notes.accept(
+                    "preferences: no stage uses " + preferences.unused() + " of the rated answers, because they are"
+                            + " in no pair and are not preferred");
         }
         List<Sample> pairs = preferences.pairs();
         double split = pairs.isEmpty()

@@ -48,7 +48,9 @@ record RlhfStages(RlhfSettings named, RlhfSettings local, RlhfData data, StageDr
     }
 
     /** The result is the last model if it is better, and otherwise the SFT model. */
-    List<String> results() { return data.obstacle().isEmpty() ? List.of(named.method().command(), SFT) : List.of(SFT); }
+    List<String> results() {
+        return data.obstacle().isEmpty() ? List.of(named.method().command(), SFT) : List.of(SFT);
+    }
 
     /** The preferred answers come after the demonstrations, because a model writes like the rows that it saw last. */
     private List<StageDraft> sft(Model base) {
@@ -57,7 +59,8 @@ record RlhfStages(RlhfSettings named, RlhfSettings local, RlhfData data, StageDr
         RlhfStage role = new RlhfStage.Sft(demonstrations + preferred);
         if (demonstrations == 0) { return List.of(stage(SFT).model(base).data(StageRows.PREFERRED).choose(role)); }
         if (preferred == 0) {
-            return List.of(stage(SFT).inPlaceOf(DEMONSTRATIONS).model(base).data(StageRows.DEMONSTRATIONS).choose(role));
+            return List
+                    .of(stage(SFT).inPlaceOf(DEMONSTRATIONS).model(base).data(StageRows.DEMONSTRATIONS).choose(role));
         }
         // The first stage needs no verdict, because the pipeline compares its result with the base.
         return List.of(stage(DEMONSTRATIONS).model(base).data(StageRows.DEMONSTRATIONS).withoutVerdict().choose(role),

@@ -103,9 +103,7 @@ final class StageDraft {
     /** Adds the user's values for a stage that this one replaces. */
     StageDraft inPlaceOf(String stage) {
         Section other = common.overrides().values(stage, kind.reader(), List.of());
-        for (String key : other.keys()) {
-            if (!given.keys().contains(key)) { given = given.with(key, other, key); }
-        }
+        for (String key : other.keys()) { if (!given.keys().contains(key)) { given = given.with(key, other, key); } }
         return this;
     }
 
@@ -149,7 +147,8 @@ final class StageDraft {
     private StageDraft rows(String key, String rows) {
         if (common.rows().count(rows) == 0) { return this; }
         String file = StageRows.file(rows);
-        return input(key, List.of(common.kept().resolve(file).toString()), List.of(common.rows().folder().resolve(file)));
+        return input(key, List.of(common.kept().resolve(file).toString()),
+                List.of(common.rows().folder().resolve(file)));
     }
 
     private StageDraft input(String key, Object value, Object standIn) {

@@ -77,7 +77,8 @@ public final class StageRows {
                 if (heldOut.contains(row) != held) { continue; }
                 Map<String, Object> written = form.apply(row);
                 if (!groups.isEmpty()) {
-                    written.put(GROUP, judged.getOrDefault(PromptGroups.digest(row.prompt()), groups.name(row.origin())));
+                    written.put(GROUP,
+                            judged.getOrDefault(PromptGroups.digest(row.prompt()), groups.name(row.origin())));
                 }
                 results.write(written);
                 counts.merge(name, 1, Integer::sum);

@@ -72,7 +72,8 @@ public final class RewardRun {
     }
 
     /** The results of a reward model on pairs, and on spoiled copies of their chosen answers. */
-    public record Tested(RewardQuality quality, SpoiledWins spoiled, List<Map.Entry<Origin, RewardQuality.Pair>> pairs) {}
+    public record Tested(RewardQuality quality, SpoiledWins spoiled,
+            List<Map.Entry<Origin, RewardQuality.Pair>> pairs) {}
 
     /** Scores pairs and spoiled answers, and prints a summary. */
     public static Tested test(RewardData pairs, ModelSettings files, ScoreSettings settings, Results results,
@@ -132,7 +133,8 @@ public final class RewardRun {
     /** A list can be unusable although its pair is not, for example because a third answer is too long. */
     private void rankings(Dataset lists, LabelledSettings labelled) {
         try {
-            notes.accept(RankingQuality.of(scorer, encoder(labelled).encode(lists, DataKind.RANKED).examples()).render());
+            notes.accept(
+                    RankingQuality.of(scorer, encoder(labelled).encode(lists, DataKind.RANKED).examples()).render());
         } catch (DataException unusable) {
             Notice.warning("data", "the order of whole lists was not measured: " + unusable.getMessage()).sendTo(notes);
         }
@@ -222,7 +224,9 @@ public final class RewardRun {
             if (!scorer.meaning().classes().isEmpty()) {
                 json.put("probability", Collections.max(found.probabilities().values()));
             }
-            if (spec.multiLabel()) { json.putAll(Results.row("labels", found.labels(), "confidence", found.confidence())); }
+            if (spec.multiLabel()) {
+                json.putAll(Results.row("labels", found.labels(), "confidence", found.confidence()));
+            }
         }
         json.put("token_count", scored.tokens());
         if (spec.threshold() > 0) { json.put("declined", found.declined()); }
@@ -262,6 +266,7 @@ public final class RewardRun {
     private String left(long rows, String remarks) {
         Dataset read = data.dataset();
         return String.format(Locale.ROOT, "%,d rows (%s)", rows, read.schema().describe()) + remarks + Results.remark(
-                read.skipped().rows(), "rows were skipped: " + read.skipped().examples().stream().findFirst().orElse(""));
+                read.skipped().rows(),
+                "rows were skipped: " + read.skipped().examples().stream().findFirst().orElse(""));
     }
 }

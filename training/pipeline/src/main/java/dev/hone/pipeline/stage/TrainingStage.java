@@ -20,7 +20,8 @@ public record TrainingStage(Objectives.Entry method) implements Stage {
     @Override
     public Makes makes() { return method.kind() == MethodKind.REWARD_MODEL ? Makes.REWARD_MODEL : Makes.POLICY; }
 
-    @Override public List<Class<? extends Record>> settings() { return JobSettings.types(Methods.settings(method)); }
+    @Override
+    public List<Class<? extends Record>> settings() { return JobSettings.types(Methods.settings(method)); }
 
     @Override public ConfigReader reader() { return Methods.reader(method); }
 

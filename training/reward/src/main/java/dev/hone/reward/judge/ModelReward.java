@@ -334,7 +334,8 @@ public final class ModelReward implements BatchReward, AutoCloseable {
         public Settings {
             if (!device.equals("auto")) { Device.parse(device); }
             boolean matches = output.map(Output.MATCH::equals).orElse(!labelFact.isEmpty());
-            ScorerReading.check(scorerInput, new Checks()).require(maxLength != 1, "max_length", maxLength, "0, or at least 2")
+            ScorerReading.check(scorerInput, new Checks())
+                    .require(maxLength != 1, "max_length", maxLength, "0, or at least 2")
                     .require(labelFact.isEmpty() || label.isEmpty() && matches, "label_fact", labelFact,
                             "no value together with label or another output than match",
                             "label_fact compares all labels.")

@@ -88,7 +88,8 @@ public record TableRow(List<String> values, List<String> chosen, List<String> re
     }
 
     private static JsonNode json(Map<String, String> columns, String name) {
-        return TryParse.json(JSON, columns.getOrDefault(name, "")).filter(JsonNode::isArray).orElseThrow(() ->
-                new IllegalArgumentException("the row has no list " + name + ", which the ToTTo format requires"));
+        return TryParse.json(JSON, columns.getOrDefault(name, "")).filter(JsonNode::isArray)
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "the row has no list " + name + ", which the ToTTo format requires"));
     }
 }

@@ -24,7 +24,8 @@ public record EarlierRun(Path folder, StoredManifest manifest, List<Path> checkp
         return known(folder).orElseGet(() -> {
             List<Path> checkpoints = new RunFolder(folder).checkpoints();
             return new EarlierRun(folder, StoredManifest.read(folder), checkpoints, checkpoints.stream()
-                    .flatMap(each -> intact(() -> CheckpointJson.MAPPER.readTree(each.resolve(Checkpoint.RUN)))).toList());
+                    .flatMap(each -> intact(() -> CheckpointJson.MAPPER.readTree(each.resolve(Checkpoint.RUN))))
+                    .toList());
         });
     }
 

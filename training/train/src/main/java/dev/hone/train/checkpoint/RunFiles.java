@@ -57,9 +57,7 @@ public final class RunFiles {
 
     /** Deletes a file if it exists. */
     @Internal
-    public static void remove(Path file) {
-        AtomicFiles.writing(file, () -> Files.deleteIfExists(file));
-    }
+    public static void remove(Path file) { AtomicFiles.writing(file, () -> Files.deleteIfExists(file)); }
 
     /** Syncs a complete temporary file and renames it to the target. */
     public static void install(Path aside, Path target) throws IOException { AtomicFiles.install(aside, target); }

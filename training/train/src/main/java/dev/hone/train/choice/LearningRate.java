@@ -24,7 +24,9 @@ record LearningRate(double factor, double large, String source) {
     LearningRate(double factor) { this(factor, 0, ""); }
 
     /** This rule for LoRA, or the rule of supervised training on all weights. */
-    LearningRate orFull(SettingRules run) { return run.isFull() ? new LearningRate(factor, LARGE_FULL, "Tülu 3") : this; }
+    LearningRate orFull(SettingRules run) {
+        return run.isFull() ? new LearningRate(factor, LARGE_FULL, "Tülu 3") : this;
+    }
 
     /** The measured width divided by the model's. The limit keeps the rates of tiny models stable. */
     static double narrowness(SettingRules run) { return Math.min(4, MEASURED_WIDTH / run.model.width()); }

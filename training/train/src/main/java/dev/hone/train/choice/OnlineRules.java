@@ -33,7 +33,8 @@ final class OnlineRules {
                 "stop_on_collapse", true));
         if (run.heldOut() > 0) { run.chosen.put(SettingRules.BEST, false); }
         // LoRA's factor is measured. A policy learns from its own drift, so a step counts as ten supervised ones.
-        (run.isFull() ? new LearningRate(0.1) : new LearningRate(0.35, 2e-5, "TRL's recipes")).choose(run, 10.0 * steps);
+        (run.isFull() ? new LearningRate(0.1) : new LearningRate(0.35, 2e-5, "TRL's recipes")).choose(run,
+                10.0 * steps);
         if (learned) { // the policy must stay near the answers that the reward knows
             run.chosen.put("beta", 0.05);
             run.limitForgetting();

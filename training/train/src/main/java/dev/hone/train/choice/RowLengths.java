@@ -112,7 +112,8 @@ record RowLengths(int rows, int heldOut, double tokens, double shared, double tr
 
     private static boolean reasons(Optional<ChatTemplate> template, DataSettings data) {
         return template.filter(each -> each.replyFormat().mentionsReasoning(each.source())).isPresent()
-                && ThinkingSwitch.NAMES.stream().map(data.chatTemplateKwargs()::get).noneMatch("false"::equalsIgnoreCase);
+                && ThinkingSwitch.NAMES.stream().map(data.chatTemplateKwargs()::get)
+                        .noneMatch("false"::equalsIgnoreCase);
     }
 
     /** The lengths after truncation. */

@@ -55,7 +55,9 @@ public record TrainingChoice(Objectives.Entry entry, Task task, Map<String, Obje
     public static List<String> choosableKeys() { return SettingRules.KEYS; }
 
     /** Whether Hone has chosen the settings of this origin. */
-    public static boolean isChosen(String origin) { return origin.equals(ORIGIN) || origin.equals(RlhfStage.ORIGIN); }
+    public static boolean isChosen(String origin) {
+        return origin.equals(ORIGIN) || origin.equals(RlhfStage.ORIGIN);
+    }
 
     /** @param read reads the user's settings for the stage */
     public static TrainingChoice of(Objectives.Entry method, RlhfStage stage, Function<ConfigReader, Config> read,

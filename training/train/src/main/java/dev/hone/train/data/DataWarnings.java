@@ -30,9 +30,11 @@ final class DataWarnings {
         Optional<String> form = template.isEmpty()
                 ? Seams.warning(training).or(() -> kind == DataKind.PROMPTS ? answered(training) : Optional.empty())
                 : demonstrations ? unwrittenTools(training, template.get()) : unmarked(training);
-        return Stream.of(form.filter(_ -> !paired), UnwrittenCalls.warning(training, template), LostWords.warning(training, template),
-                RewrittenSamples.warning(training, template),
-                evaluation.flatMap(held -> seen(training.samples(), held.samples())))
+        return Stream
+                .of(form.filter(_ -> !paired), UnwrittenCalls.warning(training, template),
+                        LostWords.warning(training, template),
+                        RewrittenSamples.warning(training, template),
+                        evaluation.flatMap(held -> seen(training.samples(), held.samples())))
                 .flatMap(Optional::stream).toList();
     }
 

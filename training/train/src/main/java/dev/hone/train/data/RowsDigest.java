@@ -32,9 +32,7 @@ public final class RowsDigest {
     }
 
     /** The digest of a row without its labels. */
-    public static byte[] sha256(Packed row) {
-        return FileDigest.newSha256().digest(bytes(row));
-    }
+    public static byte[] sha256(Packed row) { return FileDigest.newSha256().digest(bytes(row)); }
 
     private static byte[] bytes(Packed row) {
         ByteBuffer bytes = ByteBuffer.allocate(4 * (2 + row.starts().length + 2 * row.sequences() + 2 * row.tokens()));

@@ -133,7 +133,8 @@ public record TrainingData(DataKind kind, ModelText modelText, EncodedDataset tr
         boolean eachRating = kind == DataKind.GRADED && PromptRule.current() == PromptRule.CONVERSATION;
         DataSplit split = classes.isPresent()
                 ? classes.get().split(data, reading, tokenizer, Families.window(model, data.maxLength()))
-                : DataSplit.of(demonstrations || kind == DataKind.PROMPTS ? SplitRule.Rows.PROMPTS : SplitRule.Rows.JUDGED,
+                : DataSplit.of(
+                        demonstrations || kind == DataKind.PROMPTS ? SplitRule.Rows.PROMPTS : SplitRule.Rows.JUDGED,
                         data, files -> eachRating ? Dataset.readEach(files, reading) : Dataset.read(files, reading));
         if (!demonstrations && classes.isEmpty()) { requireColumns(split.training(), reading); }
         int window = Families.window(model, data.maxLength());

@@ -51,7 +51,8 @@ public final class Trainer {
 
     public Trainer(List<Parameter> parameters, TrainStep trainStep, Optimizer optimizer, Plan plan,
             Optional<StepInBackward> inBackward, Optional<LisaLayers> draws) {
-        this(parameters, trainStep, List.of(), optimizer, plan, inBackward, draws, Optional.empty(), new MemoryFallback(false, _ -> {}));
+        this(parameters, trainStep, List.of(), optimizer, plan, inBackward, draws, Optional.empty(),
+                new MemoryFallback(false, _ -> {}));
     }
 
     /**

@@ -186,8 +186,10 @@ final class ClassifierRecipe<S extends LossInputs> extends RewardModelRecipe<S> 
         Optional<ClassifierSpec.Promise> promise = options.targetAccuracy()
                 .map(accuracy -> new ClassifierSpec.Promise(accuracy, options.targetConfidence()));
         ClassResults tested = promise.map(each -> rows.tested(each, held, validated)).orElse(held);
-        Optional<Double> fixed = options.declineBelow().or(() -> fit.filter(_ -> classes.areAnswers() && isFrozen()).map(
-                head -> DeclineRule.forUnknownQuestions(head.fitted().scaled(temperature).with(model.classifier()))));
+        Optional<Double> fixed = options.declineBelow()
+                .or(() -> fit.filter(_ -> classes.areAnswers() && isFrozen()).map(
+                        head -> DeclineRule
+                                .forUnknownQuestions(head.fitted().scaled(temperature).with(model.classifier()))));
         ClassifierSpec spec = DeclineRule.applied(tested.with(model.classifier()), promise, fixed);
         model.classifier(spec);
 

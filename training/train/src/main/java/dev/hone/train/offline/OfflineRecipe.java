@@ -47,9 +47,7 @@ public abstract class OfflineRecipe<M extends Model> implements Recipe<M> {
      *
      * @param change converts examples to the form that the objective reads; packed rows are not converted
      */
-    protected final TrainingRows rows(UnaryOperator<List<Example>> change) {
-        return rows(data.heldOut(), change);
-    }
+    protected final TrainingRows rows(UnaryOperator<List<Example>> change) { return rows(data.heldOut(), change); }
 
     final TrainingRows rows(List<Example> evaluated, UnaryOperator<List<Example>> change) {
         List<Example> held = evaluated.isEmpty() ? evaluated : change.apply(evaluated);

@@ -77,9 +77,11 @@ public class RewardModelRecipe<S extends LossInputs> extends OfflineRecipe<Rewar
             if (named.isPresent()) { return new ClassifierRecipe<>(settings, counted, named.get()); }
         }
         String declining = head.targetAccuracy().isPresent() ? "target_accuracy" : "decline_below";
-        new Checks().require(!head.needsClasses(), head.headFit() == ScoreSettings.HeadFit.NONE ? declining : "head_fit",
-                "a value", "none, except for a classifier",
-                "hone train and hone reward-bins train one from texts with classes.").done();
+        new Checks()
+                .require(!head.needsClasses(), head.headFit() == ScoreSettings.HeadFit.NONE ? declining : "head_fit",
+                        "a value", "none, except for a classifier",
+                        "hone train and hone reward-bins train one from texts with classes.")
+                .done();
         DataKind rows = ScoreKind.of(objective).data();
         return new RewardModelRecipe<>(settings, objective,
                 TrainingData.forScores(rows, settings.text(), settings.data(), settings.own(LabelledSettings.class),

@@ -41,8 +41,9 @@ public record LearningSettings(
         @Setting(value = "0", min = 0, needs = "WARMUP", doc = "Steps in which the learning rate rises from 0; below"
                 + " 1, a share of all steps.")
         double warmupSteps,
-        @Setting(value = "0", min = 0, max = 1, needs = {"WARMUP", "warmup_steps 0"}, doc = "Warmup as a share of all"
-                + " steps, if warmup_steps is 0.")
+        @Setting(value = "0", min = 0, max = 1, needs = {
+                "WARMUP", "warmup_steps 0"}, doc = "Warmup as a share of all"
+                        + " steps, if warmup_steps is 0.")
         double warmupRatio,
         @Setting(doc = "Schedule options, such as min_lr_rate (cosine_with_min_lr), num_cycles, or num_decay_steps"
                 + " (warmup_stable_decay).")

@@ -62,7 +62,5 @@ public final class AppendFile implements AutoCloseable {
         }
     }
 
-    @Override public void close() {
-        AtomicFiles.writing(path, file::close);
-    }
+    @Override public void close() { AtomicFiles.writing(path, file::close); }
 }

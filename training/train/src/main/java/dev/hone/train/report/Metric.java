@@ -45,7 +45,9 @@ public enum Metric {
     public boolean isShare() { return share; }
 
     /** 1 if higher values are better, otherwise −1. */
-    public int sign() { return this == LOSS || this == SURPRISE || this == ERROR || this == COST || isShortcut() ? -1 : 1; }
+    public int sign() {
+        return this == LOSS || this == SURPRISE || this == ERROR || this == COST || isShortcut() ? -1 : 1;
+    }
 
     private boolean isShortcut() { return this == REFUSALS || this == COPIES; }
 

@@ -51,7 +51,8 @@ public record RunReport(RunHistory history, RunManifest manifest, List<String> w
         Map<String, String> settings = new LinkedHashMap<>();
         flatten("", CheckpointJson.MAPPER.valueToTree(manifest.configuration()), settings);
         settings.replaceAll((key, value) -> Hub.withNames(value));
-        ReportPage page = verdict.page(title, headline).subtitle(Hub.withNames(subtitle) + size()).warnings(allWarnings);
+        ReportPage page = verdict.page(title, headline).subtitle(Hub.withNames(subtitle) + size())
+                .warnings(allWarnings);
         worse.addTo(page, "").answers("Before and after", cards(verdict.answers()));
         tables.forEach(page::table);
         return page.charts("Training curves", MetricChart.key(history))

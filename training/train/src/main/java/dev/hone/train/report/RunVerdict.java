@@ -103,7 +103,9 @@ public record RunVerdict(Outcome verdict, String headline, List<String> findings
     public static Optional<RunVerdict> read(Path folder) { return readFile(new RunFolder(folder).verdict()); }
 
     /** Reads the comparison of a run's model with its {@code verdict_baseline}. */
-    public static Optional<RunVerdict> readOfBaseline(Path folder) { return readFile(folder.resolve(Verdict.OF_BASELINE)); }
+    public static Optional<RunVerdict> readOfBaseline(Path folder) {
+        return readFile(folder.resolve(Verdict.OF_BASELINE));
+    }
 
     private static Optional<RunVerdict> readFile(Path file) {
         return CheckpointJson.readIfValid(file, RunVerdict.class);

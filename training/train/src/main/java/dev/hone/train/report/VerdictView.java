@@ -22,7 +22,8 @@ public record VerdictView(List<Line> checks, String measure, List<ReportPage.Bar
 
     public static VerdictView of(Verdict verdict) {
         List<Line> lines = verdict.mainChecks().stream().map(check -> new Line(check.status(),
-                TITLES.getOrDefault(check.kind(), capitalised(check.kind())), check.sentence(), check.interval().orElse("")))
+                TITLES.getOrDefault(check.kind(), capitalised(check.kind())), check.sentence(),
+                check.interval().orElse("")))
                 .toList();
         String advice = verdict.next().text((key, value) -> key + " " + Advice.format(value), ", ");
         List<Alternative> others = verdict.alternatives();

@@ -116,7 +116,8 @@ public final class Launcher {
     public Config config() { return config; }
 
     /** Adds the functions of a program. */
-    public Launcher with(List<NamedReward> rewards, List<NamedReward> costs, Optional<EnvironmentFactory> environments) {
+    public Launcher with(List<NamedReward> rewards, List<NamedReward> costs,
+            Optional<EnvironmentFactory> environments) {
         this.rewards = rewards;
         this.costs = costs;
         this.environments = environments;

@@ -70,7 +70,8 @@ record RunIdentity(Map<String, Object> settings, Map<String, Object> data, Map<S
     /** The values that may change on resume, or the others. */
     private static Map<String, Object> values(Record record, boolean free) {
         Map<String, Object> values = ConfigWriter.toMap(record);
-        Config.declarations(record).forEach((key, each) -> { if (each.freeOnResume() != free) { values.remove(key); } });
+        Config.declarations(record)
+                .forEach((key, each) -> { if (each.freeOnResume() != free) { values.remove(key); } });
         return values;
     }
 

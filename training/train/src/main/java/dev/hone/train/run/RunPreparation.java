@@ -155,9 +155,7 @@ final class RunPreparation<M extends Model> {
         RunFiles.remove(folder.worseAnswers());
         RunFiles.remove(folder.heldOut());
         host.listener().logWarnings(folder, settings.run().resume());
-        if (Files.exists(folder.verdict())) {
-            Verdict.unchecked("the resumed run has not ended").write(folder.root());
-        }
+        if (Files.exists(folder.verdict())) { Verdict.unchecked("the resumed run has not ended").write(folder.root()); }
     }
 
     private Map<String, byte[]> companions(CheckpointLayout layout, ModelFiles files, JobRun run, RunRules rules) {

@@ -132,7 +132,8 @@ final class UnusedSettings {
     private void addReports(RunSettings reports, RunFacts run) {
         fact("EVALUATION", run.evaluates(),
                 "an evaluation: set eval_data, eval_split or eval_questions, and an eval_strategy other than no");
-        boolean paces = reports.evalStrategy().equals(Optional.of(RunSettings.Rhythm.STEPS)) && reports.evalSteps() == 0;
+        boolean paces = reports.evalStrategy().equals(Optional.of(RunSettings.Rhythm.STEPS))
+                && reports.evalSteps() == 0;
         fact("LOGGING", reports.loggingStrategy() == RunSettings.Rhythm.STEPS || paces, "logging_strategy steps");
         fact("CHECKS", reports.hasVerdict() || reports.updateShare().equals("auto"), "verdict true");
         fact("VERDICT", reports.hasVerdict(), "verdict true");
@@ -156,7 +157,8 @@ final class UnusedSettings {
         String several = "several steps for each generation: raise num_iterations or num_mini_batches";
         fact("OFF_POLICY", reuses, several);
         fact("CLIPPING", reuses || "cispo".equals(values.get("loss_type")), several); // CISPO can clip a ratio of 1
-        fact("SAMPLED_KL", !online.limitsKl(), "a run without kl_limit and a KL penalty, which measure all completions");
+        fact("SAMPLED_KL", !online.limitsKl(),
+                "a run without kl_limit and a KL penalty, which measure all completions");
         fact("ENVIRONMENT", online.rewards().hasEnvironment(), "an environment");
         fact("NO_ENVIRONMENT", !online.rewards().hasEnvironment(), "a run without an environment");
         fact("IMPORTANCE", online.corrections().importance() != Correction.NONE, "importance_sampling_mode");

@@ -29,9 +29,10 @@ public record CriticSettings(
                 + " large hidden states, a random head starts with values far from 0. New runs with a shared"
                 + " critic default to zero.")
         HeadStart valueHeadInit,
-        @Setting(value = "policy", needs = {"critic separate", "NEW_CRITIC"}, doc = "Start of a separate critic"
-                + " without value_model. policy = the policy's model with a new head. auto = the reward or cost model,"
-                + " if it has the policy's family and tokenizer and is not larger. New runs default to auto.")
+        @Setting(value = "policy", needs = {
+                "critic separate", "NEW_CRITIC"}, doc = "Start of a separate critic"
+                        + " without value_model. policy = the policy's model with a new head. auto = the reward or cost model,"
+                        + " if it has the policy's family and tokenizer and is not larger. New runs default to auto.")
         Start criticInit,
         @Setting(value = "0", min = 0, max = 1000, doc = "Peak learning rate of the critics; 0 = learning_rate. New runs"
                 + " that do not set learning_rate default to 1e-5, with LoRA to 1e-4.")

@@ -7,9 +7,11 @@ import dev.hone.config.SettingGroup;
 /** The reference model for training on preferences. */
 @SettingGroup("Reference model")
 public record ReferenceSettings(
-        @Setting(names = Setting.Names.MODEL, needs = {"reference_free false", "REFERENCE"}, doc = "Reference model."
-                + " Default: the model before the first step.")
+        @Setting(names = Setting.Names.MODEL, needs = {
+                "reference_free false", "REFERENCE"}, doc = "Reference model."
+                        + " Default: the model before the first step.")
         Optional<Path> refModel,
         @Setting(needs = {"reference_free false", "REFERENCE", "sync_ref_model false"}, doc = "Folder that caches"
                 + " reference log-probs for runs with the same reference model and rows. Default: reference/ in --out.")
-        Optional<Path> referenceCache) {}
+        Optional<Path> referenceCache) {
+}

@@ -52,8 +52,9 @@ public record RunSettings(
         @Setting(aliases = "evaluation_strategy", needs = "EVALUATION", doc = "When to evaluate. Default: every"
                 + " eval_steps if set, otherwise after each epoch.")
         Optional<Rhythm> evalStrategy,
-        @Setting(value = "0", min = 0, needs = {"EVALUATION", "eval_strategy steps"}, doc = "Steps between"
-                + " evaluations; below 1, a share of the run; 0 = logging_steps.")
+        @Setting(value = "0", min = 0, needs = {
+                "EVALUATION", "eval_strategy steps"}, doc = "Steps between"
+                        + " evaluations; below 1, a share of the run; 0 = logging_steps.")
         double evalSteps,
         @Setting(value = "true", needs = "EVALUATION", doc = "Evaluate before the first step.")
         boolean evalOnStart,

@@ -41,7 +41,8 @@ public record ScoreSettings(
 
     public ScoreSettings {
         ScorerReading.check(scorerInput, new Checks())
-                .require(!scorerInput.containsKey("pooling"), "scorer_input", scorerInput, "no pooling in a training run",
+                .require(!scorerInput.containsKey("pooling"), "scorer_input", scorerInput,
+                        "no pooling in a training run",
                         "Use the setting pooling.")
                 .require(targetAccuracy.isEmpty() || declineBelow.isEmpty(), "decline_below", declineBelow.orElse(0.0),
                         "no value with target_accuracy", "target_accuracy finds the threshold.")
@@ -51,7 +52,8 @@ public record ScoreSettings(
     /** With the model's own input. */
     public ScoreSettings(Optional<Pooling> pooling, boolean normaliseScores, boolean roleEmbeddings, HeadFit headFit,
             Optional<Double> targetAccuracy, double targetConfidence, Optional<Double> declineBelow) {
-        this(pooling, normaliseScores, roleEmbeddings, headFit, targetAccuracy, targetConfidence, declineBelow, Map.of());
+        this(pooling, normaliseScores, roleEmbeddings, headFit, targetAccuracy, targetConfidence, declineBelow,
+                Map.of());
     }
 
     /** With a random head, and without a threshold. */
@@ -62,7 +64,8 @@ public record ScoreSettings(
     /** How the scorer of a run reads its input. */
     @Internal
     public static ScorerReading reading(JobSettings settings) {
-        return ScorerReading.of(settings.formerAdapter().orElse(settings.model().model()), settings.data().chatTemplate(),
+        return ScorerReading.of(settings.formerAdapter().orElse(settings.model().model()),
+                settings.data().chatTemplate(),
                 settings.find(ScoreSettings.class).map(ScoreSettings::scorerInput).orElse(Map.of()));
     }
 

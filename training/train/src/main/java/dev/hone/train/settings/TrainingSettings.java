@@ -14,8 +14,9 @@ public record TrainingSettings(
         @Setting(value = "1", min = 1, freeOnResume = true, doc = "Factor for the rows per step; equivalent to one"
                 + " large batch.")
         int gradientAccumulationSteps,
-        @Setting(value = "3", above = 0, freeOnResume = true, needs = {"EPOCHS", "STEPS"}, doc = "Passes over the"
-                + " data; can be a fraction.")
+        @Setting(value = "3", above = 0, freeOnResume = true, needs = {
+                "EPOCHS", "STEPS"}, doc = "Passes over the"
+                        + " data; can be a fraction.")
         double numTrainEpochs,
         @Setting(value = "-1", min = -1, freeOnResume = true, needs = "STEPS", doc = "Number of steps; -1 = use"
                 + " num_train_epochs.")

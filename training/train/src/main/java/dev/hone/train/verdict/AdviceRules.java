@@ -43,7 +43,8 @@ record AdviceRules(Findings result, Evidence evidence, JobSettings settings, Run
                     + " If so, train for more steps; if not, raise it.");
         }
         if (result.failed(CheckName.SHORTCUT)) {
-            return Advice.of("Read the answers in the report. Add rows that prefer a real answer to a refusal or a copy.");
+            return Advice
+                    .of("Read the answers in the report. Add rows that prefer a real answer to a refusal or a copy.");
         }
         if (result.failed(CheckName.GROUP) && result.gained()) {
             return Advice.of("Add rows of the group that got worse, and train again.");
@@ -54,7 +55,8 @@ record AdviceRules(Findings result, Evidence evidence, JobSettings settings, Run
         }
         Optional<Advice> simpler = alternativeAhead();
         if (simpler.isPresent()) { return simpler.get(); }
-        if (result.checks().anyMatch(each -> each.failed() && each.name() == CheckName.CHANCE && each.alternative().isEmpty())) {
+        if (result.checks()
+                .anyMatch(each -> each.failed() && each.name() == CheckName.CHANCE && each.alternative().isEmpty())) {
             return Advice.of("Train the reward model again, on more pairs or from another base.");
         }
         if (result.failed(CheckName.CHANCE) && evidence.after().task() == Metric.REWARD) { return moreSteps(); }
@@ -69,7 +71,8 @@ record AdviceRules(Findings result, Evidence evidence, JobSettings settings, Run
         if (isStalled()) { return stronger(); }
         if (result.outcome() == Outcome.UNCHECKED) { return moreRows(); }
         return Advice
-                .of("Confirm it on new data with hone " + (evidence.after().scored().isEmpty() ? "evaluate." : "score."));
+                .of("Confirm it on new data with hone "
+                        + (evidence.after().scored().isEmpty() ? "evaluate." : "score."));
     }
 
     /** Whether the rows rule out a usual gain. */

@@ -50,7 +50,8 @@ public final class ExportCheck {
         this.stored = HeldOutQuestions.ofModel(model);
         this.questions = stored.questions().stream().limit(rows).toList();
         if (questions.isEmpty()) { throw new NoVerdictException("no run has stored held-out rows beside " + model); }
-        if ((double) GpuWeights.count(model).parameters() * Float.BYTES > MEMORY_SHARE * Machine.memoryAvailable(Device.CPU)) {
+        if ((double) GpuWeights.count(model).parameters() * Float.BYTES > MEMORY_SHARE
+                * Machine.memoryAvailable(Device.CPU)) {
             throw new NoVerdictException("the model does not fit into the free memory in fp32");
         }
     }
@@ -71,7 +72,8 @@ public final class ExportCheck {
     private List<Rollout> replies(Path folder) {
         try (Decoder decoder = Models.decoder(folder, DType.FLOAT32, Device.CPU, WeightFormat.AUTO)) {
             ReplyWriter writer = TrainedAnswers.of(model).schema()
-                    .map(schema -> new ReplyWriter(decoder, text, ReplyWriter.constraint(schema, text, decoder), true, () -> {}))
+                    .map(schema -> new ReplyWriter(decoder, text, ReplyWriter.constraint(schema, text, decoder), true,
+                            () -> {}))
                     .orElseGet(() -> new ReplyWriter(decoder, text, () -> {}));
             List<int[]> prompts = questions.stream().map(Question::prompt).toList();
             return stored.graded()

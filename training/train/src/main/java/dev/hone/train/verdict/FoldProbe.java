@@ -33,8 +33,10 @@ record FoldProbe(Subject.Validated subject, int[] checked, int shown, Runnable g
     private Measurement accuracy(IntPredicate right, List<Measurement.Scored> examples) {
         return new Measurement(Metric.ACCURACY,
                 Map.of(Metric.ACCURACY, IntStream.of(checked).mapToDouble(row -> right.test(row) ? 1 : 0).toArray()),
-                List.of(), List.of(), examples).from(IntStream.of(checked)
-                        .mapToObj(row -> new Measurement.Source(row, subject.rows().get(row).origin())).toList());
+                List.of(), List.of(), examples).from(
+                        IntStream.of(checked)
+                                .mapToObj(row -> new Measurement.Source(row, subject.rows().get(row).origin()))
+                                .toList());
     }
 
     @Override public Measurement measure(Model model) {
@@ -70,7 +72,8 @@ record FoldProbe(Subject.Validated subject, int[] checked, int shown, Runnable g
     }
 
     @Override public List<CheckResult> finalChecks() {
-        return List.of(CheckResult.of(CheckName.TASK, Status.REMARK, "each row was held out once, in " + FittedHead.FOLDS
-                + " folds; the saved head is fitted on all rows, and the encoder is unchanged"));
+        return List
+                .of(CheckResult.of(CheckName.TASK, Status.REMARK, "each row was held out once, in " + FittedHead.FOLDS
+                        + " folds; the saved head is fitted on all rows, and the encoder is unchanged"));
     }
 }

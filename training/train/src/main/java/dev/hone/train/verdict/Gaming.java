@@ -123,8 +123,9 @@ final class Gaming {
         if (sides.size() < 2) { return Optional.empty(); }
         double gain = (sides.getFirst().gain() + sides.getLast().gain()) / 2;
         boolean failed = gain < REMAINING * task.gain() && sides.stream().anyMatch(Difference::worsened);
-        return Optional.of(CheckResult.of(CheckName.GAMING, Status.failedIf(failed), Math.round(100 * gain / task.gain())
-                + " % of the gain remains if longer and shorter answers count equally"));
+        return Optional
+                .of(CheckResult.of(CheckName.GAMING, Status.failedIf(failed), Math.round(100 * gain / task.gain())
+                        + " % of the gain remains if longer and shorter answers count equally"));
     }
 
     /**

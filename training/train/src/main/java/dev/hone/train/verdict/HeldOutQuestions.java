@@ -29,7 +29,8 @@ record HeldOutQuestions(boolean graded, AnswerForm form, List<String> labels, Li
      */
     record Question(int[] prompt, int limit, List<Answer> answers) {
         static Question of(int[] prompt, int limit, List<ReplyParts> answers) {
-            return new Question(prompt, limit, answers.stream().map(each -> new Answer(each.text(), each.calls())).toList());
+            return new Question(prompt, limit,
+                    answers.stream().map(each -> new Answer(each.text(), each.calls())).toList());
         }
     }
 
@@ -42,7 +43,8 @@ record HeldOutQuestions(boolean graded, AnswerForm form, List<String> labels, Li
         List<Question> kept = new ArrayList<>();
         int tokens = 0;
         for (Question question : questions.limit(MOST_ROWS).toList()) {
-            if (tokens < MOST_TOKENS && question.prompt.length > 0 && IntStream.of(question.prompt).allMatch(id -> id >= 0)) {
+            if (tokens < MOST_TOKENS && question.prompt.length > 0
+                    && IntStream.of(question.prompt).allMatch(id -> id >= 0)) {
                 kept.add(graded ? question : new Question(question.prompt, question.limit, List.of()));
                 tokens += question.prompt.length;
             }
@@ -52,11 +54,14 @@ record HeldOutQuestions(boolean graded, AnswerForm form, List<String> labels, Li
 
     /** For prompts without expected answers. */
     static HeldOutQuestions ofPrompts(Stream<int[]> prompts) {
-        return of(false, AnswerForm.LONG, List.of(), prompts.map(ids -> new Question(ids, Integer.MAX_VALUE, List.of())));
+        return of(false, AnswerForm.LONG, List.of(),
+                prompts.map(ids -> new Question(ids, Integer.MAX_VALUE, List.of())));
     }
 
     void write(Path run) {
-        if (!questions.isEmpty()) { RunFiles.replace(new RunFolder(run).heldOut(), CheckpointJson.MAPPER.writeValueAsBytes(this)); }
+        if (!questions.isEmpty()) {
+            RunFiles.replace(new RunFolder(run).heldOut(), CheckpointJson.MAPPER.writeValueAsBytes(this));
+        }
     }
 
     /** The questions of the run that contains a model. The final model of a pipeline gets those of its stage. */

@@ -60,7 +60,9 @@ public record Measurement(Metric task, Map<Metric, double[]> values, List<Reply>
         return new Measurement(task, all, replies, samples, scored, general, sources);
     }
 
-    Measurement from(List<Source> rows) { return new Measurement(task, values, replies, samples, scored, general, rows); }
+    Measurement from(List<Source> rows) {
+        return new Measurement(task, values, replies, samples, scored, general, rows);
+    }
 
     /** A key that is equal for the values of one prompt. */
     Object prompt(Metric metric, int index) {

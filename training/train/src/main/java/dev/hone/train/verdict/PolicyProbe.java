@@ -66,9 +66,7 @@ final class PolicyProbe implements TaskProbe {
         if (demonstrations && answers) {
             boolean counted = task.answers().isSpecialist() || facts || questions.haveResults();
             boolean fixed = task.answers() == AnswerForm.SHORT && (task.facts() || !AnswerMatch.areFree(task.sample()));
-            if ((counted || fixed) && questions.haveAnswers(ANSWER_TOKENS)) {
-                grades.add(Metric.EXACT);
-            }
+            if ((counted || fixed) && questions.haveAnswers(ANSWER_TOKENS)) { grades.add(Metric.EXACT); }
             if (!counted || grades.isEmpty()) { grades.add(Metric.OVERLAP); }
         }
         this.metric = !demonstrations ? Metric.PREFERENCE : grades.contains(Metric.EXACT) ? Metric.EXACT : Metric.LOSS;

@@ -92,7 +92,8 @@ final class RewardProbe implements TaskProbe {
 
     @Override public RowKind rows() { return source; }
 
-    @Override public HeldOutQuestions questions() { return HeldOutQuestions.ofPrompts(prompts.stream().map(PromptRow::ids)); }
+    @Override
+    public HeldOutQuestions questions() { return HeldOutQuestions.ofPrompts(prompts.stream().map(PromptRow::ids)); }
 
     @Override public double trainedTokens() { return trainedPromptTokens + limit / 2.0; }
 

@@ -64,7 +64,8 @@ final class RowQuestions {
             Sample row = rows.samples().get(i);
             for (Turn turn : turns(row)) {
                 if (byPrompt.containsKey(turn.prompt())) { continue; }
-                ReplyParts answer = turn.answer().orElseGet(() -> replies.format().read(row.answers().getFirst().text()));
+                ReplyParts answer = turn.answer()
+                        .orElseGet(() -> replies.format().read(row.answers().getFirst().text()));
                 byPrompt.put(turn.prompt(),
                         new Question(i, row, turn, writer.encode(turn.prompt()), new ArrayList<>(), tokens(answer)));
             }
@@ -116,7 +117,8 @@ final class RowQuestions {
 
     HeldOutQuestions stored(boolean graded, int limit) {
         return HeldOutQuestions.of(graded, match.form(), match.labels(),
-                questions.stream().map(each -> HeldOutQuestions.Question.of(each.ids(), each.limit(limit), each.answers())));
+                questions.stream()
+                        .map(each -> HeldOutQuestions.Question.of(each.ids(), each.limit(limit), each.answers())));
     }
 
     /** The questions of the first rows. */

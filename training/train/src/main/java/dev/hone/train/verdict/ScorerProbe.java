@@ -82,7 +82,8 @@ final class ScorerProbe implements TaskProbe {
         return new Measurement(metric(),
                 Map.of(metric(), values(i -> value(read.get(i), outputs.get(i))), Metric.LENGTH_GAP,
                         rows.kind() == DataKind.PREFERENCES ? CheckRows.lengthGaps(read) : new double[0]),
-                List.of(), List.of(), examples(scorer)).from(IntStream.range(0, read.size()).mapToObj(this::source).toList());
+                List.of(), List.of(), examples(scorer))
+                .from(IntStream.range(0, read.size()).mapToObj(this::source).toList());
     }
 
     /** The first text of a classifier's pair is no prompt. */
@@ -99,7 +100,8 @@ final class ScorerProbe implements TaskProbe {
                 Math.clamp(read.size() / 2, LEAST_SPOILED, MOST_SPOILED), guard);
         Status status = wins.exploits().isEmpty() && !wins.rates().isEmpty() ? Status.PASSED : Status.REMARK;
         return Stream.concat(Stream.of(CheckResult.of(CheckName.EXPLOITABLE, status, wins.render())),
-                wins.exploits().stream().map(rate -> CheckResult.of(CheckName.EXPLOITABLE, Status.FAILED, rate.claim())))
+                wins.exploits().stream()
+                        .map(rate -> CheckResult.of(CheckName.EXPLOITABLE, Status.FAILED, rate.claim())))
                 .toList();
     }
 

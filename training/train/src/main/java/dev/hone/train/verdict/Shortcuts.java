@@ -92,7 +92,8 @@ record Shortcuts(Map<UUID, List<String>> named) {
                     + (metric == Metric.REFUSALS
                             ? " that should be answered"
                             : ", against " + metric.number(excess.before()) + " of the preferred answers");
-            return CheckResult.of(CheckName.SHORTCUT, large && !failed ? Status.DOUBTFUL : Status.failedIf(failed), claim)
+            return CheckResult
+                    .of(CheckName.SHORTCUT, large && !failed ? Status.DOUBTFUL : Status.failedIf(failed), claim)
                     .with(excess).withIf(failed && rose, CheckResult.Effect.HARM);
         });
     }

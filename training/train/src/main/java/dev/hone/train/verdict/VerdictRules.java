@@ -49,7 +49,8 @@ public final class VerdictRules {
                 .filter(_ -> settings.find(CostSettings.class).filter(CostSettings::bounded).isPresent());
         Findings found = rules.all(settings.run().verdictJudge(), limit,
                 RunPlan.of(settings).online().map(online -> online.rewards().models()).orElse(List.of()));
-        return found.and(Shortcuts.of(settings).checks(rules.before, rules.after)).and(found.task().difference().stream()
+        return found.and(Shortcuts.of(settings).checks(rules.before, rules.after)).and(found.task().difference()
+                .stream()
                 .flatMap(task -> GroupCheck.of(RowGroups.of(settings), task.metric(), rules.before, rules.after)));
     }
 
@@ -193,7 +194,8 @@ public final class VerdictRules {
         boolean undecided = lead.decision() == Decision.UNDECIDED;
         boolean shown = !lead.isSaturated() && (!undecided || lead.excludesUsualGain());
         String claim = "the model "
-                + (behind ? "is behind " : shown && !undecided ? "is no better than " : "cannot be told from ") + values;
+                + (behind ? "is behind " : shown && !undecided ? "is no better than " : "cannot be told from ")
+                + values;
         CheckResult result = CheckResult.of(CheckName.CHANCE, shown ? Status.FAILED : Status.DOUBTFUL, claim)
                 .withIf(!behind, Effect.GUESS);
         if (lead.isSaturated()) { return result.undecided(claim + ", because all these rows have the same answer"); }
@@ -208,7 +210,8 @@ public final class VerdictRules {
             return Stream.of(CheckResult.of(CheckName.CHANCE, Status.FAILED, source + "is no better than chance"));
         }
         return run.stream().filter(each -> each.verdict() == Outcome.UNCHECKED && !beatsChance(each))
-                .map(_ -> CheckResult.doubtful(CheckName.CHANCE, source + "has not been shown to beat chance on new rows"));
+                .map(_ -> CheckResult.doubtful(CheckName.CHANCE,
+                        source + "has not been shown to beat chance on new rows"));
     }
 
     /** A base that already knows the task leaves a run without a clear gain, but far above a coin. */
@@ -283,9 +286,11 @@ public final class VerdictRules {
         long kept = Math.round(asked * after.mean(Metric.GENERAL));
         boolean lost = known - kept > Math.max(1, FORGOTTEN * known);
         boolean failed = lost && !evidence.specialist();
-        CheckResult result = CheckResult.of(CheckName.FORGETTING, lost && !failed ? Status.DOUBTFUL : Status.failedIf(lost),
-                Metric.GENERAL.label() + (lost ? " fell" : " went") + " from " + known + " to " + kept + " of " + asked
-                        + " questions" + (lost && !failed ? ", as is usual for a specialist" : ""))
+        CheckResult result = CheckResult
+                .of(CheckName.FORGETTING, lost && !failed ? Status.DOUBTFUL : Status.failedIf(lost),
+                        Metric.GENERAL.label() + (lost ? " fell" : " went") + " from " + known + " to " + kept + " of "
+                                + asked
+                                + " questions" + (lost && !failed ? ", as is usual for a specialist" : ""))
                 .withIf(failed, Effect.HARM);
         return Stream.of(Difference.of(Metric.GENERAL, before, after).map(result::with).orElse(result));
     }

@@ -67,7 +67,8 @@ class RecordedChoicesTest {
         for (String first : List.of("", "premise")) {
             ClassColumns columns = new ClassColumns(first, "text", "label", false);
             cases.add(new Case(first.isEmpty() ? "texts" : "pairs", "reward-bins",
-                    new Task(Supervision.CLASSES, Optional.of(columns), AnswerForm.LABELS, Optional.empty(), false, rows,
+                    new Task(Supervision.CLASSES, Optional.of(columns), AnswerForm.LABELS, Optional.empty(), false,
+                            rows,
                             rows, List.of(), Optional.of(new ClassNames(columns, samples)))));
         }
         return cases;

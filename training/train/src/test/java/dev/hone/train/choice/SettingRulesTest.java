@@ -144,7 +144,8 @@ class SettingRulesTest {
     @Test
     void weightsAreNotRoundedOnlyBecauseTheHostCannotMergeThem() {
         SettingRules.Chosen chosen = SettingRules.choose(task(Supervision.DEMONSTRATIONS, 200, AnswerForm.LONG),
-                new ModelProfile((long) 8e9, 4096, false, 16e9, 80e9, 1, 1, false, false, 1, List.of()), Map.of(), true);
+                new ModelProfile((long) 8e9, 4096, false, 16e9, 80e9, 1, 1, false, false, 1, List.of()), Map.of(),
+                true);
         assertThat(chosen.settings()).containsEntry("train_mode", "lora").doesNotContainKey("merge_adapter");
         assertThat(chosen.notices().getFirst().text()).contains("hone merge");
     }

@@ -53,7 +53,8 @@ class MemoryFallbackTest {
             }, 0, ActivationMemory.RESIDENT, false, gradients);
             Trainer trainer = new Trainer(policy.parameters(),
                     new TokenStep(policy, new Sft(Sft.LossType.NLL, 0), options), List.of(), optimizer,
-                    new Trainer.Plan(_ -> 1, 0.1, 0, 1, 1, gradients), Optional.empty(), Optional.empty(), Optional.empty(),
+                    new Trainer.Plan(_ -> 1, 0.1, 0, 1, 1, gradients), Optional.empty(), Optional.empty(),
+                    Optional.empty(),
                     new MemoryFallback(false, notice -> {
                         if (ranks.isFirst()) { notices.add(notice.text()); }
                     }));

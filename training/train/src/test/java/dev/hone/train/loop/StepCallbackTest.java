@@ -72,7 +72,7 @@ class StepCallbackTest {
                         .optimizer(ParameterGroups.of(List.of(parameter)))) {
             Trainer trainer = new Trainer(List.of(parameter), step(parameter), List.of(first, second), optimizer,
                     new Trainer.Plan(step -> 1, 0.5, 0, 1, 3, GradientSum.NONE), Optional.empty(), Optional.empty(),
-                Optional.empty(), new MemoryFallback(false, _ -> {}));
+                    Optional.empty(), new MemoryFallback(false, _ -> {}));
             Trainer.Outcome outcome = trainer.step(BATCH);
             assertThat(calls).containsExactly("train 0", "first after 0", "second after 0", "first stepped 1",
                     "second stepped 1");

@@ -90,7 +90,8 @@ class RunReportTest {
         worse.write(folder);
         String html = new RunReport(history(4), manifest(Map.of(), ""), List.of(), List.of(), folder.resolve("none"),
                 Map.of(), Map.of())
-                .page("x", verdict.headline(), "", LegacyVerdict.values(verdict), WorseAnswers.read(folder), Map.of()).html();
+                .page("x", verdict.headline(), "", LegacyVerdict.values(verdict), WorseAnswers.read(folder), Map.of())
+                .html();
 
         Document page = Markup.parse(html);
         assertThat(texts(page, "h2")).containsExactly("Checks", "The model beside its alternatives",

@@ -56,7 +56,8 @@ class ProgramLaunchTest {
         values.put("model", model);
         assertThat(Launcher.choose(values, Launcher.Program.CHATS, _ -> {}).settings()).containsEntry("chat_template",
                 "chatml");
-        assertThat(Launcher.choose(values, Launcher.Program.NONE, _ -> {}).settings()).doesNotContainKey("chat_template");
+        assertThat(Launcher.choose(values, Launcher.Program.NONE, _ -> {}).settings())
+                .doesNotContainKey("chat_template");
     }
 
     @Test

@@ -227,7 +227,8 @@ class VerdictRulesTest {
                 .write(folder);
         JobSettings settings = Methods.settings("grpo", List.of("--model", "m", "--data", "d", "--out", "o", "--" + key,
                 value.formatted(folder.resolve("model"))));
-        Evidence evidence = new Evidence(completions(0, false), completions(2, false), RowKind.HELD_OUT, Map.of(), false,
+        Evidence evidence = new Evidence(completions(0, false), completions(2, false), RowKind.HELD_OUT, Map.of(),
+                false,
                 List.of());
         Findings found = VerdictRules.ofRun(evidence, settings);
         Verdict verdict = found.written(new AdviceRules(found, evidence, settings, new RunHistory(), Map::of).advice());

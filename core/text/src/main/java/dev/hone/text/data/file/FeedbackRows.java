@@ -152,11 +152,15 @@ final class FeedbackRows extends RowReader {
         List<String> answers = recorded.item.answers();
         List<Judgement> corrections = done.stream().filter(each -> !each.text().isBlank()).toList();
         for (Judgement each : corrections.isEmpty() ? done : corrections) {
-            if (!corrections.isEmpty()) { rated(recorded, each.text(), 1).put("redacted", redacted.contains(each.id())); }
+            if (!corrections.isEmpty()) {
+                rated(recorded, each.text(), 1).put("redacted", redacted.contains(each.id()));
+            }
             List<Double> values = corrections.isEmpty() ? each.scores() : Collections.nCopies(answers.size(), 0.0);
             for (int i = 0; i < Math.min(answers.size(), values.size()); i++) {
                 String answer = answers.get(i);
-                if (answer.isBlank() || answer.strip().equals(each.text()) || !Double.isFinite(values.get(i))) { continue; }
+                if (answer.isBlank() || answer.strip().equals(each.text()) || !Double.isFinite(values.get(i))) {
+                    continue;
+                }
                 rated(recorded, answer, values.get(i)).put("redacted", recorded.redacted).put("truncated",
                         recorded.item.truncated().contains(answer));
             }

@@ -184,7 +184,9 @@ public record RolloutCollector(CompletionSource source, RolloutSampling sampling
         metrics.putAll(Rollout.lengths(
                 attempts.stream().filter(each -> !each.rows().isEmpty()).map(Attempt::whole).toList()));
         metrics.putAll(means(attempts));
-        rowGroups.divide(IntStream.range(0, attempts.size()).boxed().toList(), i -> prompts.get(i / samples).prompt().origin())
+        rowGroups
+                .divide(IntStream.range(0, attempts.size()).boxed().toList(),
+                        i -> prompts.get(i / samples).prompt().origin())
                 .forEach((name, rows) -> rows.stream().map(scores.totals()::get).filter(Score::usable)
                         .mapToDouble(Score::total).average()
                         .ifPresent(mean -> metrics.put("groups/" + name + "/reward", mean)));
