@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
 
-/** What compare.py measures with each library. The arguments are a model, a file of texts, and the number of timed texts. */
+/** The measurements of compare.py with each library. The arguments are a model, a file of texts, and the number of timed texts. */
 final class Side {
     private Side() {}
 

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a second run of a pipeline does with its finished stages. */
+/** Finished stages in the second run of a pipeline. */
 @Tag("slow")
 class FinishedStagesTest {
     @TempDir

@@ -80,7 +80,7 @@ public record DecisionRule(boolean multiLabel, double threshold, double slope) {
     }
 
     /**
-     * The log-odds of the best class in a flat softmax, minus those of a guess. A sharp softmax compares only the best few
+     * The log-odds of the best class in a flat softmax, minus the log-odds of a guess. A sharp softmax compares only the best few
      * classes, and is often sure of an out-of-domain text. A flat one also notices that no class scores far above the rest.
      */
     public static double lead(double[] scores) {

@@ -16,7 +16,7 @@ public record KeptTexts(String first, String text, boolean cut) {
     /**
      * Texts that exceed the window lose their end, the longer one of a pair first.
      *
-     * @param separator stands between the texts of a pair
+     * @param separator joins the texts of a pair
      * @param tokens counts the tokens of a text, without begin and end tokens
      */
     public static KeptTexts of(String first, String separator, String text, int window, ToIntFunction<String> tokens) {

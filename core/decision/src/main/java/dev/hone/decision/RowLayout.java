@@ -40,7 +40,7 @@ public record RowLayout(Marks marks, Frame frame, String prefix, String separato
 
     /**
      * @param second the index from which tokens have type 1
-     * @param cut whether a part of a text is left out
+     * @param cut whether a text is truncated
      */
     public record Row(int[] ids, int second, boolean cut) {}
 

@@ -20,7 +20,7 @@ record ResumedData(Map<String, Object> settings) {
         return first.size() > stored(current).size() ? first : current.files();
     }
 
-    /** The selected files if one setting has all of them, or else none. */
+    /** The selected files if one setting has all of them; otherwise empty. */
     private List<String> stored(DataSelection selection) {
         try {
             List<String> files = selection.files();

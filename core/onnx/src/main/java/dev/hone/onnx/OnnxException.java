@@ -2,7 +2,7 @@ package dev.hone.onnx;
 
 import java.nio.file.Path;
 
-/** A folder cannot be opened, or its model cannot do what the program asks. */
+/** A folder cannot be opened, or its model does not support the call. */
 public final class OnnxException extends RuntimeException {
     OnnxException(String message) { super(message); }
 

@@ -5,7 +5,7 @@ import dev.hone.config.Internal;
 
 /** Invalid data. The message has the problem, the expected data, the place (file, line, field) and a way to fix it. */
 public class DataException extends HoneException {
-    /** The end of the message, if it tells how to name the columns by settings. */
+    /** The end of the message, if it explains how to name the columns by settings. */
     private String columnRemedy = "";
 
     public DataException(String message) { super(message); }

@@ -12,7 +12,7 @@ import org.springframework.beans.BeanUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * What differs in Spring AI 1.1, the version for Boot 3: options are mutable, the model runs the tools instead of the
+ * The differences of Spring AI 1.1, the version for Boot 3: options are mutable, the model runs the tools instead of the
  * client, and observations do not mark streams. This module is compiled with Spring AI 2, so it uses reflection.
  */
 final class SpringAi1 {

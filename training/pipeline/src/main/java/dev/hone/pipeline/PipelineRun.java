@@ -35,7 +35,7 @@ public final class PipelineRun {
         return this;
     }
 
-    /** Notes why later stages are missing. The model so far is kept, and its verdict is {@code unchecked}. */
+    /** Notes why later stages are missing. The last model remains, and its verdict is {@code unchecked}. */
     public PipelineRun endEarly(String reason) {
         if (stopped.isEmpty() && obstacle.isEmpty()) { obstacle = Optional.of(reason); }
         return this;
@@ -52,7 +52,7 @@ public final class PipelineRun {
 
     public List<Map<String, String>> table() { return results.stream().map(StageResult::row).toList(); }
 
-    /** Where the model comes from; empty if the pipeline has none. */
+    /** The origin of the model; empty without a model. */
     public Optional<String> origin() { return result().map(PipelineResult::origin); }
 
     private List<PipelineStage> stages() { return results.stream().map(StageResult::stage).toList(); }

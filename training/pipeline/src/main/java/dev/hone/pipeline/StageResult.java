@@ -2,7 +2,7 @@ package dev.hone.pipeline;
 
 import module java.base;
 
-/** What a run of a pipeline has done with a stage, with the stage's total time and its metrics. */
+/** The state of a stage after a run, with its total time and its metrics. */
 public record StageResult(PipelineStage stage, State state, double seconds, Map<String, Double> numbers) {
     private static final List<String> MAIN = List.of("win_rate", "eval_reward", "reward_before", "reward",
             "objective/kl", "rouge_l", "eval_accuracy", "accuracy", "eval_rewards/accuracies", "eval_rewards/margins",

@@ -72,7 +72,7 @@ public final class AtomicFiles {
         }
     }
 
-    /** Returns the sorted files and folders in a folder; none if it cannot be read. */
+    /** Returns the sorted files and folders in a folder; empty if it cannot be read. */
     public static List<Path> childrenIfReadable(Path folder) {
         try (Stream<Path> children = Files.list(folder)) {
             return children.sorted().toList();

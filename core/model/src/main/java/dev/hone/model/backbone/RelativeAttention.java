@@ -23,7 +23,7 @@ import dev.hone.tensor.autograd.Tape;
  * The attention of an encoder with {@link RelativePositions}. Sequences of similar lengths are padded together, so one
  * long text does not multiply the memory of many short ones.
  *
- * @param projections of the distances in each layer; empty unless they differ from those of the tokens
+ * @param projections of the distances in each layer; empty unless they differ from the tokens' projections
  */
 record RelativeAttention(RelativePositions form, ModelSpec spec, Embedding table, Optional<NormLayer> norm,
         List<Linear> projections) {

@@ -13,7 +13,7 @@ final class EncoderFamilies {
     private static final String SLIDING = "sliding_attention";
     private static final String DEBERTA = "deberta-v2";
     private static final String MPNET = "mpnet";
-    /** transformers computes MPNet's buckets with these numbers, whatever the configuration says. */
+    /** transformers computes MPNet's buckets with these numbers, and ignores the configuration. */
     private static final RelativePositions MPNET_BIAS = new RelativePositions.Bias(
             "mpnet.encoder.relative_attention_bias.weight", 32, 128);
 

@@ -5,7 +5,7 @@ import dev.hone.model.HubConfig;
 
 /** A table by which attention scores depend on the distance of two tokens. All layers share it. */
 public sealed interface RelativePositions {
-    /** Those of an encoder; empty for other models, and for encoders without any. */
+    /** The relative positions of an encoder; empty for other models, and for encoders without any. */
     static Optional<RelativePositions> of(HubConfig config) { return EncoderFamilies.relativePositions(config); }
 
     /** The name of the tensor. */

@@ -155,7 +155,7 @@ public record SentenceModules(List<Mode> pooling, List<Step> steps, List<ObjectN
         return path;
     }
 
-    /** The class of a module. Those of other libraries keep their package. */
+    /** The class of a module. Classes of other libraries keep their package. */
     private static String type(JsonNode module) {
         return module.path("type").asString("").replaceFirst("^sentence_transformers\\.(.*\\.)?", "");
     }

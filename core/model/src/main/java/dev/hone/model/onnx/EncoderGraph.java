@@ -155,7 +155,7 @@ final class EncoderGraph {
         return graph.op("Add", graph.op("Mul", x, table.apply("Cos")), graph.op("Mul", turned, table.apply("Sin")));
     }
 
-    /** What is added to the scaled scores: for padding, for keys beyond the window, and for relative positions. */
+    /** The bias of the scaled scores: for padding, for keys beyond the window, and for relative positions. */
     private String bias(int window) {
         String bias = graph.times(graph.op("Sub", graph.number(1), graph.unsqueeze(mask, 1, 2)), HIDDEN);
         if (window > 0) {

@@ -1,4 +1,4 @@
-/** Statistics for drafts: which tokens are likely, and what checking them costs. */
+/** Statistics for drafts: which tokens are likely, and the cost of checking them. */
 @NullMarked
 package dev.hone.rollout.draft;
 

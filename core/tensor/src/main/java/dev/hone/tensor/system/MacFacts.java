@@ -20,7 +20,7 @@ final class MacFacts implements SystemFacts {
     private static final int LONGEST_NAME = 256;
 
     private final NativeFunctions system;
-    /** Each call of {@code mach_host_self} adds a reference to this port, so it is kept. */
+    /** Each call of {@code mach_host_self} adds a reference to this port, so it is cached. */
     private final int host;
 
     MacFacts(NativeFunctions system) {

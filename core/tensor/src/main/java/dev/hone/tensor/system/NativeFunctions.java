@@ -2,7 +2,7 @@ package dev.hone.tensor.system;
 
 import module java.base;
 
-/** The functions of one native library. Tests replace those of other systems. */
+/** The functions of one native library. Tests replace the libraries of other systems. */
 @FunctionalInterface
 public interface NativeFunctions {
     /** As {@link NativeCalls#call}. */

@@ -24,7 +24,7 @@ public record Platform(String system, String arch, String version) {
     /** For example {@code macosx-arm64}. */
     public String name() { return system + "-" + arch; }
 
-    /** Why Hone's libtorch does not load here, and what works instead. Empty on a supported platform. */
+    /** Why Hone's libtorch does not load here, with the alternatives. Empty on a supported platform. */
     public Optional<String> obstacle() {
         String server = " call hone serve on Linux x86-64, Apple silicon or Windows.";
         return switch (name()) {

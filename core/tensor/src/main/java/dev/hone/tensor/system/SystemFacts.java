@@ -22,8 +22,8 @@ public interface SystemFacts {
      * Main memory.
      *
      * @param total all of it, or the limit of the container
-     * @param available what programs can get without swapping
-     * @param left what this process can still fill before the system ends it, with swap space
+     * @param available bytes that programs can get without swapping
+     * @param left bytes that this process can still fill before the system ends it, with swap space
      */
     record Memory(long total, long available, long left) {
         /** For a system that does not answer: plans get half of the memory, and no model is refused. */

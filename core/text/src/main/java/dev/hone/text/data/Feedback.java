@@ -9,20 +9,20 @@ import dev.hone.text.data.file.RatingCell;
 import tools.jackson.databind.SerializationFeature;
 
 /**
- * People's judgements from tables, annotations and recorders. It combines those of equal answers by their mean, makes
- * the rows of a method from them, and counts what became of them. The order of the judgements changes no row.
+ * People's judgements from tables, annotations and recorders. It averages the ratings of equal answers, makes
+ * the rows of a method from them, and counts their uses. The order of the judgements changes no row.
  */
 public final class Feedback {
-    /** Says what can be learned if all answers are good. */
+    /** The advice if all answers are good. */
     public static final String ONLY_GOOD = "Good answers alone can be imitated, with hone sft; other methods also need"
             + " bad ones";
-    /** Says what can be learned if all answers are bad. */
+    /** The advice if all answers are bad. */
     public static final String ONLY_BAD = "Bad answers alone do not show what to write; add good ones or corrections,"
             + " for example with hone annotate --task write";
     /** The value between a bad answer (0) and a good one (1), and that of a tie. */
     static final double NEUTRAL = 0.5;
 
-    /** What a number means. */
+    /** The meaning of a number. */
     private enum Scale {
         /** From 0 for a bad answer to 1 for a good one. */
         THUMB,
@@ -32,7 +32,7 @@ public final class Feedback {
         VOTE
     }
 
-    /** What is known about an answer beside its rating. */
+    /** The properties of an answer other than its rating. */
     enum Mark {
         TRUNCATED, REDACTED, UNSAFE
     }
@@ -134,7 +134,7 @@ public final class Feedback {
         return new Sample(row.prompt(), row.answers(), numbers, row.fields(), row.origin());
     }
 
-    /** What became of the judgements in {@link #emit}, in one line. */
+    /** The uses of the judgements in {@link #emit}, in one line. */
     String account() {
         long read = tallies.values().stream().mapToLong(tally -> tally.count).sum();
         long unused = tallies.values().stream().filter(tally -> !tally.used).mapToLong(tally -> tally.count).sum();
@@ -162,7 +162,7 @@ public final class Feedback {
         return warnings;
     }
 
-    /** Why there are no rows, and what can be learned instead. */
+    /** Why there are no rows, with advice. */
     String advice() {
         if (areAll(-1)) { return "all rated answers are bad. " + ONLY_BAD; }
         if (kind.compares() && areAll(1)) { return "all rated answers are good. " + ONLY_GOOD; }
@@ -188,7 +188,7 @@ public final class Feedback {
 
     private record Range(double low, double high) {}
 
-    /** The first usual scale that has all scores. Scores that are all negative, such as those of ranks, have none. */
+    /** The first usual scale that has all scores. Scores that are all negative, such as negated ranks, have no scale. */
     private static Optional<Range> range(DoubleSummaryStatistics scores) {
         return Stream.of(new Range(1, 5), new Range(0, 1), new Range(0, 4), new Range(0, 5), new Range(0, 10),
                 new Range(0, 100), new Range(-5, 5))
@@ -197,7 +197,7 @@ public final class Feedback {
     }
 
     /**
-     * What a pipeline learns from single rated answers.
+     * The rows that a pipeline gets from single rated answers.
      *
      * @param preferred the best answers to each prompt, unless they are bad
      * @param unused the number of answers that are in neither list
@@ -264,7 +264,7 @@ public final class Feedback {
                 + new TreeMap<>(row.fields());
     }
 
-    /** What a model reads of a passage. Other fields of its turns, such as ids and times, do not count. */
+    /** The part of a passage that a model reads. Other fields of its turns, such as ids and times, do not count. */
     private static String content(Passage passage) {
         Object parts = passage instanceof Passage.Dialogue dialogue
                 ? List.of(dialogue.messages().stream().map(Feedback::content).toList(), dialogue.tools(),

@@ -51,7 +51,7 @@ final class PairReader extends PassageReader {
                 : shared(chosenText, rejectedText);
     }
 
-    /** The chosen answer is what follows the user's last turn in a dialogue, as in ms-swift. */
+    /** The chosen answer follows the user's last turn in a dialogue, as in ms-swift. */
     private Sample lastReply(JsonNode rejected) {
         List<Message> turns = dialogue(turns(chosenField), chosenField).messages();
         int prompt = turns.stream().map(Message::role).toList().lastIndexOf(Role.USER) + 1;

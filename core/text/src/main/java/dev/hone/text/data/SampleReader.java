@@ -248,7 +248,7 @@ public final class SampleReader extends PassageReader {
         return rated;
     }
 
-    /** Whether a label says neither good nor bad. */
+    /** Whether a label means neither good nor bad. */
     static boolean isNeutral(JsonNode cell, Schema schema) {
         JsonNode value = RatingCell.value(cell);
         return schema.shape() == Shape.JUDGED && (BinaryLabel.isNeutral(value)

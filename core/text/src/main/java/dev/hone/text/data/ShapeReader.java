@@ -167,7 +167,7 @@ final class ShapeReader {
                 : columns.mostly(column, SampledColumns::isNumber);
     }
 
-    /** Whether a column says good or bad. The less its name tells, the clearer its values must be. */
+    /** Whether a column marks answers as good or bad. The vaguer its name, the clearer its values must be. */
     private boolean hasThumbs(String column) {
         List<JsonNode> values = columns.ratings(column);
         Predicate<JsonNode> binary = value -> BinaryLabel.ofRating(value).isPresent();

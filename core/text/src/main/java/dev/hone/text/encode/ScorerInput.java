@@ -63,7 +63,7 @@ public record ScorerInput(Format format, Mark beginToken, Mark endToken, String 
         return changed;
     }
 
-    /** Replaces {@link #values}, and adds each invalid value to the checks. Other names are left to the caller. */
+    /** Replaces {@link #values}, and adds each invalid value to the checks. The caller handles other names. */
     public ScorerInput with(Map<String, String> changes, Checks checks) {
         Changes given = new Changes(changes, checks);
         return new ScorerInput(given.choice("format", List.of(Format.values())).orElse(format),

@@ -14,7 +14,7 @@ import dev.hone.train.settings.RunSettings;
 public final class RankProcesses implements AutoCloseable {
     /** Exit code of a rank that ended because another one failed. */
     public static final int LOST_PEER = 4;
-    /** The system property that tells a rank that this class has started it. */
+    /** The system property that marks a rank started by this class. */
     public static final String LAUNCHED = "hone.launched";
     /** Each rank is a process of the {@code hone} program. */
     private static final String MAIN = "dev.hone.cli.main.Main";

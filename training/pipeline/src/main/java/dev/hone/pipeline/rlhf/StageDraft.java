@@ -26,7 +26,7 @@ final class StageDraft {
     private final Stage kind;
     private final Common common;
     private final Map<String, Object> section;
-    /** By key, existing files in the place of those that the stage will read. */
+    /** By key, existing files that replace the files that the stage will read. */
     private final Map<String, Object> standIns = new HashMap<>();
     private final Map<String, Object> chosen = new LinkedHashMap<>();
     private Section given;
@@ -92,7 +92,7 @@ final class StageDraft {
 
     void plainText() { section.putIfAbsent(TEMPLATE, "none"); }
 
-    /** Leaves out the policy's chat template. Values that the user has given to this stage alone stay. */
+    /** Leaves out the policy's chat template. Values that the user has given only to this stage stay. */
     StageDraft withoutTemplate() {
         section.remove(TEMPLATE);
         given = common.overrides().values(name, kind.reader(),

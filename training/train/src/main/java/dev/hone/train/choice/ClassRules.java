@@ -5,7 +5,7 @@ import dev.hone.decision.ClassSpelling;
 import dev.hone.text.data.ClassColumns;
 import dev.hone.text.data.ClassNames;
 
-/** The settings for classifiers. docs/results.md has their results, but no run has measured a number alone. */
+/** The settings for classifiers. docs/results.md has their results, but no run has measured a single number. */
 final class ClassRules {
     static final String PROMISE = "target_accuracy";
     private static final String HEAD = "head_fit";

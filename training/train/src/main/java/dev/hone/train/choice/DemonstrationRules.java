@@ -16,7 +16,7 @@ final class DemonstrationRules {
             run.schedule(run.batch(), run.toSee(seen, 12), rate(run, 1));
             run.chosen.put(SettingRules.BEST, false); // exact answers still rise after the held-out loss stops falling
         } else if (run.task.answers() == AnswerForm.SHORT) {
-            // Unsloth's guide advises at most 3 epochs. The factor lies between facts and long answers.
+            // Unsloth's guide advises at most 3 epochs. The factor is between facts and long answers.
             run.schedule(run.batch(), run.toSee(2000, 3), rate(run, 0.5));
         } else {
             // The 2 epochs and the factor are measured. Large data needs only one epoch.

@@ -13,7 +13,7 @@ final class LengthRules {
     static final String ROW = "max_length";
     static final String COMPLETION = "max_completion_length";
     static final String NEW_TOKENS = "max_new_tokens";
-    /** Longer rows make a run very slow, so the user must ask for them. */
+    /** Longer rows make a run very slow, so the user must request them. */
     private static final int MOST = 8192;
     /** As in TRL's recipes. */
     private static final int REASONING = 4096;

@@ -57,7 +57,7 @@ final class SettingRules {
      * The model and its devices.
      *
      * @param frozenBytes memory of the weights if they do not train
-     * @param memory bytes of a device, less those of a teacher or of reward models
+     * @param memory bytes of a device, without the teacher and the reward models
      * @param gpus the number of GPUs; 0 on a CPU
      * @param ranks that share a step
      * @param adapted whether the run continues a saved adapter

@@ -20,7 +20,7 @@ public record FittedHead(float[] weight, float[] bias, Optional<ClassResults> va
     public static final int FOLDS = 5;
     /** C is the inverse strength of the regularisation. These values are tried as long as the loss falls. */
     private static final double[] TRIED_C = {1, 4, 16, 64, 256};
-    /** Smaller weights tell out-of-domain texts better, so a larger C must lower the loss by this share. */
+    /** Smaller weights detect out-of-domain texts better, so a larger C must lower the loss by this share. */
     private static final double LEAST_GAIN = 0.03;
     private static final double USUAL_C = 30;
     /** Each of several labels is rare, so its weights need more room. */

@@ -21,7 +21,7 @@ import dev.hone.train.settings.ScoreSettings;
  * @param fitting the training rows for the head
  * @param samples their sources
  * @param calibration indices of the held-out rows that choose the best step and the temperature
- * @param test indices of the held-out rows that test the promise. Copies of other rows are left out.
+ * @param test indices of the held-out rows that test the promise. Copies of other rows are excluded.
  */
 record ClassRows(List<Example> fitting, List<Sample> samples, List<Example> heldOut, int[] calibration, int[] test) {
     /** With a promise, one of this many held-out rows calibrates a tuned model. */

@@ -150,7 +150,7 @@ public class RewardModelRecipe<S extends LossInputs> extends OfflineRecipe<Rewar
                 plan.to() * settings.training().rowsPerStep());
     }
 
-    /** Measures the held-out pairs or lists, and fits the normaliser if the settings ask for it. */
+    /** Measures the held-out pairs or lists, and fits the normaliser if the settings request it. */
     private Training.FinalMetrics quality(RewardModel model) {
         RewardScorer scorer = new RewardScorer(model, SCORED_TOGETHER);
         Optional<RewardQuality> quality = data.evaluation().map(EncodedDataset::examples)

@@ -15,7 +15,7 @@ public enum Metric {
     ERROR("mean error", false),
     REWARD("mean reward", false),
     COST("mean cost", false),
-    /** Tokens of the better answer minus those of the worse one. */
+    /** Tokens of the better answer minus the tokens of the worse one. */
     LENGTH_GAP("difference in length", false),
     GENERAL("right general answers", true),
     JUDGE("the second judge's score", false),

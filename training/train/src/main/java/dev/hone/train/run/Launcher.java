@@ -43,7 +43,7 @@ public final class Launcher {
     private Optional<EnvironmentFactory> environments = Optional.empty();
     private UnaryOperator<JobSettings> placement = UnaryOperator.identity();
 
-    /** What a program adds to its settings: a reward or an environment, or answers that it will request by chat. */
+    /** A program's additions to its settings: a reward or an environment, or answers that it will request by chat. */
     public enum Program {
         NONE, REWARDS, CHATS
     }

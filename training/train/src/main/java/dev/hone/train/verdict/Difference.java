@@ -43,7 +43,7 @@ public record Difference(Metric metric, double before, double after, Comparison 
         return of(metric, before.of(metric), after.of(metric), after);
     }
 
-    /** Leaves out rows without both values, and averages those of a prompt. Empty if too few prompts remain. */
+    /** Leaves out rows without both values, and averages the rows of a prompt. Empty if too few prompts remain. */
     static Optional<Difference> of(Metric metric, double[] before, double[] after, Measurement rows) {
         Map<Object, List<Integer>> groups = new LinkedHashMap<>();
         for (int i = 0; i < Math.min(before.length, after.length); i++) {

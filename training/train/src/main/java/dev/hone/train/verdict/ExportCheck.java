@@ -17,7 +17,7 @@ import dev.hone.tensor.Machine;
 import dev.hone.text.template.ReplyParts;
 import dev.hone.train.verdict.HeldOutQuestions.Question;
 
-/** Compares the greedy replies of an exported file with those of its model, on the held-out rows of the model's run. */
+/** Compares the greedy replies of an exported file and of its model, on the held-out rows of the model's run. */
 public final class ExportCheck {
     /** The tokens of a free text that are compared. */
     private static final int TEXT_TOKENS = 32;

@@ -12,7 +12,7 @@ import dev.hone.train.task.AnswerForm;
 
 /**
  * Some held-out prompts of a run, on which {@link ExportCheck} compares an exported file with the model. They are stored
- * beside the verdict, and not in the model's folder, because users publish that folder.
+ * next to the verdict, and not in the model's folder, because users publish that folder.
  *
  * @param graded whether a reply is right or wrong. Otherwise, many wordings are equally good.
  * @param labels all answers of the task, if they are labels
@@ -38,7 +38,7 @@ record HeldOutQuestions(boolean graded, AnswerForm form, List<String> labels, Li
         ReplyParts parts() { return new ReplyParts("", text, calls, Optional.empty()); }
     }
 
-    /** Keeps the first questions. Prompts with images are left out, because Hone reads only the text side of a file. */
+    /** Keeps the first questions. Prompts with images are skipped, because Hone reads only the text side of a file. */
     static HeldOutQuestions of(boolean graded, AnswerForm form, List<String> labels, Stream<Question> questions) {
         List<Question> kept = new ArrayList<>();
         int tokens = 0;
@@ -64,7 +64,7 @@ record HeldOutQuestions(boolean graded, AnswerForm form, List<String> labels, Li
         }
     }
 
-    /** The questions of the run that contains a model. The final model of a pipeline gets those of its stage. */
+    /** The questions of the run that contains a model. The final model of a pipeline uses its stage. */
     static HeldOutQuestions ofModel(Path model) {
         try {
             Path parent = AtomicFiles.folderOf(model.toRealPath());

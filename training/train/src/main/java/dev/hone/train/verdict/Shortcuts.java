@@ -30,7 +30,7 @@ record Shortcuts(Map<UUID, List<String>> named) {
     /** A copy has this share of its words in phrases of the prompt. */
     private static final double COPIED = 0.9;
     private static final int PHRASE_WORDS = 4;
-    /** A refusal stands in this many first characters. */
+    /** The number of initial characters that are searched for a refusal. */
     private static final int OPENING = 200;
     private static final Pattern REFUSAL = Pattern.compile("(?i)\\b(?:i|we)(?: really| simply)?"
             + " (?:can ?not|can['’]t|won['’]t|will not|refuse|must (?:decline|refuse))\\b"

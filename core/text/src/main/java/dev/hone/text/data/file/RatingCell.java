@@ -23,7 +23,7 @@ public final class RatingCell {
         return JUDGEMENT.matcher(ColumnNames.english(words)).matches();
     }
 
-    /** Whether a cell says that nobody has rated its row. */
+    /** Whether a cell marks its row as unrated. */
     public static boolean isMissing(JsonNode cell) {
         JsonNode value = inner(cell);
         return value.isContainer() ? value.isEmpty() : MISSING.matcher(value.asString("").strip()).matches();
