@@ -1,0 +1,25 @@
+package dev.hone.train.settings;
+
+import module java.base;
+import dev.hone.config.Setting;
+import dev.hone.config.SettingGroup;
+
+/** The initial model's own answers to unrelated prompts, which a run also trains on, so that the model forgets less. */
+@SettingGroup("Rehearsal")
+public record RehearsalSettings(
+        @Setting(value = "0", min = 0, doc = "Answers of the initial model to unrelated prompts that each step also"
+                + " trains on, so that the model keeps what it knew. 0 = no rehearsal.")
+        int rehearsalRows,
+        @Setting(value = "1", above = 0, needs = "rehearsal_rows", doc = "Weight of their loss, which is in nats per"
+                + " trained token.")
+        double rehearsalCoef,
+        @Setting(names = Setting.Names.DATASET, needs = "rehearsal_rows", doc = "Files with the prompts to rehearse."
+                + " Without them, Hone uses its own questions and everyday requests, in English and Chinese.")
+        List<String> rehearsalPrompts) {
+    public RehearsalSettings { rehearsalPrompts = List.copyOf(rehearsalPrompts); }
+
+    /** The settings of a run that rehearses. */
+    public static Optional<RehearsalSettings> of(JobSettings settings) {
+        return settings.find(RehearsalSettings.class).filter(rehearsal -> rehearsal.rehearsalRows > 0);
+    }
+}
