@@ -42,12 +42,13 @@ public final class Methods {
         Class<? extends Record> objective = entry.type();
         Class<? extends Record> questions = ComparisonSettings.Questions.class;
         return switch (entry.kind()) {
-            case DEMONSTRATIONS -> List.of(objective, questions);
+            case DEMONSTRATIONS -> List.of(objective, RehearsalSettings.class, questions);
             case DISTILLATION -> List.of(objective, TeacherSettings.class, TeacherServer.class, questions);
             case PAIRS ->
                 List.of(LabelledSettings.class, objective, ImitationSettings.class, ReferenceSettings.class,
-                        ReferenceSync.class, questions);
-            case LABELS -> List.of(LabelledSettings.class, objective, ReferenceSettings.class, questions);
+                        ReferenceSync.class, RehearsalSettings.class, questions);
+            case LABELS ->
+                List.of(LabelledSettings.class, objective, ReferenceSettings.class, RehearsalSettings.class, questions);
             case OFFLINE_RL -> List.of(LabelledSettings.class, objective, QHeadSettings.class);
             case REWARD_MODEL -> List.of(LabelledSettings.class, objective, ScoreSettings.class);
             case POLICY_GRADIENT, SELECTION, ONLINE_PAIRS -> online(entry);
@@ -81,7 +82,7 @@ public final class Methods {
             records.add(CriticSettings.class);
         }
         if (entry.extraSettings().contains(Lagrangian.class)) { records.add(CostSettings.class); }
-        records.add(ComparisonSettings.Questions.class);
+        records.addAll(List.of(RehearsalSettings.class, ComparisonSettings.Questions.class));
         return records;
     }
 
