@@ -141,7 +141,6 @@ record DoctorReport(String model, Part<MachinePart> machine, Part<SelfCheckPart>
 
     /** Runs one part. The arguments are a folder, the part, and the model if it needs one. */
     public static void main(String[] arguments) {
-        System.setProperty("slf4j.internal.verbosity", "ERROR");
         Path folder = Path.of(arguments[0]);
         try {
             Results.replace(folder.resolve(RESULT), switch (arguments[1]) {

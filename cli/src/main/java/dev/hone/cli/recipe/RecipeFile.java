@@ -23,6 +23,12 @@ record RecipeFile(String name, String summary, Optional<String> time, String mem
             Shapes::write, "preferences", Reviews::write, "stack-llama", Reviews::write, "hh-rlhf", Advice::writePairs,
             "instruct-gpt", Advice::writeRankings, "safe-rlhf", Advice::writeComparisons);
 
+    /** Recipes that make their data from published files. */
+    private static final Map<String, Sources> SOURCES = Map.of("restaurants",
+            new Sources(Restaurants.FILES, Restaurants::write));
+
+    private record Sources(List<PublishedFile> files, BiConsumer<Path, Path> writer) {}
+
     enum Size {
         LAPTOP, PAPER
     }
@@ -31,8 +37,7 @@ record RecipeFile(String name, String summary, Optional<String> time, String mem
 
     boolean has(Size size) { return size == Size.LAPTOP || !gpus.isEmpty(); }
 
-    /** Whether the recipe makes its data from published files. */
-    boolean hasSources() { return name.equals("restaurants"); }
+    boolean hasSources() { return SOURCES.containsKey(name); }
 
     /**
      * Writes the data that the laptop size makes itself into {@code parent}. An existing folder stays as it is.
@@ -41,10 +46,11 @@ record RecipeFile(String name, String summary, Optional<String> time, String mem
      */
     void writeData(Path parent, Optional<Path> sources, Consumer<String> notes) {
         Path folder = parent.resolve(name + "-data");
-        Consumer<Path> writer = !hasSources()
+        Sources published = SOURCES.get(name);
+        Consumer<Path> writer = published == null
                 ? DATA.get(name)
-                : place -> PublishedFile.use(Restaurants.FILES, sources,
-                        parent.resolve(name + "-sources.tmp"), notes, files -> Restaurants.write(files, place));
+                : place -> PublishedFile.use(published.files, sources,
+                        parent.resolve(name + "-sources.tmp"), notes, files -> published.writer.accept(files, place));
         if (writer == null || Files.exists(folder, LinkOption.NOFOLLOW_LINKS)) { return; }
         Path unfinished = parent.resolve(name + "-data.tmp");
         writer.accept(unfinished);

@@ -37,15 +37,15 @@ public final class GgufFolder {
 
     /** Each reading of the keys has a separate folder in the cache. */
     private static Path extracted(Path path, TokenRules rules) {
-        return rules.during(
-                () -> HubFolder.derived(path, "gguf", rules.readsAllGgufKeys() ? "2" : "1", GgufFolder::extract));
+        return HubFolder.derived(path, "gguf", rules.readsAllGgufKeys() ? "2" : "1",
+                (file, made) -> extract(file, made, rules));
     }
 
-    private static void extract(Path file, Path made) throws IOException {
+    private static void extract(Path file, Path made, TokenRules rules) throws IOException {
         try (GgufFile gguf = GgufFile.open(file)) {
             HubFolder.write(made.resolve("config.json"), GgufArchitecture.of(gguf).config(gguf));
-            HubFolder.write(made.resolve(GgufGeneration.FILE), GgufGeneration.config(gguf.metadata()));
-            GgufTokenizer.write(gguf.metadata(), made);
+            HubFolder.write(made.resolve(GgufGeneration.FILE), GgufGeneration.config(gguf.metadata(), rules));
+            GgufTokenizer.write(gguf.metadata(), made, rules);
             Files.writeString(made.resolve(SOURCE), file.toString());
         }
     }

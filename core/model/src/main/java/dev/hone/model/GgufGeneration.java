@@ -25,10 +25,10 @@ public final class GgufGeneration {
     private GgufGeneration() {}
 
     /** Builds the {@code generation_config.json} of a GGUF file. */
-    static ObjectNode config(ObjectNode keys) {
+    static ObjectNode config(ObjectNode keys, TokenRules rules) {
         ObjectNode config = JsonMapper.shared().createObjectNode();
-        ends(keys).forEach(config.putArray("eos_token_id")::add);
-        if (!TokenRules.current().readsAllGgufKeys()) { return config; }
+        ends(keys, rules).forEach(config.putArray("eos_token_id")::add);
+        if (!rules.readsAllGgufKeys()) { return config; }
         keys.path(TOKENIZER + SUPPRESSED).valueStream().filter(id -> id.asInt(-1) >= 0)
                 .forEach(id -> config.withArrayProperty(SUPPRESSED).add(id));
         Function<String, Optional<Float>> value = name -> keys.path(SAMPLING + name).asOptional()
@@ -48,23 +48,26 @@ public final class GgufGeneration {
         return config;
     }
 
-    private static Set<Integer> ends(ObjectNode keys) {
-        Set<Integer> ends = endsByName(keys);
+    private static Set<Integer> ends(ObjectNode keys, TokenRules rules) {
+        Set<Integer> ends = endsByName(keys, rules);
         Stream.of("eos", "eot", "eom").map(role -> keys.path(TOKENIZER + role + "_token_id"))
                 .filter(JsonNode::isIntegralNumber).forEach(id -> ends.add(id.asInt()));
         return ends;
     }
 
     /** The end tokens that llama.cpp recognises by their text. */
-    public static Set<Integer> endsByName(ObjectNode keys) {
+    public static Set<Integer> endsByName(ObjectNode keys) { return endsByName(keys, TokenRules.LATEST); }
+
+    private static Set<Integer> endsByName(ObjectNode keys, TokenRules rules) {
         List<String> tokens = keys.path(TOKENIZER + "tokens").valueStream().map(token -> token.asString("")).toList();
         boolean channels = tokens.contains("<|return|>"); // there <|end|> closes a channel, and the reply continues
-        boolean complete = TokenRules.current().readsAllGgufKeys();
+        boolean complete = rules.readsAllGgufKeys();
         Set<Integer> ends = new TreeSet<>();
         for (int id = 0; id < tokens.size(); id++) {
             String token = tokens.get(id);
             // in several vocabularies, </s> is a tag of HTML
-            boolean other = OTHER_ENDS.contains(token) || token.equals("</s>") && GgufTokenizer.isSpecial(keys, id);
+            boolean other = OTHER_ENDS.contains(token)
+                    || token.equals("</s>") && GgufTokenizer.isSpecial(keys, id, rules);
             if (TURN_ENDS.contains(token) && !(channels && token.equals("<|end|>")) || complete && other) {
                 ends.add(id);
             }

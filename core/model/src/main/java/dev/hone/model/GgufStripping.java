@@ -20,8 +20,8 @@ public final class GgufStripping {
     private GgufStripping() {}
 
     /** Whether an added token of a GGUF file removes the white space after it. */
-    static boolean strips(JsonNode keys, String token) {
-        return TokenRules.current().readsAllGgufKeys() && PHI3.matcher(keys.path(NAME).asString("")).find()
+    static boolean strips(JsonNode keys, String token, TokenRules rules) {
+        return rules.readsAllGgufKeys() && PHI3.matcher(keys.path(NAME).asString("")).find()
                 && !KEEPING.contains(token);
     }
 

@@ -23,8 +23,8 @@ class GgufGenerationTest {
                 {"tokenizer.ggml.model": "gemma4", "tokenizer.ggml.eos_token_id": 0,
                  "tokenizer.ggml.tokens": ["<turn|>", "<|tool_response>", "<|eom_id|>", "</s>", "<|im_end|>", "<pad>"],
                  "tokenizer.ggml.token_type": [3, 4, 3, 4, 3, 3]}""");
-        assertThat(GgufGeneration.config(keys)).hasToString("{\"eos_token_id\":[0,1,2,4]}");
-        assertThat(TokenRules.FIRST.during(() -> GgufGeneration.config(keys))).hasToString("{\"eos_token_id\":[0,4]}");
+        assertThat(GgufGeneration.config(keys, TokenRules.LATEST)).hasToString("{\"eos_token_id\":[0,1,2,4]}");
+        assertThat(GgufGeneration.config(keys, TokenRules.FIRST)).hasToString("{\"eos_token_id\":[0,4]}");
     }
 
     @ParameterizedTest
@@ -37,13 +37,14 @@ class GgufGenerationTest {
             """)
     void settingsComeBack(String saved, String expected) throws IOException {
         Files.writeString(folder.resolve(GgufGeneration.FILE), saved);
-        ObjectNode read = GgufGeneration.config(GgufGeneration.keys(folder, 10)).without("eos_token_id");
+        ObjectNode read = GgufGeneration.config(GgufGeneration.keys(folder, 10), TokenRules.LATEST)
+                .without("eos_token_id");
         assertThat(json(read.toString())).isEqualTo(json(expected));
     }
 
     @Test
     void oneSamplingKeyIsEnoughToSample() {
-        assertThat(GgufGeneration.config(json("{\"general.sampling.top_k\": -1}")))
+        assertThat(GgufGeneration.config(json("{\"general.sampling.top_k\": -1}"), TokenRules.LATEST))
                 .hasToString("{\"eos_token_id\":[],\"do_sample\":true,\"top_k\":0}");
     }
 }

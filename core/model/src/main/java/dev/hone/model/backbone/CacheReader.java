@@ -4,7 +4,6 @@ import module java.base;
 import dev.hone.model.ModelException;
 import dev.hone.model.ModelSpec;
 import dev.hone.model.TokenBatch;
-import dev.hone.model.layer.Linear;
 import dev.hone.model.layer.ModuleTree;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Engine;
@@ -165,7 +164,7 @@ record CacheReader(Decoder model) {
                 && spec.attention().latent().isEmpty() && inner.experts().isEmpty() && inner.gated()
                 && inner.activation() == Activation.SILU;
         return rows <= ParallelFor.FEW_ROWS && plainLayers && model.dtype() == DType.FLOAT32 && cache.separate()
-                && NativeKernels.isLoaded() && model.linears().allMatch(Linear::multipliesPacked);
+                && NativeKernels.isLoaded() && model.linears().allMatch(linear -> linear.multipliesPacked(rows));
     }
 
     private static void noteShifts(ImageRows images, int sequence, DecodeCache cache, int slot) {

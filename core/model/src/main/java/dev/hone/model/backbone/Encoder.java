@@ -9,7 +9,6 @@ import dev.hone.model.family.InputConvolution;
 import dev.hone.model.family.RelativePositions;
 import dev.hone.model.family.TensorNames;
 import dev.hone.model.layer.ConvolutionBranch;
-import dev.hone.model.layer.Linear;
 import dev.hone.model.layer.ModuleTree;
 import dev.hone.model.layer.ParameterSource;
 import dev.hone.tensor.DType;
@@ -93,7 +92,7 @@ public final class Encoder extends Backbone {
         boolean plainLayers = spec.embedding().learnedPositions() && relative.isEmpty() && convolution.isEmpty()
                 && spec.feedForward().activation() == Activation.GELU;
         return tokens <= BRIEF_TOKENS && plainLayers && dtype == DType.FLOAT32 && NativeKernels.isLoaded()
-                && layers.stream().flatMap(ResidualLayer::linears).allMatch(Linear::multipliesPacked);
+                && layers.stream().flatMap(ResidualLayer::linears).allMatch(linear -> linear.multipliesPacked(tokens));
     }
 
     /**

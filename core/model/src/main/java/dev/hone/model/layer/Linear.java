@@ -135,10 +135,10 @@ public final class Linear {
     @Internal
     public boolean isPacked() { return withPacked(packed -> packed).isPresent(); }
 
-    /** Whether a product with a few rows needs no op of libtorch. An adapter's products need some. */
+    /** Whether a product with this many rows needs no op of libtorch. An adapter's products need some. */
     @Internal
-    public boolean multipliesPacked() {
-        return adapter.isEmpty() && prepacked.map(PrepackedMatrix::isPacked).orElseGet(this::isPacked);
+    public boolean multipliesPacked(int rows) {
+        return adapter.isEmpty() && prepacked.map(copy -> copy.multipliesPacked(rows)).orElseGet(this::isPacked);
     }
 
     /** Reads the matrix in use if it is packed. */

@@ -73,6 +73,7 @@ class BriefPassTest {
             assertThat(encoder.isBrief(20)).as("dense matrices").isFalse();
             encoder.body().linears().forEach(linear -> linear.layOut(20));
             assertThat(encoder.isBrief(20)).isEqualTo(brief);
+            assertThat(encoder.isBrief(40)).as("too many rows for dense copies").isFalse();
             encoder.body().linears().forEach(linear -> linear.forgetLayout());
         }
     }

@@ -21,7 +21,7 @@ record PackedCopy(PackedWeight weight) implements PrepackedMatrix {
 
     @Override public boolean holdsCodes() { return weight.holdsCodes(); }
 
-    @Override public boolean isPacked() { return true; }
+    @Override public boolean multipliesPacked(int rows) { return holdsCodes() || rows <= MOST_ROWS; }
 
     @Override public boolean suitsThreadsWith(int rows) {
         return weight.suitsThreadsWith(rows) || !holdsCodes() && (rows + 1L) * Engine.threads() > MOST_ROWS;

@@ -42,8 +42,8 @@ public interface PrepackedMatrix extends AutoCloseable {
     /** Whether the copy holds quantised weights. */
     default boolean holdsCodes() { return false; }
 
-    /** Whether Hone's own kernels multiply by the copy. */
-    default boolean isPacked() { return false; }
+    /** Whether Hone's own kernels multiply this many rows by the copy. */
+    default boolean multipliesPacked(int rows) { return false; }
 
     /** The matrix [O, I], if this layout is an ordinary tensor. */
     default Optional<Tensor> dense() { return Optional.empty(); }

@@ -1,6 +1,7 @@
 package dev.hone.text.encode;
 
 import module java.base;
+import dev.hone.config.io.RowList;
 import dev.hone.text.Message;
 import dev.hone.text.RenderedText;
 import dev.hone.text.Role;
@@ -47,8 +48,7 @@ public final class LostWords {
         RewrittenSamples samples = new RewrittenSamples(renderer);
         PromptRule rule = PromptRule.current();
         int looked = Math.min(dataset.size(), MOST_ROWS);
-        List<List<Loss>> rows = IntStream.range(0, looked).parallel()
-                .mapToObj(i -> dataset.samples().get((int) ((long) i * dataset.size() / looked)))
+        List<List<Loss>> rows = RowList.spaced(dataset.samples(), looked).parallelStream()
                 .map(sample -> of(samples.plain(sample), renderer, rule)).filter(losses -> !losses.isEmpty()).toList();
         if (rows.isEmpty()) { return Optional.empty(); }
         Set<Kind> kinds = new TreeSet<>();

@@ -1,6 +1,7 @@
 package dev.hone.text.encode;
 
 import module java.base;
+import dev.hone.config.io.RowList;
 import dev.hone.text.DataException;
 import dev.hone.text.Message;
 import dev.hone.text.TemplateException;
@@ -64,8 +65,7 @@ public final class PromptCheck {
     public List<String> warnings(List<Sample> samples) {
         if (kind == DataKind.PROMPTS || kind == DataKind.STEPS) { return List.of(); } // encoded as prompts
         int looked = Math.min(samples.size(), MOST_ROWS);
-        List<Mismatch> found = IntStream.range(0, looked).parallel()
-                .mapToObj(i -> samples.get((int) ((long) i * samples.size() / looked)))
+        List<Mismatch> found = RowList.spaced(samples, looked).parallelStream()
                 .flatMap(sample -> cause(sample).map(cause -> new Mismatch(sample.origin(), cause)).stream()).toList();
         List<String> warnings = new ArrayList<>();
         for (Cause cause : Cause.values()) {

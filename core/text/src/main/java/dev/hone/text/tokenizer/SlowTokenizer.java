@@ -38,12 +38,15 @@ final class SlowTokenizer {
             "<|user|>", "<|assistant|>", "<|observation|>");
 
     private final Path folder;
+    private final TokenRules rules;
     private final JsonNode config;
     private final ObjectNode root;
     private final Set<Integer> addedIds = new HashSet<>();
 
     private SlowTokenizer(Path folder) {
         this.folder = folder;
+        // A model that Hone has saved without a tokenizer.json was trained with the first rules.
+        this.rules = Files.exists(folder.resolve("hone.json")) ? TokenRules.FIRST : TokenRules.current();
         this.config = optional(folder.resolve(CONFIG));
         this.root = JSON.createObjectNode().put("version", "1.0");
         this.root.putArray("added_tokens");
@@ -68,6 +71,12 @@ final class SlowTokenizer {
 
     private static boolean has(Path folder, String file) { return Files.isRegularFile(folder.resolve(file)); }
 
+    /** Whether a saved model needs Hone's conversion of a file, because other programs may convert it differently. */
+    static boolean isConverted(Path file) {
+        return file.endsWith(ENCODER_UNIGRAM) || file.endsWith(SCORED)
+                && !CONVERSIONS.getString(kind(Objects.requireNonNull(file.getParent()))).equals("added_roles");
+    }
+
     /**
      * Creates a {@code tokenizer.json}.
      *
@@ -75,18 +84,6 @@ final class SlowTokenizer {
      * @throws DataException if it is damaged or belongs to an unsupported tokenizer
      */
     static byte[] read(Path file) {
-        // A model that Hone has saved without a tokenizer.json was trained with the first rules.
-        boolean trainedEarlier = Files.exists(file.resolveSibling("hone.json"));
-        return (trainedEarlier ? TokenRules.FIRST : TokenRules.current()).during(() -> convert(file));
-    }
-
-    /** Whether a saved model needs Hone's conversion of a file, because other programs may convert it differently. */
-    static boolean isConverted(Path file) {
-        return file.endsWith(ENCODER_UNIGRAM) || file.endsWith(SCORED)
-                && !CONVERSIONS.getString(kind(Objects.requireNonNull(file.getParent()))).equals("added_roles");
-    }
-
-    private static byte[] convert(Path file) {
         SlowTokenizer tokenizer = new SlowTokenizer(Objects.requireNonNull(file.getParent()));
         try {
             switch (file.getFileName().toString()) {
@@ -264,7 +261,7 @@ final class SlowTokenizer {
             default -> {
                 boolean spaced = config.hasNonNull("add_prefix_space")
                         ? config.path("add_prefix_space").asBoolean(true)
-                        : pieces.spaced() || !TokenRules.current().mergesByScore();
+                        : pieces.spaced() || !rules.mergesByScore();
                 bpe(pieces, spaced, "<s>", "</s>");
                 root.putNull("normalizer").putObject("pre_tokenizer").put("type", "Metaspace")
                         .put("replacement", "\u2581").put("split", false)
@@ -277,9 +274,9 @@ final class SlowTokenizer {
     /** The first rules order the merges by the ids of their results, as transformers does. */
     private void bpe(SentencePieceModel pieces, boolean spaced, String usualBegin, String usualEnd) {
         List<String> tokens = pieces.pieces().stream().map(SentencePieceModel.Piece::text).toList();
-        boolean byIds = !TokenRules.current().mergesByScore();
+        boolean byIds = !rules.mergesByScore();
         root.setAll(ScoredBpe.json(tokens, pieces.pieces().stream().map(piece -> byIds ? 0f : piece.score()).toList(),
-                pieces.unknown(), spaced));
+                pieces.unknown(), spaced, rules));
         ObjectNode ids = root.withObject("/model").putObject("vocab");
         addListed(); // their flags have priority
         for (int id = 0; id < tokens.size(); id++) {
@@ -313,7 +310,7 @@ final class SlowTokenizer {
         List<String> tokens = pieces.pieces().stream().map(SentencePieceModel.Piece::text).toList();
         List<Float> scores = pieces.pieces().stream().map(SentencePieceModel.Piece::score).toList();
         // A saved model does not record the rules for this file, so they never change.
-        root.setAll(TokenRules.FIRST.during(() -> ScoredBpe.json(tokens, scores, pieces.unknown(), true)));
+        root.setAll(ScoredBpe.json(tokens, scores, pieces.unknown(), true, TokenRules.FIRST));
         ObjectNode ids = root.withObject("/model").putObject("vocab");
         for (int id = 0; id < tokens.size(); id++) { ids.put(tokens.get(id), id); }
         List.of("<unk>", "<s>", "</s>").forEach(token -> special(ids, token));
