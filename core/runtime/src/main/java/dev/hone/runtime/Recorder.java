@@ -1,6 +1,7 @@
 package dev.hone.runtime;
 
 import module java.base;
+import dev.hone.config.Internal;
 import dev.hone.config.LibraryCheck;
 import dev.hone.config.io.Log;
 import dev.hone.config.io.Notice;
@@ -10,12 +11,13 @@ import dev.hone.text.Message;
 import dev.hone.text.annotation.AnnotationFolder;
 import dev.hone.text.annotation.Item;
 import dev.hone.text.annotation.Judgement;
-import dev.hone.text.annotation.ReplyIds;
+import dev.hone.text.annotation.RecordedReply;
 import dev.hone.text.annotation.SyncedLog;
 
 /**
  * Writes the prompts and replies of any model to a folder, and later the ratings and corrections of their users. {@code
- * hone train} and {@code hone annotate} read this folder as data. The recorder is thread-safe; close it after use.
+ * hone train} and {@code hone annotate} read this folder as data, and {@code hone ratings} compares the
+ * {@linkplain ModelVersion versions} in it. The recorder is thread-safe; close it after use.
  *
  * <pre>{@code
  * try (Recorder recorder = Recorder.open(Path.of("feedback"), text -> text.replaceAll("\\S+@\\S+", "[email]"))) {
@@ -33,6 +35,10 @@ public final class Recorder implements AutoCloseable {
     private static final String RATING = "user's rating";
     private static final String CORRECTION = "user's correction";
 
+    private enum Kind {
+        REPLY, CLASS, DECLINED
+    }
+
     private final Path folder;
     private final Redactor redactor;
     private final ReplyIds ids;
@@ -41,7 +47,19 @@ public final class Recorder implements AutoCloseable {
     private final AtomicLong failures = new AtomicLong();
     /** The reasons for failures that have been logged since the last success of each log. */
     private final Map<SyncedLog, String> logged = new ConcurrentHashMap<>();
+    private final Map<String, ModelVersion> registered = new ConcurrentHashMap<>();
+    /** The names and versions that have a record since the folder was opened. */
+    private final Set<List<String>> serving = new HashSet<>();
+    private final List<Listener> listeners = new CopyOnWriteArrayList<>();
     private volatile boolean closed;
+
+    /** Gets the stored feedback without its texts, for the meters of Hone's own modules. */
+    public interface Listener {
+        /** @param score from 0 (bad) to 1 (good) */
+        void rated(ModelVersion model, double score);
+
+        void corrected(ModelVersion model);
+    }
 
     private Recorder(Path folder, Redactor redactor, ReplyIds ids, SyncedLog records, SyncedLog judgements) {
         this.folder = folder;
@@ -70,7 +88,8 @@ public final class Recorder implements AutoCloseable {
         try {
             files.markRecorded();
             SyncedLog records = SyncedLog.open(files.records(), KEY,
-                    row -> ids.add(row.path("id").asString(""), row.path(AnnotationFolder.CLASS).asBoolean(false)),
+                    row -> ids.add(row.path("id").asString(""), row.path(AnnotationFolder.CLASS).asBoolean(false),
+                            row.path("model").asString(""), RecordedReply.version(row)),
                     Log.NOTICES);
             try {
                 return new Recorder(folder, new Redactor(redactor), ids, records,
@@ -88,6 +107,18 @@ public final class Recorder implements AutoCloseable {
 
     /** An unused id, for a reply whose id is needed before it ends. */
     public static String newId() { return UUID.randomUUID().toString(); }
+
+    /** Gives this version to the later records that only name its model. Other such records have the version "unknown". */
+    public void register(ModelVersion model) { registered.put(model.name(), model); }
+
+    private ModelVersion named(String model) {
+        return Optional.ofNullable(registered.get(model)).orElseGet(() -> ModelVersion.of(model, RecordedReply.UNKNOWN));
+    }
+
+    /** Like {@link #record(String, String, String)}, with the model's version. */
+    public String record(ModelVersion model, String question, String reply) {
+        return record(newId(), model, List.of(Message.user(question)), reply, false);
+    }
 
     /**
      * Records the reply to a question.
@@ -116,9 +147,14 @@ public final class Recorder implements AutoCloseable {
      * @return this id, or a new one if it is blank or belongs to another reply
      */
     public String record(String id, String model, List<Message> prompt, String reply, boolean truncated) {
-        return store(id, reply, false, () -> {
+        return record(id, named(model), prompt, reply, truncated);
+    }
+
+    /** Like {@link #record(String, String, List, String, boolean)}, with the model's version. */
+    public String record(String id, ModelVersion model, List<Message> prompt, String reply, boolean truncated) {
+        return store(id, model, reply, Kind.REPLY, () -> {
             String text = redactor.text(reply);
-            return new Item(id, prompt.stream().map(redactor::message).toList(), List.of(text), model,
+            return new Item(id, prompt.stream().map(redactor::message).toList(), List.of(text), model.name(),
                     truncated ? Set.of(text) : Set.of());
         });
     }
@@ -129,26 +165,45 @@ public final class Recorder implements AutoCloseable {
      * @return the id for {@link #rate(String, boolean)} and {@link #correct}
      */
     public String recordClass(String model, String text, String predicted) {
-        String id = newId();
-        return store(id, predicted, true,
-                () -> new Item(id, List.of(Message.user(redactor.text(text))), List.of(predicted), model,
-                        Set.of()));
+        return recordClass(named(model), text, predicted);
     }
 
-    private String store(String wanted, String answer, boolean isClass, Supplier<Item> redacted) {
+    /** Like {@link #recordClass(String, String, String)}, with the model's version. */
+    public String recordClass(ModelVersion model, String text, String predicted) {
+        return storeClass(model, text, predicted, Kind.CLASS);
+    }
+
+    /**
+     * Records a text that a classifier has declined. Its correction is trained like any other. It does not count as a
+     * rating of the version, because the version gave no answer.
+     *
+     * @param guess the most probable class
+     * @return the id for {@link #correct}
+     */
+    public String recordDeclined(ModelVersion model, String text, String guess) {
+        return storeClass(model, text, guess, Kind.DECLINED);
+    }
+
+    private String storeClass(ModelVersion model, String text, String answer, Kind kind) {
+        String id = newId();
+        return store(id, model, answer, kind,
+                () -> new Item(id, List.of(Message.user(redactor.text(text))), List.of(answer), model.name(), Set.of()));
+    }
+
+    private String store(String wanted, ModelVersion model, String answer, Kind kind, Supplier<Item> redacted) {
         AtomicReference<String> id = new AtomicReference<>(unused(wanted));
         attempt(records, () -> {
             Item item = redacted.get();
             if (item.prompt().stream().anyMatch(turn -> Image.occursIn(turn.content()))) { return; }
-            Map<String, Object> row = item.json();
-            row.put("time", Instant.now().toString());
-            if (isClass) { row.put(AnnotationFolder.CLASS, true); }
-            if (!item.answers().contains(answer)) { row.put(AnnotationFolder.REDACTED, true); }
-            synchronized (ids) { // two threads can bring the same id
+            List<String> version = List.of(model.name(), model.version());
+            synchronized (serving) { // two threads can bring the same id
+                Map<String, Object> row = new RecordedReply(item, model.source(), Instant.now(), kind != Kind.REPLY,
+                        !item.answers().contains(answer), kind == Kind.DECLINED, !serving.contains(version)).json();
                 id.set(unused(id.get()));
                 row.put("id", id.get());
                 records.appendWithoutSync(row);
-                ids.add(id.get(), isClass);
+                ids.add(id.get(), kind != Kind.REPLY, model.name(), model.version());
+                serving.add(version);
             }
         });
         return id.get();
@@ -174,7 +229,9 @@ public final class Recorder implements AutoCloseable {
             throw new IllegalArgumentException(
                     "the score is " + score + ", expected a number from 0 (bad) to 1 (good)");
         }
-        return judge(id, RATING, List.of(score), "");
+        boolean stored = judge(id, RATING, List.of(score), "");
+        if (stored) { listeners.forEach(listener -> listener.rated(ids.model(id), score)); }
+        return stored;
     }
 
     /**
@@ -190,7 +247,9 @@ public final class Recorder implements AutoCloseable {
         if (text.isEmpty()) {
             throw new IllegalArgumentException("the corrected answer is blank: to reject a reply, rate it instead");
         }
-        return judge(id, CORRECTION, List.of(), text);
+        boolean stored = judge(id, CORRECTION, List.of(), text);
+        if (stored) { listeners.forEach(listener -> listener.corrected(ids.model(id))); }
+        return stored;
     }
 
     private boolean judge(String id, String annotator, List<Double> scores, String text) {
@@ -233,6 +292,9 @@ public final class Recorder implements AutoCloseable {
 
     /** The number of replies, ratings and corrections that could not be written since the folder was opened. */
     public long failures() { return failures.get(); }
+
+    @Internal
+    public void listen(Listener listener) { listeners.add(listener); }
 
     public Path folder() { return folder; }
 

@@ -8,6 +8,9 @@ import dev.hone.config.ConfigException;
 import dev.hone.text.DataException;
 import dev.hone.text.Message;
 import dev.hone.text.Role;
+import dev.hone.text.annotation.AnnotationFolder;
+import dev.hone.text.annotation.RecordedReply;
+import dev.hone.text.annotation.ServedModel;
 import dev.hone.text.data.file.DataFiles;
 import dev.hone.text.data.file.DataFolder;
 import dev.hone.text.data.file.FeedbackForm;
@@ -75,6 +78,36 @@ class RecorderTest {
                     "corrected|right|true", "corrected|d|false", "confirmed|e|true");
             assertThat(rows(folder, FeedbackForm.RECORDS)).hasSize(7).contains("unrated|a", "corrected|d");
         }
+    }
+
+    @Test
+    void recordsNameTheirVersionAndTheServedModelsTheirLocation(@TempDir Path models) throws IOException {
+        byte[] weights = new byte[9_000_000];
+        Files.write(models.resolve("model.safetensors"), weights);
+        ModelVersion first = ModelVersion.of("router", models);
+        Files.writeString(models.resolve("README.md"), "no part of the model");
+        assertThat(ModelVersion.digest(models)).isEqualTo(first.version());
+        weights[4_567_891] = 1;
+        Files.write(models.resolve("model.safetensors"), weights);
+        ModelVersion second = ModelVersion.of("router", models).withVersion("v2");
+        ModelSplit<String> split = ModelSplit.of("", first).withCandidate("", second, 1);
+        try (Recorder recorder = Recorder.open(folder)) {
+            recorder.recordClass("router", "a", "x");
+            recorder.register(first);
+            recorder.recordClass("router", "b", "x");
+            recorder.recordClass("router", "c", "x");
+            recorder.recordDeclined(split.choose("kim@example.com").version(), "d", "x");
+        }
+        List<RecordedReply> records = new ArrayList<>();
+        new AnnotationFolder(folder).readRecords(records::add);
+        assertThat(records).map(each -> each.source().version()).containsExactly("unknown", first.version(),
+                first.version(), "v2");
+        assertThat(records).map(RecordedReply::first).containsExactly(true, true, false, true);
+        assertThat(stored()).doesNotContain("kim@");
+        List<ServedModel> served = new AnnotationFolder(folder).served();
+        assertThat(served).map(ServedModel::digest).containsExactly(first.version(), ModelVersion.digest(models))
+                .doesNotHaveDuplicates();
+        assertThat(served).allMatch(model -> model.classes() && model.location().equals(models.toString()));
     }
 
     @Test

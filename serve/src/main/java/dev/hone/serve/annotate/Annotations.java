@@ -71,7 +71,7 @@ final class Annotations {
     /** Changes with each judgement. */
     synchronized long version() { return version; }
 
-    private Map<String, Judgement> of(String item) { return judgements.of(item); }
+    private List<Judgement> of(String item) { return judgements.all(item); }
 
     /** Finished judgements of a record. */
     synchronized List<Judgement> done(String item) {
@@ -79,7 +79,7 @@ final class Annotations {
     }
 
     synchronized Optional<Judgement> judgement(String item, String annotator) {
-        return Optional.ofNullable(of(item).get(annotator));
+        return of(item).stream().filter(each -> each.annotator().equals(annotator)).findFirst();
     }
 
     synchronized Item require(String id) {
@@ -138,7 +138,7 @@ final class Annotations {
     /** Number of judgements in each state by annotator. */
     synchronized Map<String, Map<Judgement.State, Long>> annotators() {
         Map<String, Map<Judgement.State, Long>> counts = new TreeMap<>();
-        items.keySet().forEach(item -> of(item).values().forEach(judgement -> counts
+        items.keySet().forEach(item -> of(item).forEach(judgement -> counts
                 .computeIfAbsent(judgement.annotator(), _ -> new EnumMap<>(Judgement.State.class))
                 .merge(judgement.state(), 1L, Long::sum)));
         return counts;

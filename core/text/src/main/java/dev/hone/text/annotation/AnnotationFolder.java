@@ -3,6 +3,7 @@ package dev.hone.text.annotation;
 import module java.base;
 import dev.hone.config.Checks;
 import dev.hone.config.io.AtomicFiles;
+import tools.jackson.databind.JsonNode;
 
 /** The files of the store in a folder. {@code hone annotate} or a recorder writes them. */
 public record AnnotationFolder(Path path) {
@@ -13,16 +14,100 @@ public record AnnotationFolder(Path path) {
     /** The key of a recorded reply or correction that is true if the redactor has changed its text. */
     public static final String REDACTED = "redacted";
 
+    /** The folders of recorders are searched down to this depth. */
+    private static final int DEPTH = 3;
+
+    /** A folder if a recorder writes it, or else the folders of the recorders below it, such as those of a service's instances. */
+    public static List<AnnotationFolder> below(Path folder) { return below(folder, DEPTH).toList(); }
+
+    private static Stream<AnnotationFolder> below(Path path, int depth) {
+        AnnotationFolder folder = new AnnotationFolder(path);
+        if (folder.isRecorded()) { return Stream.of(folder); }
+        if (depth == 0) { return Stream.empty(); }
+        return AtomicFiles.childrenIfReadable(path).stream().sorted()
+                .filter(child -> !String.valueOf(child.getFileName()).startsWith(".") && Files.isDirectory(child))
+                .flatMap(child -> below(child, depth - 1));
+    }
+
     /** The log of {@linkplain Item records}. */
     public Path records() { return path.resolve("records.jsonl"); }
 
     /** The log of {@linkplain Judgement judgements}. */
     public Path judgements() { return path.resolve("annotations.jsonl"); }
 
+    /** The log of the {@linkplain Reviews reviews} of a recorder's corrections. */
+    public Path reviews() { return path.resolve("reviews.jsonl"); }
+
     private Path marker() { return path.resolve("recorder.json"); }
 
     /** Whether a recorder writes this folder. */
     public boolean isRecorded() { return Files.isRegularFile(marker()); }
+
+    /**
+     * Reads the records of a recorder.
+     *
+     * @return a message about damaged rows, which are left out
+     */
+    public List<String> readRecords(Consumer<RecordedReply> replies) {
+        return LogReader.read(records(), (row, _) -> replies.accept(RecordedReply.of(row)));
+    }
+
+    /**
+     * Reads the feedback of a recorder in the order of its log, as the reviews have changed it.
+     *
+     * @param feedback gets each judgement, and whether the redactor has changed its text
+     * @return messages about damaged rows and unreadable ratings, which are left out
+     */
+    public List<String> readFeedback(BiConsumer<Judgement, Boolean> feedback) {
+        Reviews reviews = new Reviews();
+        List<String> notes = new ArrayList<>(LogReader.read(reviews(), (row, _) -> reviews.add(Judgement.of(row))));
+        notes.addAll(readUnreviewed((given, redacted) -> {
+            Judgement reviewed = reviews.apply(given);
+            feedback.accept(reviewed, redacted && reviewed.text().equals(given.text()));
+        }));
+        reviews.chosenClasses().forEach(chosen -> feedback.accept(chosen, false));
+        return notes;
+    }
+
+    /** Like {@link #readFeedback}, with the corrections as their users gave them. */
+    public List<String> readUnreviewed(BiConsumer<Judgement, Boolean> feedback) {
+        List<String> notes = new ArrayList<>();
+        List<String> damage = LogReader.read(judgements(), (row, line) -> {
+            Judgement given = Judgement.of(row);
+            JsonNode scores = row.path("scores");
+            if (given.state() != Judgement.State.DONE || (scores.isArray() || scores.isMissingNode())
+                    && given.scores().stream().allMatch(score -> score >= 0 && score <= 1)) {
+                feedback.accept(given, row.path(REDACTED).asBoolean(false));
+            } else if (notes.isEmpty()) {
+                notes.add(String.format(Locale.ROOT, "%s, line %d has the rating %.60s, expected a list with a number"
+                        + " from 0 to 1: such ratings are left out", judgements(), line, scores));
+            }
+        });
+        notes.addAll(damage);
+        return notes;
+    }
+
+    /**
+     * The versions whose records name a location, beginning with the one that has served last. Versions that have only been
+     * candidates come after all others, because they have not replaced a model.
+     */
+    public List<ServedModel> served() {
+        Map<List<Object>, ServedModel> served = new HashMap<>();
+        Set<List<Object>> current = new HashSet<>();
+        readRecords(reply -> {
+            RecordedReply.Source source = reply.source();
+            if (source.location().isEmpty()) { return; }
+            List<Object> key = List.of(reply.item().model(), source.version(), reply.isClass());
+            if (source.candidate() && current.contains(key)) { return; }
+            if (!source.candidate()) { current.add(key); }
+            served.put(key, new ServedModel(reply.item().model(), source.version(), source.location(), source.digest(),
+                    reply.isClass(), reply.time()));
+        });
+        return served.keySet().stream()
+                .sorted(Comparator.<List<Object>, Boolean>comparing(current::contains)
+                        .thenComparing(key -> Objects.requireNonNull(served.get(key)).last()).reversed())
+                .map(served::get).toList();
+    }
 
     /**
      * Makes this the folder of a recorder.

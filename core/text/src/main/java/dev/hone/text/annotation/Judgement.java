@@ -68,6 +68,22 @@ public record Judgement(String id, String item, String annotator, Instant time, 
                 scores, seconds);
     }
 
+    Judgement withText(String other) {
+        return new Judgement(id, item, annotator, time, state, groups, allBad, other, scores, seconds);
+    }
+
+    /** Whether this judgement of a recorded reply names the right answer. */
+    public boolean corrects() { return !text.isBlank(); }
+
+    /**
+     * The rating of a recorded answer, from 0 to 1; NaN if there is none. A correction rates the answer as bad, unless it
+     * repeats it.
+     */
+    public double rating(int index, String answer) {
+        if (corrects()) { return answer.strip().equals(text) ? 1 : 0; }
+        return index < scores.size() ? scores.get(index) : Double.NaN;
+    }
+
     /** Place of each answer, 0 for the best; empty if the answers are not ranked. */
     public List<Integer> places(int answers) {
         if (allBad || groups.isEmpty()) { return List.of(); }

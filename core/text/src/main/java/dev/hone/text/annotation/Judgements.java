@@ -4,24 +4,41 @@ import module java.base;
 
 /** The judgements that count: each annotator's latest one of a record. Not thread-safe. */
 public final class Judgements {
-    private final Map<String, Map<String, Judgement>> byItem = new HashMap<>();
+    private final Map<String, List<Judgement>> byItem = new HashMap<>();
 
     /** Applies the next row of the log. */
-    public void add(Judgement judgement) {
-        Map<String, Judgement> byAnnotator = byItem.computeIfAbsent(judgement.item(), _ -> new LinkedHashMap<>());
-        if (judgement.state() == Judgement.State.UNDONE) {
-            byAnnotator.remove(judgement.annotator());
+    public void add(Judgement judgement) { byItem.put(judgement.item(), with(all(judgement.item()), judgement)); }
+
+    /** The judgements of a record after the next row of the log. */
+    public static List<Judgement> with(List<Judgement> former, Judgement next) {
+        List<Judgement> all = new ArrayList<>(former);
+        int place = all.stream().map(Judgement::annotator).toList().indexOf(next.annotator());
+        if (place < 0) {
+            all.add(next);
         } else {
-            byAnnotator.put(judgement.annotator(), judgement);
+            all.set(place, next);
         }
+        all.removeIf(each -> each.state() == Judgement.State.UNDONE);
+        return List.copyOf(all);
     }
 
-    /** The judgements of a record by annotator, including drafts. */
-    public Map<String, Judgement> of(String item) { return byItem.getOrDefault(item, Map.of()); }
+    Set<String> items() { return byItem.keySet(); }
+
+    /** The judgements of a record, including drafts. */
+    public List<Judgement> all(String item) { return byItem.getOrDefault(item, List.of()); }
 
     /** The finished judgements of a record. */
-    public List<Judgement> done(String item) {
-        return of(item).values().stream().filter(judgement -> judgement.state() == Judgement.State.DONE).toList();
+    public List<Judgement> done(String item) { return done(all(item)); }
+
+    private static List<Judgement> done(List<Judgement> all) {
+        return all.stream().filter(judgement -> judgement.state() == Judgement.State.DONE).toList();
+    }
+
+    /** The finished judgements that count for a recorded reply: its corrections, or else its ratings. */
+    public static List<Judgement> deciding(List<Judgement> all) {
+        List<Judgement> done = done(all);
+        List<Judgement> corrections = done.stream().filter(Judgement::corrects).toList();
+        return corrections.isEmpty() ? done : corrections;
     }
 
     /**

@@ -1,6 +1,7 @@
 package dev.hone.text.annotation;
 
 import module java.base;
+import dev.hone.config.io.AtomicFiles;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
@@ -47,6 +48,20 @@ public final class LogReader implements Closeable {
         while (next(passed).isPresent()) { /* until the end */ }
     }
 
+    /**
+     * Passes each row of a file with its line to a consumer, which throws for a damaged row as in {@link #next}.
+     *
+     * @return a message about the first damaged row, if there is one
+     */
+    static List<String> read(Path file, ObjLongConsumer<JsonNode> rows) {
+        try (LogReader log = new LogReader(file)) {
+            log.forEach(row -> rows.accept(row, log.line()));
+            return log.damage(file).stream().toList();
+        } catch (IOException failure) {
+            throw AtomicFiles.unreadable(file, failure);
+        }
+    }
+
     private void markDamaged() { if (firstDamaged == 0) { firstDamaged = line; } }
 
     private boolean readLine() throws IOException {
@@ -73,9 +88,10 @@ public final class LogReader implements Closeable {
     /** The number of bytes in the complete rows so far. */
     long end() { return end; }
 
-    /** The line of the first damaged row so far. */
-    public OptionalLong firstDamaged() {
-        return firstDamaged == 0 ? OptionalLong.empty() : OptionalLong.of(firstDamaged);
+    /** A message about the first damaged row so far. */
+    Optional<String> damage(Path file) {
+        return Optional.of(firstDamaged).filter(first -> first > 0)
+                .map(first -> file + ", line " + first + " is damaged and left out");
     }
 
     @Override public void close() throws IOException { in.close(); }

@@ -101,8 +101,7 @@ public final class SyncedLog implements AutoCloseable {
     private synchronized void read(Consumer<JsonNode> rows, Consumer<String> notes) throws IOException {
         try (LogReader reader = new LogReader(path)) {
             reader.forEach(rows);
-            reader.firstDamaged().ifPresent(line -> Notice
-                    .warning("damaged_file", path + ", line " + line + " is damaged and left out").sendTo(notes));
+            reader.damage(path).ifPresent(message -> Notice.warning("damaged_file", message).sendTo(notes));
             end = reader.end();
         }
         file.setLength(end);

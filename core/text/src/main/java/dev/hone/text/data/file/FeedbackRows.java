@@ -9,6 +9,7 @@ import dev.hone.text.annotation.Item;
 import dev.hone.text.annotation.Judgement;
 import dev.hone.text.annotation.Judgements;
 import dev.hone.text.annotation.LogReader;
+import dev.hone.text.annotation.RecordedReply;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -30,8 +31,6 @@ final class FeedbackRows extends RowReader {
     private final Deque<ObjectNode> pending = new ArrayDeque<>();
     /** For the rows so far, whether they are classes. */
     private final Set<Boolean> kinds = new HashSet<>();
-
-    private record Recorded(Item item, boolean isClass, boolean redacted) {}
 
     private FeedbackRows(Path found, LogReader records, Judgements judgements, Set<String> redacted,
             FeedbackForm form) {
@@ -72,41 +71,29 @@ final class FeedbackRows extends RowReader {
         Judgements judgements = new Judgements();
         Set<String> redacted = new HashSet<>();
         // The judgements come first, so that their records exist while the recorder continues.
-        try (LogReader log = new LogReader(folder.judgements())) {
-            log.forEach(row -> {
-                judgements.add(Judgement.of(row));
-                if (isRedacted(row)) { redacted.add(row.path("id").asString("")); }
-            });
+        folder.readFeedback((judgement, isRedacted) -> {
+            judgements.add(judgement);
+            if (isRedacted) { redacted.add(judgement.id()); }
+        });
+        try {
             return new FeedbackRows(found, new LogReader(folder.records()), judgements, redacted, form);
         } catch (IOException failure) {
             throw unreadable(found, failure);
         }
     }
 
-    private static boolean isRedacted(JsonNode row) { return row.path(AnnotationFolder.REDACTED).asBoolean(false); }
-
     /** Messages about the damaged rows of a folder, which are skipped. */
     static List<String> damage(Path found) {
-        List<String> notes = new ArrayList<>();
-        for (Path file : List.of(folder(found).records(), folder(found).judgements())) {
-            try (LogReader log = new LogReader(file)) {
-                log.forEach(file.equals(folder(found).records()) ? Item::of : Judgement::of);
-                log.firstDamaged().ifPresent(line -> notes.add(Origin.line(file, line) + " is damaged and left out"));
-            } catch (IOException failure) {
-                throw unreadable(file, failure);
-            }
-        }
-        return notes;
+        AnnotationFolder folder = folder(found);
+        return Stream.concat(folder.readRecords(_ -> {}).stream(), folder.readFeedback((_, _) -> {}).stream()).toList();
     }
 
     @Override public Optional<Row> next() {
         try {
             while (pending.isEmpty()) {
-                Optional<Recorded> next = records
-                        .next(row -> new Recorded(Item.of(row), row.path(AnnotationFolder.CLASS).asBoolean(false),
-                                isRedacted(row)));
+                Optional<RecordedReply> next = records.next(RecordedReply::of);
                 if (next.isEmpty()) { return Optional.empty(); }
-                if (!part.equals(next.get().isClass ? "#replies" : "#classes")) { add(next.get()); }
+                if (!part.equals(next.get().isClass() ? "#replies" : "#classes")) { add(next.get()); }
             }
         } catch (IOException failure) {
             throw unreadable(file, failure);
@@ -114,12 +101,12 @@ final class FeedbackRows extends RowReader {
         return Optional.of(new Row(pending.removeFirst(), Origin.line(file, records.line())));
     }
 
-    private void add(Recorded recorded) {
-        Item item = recorded.item;
+    private void add(RecordedReply recorded) {
+        Item item = recorded.item();
         if (item.prompt().stream().allMatch(turn -> turn.role() == Role.SYSTEM || turn.content().isBlank())) { return; }
         List<Judgement> done = judgements.done(item.id());
         if (form == FeedbackForm.JUDGEMENTS || form == FeedbackForm.REPLY_JUDGEMENTS) {
-            if (form == FeedbackForm.JUDGEMENTS || !recorded.isClass) { addEach(recorded, done); }
+            if (form == FeedbackForm.JUDGEMENTS || !recorded.isClass()) { addEach(recorded, done); }
             return;
         }
         List<Double> ratings = Judgements.means(done.stream().map(Judgement::scores), item.answers().size());
@@ -139,52 +126,47 @@ final class FeedbackRows extends RowReader {
                     .forEach(answer -> row(item, "completion", answer));
         } else if (form == FeedbackForm.DEMONSTRATIONS) {
             good.forEach(answer -> demonstration(recorded, answer));
-        } else if (!recorded.isClass && form == FeedbackForm.LABELS) {
+        } else if (!recorded.isClass() && form == FeedbackForm.LABELS) {
             good.forEach(answer -> row(item, "completion", answer).put("label", true));
             bad.forEach(answer -> row(item, "completion", answer).put("label", false));
-        } else if (!recorded.isClass) {
+        } else if (!recorded.isClass()) {
             good.forEach(chosen -> bad.forEach(answer -> row(item, "chosen", chosen).set("rejected", reply(answer))));
         }
     }
 
     /** A correction judges its own text as good and the reply as bad. It replaces the ratings of this reply. */
-    private void addEach(Recorded recorded, List<Judgement> done) {
-        List<String> answers = recorded.item.answers();
-        List<Judgement> corrections = done.stream().filter(each -> !each.text().isBlank()).toList();
-        for (Judgement each : corrections.isEmpty() ? done : corrections) {
-            if (!corrections.isEmpty()) {
-                rated(recorded, each.text(), 1).put("redacted", redacted.contains(each.id()));
-            }
-            List<Double> values = corrections.isEmpty() ? each.scores() : Collections.nCopies(answers.size(), 0.0);
-            for (int i = 0; i < Math.min(answers.size(), values.size()); i++) {
+    private void addEach(RecordedReply recorded, List<Judgement> done) {
+        List<String> answers = recorded.item().answers();
+        for (Judgement each : Judgements.deciding(done)) {
+            if (each.corrects()) { rated(recorded, each.text(), 1).put("redacted", redacted.contains(each.id())); }
+            for (int i = 0; i < answers.size(); i++) {
                 String answer = answers.get(i);
-                if (answer.isBlank() || answer.strip().equals(each.text()) || !Double.isFinite(values.get(i))) {
-                    continue;
-                }
-                rated(recorded, answer, values.get(i)).put("redacted", recorded.redacted).put("truncated",
-                        recorded.item.truncated().contains(answer));
+                double value = each.rating(i, answer);
+                if (answer.isBlank() || answer.strip().equals(each.text()) || !Double.isFinite(value)) { continue; }
+                rated(recorded, answer, value).put("redacted", recorded.redacted()).put("truncated",
+                        recorded.item().truncated().contains(answer));
             }
         }
     }
 
     /** Adds the row of a judgement, and returns its rating. */
-    private ObjectNode rated(Recorded recorded, String answer, double value) {
+    private ObjectNode rated(RecordedReply recorded, String answer, double value) {
         demonstration(recorded, answer);
         if (form == FeedbackForm.REPLY_JUDGEMENTS) { pending.getLast().put("label", value > NEUTRAL); }
         return pending.getLast().putObject(FeedbackForm.RATING).put("value", value);
     }
 
-    private void demonstration(Recorded recorded, String answer) {
-        if (kinds.add(recorded.isClass) && kinds.size() > 1) {
+    private void demonstration(RecordedReply recorded, String answer) {
+        if (kinds.add(recorded.isClass()) && kinds.size() > 1) {
             Path folder = folder(file).path();
             throw new DataException(folder + " has feedback on classes and on replies, expected one kind: name "
                     + folder + "#classes or " + folder + "#replies");
         }
-        if (recorded.isClass) {
-            pending.add(JsonText.MAPPER.createObjectNode().put("text", recorded.item.prompt().getLast().content())
+        if (recorded.isClass()) {
+            pending.add(JsonText.MAPPER.createObjectNode().put("text", recorded.item().prompt().getLast().content())
                     .put("label", answer));
         } else {
-            row(recorded.item, "completion", answer);
+            row(recorded.item(), "completion", answer);
         }
     }
 
