@@ -2,6 +2,7 @@ package dev.hone.pipeline.score;
 
 import module java.base;
 import dev.hone.config.Checks;
+import dev.hone.config.ConfigReader;
 import dev.hone.config.io.Notice;
 import dev.hone.decision.Prediction;
 import dev.hone.model.ModelException;
@@ -78,7 +79,7 @@ public final class RewardRun {
     /** Scores pairs and spoiled answers, and prints a summary. */
     public static Tested test(RewardData pairs, ModelSettings files, ScoreSettings settings, Results results,
             Consumer<String> notes) {
-        LabelledSettings labelled = LabelledSettings.defaults();
+        LabelledSettings labelled = ConfigReader.record(LabelledSettings.class, Map.of("skip_long_rows", true));
         try (LoadedModel<RewardModel> model = LoadedModel.reward(files, WeightFormat.AUTO, settings.chatTemplate(),
                 settings.chatTemplateKwargs(), settings.scorerInput(), notes)) {
             RewardRun run = new RewardRun(model, pairs, settings, files.text(), notes);
