@@ -10,10 +10,12 @@ import dev.hone.model.ModelException;
 import dev.hone.pipeline.PipelineSettings.Part;
 import dev.hone.pipeline.PipelineState.Entry;
 import dev.hone.pipeline.StageResult.State;
+import dev.hone.pipeline.stage.Gate;
 import dev.hone.pipeline.stage.Stage;
 import dev.hone.tensor.collective.Collective;
 import dev.hone.train.checkpoint.CheckpointException;
 import dev.hone.train.checkpoint.CheckpointLock;
+import dev.hone.train.checkpoint.ResultCache;
 import dev.hone.train.report.RunListener;
 import dev.hone.train.run.TrainingJob;
 
@@ -178,10 +180,18 @@ public final class Pipeline {
                 config.origins(), listener.ofStages(), List.of());
         Stage.Outcome outcome = plan.devices(stage) > 1
                 ? listener.onRanks(() -> StageLaunch.perform(stage, added, plan.devices(stage), context))
-                : stage.kind().perform(config, context);
+                : perform(stage, config, context);
         seconds += (System.nanoTime() - begun) / 1e9;
         state.put(stage, entry.after(seconds, outcome));
         return new StageResult(stage, outcome.finished() ? State.RAN : State.STOPPED, seconds, outcome.numbers());
+    }
+
+    /** A stage reuses what earlier ones have measured. A training opens its own cache. */
+    private Stage.Outcome perform(PipelineStage stage, Config config, TrainingJob.RunContext context) {
+        Supplier<Stage.Outcome> work = () -> stage.kind().perform(config, context);
+        return ResultCache.afterStages(
+                plan.stages().stream().limit(plan.stages().indexOf(stage)).map(PipelineStage::folder).toList(),
+                stage.kind() instanceof Gate ? () -> ResultCache.inMemory().during(work) : work);
     }
 
     private String changed(PipelineStage stage) {

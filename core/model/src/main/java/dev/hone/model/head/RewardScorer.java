@@ -36,8 +36,44 @@ public record RewardScorer(RewardModel model, int microbatchTokens) {
                         + " scored");
             }
         }
-        return sharing().read(rows, microbatchTokens,
+        return normalised(ScoreCache.current().map(cache -> cache.scores(model, rows, this::rawScores))
+                .orElseGet(() -> rawScores(rows)));
+    }
+
+    /** Gives the active {@link ScoreCache} the raw scores of all sequences of some rows, [sequences, labels]. */
+    @Internal
+    public static void cache(RewardModel model, List<Example> rows, Tensor scores) {
+        ScoreCache.current().ifPresent(cache -> cache.put(model,
+                rows.stream().flatMap(row -> IntStream.range(0, row.packed().sequences()).mapToObj(row::sequence))
+                        .toList(),
+                byRow(scores)));
+    }
+
+    /** Equal rows are scored once. */
+    private List<double[]> rawScores(List<Encoded> rows) {
+        Map<List<Object>, Integer> places = new HashMap<>();
+        List<Encoded> distinct = new ArrayList<>();
+        List<Integer> order = new ArrayList<>();
+        for (Encoded row : rows) {
+            order.add(places.computeIfAbsent(List.of(IntBuffer.wrap(row.ids()), answerStart(model, row)), _ -> {
+                distinct.add(row);
+                return distinct.size() - 1;
+            }));
+        }
+        List<double[]> scores = sharing().read(distinct, microbatchTokens,
                 batch -> read(batch, all -> model.scores(Tape.inference(), all, ForwardOptions.PLAIN, all.given())));
+        return order.stream().map(place -> scores.get(place).clone()).toList();
+    }
+
+    /** The position at which the answer begins, if the score can depend on it; otherwise 0. */
+    @Internal
+    public static int answerStart(RewardModel model, Encoded row) {
+        if (model.sharesAcrossRows(false)) { return 0; }
+        return IntStream.range(0, row.length()).filter(i -> row.weight()[i] != 0).findFirst().orElse(row.length());
+    }
+
+    private List<double[]> normalised(List<double[]> raw) {
+        return model.normaliser().map(normaliser -> raw.stream().map(normaliser::apply).toList()).orElse(raw);
     }
 
     /** For each row, the input of the head's output layer. */
@@ -75,7 +111,8 @@ public record RewardScorer(RewardModel model, int microbatchTokens) {
     }
 
     private List<List<double[]>> tokens(List<Encoded> batch) {
-        List<double[]> all = read(batch, rows -> model.tokenScores(Tape.inference(), rows, ForwardOptions.PLAIN));
+        List<double[]> all = normalised(
+                read(batch, rows -> model.tokenScores(Tape.inference(), rows, ForwardOptions.PLAIN)));
         List<List<double[]>> scores = new ArrayList<>();
         int from = 0;
         for (Encoded row : batch) {
@@ -87,11 +124,14 @@ public record RewardScorer(RewardModel model, int microbatchTokens) {
 
     private List<double[]> read(List<Encoded> batch, Function<TokenBatch, Tensor> forward) {
         try (Scope scope = Scope.open()) {
-            double[] flat = forward.apply(sharing().input(Packer.batch(batch), model.backbone())).toDoubles();
-            int labels = model.labels();
-            return IntStream.range(0, flat.length / labels)
-                    .mapToObj(row -> Arrays.copyOfRange(flat, row * labels, (row + 1) * labels))
-                    .map(raw -> model.normaliser().map(normaliser -> normaliser.apply(raw)).orElse(raw)).toList();
+            return byRow(forward.apply(sharing().input(Packer.batch(batch), model.backbone())));
         }
+    }
+
+    private static List<double[]> byRow(Tensor scores) {
+        double[] flat = scores.toDoubles();
+        int labels = (int) scores.size(1);
+        return IntStream.range(0, flat.length / labels)
+                .mapToObj(row -> Arrays.copyOfRange(flat, row * labels, (row + 1) * labels)).toList();
     }
 }

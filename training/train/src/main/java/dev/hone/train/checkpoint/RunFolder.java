@@ -75,6 +75,13 @@ public record RunFolder(Path root) {
     /** The held-out prompts on which an export is compared with the model. */
     public Path heldOut() { return root.resolve("held-out.json"); }
 
+    /** The completions and scores that evaluations and checks have measured. */
+    Path results() { return root.resolve("results.cache"); }
+
+    /** Digests of the prompts that the model has learned. */
+    @Internal
+    public Path trainedPrompts() { return root.resolve("trained-prompts.bin"); }
+
     public Path warnings() { return root.resolve("warnings.jsonl"); }
 
     public Path rollouts() { return root.resolve("rollouts.jsonl"); }
@@ -94,7 +101,8 @@ public record RunFolder(Path root) {
     public Path episodes() { return root.resolve("episodes"); }
 
     private List<Path> files() {
-        return List.of(metrics(), report(), verdict(), worseAnswers(), heldOut(), rollouts(), warnings(),
+        return List.of(metrics(), report(), verdict(), worseAnswers(), heldOut(), rollouts(), warnings(), results(),
+                trainedPrompts(),
                 root.resolve(CheckpointFolder.BEST),
                 manifest());
     }

@@ -37,6 +37,7 @@ final class JobRun implements Run, AutoCloseable {
     private final Resumption resumption;
     private final Runnable planned;
     private final Resources resources = new Resources();
+    private final FolderDigests weights = new FolderDigests();
     private Optional<RunIdentity> identity = Optional.empty();
     private Optional<RouterLoss> routerLoss = Optional.empty();
     private boolean recomputesAll;
@@ -83,6 +84,9 @@ final class JobRun implements Run, AutoCloseable {
         return identity.orElseThrow(() -> new IllegalStateException("a recipe without Run.plan"));
     }
 
+    /** The digests of the model folders that the run has read. */
+    FolderDigests weights() { return weights; }
+
     /** Returns the auxiliary loss that balances the experts of a mixture-of-experts model. */
     Optional<RouterLoss> routerLoss() { return routerLoss; }
 
@@ -92,7 +96,6 @@ final class JobRun implements Run, AutoCloseable {
     @Override public StepPlan plan(StepSize size) {
         if (identity.isPresent()) { throw new IllegalStateException("Run.plan was called twice, expected once"); }
         MemoryPlan memory = memory(size);
-        FolderDigests weights = new FolderDigests();
         RunIdentity runIdentity = RunIdentity.of(settings, RunIdentity.content(settings, size.content(), weights),
                 settings.totalSteps(size.stepsPerEpoch()), memory.microbatchTokens());
         runIdentity = resumption.continued(runIdentity, size, listener.notices());

@@ -3,6 +3,7 @@ package dev.hone.train.run;
 import module java.base;
 import dev.hone.model.backbone.Model;
 import dev.hone.train.checkpoint.CheckpointState;
+import dev.hone.train.checkpoint.ResultCache;
 import dev.hone.train.loop.Checkpointing;
 import dev.hone.train.loop.Trainer;
 import dev.hone.train.loop.Training;
@@ -20,7 +21,7 @@ import dev.hone.train.verdict.RunCheck;
  */
 record PreparedRun(OpenedRun<?> opened, RunManifest manifest, ModelFiles files, Optimizer optimizer, Shards shards,
         Training training, Trainer trainer, Checkpointing checkpointing, Optional<CheckpointState> resumed, long total,
-        RunCheck check, UpdateShare share, Optional<CollapseStop> collapseStop) {
+        RunCheck check, UpdateShare share, Optional<CollapseStop> collapseStop, ResultCache results) {
     JobSettings settings() { return opened.settings(); }
 
     Model policy() { return opened.policy(); }

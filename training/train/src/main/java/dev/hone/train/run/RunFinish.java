@@ -1,6 +1,7 @@
 package dev.hone.train.run;
 
 import module java.base;
+import dev.hone.model.backbone.Model;
 import dev.hone.train.checkpoint.CheckpointException;
 import dev.hone.train.checkpoint.DiskSpace;
 import dev.hone.train.checkpoint.RunFolder;
@@ -25,10 +26,10 @@ record RunFinish(PreparedRun run, TrainedRun trained, RunHost host) {
         if (!host.isFirst()) {
             return new RunSummary(trained.end(), trained.done(), "", model(), folder.report(), Map.of(), List.of());
         }
-        if (trained.saves()) { run.share().apply(); }
+        if (trained.saves()) { run.results().during(run.share()::apply); }
         Training.FinalMetrics measured = trained.end() == RunLoop.End.INTERRUPTED
                 ? Training.FinalMetrics.NONE
-                : run.training().finalMetrics().get();
+                : run.results().during(run.training().finalMetrics());
         if (!trained.phases().isEmpty()) { host.listener().message("time: " + Phases.line(trained.phases())); }
         measured.lines().forEach(host.notices());
         measured.warnings().forEach(warning -> host.warn("result", warning));
@@ -37,8 +38,8 @@ record RunFinish(PreparedRun run, TrainedRun trained, RunHost host) {
 
         RunHistory history = RunHistory.read(folder.metrics());
         Verdict verdict = trained.saves()
-                ? run.check().end(history, trained.time(), host.context().stop(),
-                        task -> TrainingChoice.changes(run.settings(), task))
+                ? run.results().during(() -> run.check().end(history, trained.time(), host.context().stop(),
+                        task -> TrainingChoice.changes(run.settings(), task)))
                 : Verdict.unchecked("the run was stopped before it saved a model");
         return report(history, measured, verdict);
     }
@@ -50,7 +51,10 @@ record RunFinish(PreparedRun run, TrainedRun trained, RunHost host) {
         RunFolder folder = host.folder();
         String lost = trained.unsaved().map(reason -> reason.getMessage() + " ").orElse("");
         try {
-            SavedModel.of(settings, run.files(), run.optimizer()).write(run.policy(), folder);
+            SavedModel saved = SavedModel.of(settings, run.files(), run.optimizer());
+            saved.write(run.policy(), folder);
+            Model main = run.policy().parts().getFirst().model();
+            if (saved.isLossless(main)) { run.results().saved(main, model()); }
             if (run.optimizer().averages()) {
                 SavedModel.averaged(settings, run.files(), run.optimizer(), trained.kept())
                         .writeAs(RunFolder.AVERAGED, run.policy(), folder);

@@ -3,6 +3,7 @@ package dev.hone.train.run;
 import module java.base;
 import dev.hone.model.adapter.Adapter;
 import dev.hone.model.adapter.LoraSpec;
+import dev.hone.model.backbone.Decoder;
 import dev.hone.model.backbone.Model;
 import dev.hone.model.hub.GpuWeights;
 import dev.hone.tensor.DType;
@@ -10,6 +11,7 @@ import dev.hone.tensor.Device;
 import dev.hone.tensor.Machine;
 import dev.hone.tensor.autograd.Parameter;
 import dev.hone.train.checkpoint.CheckpointState;
+import dev.hone.train.checkpoint.ResultCache;
 import dev.hone.train.checkpoint.RunFiles;
 import dev.hone.train.checkpoint.RunFolder;
 import dev.hone.train.data.BatchSource;
@@ -91,13 +93,15 @@ final class RunPreparation<M extends Model> {
         long total = run.identity().totalSteps();
 
         RunCheck check = new RunCheck(settings, policy, host.notices());
+        ResultCache results = results(run);
         if (host.isFirst() && settings.run().hasVerdict()) {
-            check.begin(prepared.subject(), task, recipe.reading(), total);
+            results.during(() -> check.begin(prepared.subject(), task, recipe.reading(), total));
         }
         Optional<CollapseStop> collapseStop = watchCollapse(check, total, SavedModel.of(settings, files, optimizer));
         Training training = prepared.with(collapseStop);
         training.start().ifPresent(Runnable::run);
-        UpdateShare share = resources.add(new UpdateShare(settings, policy, optimizer, check, host.notices()));
+        UpdateShare share = resources
+                .add(results.during(() -> new UpdateShare(settings, policy, optimizer, check, host.notices())));
 
         CheckpointLayout layout = resources.add(new CheckpointLayout(policy));
         opened.store().layout(layout);
@@ -115,7 +119,16 @@ final class RunPreparation<M extends Model> {
                 inBackward, draws, run.routerLoss(), run.fallback());
         tryLongest(training.batches(), total, trainer, gradients);
         return new PreparedRun(opened, manifest, files, optimizer, shards, training, trainer, checkpointing, resumed,
-                total, check, share, collapseStop);
+                total, check, share, collapseStop, results);
+    }
+
+    /** A new LoRA adapter does not change the outputs, unless it is taken from the base. */
+    private ResultCache results(JobRun run) {
+        Model main = policy.parts().getFirst().model();
+        boolean newLora = settings.formerAdapter().isEmpty() && Adapter.of(main).map(Adapter::spec)
+                .filter(spec -> spec instanceof LoraSpec lora && !(lora.start() instanceof LoraSpec.Pissa)).isPresent();
+        return ResultCache.ofRun(host.folder(), main, main instanceof Decoder && (main.adapter().isEmpty() || newLora),
+                run.weights());
     }
 
     /** Starts to watch the completions. Returns the callback that ends the run after a collapse, if the user wants that. */

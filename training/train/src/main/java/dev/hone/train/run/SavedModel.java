@@ -8,6 +8,7 @@ import dev.hone.model.backbone.Model;
 import dev.hone.model.hub.ModelFolder;
 import dev.hone.model.hub.ModelProbe;
 import dev.hone.model.hub.Models;
+import dev.hone.tensor.DType;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.autograd.Parameter;
 import dev.hone.train.checkpoint.RunFolder;
@@ -67,6 +68,13 @@ record SavedModel(JobSettings settings, ModelFiles files, Function<Parameter, Te
         Path saved = folder.root().resolve(name);
         folder.put(part.name(),
                 place -> Models.merge(saved, model.backbone().config().folder().orElseThrow(), place, format()));
+    }
+
+    /** Whether the saved model is whole, and differs from the one in memory at most by the rounding of float32. */
+    boolean isLossless(Model model) {
+        boolean exact = format().dtype() == DType.FLOAT32 || format().dtype() == model.dtype();
+        return exact && model.quantised().isEmpty()
+                && (model.adapter().isEmpty() || settings.adapter().mergeAdapter() && model.dtype() == DType.FLOAT32);
     }
 
     /** A failure, such as too little memory, must not prevent the model from being saved. */

@@ -67,7 +67,22 @@ record TrainedRun(RunLoop.End end, long done, long kept, Duration time, List<Str
             }
             opened.add(evaluator.open(decoder, run.opened().recipe().reading()));
         }
-        return Evaluations.of(run.training().evaluation(), opened, run.settings().run(), host.ranks());
+        return Evaluations.of(run.training().evaluation().map(heldOut -> cachingLast(heldOut, run, host)), opened,
+                run.settings().run(), host.ranks());
+    }
+
+    /** The checks after the last step need the results of its evaluation again. */
+    private static ModelEvaluation cachingLast(ModelEvaluation heldOut, PreparedRun run, RunHost host) {
+        return new ModelEvaluation() {
+            @Override public Result evaluate() {
+                boolean last = host.isFirst() && run.trainer().stepsDone() == run.total();
+                return last ? run.results().during(heldOut::evaluate) : heldOut.evaluate();
+            }
+
+            @Override public String data() { return heldOut.data(); }
+
+            @Override public boolean countsStart() { return heldOut.countsStart(); }
+        };
     }
 
     /** Whether to save the model: always after a complete run, and after an interrupted one only if it has no checkpoint. */

@@ -19,6 +19,7 @@ import dev.hone.rollout.sampling.LogitsProcessor;
 import dev.hone.rollout.sampling.Sampling;
 import dev.hone.text.data.Passage;
 import dev.hone.text.encode.PromptEncoder;
+import dev.hone.train.checkpoint.ResultCache;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -117,14 +118,21 @@ record ReplyWriter(Decoder policy, ModelText text, LogitsProcessor constraint, b
 
     List<Rollout> generate(List<int[]> prompts, List<Integer> limits, Sampling sampling) {
         if (prompts.isEmpty()) { return List.of(); }
-        RolloutEngine engine = new RolloutEngine(policy, text.tokenizer()::decodeWithoutSpecialTokens);
+        guard.run();
         StoppingCriteria stop = text.stop(List.of());
-        List<CompletableFuture<Rollout>> results = new ArrayList<>();
+        List<Request> requests = new ArrayList<>();
         for (int i = 0; i < prompts.size(); i++) {
             GenerationConfig config = new GenerationConfig(limits.get(i), 1, sampling, stop)
                     .with(AllowedTokens.WHOLE.withConstraint(constraint));
-            results.add(engine.submit(new Request(prompts.get(i), config, new DrawKey(i, 0, 0)), TokenListener.NONE));
+            requests.add(new Request(prompts.get(i), config, DrawKey.of(i)));
         }
+        return ResultCache.completions(policy, text.tokenizer().vocabulary(), requests, this::complete);
+    }
+
+    private List<Rollout> complete(List<Request> requests) {
+        RolloutEngine engine = new RolloutEngine(policy, text.tokenizer()::decodeWithoutSpecialTokens);
+        List<CompletableFuture<Rollout>> results = requests.stream()
+                .map(request -> engine.submit(request, TokenListener.NONE)).toList();
         engine.drive(() -> {
             guard.run();
             return results.stream().allMatch(CompletableFuture::isDone);

@@ -8,18 +8,26 @@ import dev.hone.reward.RewardInput;
 import dev.hone.reward.RewardScores;
 import dev.hone.reward.Score;
 import dev.hone.reward.answer.AnswerGrader;
+import dev.hone.rollout.DrawKey;
+import dev.hone.rollout.GenerationConfig;
+import dev.hone.rollout.PromptTokens;
+import dev.hone.rollout.Request;
 import dev.hone.rollout.Rollout;
 import dev.hone.rollout.RolloutEngine;
 import dev.hone.rollout.StopReason;
 import dev.hone.tensor.collective.Collective;
 import dev.hone.text.data.ExpectedAnswer;
 import dev.hone.text.data.Sample;
+import dev.hone.text.tokenizer.Vocabulary;
+import dev.hone.train.checkpoint.ResultCache;
 import dev.hone.train.data.ModelPlacement;
 import dev.hone.train.data.PromptRow;
 import dev.hone.train.data.PromptText;
 import dev.hone.train.data.RowGroups;
 import dev.hone.train.offline.SpoiledWins;
 import dev.hone.train.online.RewardedPolicy;
+import dev.hone.train.online.collect.Attempt;
+import dev.hone.train.online.collect.CompletionSource;
 import dev.hone.train.online.collect.LocalSource;
 import dev.hone.train.online.collect.RewardFunctions;
 import dev.hone.train.online.collect.RolloutCollector;
@@ -33,6 +41,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /** Measures the rewards and costs of new completions. Both models get the same prompts and the same random draws. */
@@ -82,10 +91,25 @@ final class RewardProbe implements TaskProbe {
                         .rival(ReplyWriter.constraint(schema, subject.text().modelText(), policy)))
                 .orElse(training.sampling());
         return new RolloutCollector(
-                new LocalSource(policy, model -> RolloutEngine.builder(model).text(subject.text().words()),
-                        Collective.ALONE),
+                new CachedSource(policy, subject.text().tokenizer().vocabulary(), new LocalSource(policy,
+                        model -> RolloutEngine.builder(model).text(subject.text().words()), Collective.ALONE)),
                 sampling, training.episodes(), training.functions(), Collective.ALONE,
                 ModelPlacement.everywhere(Collective.ALONE), RowGroups.NONE);
+    }
+
+    /** Generates one completion for each prompt, unless these weights have already done so. */
+    private record CachedSource(Decoder policy, Vocabulary vocabulary,
+            CompletionSource source) implements CompletionSource {
+        @Override public List<Rollout> generate(List<PromptTokens> prompts, GenerationConfig config) {
+            return ResultCache.completions(policy, vocabulary,
+                    prompts.stream().map(each -> new Request(each.ids(), config, DrawKey.of(each.index()))).toList(),
+                    missing -> source.generate(
+                            missing.stream().map(each -> new PromptTokens(each.key().prompt(), each.ids())).toList(),
+                            config));
+        }
+
+        @Override
+        public List<Attempt> play(Function<RolloutEngine, List<Attempt>> player) { return source.play(player); }
     }
 
     @Override public Optional<Task> task() { return Optional.of(task); }
