@@ -187,9 +187,7 @@ final class ClassifierRecipe<S extends LossInputs> extends RewardModelRecipe<S> 
                 .map(accuracy -> new ClassifierSpec.Promise(accuracy, options.targetConfidence()));
         ClassResults tested = promise.map(each -> rows.tested(each, held, validated)).orElse(held);
         Optional<Double> fixed = options.declineBelow()
-                .or(() -> fit.filter(_ -> classes.areAnswers() && isFrozen()).map(
-                        head -> DeclineRule
-                                .forUnknownQuestions(head.fitted().scaled(temperature).with(model.classifier()))));
+                .or(() -> faqThreshold(scorer, fit, temperature));
         ClassifierSpec spec = DeclineRule.applied(tested.with(model.classifier()), promise, fixed);
         model.classifier(spec);
 
@@ -212,6 +210,14 @@ final class ClassifierRecipe<S extends LossInputs> extends RewardModelRecipe<S> 
         promise.filter(_ -> spec.promise().isEmpty())
                 .ifPresent(wanted -> warnings.add(ClassReport.unpromised(wanted, tested.with(spec))));
         return new Training.FinalMetrics(numbers, report.lines(), warnings, report.tables());
+    }
+
+    /** A FAQ always gets a threshold, because most questions have no answer in it. */
+    private Optional<Double> faqThreshold(RewardScorer scorer, Optional<FittedHead> fit, double temperature) {
+        if (!classes.areAnswers() || classes.isMultiLabel()) { return Optional.empty(); }
+        ClassResults trained = fit.filter(_ -> isFrozen()).map(head -> head.fitted().scaled(temperature))
+                .orElseGet(() -> ClassResults.of(scorer, rows.fittingAtMost(MOST_SEARCHED).fitting()));
+        return Optional.of(DeclineRule.forUnknownQuestions(trained.with(scorer.model().classifier())));
     }
 
     /**
