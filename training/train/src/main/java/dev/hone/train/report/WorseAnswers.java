@@ -30,9 +30,15 @@ public record WorseAnswers(List<RunVerdict.Answer> task, List<RunVerdict.Answer>
      *
      * @param place ends the headings, such as {@code " in sft"}; can be empty
      */
-    public ReportPage addTo(ReportPage page, String place) {
-        return page.answers("Answers that got worse" + place, RunReport.cards(task))
-                .answers("General answers that were lost" + place, RunReport.cards(general));
+    public ReportPage addTo(ReportPage page, String place) { return addGeneral(addTask(page, place), place); }
+
+    public ReportPage addTask(ReportPage page, String place) {
+        return page.answers("Answers that got worse" + place, RunReport.cards(task));
+    }
+
+    /** Belongs after all sections about the task. */
+    public ReportPage addGeneral(ReportPage page, String place) {
+        return page.answers("General answers that were lost" + place, RunReport.cards(general));
     }
 
     public void write(Path folder) {
