@@ -28,13 +28,12 @@ final class ClassRules {
             // After a fitted head, a short run at a lower rate refines the upper layers. It grows with the classes.
             if (run.isFull() && !run.gives("lisa_.*")) { run.chosen.put(LAYERS, Math.min(run.model.layers(), 6)); }
             double seen = Math.max(2000, 250 * names(run).size());
-            run.schedule(batch, run.toSee(seen, ENCODER_EPOCHS), new LearningRate(0.6));
+            run.schedule(batch, run.toSee(seen, ENCODER_EPOCHS), 0.6);
         } else {
             // A new head needs about 150 steps. A decoder is slower than an encoder, and overfits sooner.
             boolean encoder = run.model.encoder();
             int least = !encoder ? 2 : run.rows < 5000 ? ENCODER_EPOCHS : 3;
-            run.schedule(batch, Math.max(least, run.toSee(150.0 * batch, encoder ? 20 : 6)),
-                    new LearningRate(encoder ? 1 : 0.5));
+            run.schedule(batch, Math.max(least, run.toSee(150.0 * batch, encoder ? 20 : 6)), encoder ? 1 : 0.5);
         }
     }
 

@@ -18,6 +18,8 @@ public final class MainSettings {
             "num_generations", "max_completion_length", "max_new_tokens", "temperature", "num_iterations");
     private static final List<String> OF_ADAPTER = List.of("train_mode", "lora_r", "lora_alpha", "lora_target_modules");
     private static final double USUAL_LORA_RATE = 1e-4;
+    /** The rate of Tülu 3 for all weights. */
+    private static final double LARGE_FULL_RATE = 5e-6;
     private static final List<String> ROWS = List.of("per_device_train_batch_size", "gradient_accumulation_steps");
 
     private final JobSettings settings;
@@ -77,7 +79,7 @@ public final class MainSettings {
         }
         return Optional.of(Notice.warning("lora_rate", "learning_rate " + formatValue(rate) + " is usual for LoRA, but"
                 + " this run trains all weights, for which large models use about "
-                + formatValue(LearningRate.LARGE_FULL) + ". Set train_mode lora, or train_mode full if"
+                + formatValue(LARGE_FULL_RATE) + ". Set train_mode lora, or train_mode full if"
                 + " you mean all weights."));
     }
 

@@ -16,6 +16,7 @@ final class OnlineRules {
     /** Measured: the completions of a step, and the least steps. */
     private static final int COMPLETIONS = 32;
     private static final int LEAST_STEPS = 32;
+    private static final int REHEARSED = 4;
 
     private OnlineRules() {}
 
@@ -33,11 +34,10 @@ final class OnlineRules {
                 "stop_on_collapse", true));
         if (run.heldOut() > 0) { run.chosen.put(SettingRules.BEST, false); }
         // LoRA's factor is measured. A policy learns from its own drift, so a step counts as ten supervised ones.
-        (run.isFull() ? new LearningRate(0.1) : new LearningRate(0.35, 2e-5, "TRL's recipes")).choose(run,
-                10.0 * steps);
+        LearningRate.choose(run, run.isFull() ? 0.1 : 0.35, 10.0 * steps);
         if (learned) { // the policy must stay near the answers that the reward knows
             run.chosen.put("beta", 0.05);
-            run.limitForgetting();
+            run.rehearse(REHEARSED);
             if (!run.gives("environment")) { run.chosen.put("outlier_penalty", ProtectionSettings.USUAL_PENALTY); }
         }
     }

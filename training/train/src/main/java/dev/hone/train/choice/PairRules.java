@@ -14,16 +14,16 @@ final class PairRules {
 
     static void choose(SettingRules run, Objectives.Entry method) {
         int batch = Math.max(run.batch(), run.doubled(8, 500)); // preferences are noisy, so the batch grows early
-        int epochs = run.toSee(1000, 3); // 1,000 pairs are measured
+        // 1,000 pairs are measured. A single judgement has half of a pair's answers, and only the good ones are imitated.
+        int epochs = run.toSee(run.task.supervision() == Supervision.PAIRS ? 1000 : 2000, 3);
         if (method.kind() == MethodKind.REWARD_MODEL) {
             // A reward model writes no text, so it bears a higher rate. The two shares are measured in docs/rlhf.md.
-            run.schedule(batch, epochs, new LearningRate(0.5, 1e-4, "TRL's recipes").orFull(run));
+            run.schedule(batch, epochs, 0.5);
             run.chosen.putAll(Map.of("spoiled_pairs", 0.5, "similar_prompt_pairs", 0.3));
             return;
         }
-        run.schedule(batch, epochs, run.isFull() || run.task.supervision() == Supervision.SCORES
-                ? new LearningRate(FACTOR)
-                : new LearningRate(FACTOR, 1e-5, "tinker-cookbook"));
-        if (run.task.supervision() == Supervision.PAIRS) { run.chosen.put("imitation_share", "auto"); }
+        run.schedule(batch, epochs, FACTOR);
+        run.chosen.put("imitation_share", "auto");
+        run.rehearse();
     }
 }

@@ -9,6 +9,7 @@ import dev.hone.model.AdapterFolder;
 import dev.hone.model.ModelException;
 import dev.hone.model.hub.GpuWeights;
 import dev.hone.model.hub.ParameterCount;
+import dev.hone.model.hub.WeightScale;
 import dev.hone.model.layer.Quantisation;
 import dev.hone.objective.registry.Objectives;
 import dev.hone.objective.registry.Supervision;
@@ -200,7 +201,7 @@ public final class SettingChoice {
                 hardware.memory() - others, hardware.onHost() ? 0 : hardware.devices(), hardware.devices(),
                 adapter.former(model).isPresent(),
                 merging <= MERGE_SHARE * Machine.memory(Device.CPU), count.load().layers(),
-                TextClassifier.classes(model.model()));
+                TextClassifier.classes(model.model()), WeightScale.of(model.model()));
     }
 
     private static double weightBytes(ParameterCount count, double each) {

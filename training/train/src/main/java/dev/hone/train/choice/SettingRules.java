@@ -4,7 +4,6 @@ import module java.base;
 import dev.hone.config.io.Notice;
 import dev.hone.objective.registry.Objectives;
 import dev.hone.objective.registry.Supervision;
-import dev.hone.train.settings.ShareLimit;
 import dev.hone.train.task.Task;
 
 /**
@@ -23,12 +22,14 @@ final class SettingRules {
     static final String BEST = "load_best_model_at_end";
     static final String MERGE = "merge_adapter";
     static final String SHARDING = "sharding";
+    private static final String REHEARSAL = "rehearsal_rows";
     private static final String SPLIT = "eval_split";
-    /** All keys that {@code hone train} can choose, in the order in which it prints them. */
+    /** All keys that {@code hone train} chooses or has chosen for stored runs, in the order in which it prints them. */
     static final List<String> KEYS = List.of("head_fit", "num_layers_unfrozen", MODE, MERGE, SHARDING, "lora_r",
             "lora_dropout", RATE, BATCH, EPOCHS, STEPS, "warmup_ratio", "num_generations", "num_iterations",
             "temperature", "critic", "critic_learning_rate", "lam", "center_rewards", "beta", "outlier_penalty",
-            "stop_on_collapse", "imitation_share", "spoiled_pairs", "similar_prompt_pairs", TeacherRules.HYBRID, SPLIT,
+            "stop_on_collapse", "imitation_share", "spoiled_pairs", "similar_prompt_pairs", REHEARSAL,
+            TeacherRules.HYBRID, SPLIT,
             "eval_steps", BEST, "update_share", LengthRules.ROW, LengthRules.COMPLETION, LengthRules.NEW_TOKENS,
             "columns");
     /** Settings with which the user also decides a key. */
@@ -38,9 +39,7 @@ final class SettingRules {
             SPLIT, List.of("eval_data", "eval_questions", "eval_strategy"),
             "eval_steps", List.of("eval_strategy"), TeacherRules.HYBRID, List.of("xtoken_loss_type"),
             BEST, List.of("metric_for_best_model", "early_stopping_patience"),
-            SHARDING, List.of("gradient_checkpointing", "update_share"),
-            "update_share",
-            Stream.of(ShareLimit.values()).map(ShareLimit::key).filter(key -> !key.equals(MODE)).toList());
+            SHARDING, List.of("gradient_checkpointing", "update_share"));
     /** Settings that a user means for all weights, unless another setting names an adapter. */
     private static final List<String> OF_FULL_TRAINING = List.of(RATE, "optim", "optim_offload", "optim_fused_backward",
             SHARDING, "num_layers_unfrozen", "lisa_activated_layers", "layerwise_lr_decay", "freeze_vision_tower",
@@ -50,6 +49,8 @@ final class SettingRules {
     /** An adapter has too little capacity for a smaller model, or for more demonstrations. */
     static final double TINY_PARAMETERS = 5e7;
     private static final int FULL_TRAINING_ROWS = 50_000;
+    /** A smaller model has no general knowledge to lose. */
+    private static final double KNOWING_PARAMETERS = 5e6;
     /** Bytes of a weight with its gradient, Adam's moments and a reference model, in float32. */
     private static final double FULL_BYTES = 20;
 
@@ -63,9 +64,10 @@ final class SettingRules {
      * @param adapted whether the run continues a saved adapter
      * @param mergeable whether the host has the memory to merge an adapter into dense float32 weights
      * @param classes empty unless the model is a classifier
+     * @param scale the size of the weights; empty if they are not at hand
      */
     record ModelProfile(long parameters, int width, boolean encoder, double frozenBytes, double memory, int gpus,
-            int ranks, boolean adapted, boolean mergeable, int layers, List<String> classes) {}
+            int ranks, boolean adapted, boolean mergeable, int layers, List<String> classes, OptionalDouble scale) {}
 
     /** Typed values by key, with notices for the user. */
     record Chosen(Map<String, Object> settings, List<Notice> notices) {}
@@ -155,9 +157,17 @@ final class SettingRules {
 
     private boolean fitsSharded(double room) { return model.gpus() > 1 && model.frozenBytes() / model.gpus() <= room; }
 
-    void limitForgetting() {
-        if (mode().matches("full|q?lora") && checked && !chosen.containsKey(SHARDING)) {
-            chosen.put("update_share", "auto");
+    /** After {@link #schedule}: about a quarter of a step's rows are rehearsed answers. */
+    void rehearse() {
+        double batch = number(BATCH, isOpen(BATCH, given.keySet()) ? (int) chosen.getOrDefault(BATCH, 8) : 8);
+        rehearse((int) Math.ceil(batch * number("gradient_accumulation_steps", 1) / 3));
+    }
+
+    /** A specialist needs no general answers, and a toy model has none. */
+    void rehearse(int rowsPerStep) {
+        if (mode().matches("full|q?lora") && !task.answers().isSpecialist()
+                && model.parameters() >= KNOWING_PARAMETERS && !gives("model_placement|optim_fused_backward")) {
+            chosen.put(REHEARSAL, shared(rowsPerStep));
         }
     }
 
@@ -179,7 +189,7 @@ final class SettingRules {
     int toSee(double seen, int mostEpochs) { return Math.clamp(Math.round(seen / rows), 1, mostEpochs); }
 
     /** Chooses the length of a run, its evaluations and its learning rate. */
-    void schedule(int batch, int epochs, LearningRate rate) {
+    void schedule(int batch, int epochs, double rateFactor) {
         chosen.put(BATCH, shared(batch));
         chosen.put(EPOCHS, epochs);
         double steps = number(STEPS, -1) > 0
@@ -188,7 +198,7 @@ final class SettingRules {
         // Evaluations are slow, so a run has two at most.
         if (heldOut() > 0 && number(EPOCHS, epochs) > 2) { chosen.put("eval_steps", 0.5); }
         if (steps >= 20) { chosen.put("warmup_ratio", 0.05); } // at least one step of warmup
-        rate.choose(this, steps);
+        LearningRate.choose(this, rateFactor, steps);
     }
 
     private int chosenSplit() {

@@ -12,6 +12,6 @@ final class TeacherRules {
         // Without it, the student learns the sizes of the probabilities, but not their tokens.
         if (run.task.supervision() == Supervision.FOREIGN_TEACHER) { run.chosen.put(HYBRID, true); }
         // The run is as long as one on pairs. The rate is close to the rate for long answers.
-        run.schedule(run.widerBatch(), run.toSee(1000, 3), new LearningRate(0.25));
+        run.schedule(run.widerBatch(), run.toSee(1000, 3), 0.25);
     }
 }

@@ -23,6 +23,10 @@ public record Training(BatchSource batches, TrainStep step, List<StepCallback> c
         this(batches, step, List.of(), evaluation, subject, Optional.empty(), () -> FinalMetrics.NONE);
     }
 
+    public Training with(TrainStep other) {
+        return new Training(batches, other, callbacks, evaluation, subject, start, finalMetrics);
+    }
+
     public Training with(StepCallback callback) {
         return new Training(batches, step, Stream.concat(callbacks.stream(), Stream.of(callback)).toList(), evaluation,
                 subject, start, finalMetrics);

@@ -19,6 +19,7 @@ import dev.hone.train.plan.PlannedModel.Use;
 import dev.hone.train.settings.CriticSettings;
 import dev.hone.train.settings.ForecastSettings.Sharding;
 import dev.hone.train.settings.JobSettings;
+import dev.hone.train.settings.RehearsalSettings;
 import dev.hone.train.settings.RolloutSettings;
 import dev.hone.train.settings.RolloutSettings.Asynchronous.Correction;
 import dev.hone.train.settings.SamplerSettings;
@@ -29,7 +30,8 @@ import dev.hone.train.settings.TrainMode;
 record PlanChecks(JobSettings settings, OnlinePlan online, Optional<PolicyGradientPlan> gradient) {
     /** @throws ConfigException with all conflicts */
     static void require(RunPlan plan) {
-        List<Problem> problems = problems(() -> requireReference(plan), () -> requireUpdateShare(plan.settings()));
+        List<Problem> problems = problems(() -> requireReference(plan), () -> requireUpdateShare(plan.settings()),
+                () -> requireRehearsal(plan.settings()));
         plan.online().ifPresent(online -> {
             PlanChecks checks = new PlanChecks(plan.settings(), online, online.gradient());
             RewardPlan rewards = online.rewards();
@@ -81,6 +83,19 @@ record PlanChecks(JobSettings settings, OnlinePlan online, Optional<PolicyGradie
                 .forEach(limit -> checks.require(false, "update_share", share, "1 with " + limit.title()));
         checks.require(!share.equals("auto") || settings.run().hasVerdict(), "update_share", share,
                 "a number if the verdict is off", "auto needs the measurements of the verdict.").done();
+    }
+
+    private static void requireRehearsal(JobSettings settings) {
+        RehearsalSettings.of(settings).map(RehearsalSettings::rehearsalRows).ifPresent(rows -> new Checks()
+                .require(settings.training().placed().size() < 2, "rehearsal_rows", rows, "0 with model_placement",
+                        "Rehearsal needs the policy on all devices.")
+                .require(!settings.training().optimFusedBackward(), "rehearsal_rows", rows,
+                        "0 with optim_fused_backward", "A step sums two gradients before the update.")
+                .require(!(settings.objective() instanceof TrustRegionObjective), "rehearsal_rows", rows, "0",
+                        "This method updates the weights by line search, not with an optimizer.")
+                .require(!settings.adapter().trainMode().virtual(), "rehearsal_rows", rows, "0 with virtual tokens",
+                        "They leave the model's weights unchanged.")
+                .done());
     }
 
     private void requireReward() {

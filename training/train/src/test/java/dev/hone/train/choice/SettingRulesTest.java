@@ -1,6 +1,7 @@
 package dev.hone.train.choice;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.withinPercentage;
 
 import module java.base;
 import dev.hone.objective.registry.Objectives;
@@ -19,11 +20,15 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class SettingRulesTest {
-    private static final ModelProfile SMALL = model(135e6, 576, 16);
+    private static final ModelProfile SMALL = model(135e6, 576, 16, OptionalDouble.of(0.19));
 
     private static ModelProfile model(double parameters, int width, long gigabytes) {
+        return model(parameters, width, gigabytes, OptionalDouble.of(0.02));
+    }
+
+    private static ModelProfile model(double parameters, int width, long gigabytes, OptionalDouble scale) {
         return new ModelProfile((long) parameters, width, false, 2 * parameters, (double) (gigabytes << 30), 1, 1,
-                false, true, 1, List.of());
+                false, true, 1, List.of(), scale);
     }
 
     private static Map<String, Object> choose(ModelProfile model, int rows, AnswerForm answers,
@@ -39,14 +44,15 @@ class SettingRulesTest {
     @Test
     void factsAreRepeatedAndNeverHeldOut() {
         assertThat(choose(SMALL, 400, AnswerForm.SHORT, Map.of())).containsEntry("num_train_epochs", 12)
-                .containsEntry("update_share", "auto").doesNotContainKey("eval_split");
+                .containsEntry("rehearsal_rows", 2).doesNotContainKeys("eval_split", "update_share");
         assertThat(choose(SMALL, 400, AnswerForm.LONG, Map.of())).containsEntry("num_train_epochs", 2)
                 .containsEntry("eval_split", 80);
     }
 
     @Test
-    void aSpecialistKeepsItsWholeUpdate() {
-        assertThat(choose(SMALL, 200, AnswerForm.STRUCTURED, Map.of())).doesNotContainKey("update_share");
+    void aSpecialistAndAToyModelRehearseNothing() {
+        assertThat(choose(SMALL, 200, AnswerForm.STRUCTURED, Map.of())).doesNotContainKey("rehearsal_rows");
+        assertThat(choose(model(1e6, 64, 16), 200, AnswerForm.LONG, Map.of())).doesNotContainKey("rehearsal_rows");
     }
 
     @Test
@@ -63,7 +69,7 @@ class SettingRulesTest {
         assertThat(choose(model(7e9, 4096, 200), 60_000, AnswerForm.LONG, Map.of())).doesNotContainKey("train_mode");
         assertThat(choose(model(7e9, 4096, 24), 60_000, AnswerForm.LONG, Map.of())).containsEntry("train_mode", "lora");
         assertThat(choose(model(7e9, 4096, 12), 60, AnswerForm.SHORT, Map.of())).containsEntry("train_mode", "qlora")
-                .containsEntry("merge_adapter", true).containsEntry("learning_rate", 2e-4);
+                .containsEntry("merge_adapter", true).containsEntry("learning_rate", 1.6e-4);
     }
 
     @Test
@@ -93,7 +99,7 @@ class SettingRulesTest {
                 .doesNotContainKey("outlier_penalty");
         assertThat(SettingRules.choose(task, SMALL, Map.of("reward_model", "judge"), true).settings())
                 .containsEntry("stop_on_collapse", true).containsEntry("max_steps", 36)
-                .containsEntry("update_share", "auto").containsKey("outlier_penalty");
+                .containsKeys("rehearsal_rows", "outlier_penalty");
     }
 
     @Test
@@ -108,24 +114,32 @@ class SettingRulesTest {
                 .doesNotContainKey("imitation_share");
     }
 
-    /** The last two columns are the published range for LoRA. */
     @ParameterizedTest
-    @CsvSource({"DEMONSTRATIONS, SHORT, 1.5e-3, 2e-4, 2e-4", "DEMONSTRATIONS, STRUCTURED, 1.5e-3, 2e-4, 2e-4",
-            "DEMONSTRATIONS, LONG, 3e-4, 3e-4, 1e-3", "PAIRS, LONG, 3e-4, 5e-6, 1e-5",
-            "REWARD, LONG, 5.3e-4, 1e-5, 5e-5"})
-    void ratesAreMeasuredForASmallModelAndPublishedForLargeOnes(Supervision supervision, AnswerForm answers,
-            double measured, double least, double most) {
-        SettingRules.Chosen small = SettingRules.choose(task(supervision, 100, answers), SMALL, Map.of(), true);
+    @CsvSource({"DEMONSTRATIONS, SHORT, 1.5e-3", "DEMONSTRATIONS, STRUCTURED, 1.5e-3", "DEMONSTRATIONS, LONG, 3e-4",
+            "PAIRS, LONG, 3e-4", "REWARD, LONG, 5.3e-4", "TEACHER, LONG, 3.8e-4"})
+    void theRateOfLoraFollowsTheWeightsAndNotTheirNumber(Supervision supervision, AnswerForm answers, double measured) {
+        Task task = task(supervision, 100, answers);
+        SettingRules.Chosen small = SettingRules.choose(task, SMALL, Map.of(), true);
         assertThat(small.settings()).containsEntry("learning_rate", measured);
         assertThat(small.notices()).isEmpty();
-        for (ModelProfile large : List.of(model(3.8e9, 3072, 24), model(4e9, 2560, 24), model(8.2e9, 4096, 24))) {
-            for (int rows : List.of(20, 200, 5000, 200_000)) {
-                SettingRules.Chosen chosen = SettingRules.choose(task(supervision, rows, answers), large, Map.of(),
-                        true);
-                assertThat((Double) chosen.settings().get("learning_rate")).isBetween(least, most);
-                assertThat(chosen.notices()).singleElement().asString().contains("is extrapolated");
-            }
+        for (ModelProfile other : List.of(model(350e6, 1024, 24, OptionalDouble.of(0.019)),
+                model(8.2e9, 4096, 24, OptionalDouble.of(0.019)))) {
+            assertThat((Double) SettingRules.choose(task, other, Map.of(), true).settings().get("learning_rate"))
+                    .isCloseTo(measured / 10, withinPercentage(3));
         }
+    }
+
+    @Test
+    void aLargeModelGetsThePublishedRateForAllWeights() {
+        assertThat(choose(model(8e9, 4096, 400), 60, AnswerForm.SHORT, Map.of("train_mode", "full")))
+                .containsEntry("learning_rate", 5.3e-6);
+    }
+
+    @Test
+    void aPlanWithoutWeightsSaysThatItAssumesTheirSize() {
+        assertThat(SettingRules.choose(task(Supervision.PAIRS, 100, AnswerForm.LONG),
+                model(8e9, 4096, 24, OptionalDouble.empty()), Map.of(), true).notices()).singleElement().asString()
+                .contains("assumes weights of the usual size");
     }
 
     @ParameterizedTest
@@ -144,7 +158,7 @@ class SettingRulesTest {
     @Test
     void weightsAreNotRoundedOnlyBecauseTheHostCannotMergeThem() {
         SettingRules.Chosen chosen = SettingRules.choose(task(Supervision.DEMONSTRATIONS, 200, AnswerForm.LONG),
-                new ModelProfile((long) 8e9, 4096, false, 16e9, 80e9, 1, 1, false, false, 1, List.of()), Map.of(),
+                new ModelProfile((long) 8e9, 4096, false, 16e9, 80e9, 1, 1, false, false, 1, List.of(), OptionalDouble.of(0.02)), Map.of(),
                 true);
         assertThat(chosen.settings()).containsEntry("train_mode", "lora").doesNotContainKey("merge_adapter");
         assertThat(chosen.notices().getFirst().text()).contains("hone merge");
@@ -152,10 +166,10 @@ class SettingRulesTest {
 
     @Test
     void severalGpusShareTheWeightsAndEqualPartsOfAStep() {
-        ModelProfile three = new ModelProfile((long) 14e9, 5120, false, 28e9, 24e9, 3, 3, false, true, 1, List.of());
+        ModelProfile three = new ModelProfile((long) 14e9, 5120, false, 28e9, 24e9, 3, 3, false, true, 1, List.of(), OptionalDouble.of(0.02));
         assertThat(choose(three, 200, AnswerForm.LONG, Map.of())).containsEntry("train_mode", "lora")
                 .containsEntry("sharding", "zero3").containsEntry("per_device_train_batch_size", 9)
-                .doesNotContainKey("update_share");
+                .containsEntry("rehearsal_rows", 3);
     }
 
     @ParameterizedTest
@@ -171,7 +185,7 @@ class SettingRulesTest {
                 rows, rows, List.of(),
                 Optional.of(new ClassNames(columns, samples)));
         Map<String, Object> chosen = SettingRules
-                .choose(task, new ModelProfile((long) 22e6, 384, true, 9e7, 8e9, 0, 1, false, true, 1, List.of()),
+                .choose(task, new ModelProfile((long) 22e6, 384, true, 9e7, 8e9, 0, 1, false, true, 1, List.of(), OptionalDouble.of(0.02)),
                         given.isEmpty() ? Map.of() : Map.of(given, 1), true)
                 .settings();
         assertThat(chosen).containsEntry("head_fit", headFit);

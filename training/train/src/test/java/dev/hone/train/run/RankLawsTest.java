@@ -286,7 +286,7 @@ class RankLawsTest {
             run("grpo", size,
                     runs.words("on" + size, runs.prompts(), "--max_steps", "4", "--learning_rate", "1e-3", "--dtype",
                             "fp64", "--num_generations", "4", "--num_mini_batches", "2", "--ptx_data", told.toString(),
-                            "--ptx_batch_size", "2"),
+                            "--ptx_batch_size", "2", "--rehearsal_rows", "2"),
                     rank -> () -> false);
         }
         requireSame("on1", "on3");

@@ -1,40 +1,79 @@
 package dev.hone.train.online.step;
 
 import module java.base;
+import dev.hone.model.backbone.Decoder;
+import dev.hone.model.head.PrefixSharing;
 import dev.hone.objective.MetricTotals;
+import dev.hone.objective.policy.Sft;
+import dev.hone.text.encode.Example;
 import dev.hone.train.checkpoint.StateDict;
 import dev.hone.train.data.Batch;
 import dev.hone.train.data.BatchSource;
+import dev.hone.train.data.DataPosition;
+import dev.hone.train.data.EpochBatches;
+import dev.hone.train.data.RowColumns;
+import dev.hone.train.data.SampleOrder;
 import dev.hone.train.loop.MemoryFallback;
+import dev.hone.train.loop.StepPlan;
+import dev.hone.train.loop.TokenStep;
 import dev.hone.train.loop.TrainStep;
 
 /**
- * Adds the gradient of demonstrations to each step (PPO-ptx).
+ * Adds the gradient of demonstrations to each step.
  *
- * @param policy trains on rewards
+ * @param method the step of the run's method
  * @param demonstrations batches for {@code imitation}
- * @param imitation trains on demonstrations; its loss includes the factor {@code weight}
+ * @param imitation trains on demonstrations; its loss includes the weight of the mix
  */
-public record MixedStep(TrainStep policy, BatchSource demonstrations, TrainStep imitation,
-        double weight) implements TrainStep {
-    @Override public Result train(Batch batch, long seed, long step) {
-        Result result = policy.train(batch, seed, step);
-        Batch demonstrationBatch = MemoryFallback
-                .limited(demonstrations.batch(step).among(batch.ranks(), batch.gradients()));
-        Result imitated = imitation.train(demonstrationBatch, seed, step);
-        return new Result(result.loss() + imitated.loss(), result.metrics())
-                .plus(MetricTotals.mean("ptx_loss", imitated.loss() / weight, 1));
+public record MixedStep(TrainStep method, BatchSource demonstrations, TrainStep imitation, Mix mix)
+        implements TrainStep {
+    /** The source of the demonstrations. */
+    public enum Kind {
+        /** The user's demonstrations (PPO-ptx). Their loss is a part of the step's loss. */
+        PTX,
+        /** The initial model's answers. The step's loss leaves them out, so that it compares with the held-out loss. */
+        REHEARSAL
     }
 
-    @Override public boolean changesWeights() { return policy.changesWeights(); }
+    /** @param rowsPerStep of the demonstrations */
+    public record Mix(Kind kind, List<Example> rows, SampleOrder order, int rowsPerStep, double weight,
+            PrefixSharing sharing) {}
 
-    @Override public Result evaluate(Batch batch) { return policy.evaluate(batch); }
+    public MixedStep(TrainStep method, BatchSource demonstrations, TrainStep imitation, double weight) {
+        this(method, demonstrations, imitation,
+                new Mix(Kind.PTX, List.of(), SampleOrder.of(0), 1, weight, PrefixSharing.NONE));
+    }
 
-    @Override public Map<String, Double> derived(double loss) { return policy.derived(loss); }
+    public static MixedStep of(TrainStep method, Mix mix, Decoder policy, StepPlan steps, long seed) {
+        Sft likelihood = new Sft(Sft.LossType.NLL, 0);
+        EpochBatches batches = new EpochBatches(mix.rows(), mix.order(), new EpochBatches.Plan(mix.rowsPerStep(), 1,
+                steps.microbatches().tokens(), true, seed, mix.sharing(), DataPosition.START), RowColumns.NONE,
+                Long.MAX_VALUE);
+        return new MixedStep(method, batches,
+                new TokenStep(policy, inputs -> likelihood.compute(inputs).mul(mix.weight()), steps.options()), mix);
+    }
 
-    @Override public void stepped(long steps) { policy.stepped(steps); }
+    @Override public Result train(Batch batch, long seed, long step) {
+        Result result = method.train(batch, seed, step);
+        Batch demonstrationBatch = MemoryFallback
+                .limited(demonstrations.batch(step).among(batch.ranks(), batch.gradients()));
+        double loss = imitation.train(demonstrationBatch, seed, step).loss();
+        boolean ptx = mix.kind() == Kind.PTX;
+        return new Result(result.loss() + (ptx ? loss : 0), result.metrics())
+                .plus(MetricTotals.mean(ptx ? "ptx_loss" : "rehearsal_loss", loss / mix.weight(), 1));
+    }
 
-    @Override public StateDict stateDict() { return policy.stateDict(); }
+    @Override public double rateFactor(long step) { return method.rateFactor(step); }
 
-    @Override public void loadStateDict(StateDict state) { policy.loadStateDict(state); }
+    @Override public boolean changesWeights() { return method.changesWeights(); }
+
+    @Override public Result evaluate(Batch batch) { return method.evaluate(batch); }
+
+    @Override public Map<String, Double> derived(double loss) { return method.derived(loss); }
+
+    @Override public void stepped(long steps) { method.stepped(steps); }
+
+    @Override public StateDict stateDict() { return method.stateDict(); }
+
+    @Override public void loadStateDict(StateDict state) { method.loadStateDict(state); }
 }
