@@ -1,16 +1,16 @@
 package dev.hone.cli;
 
 import module java.base;
+import dev.hone.config.io.Activity;
 
 /**
- * Tells the user that a command is still working if it has printed nothing for some seconds. On a terminal, the text
- * stands behind the cursor and the next output removes it. A log gets a line only after a long silence, and each
- * further line needs twice as long a silence.
+ * Shows the {@link Activity} of a command that has printed nothing for some seconds. On a terminal, the text stands
+ * behind the cursor and the next output removes it. A log gets a line after each minute of silence.
  */
 public final class Heartbeat implements AutoCloseable {
     /** With the interval between two looks, a command is silent for less than 5 seconds. */
     private static final Duration SILENCE = Duration.ofSeconds(4);
-    private static final Duration SILENCE_IN_LOG = Duration.ofMinutes(2);
+    private static final Duration SILENCE_IN_LOG = Duration.ofMinutes(1);
     private static final Duration LOOKS = Duration.ofMillis(500);
     private static final String SAVE_CURSOR = "\u001b7";
     private static final String RESTORE_CURSOR = "\u001b8";
@@ -21,7 +21,8 @@ public final class Heartbeat implements AutoCloseable {
     private final LongSupplier nanoTime;
     private final Thread thread = Thread.ofPlatform().daemon().name("heartbeat").unstarted(this::beat);
     private final long begun;
-    private Duration silence;
+    private final Duration silence;
+    private final Activity activity = Activity.ofThisThread();
     private long printed;
     private boolean inLine;
     private boolean shown;
@@ -38,7 +39,7 @@ public final class Heartbeat implements AutoCloseable {
         this.silence = inPlace ? SILENCE : SILENCE_IN_LOG;
     }
 
-    /** Starts to watch a command, which must use {@link #terminal}. */
+    /** Starts to watch the command of this thread, which must use {@link #terminal}. */
     public static Heartbeat start(Terminal plain, boolean inPlace) {
         Heartbeat heartbeat = new Heartbeat(plain, inPlace, System::nanoTime);
         heartbeat.thread.start();
@@ -123,13 +124,12 @@ public final class Heartbeat implements AutoCloseable {
         long now = nanoTime.getAsLong();
         if (closed || paused || now - printed < silence.toNanos() || inLine && !inPlace) { return; }
         String seconds = Duration.ofNanos(now - begun).toSeconds() + " s";
-        String text = "still working, " + seconds;
+        String text = activity.text().orElse("still working") + ", " + seconds;
         if (inPlace) {
             plain.err().print(SAVE_CURSOR + (inLine ? " (" + seconds + ")" : text) + CLEAR_REST + RESTORE_CURSOR);
             plain.err().flush();
         } else {
             plain.note(text);
-            silence = silence.multipliedBy(2);
         }
         shown = inPlace;
         printed = now;

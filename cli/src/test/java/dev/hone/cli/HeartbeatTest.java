@@ -3,6 +3,7 @@ package dev.hone.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
+import dev.hone.config.io.Activity;
 import org.junit.jupiter.api.Test;
 
 class HeartbeatTest {
@@ -21,15 +22,22 @@ class HeartbeatTest {
     }
 
     @Test
-    void aLogGetsFewLinesHoweverSlowTheStepsAre() {
+    void aLogGetsThePhaseAndItsProgressAfterEachMinuteOfSilence() {
         try (Heartbeat heartbeat = heartbeat(InputStream.nullInputStream(), false)) {
-            for (int second = 1; second <= 1800; second++) {
-                lookAt(second, heartbeat);
-                if (second % 600 == 0) { heartbeat.terminal().note("step"); }
-            }
+            Activity.during("measuring", () -> {
+                for (int second = 1; second <= 200; second++) {
+                    Activity.count(10, "answers");
+                    Activity.during("saving", () -> true);
+                    lookAt(second, heartbeat);
+                    if (second == 130) { heartbeat.terminal().note("step"); }
+                }
+                return true;
+            });
+            lookAt(250, heartbeat);
         }
-        assertThat(err.toString().lines()).containsExactly("still working, 120 s", "still working, 360 s", "step",
-                "still working, 1080 s", "step", "step");
+        assertThat(err.toString().lines()).containsExactly("measuring (600 answers so far), 60 s",
+                "measuring (1,200 answers so far), 120 s", "step", "measuring (1,900 answers so far), 190 s",
+                "still working, 250 s");
         assertThat(out.size()).isZero();
     }
 

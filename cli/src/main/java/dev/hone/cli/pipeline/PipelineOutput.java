@@ -33,6 +33,7 @@ public record PipelineOutput(Terminal terminal) implements Pipeline.Listener {
             PipelineRun run = pipeline.apply(interrupts::requested);
             terminal.result("");
             terminal.table(run.table(), true);
+            run.timeLine().ifPresent(terminal::result);
             terminal.result("all metrics: " + run.out().resolve(PipelineState.FILE));
             if (run.stopped().isPresent()) {
                 terminal.note("stopped in the stage " + run.stopped().get().name()

@@ -89,6 +89,13 @@ public final class StoredManifest {
         return texts;
     }
 
+    /** The numbers of a section, by name. */
+    public Map<String, Double> numbers(String section) {
+        Map<String, Double> numbers = new LinkedHashMap<>();
+        json.path(section).forEachEntry((key, value) -> numbers.put(key, value.asDouble(0)));
+        return numbers;
+    }
+
     /** The description of the machine, for display. */
     public JsonNode machine() { return json.path("machine").deepCopy(); }
 

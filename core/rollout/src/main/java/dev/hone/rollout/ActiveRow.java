@@ -1,6 +1,7 @@
 package dev.hone.rollout;
 
 import module java.base;
+import dev.hone.config.io.Activity;
 import dev.hone.rollout.sampling.LogitsProcessor;
 import dev.hone.rollout.sampling.LogitsProcessor.Written;
 import dev.hone.rollout.sampling.Sampler;
@@ -175,6 +176,7 @@ final class ActiveRow {
                     Arrays.copyOf(policyLogProbs, count), List.copyOf(supports), reason,
                     rules.stop().text(prompt(), written, reason), new int[0], Arrays.copyOf(versions, count));
             listener.onFinished(rollout);
+            Activity.count(1, "answers");
             result.complete(rollout);
         } catch (RuntimeException | Error failure) {
             result.completeExceptionally(failure);

@@ -4,6 +4,7 @@ import module java.base;
 import dev.hone.config.Config;
 import dev.hone.config.ConfigException;
 import dev.hone.config.Problem;
+import dev.hone.config.io.Activity;
 import dev.hone.eval.GateException;
 import dev.hone.hub.Hub;
 import dev.hone.model.ModelException;
@@ -17,6 +18,7 @@ import dev.hone.train.checkpoint.CheckpointException;
 import dev.hone.train.checkpoint.CheckpointLock;
 import dev.hone.train.checkpoint.ResultCache;
 import dev.hone.train.report.RunListener;
+import dev.hone.train.report.TimeAccount;
 import dev.hone.train.run.TrainingJob;
 
 /** Runs the stages of a pipeline in order and skips finished ones. */
@@ -26,6 +28,8 @@ public final class Pipeline {
     private final PipelineState state;
     private final List<String> words;
     private final Consumer<String> notes;
+    /** The time for fetching and checking the inputs of all stages. */
+    private final double checkedSeconds;
     /** The stages whose last run had the same settings and inputs. */
     private final Set<String> unchanged = new HashSet<>();
     /** By stage, the entry that identifies its settings and inputs now. */
@@ -54,6 +58,7 @@ public final class Pipeline {
      * @throws ConfigException with the mistakes of all stages, before the first one runs
      */
     public Pipeline(PipelineSettings settings, PipelinePlan stages, List<String> words, Consumer<String> notes) {
+        long begun = System.nanoTime();
         this.settings = settings;
         this.plan = stages.fetch(settings, notes);
         this.state = PipelineState.read(plan.out());
@@ -71,6 +76,7 @@ public final class Pipeline {
         }
         requireStages();
         requireData();
+        this.checkedSeconds = (System.nanoTime() - begun) / 1e9;
     }
 
     private Part part(PipelineStage stage) { return settings.part(stage.name(), plan.names()); }
@@ -134,7 +140,7 @@ public final class Pipeline {
     }
 
     private PipelineRun passAll(Listener listener, BooleanSupplier stop) {
-        PipelineRun run = new PipelineRun(plan);
+        PipelineRun run = new PipelineRun(plan, TimeAccount.takePlanning() + checkedSeconds);
         for (PipelineStage stage : plan.stages()) {
             if (stop.getAsBoolean()) { return run.stopIn(stage); }
             try {
@@ -191,7 +197,9 @@ public final class Pipeline {
         Supplier<Stage.Outcome> work = () -> stage.kind().perform(config, context);
         return ResultCache.afterStages(
                 plan.stages().stream().limit(plan.stages().indexOf(stage)).map(PipelineStage::folder).toList(),
-                stage.kind() instanceof Gate ? () -> ResultCache.inMemory().during(work) : work);
+                stage.kind() instanceof Gate 
+                        ? () -> Activity.during("testing the reward model", () -> ResultCache.inMemory().during(work))
+                        : work);
     }
 
     private String changed(PipelineStage stage) {

@@ -12,6 +12,7 @@ import dev.hone.train.report.KeyMetrics;
 import dev.hone.train.report.ReportPage;
 import dev.hone.train.report.RunHistory;
 import dev.hone.train.report.RunVerdict;
+import dev.hone.train.report.TimeAccount;
 import dev.hone.train.report.Verdict;
 import dev.hone.train.report.WorseAnswers;
 import dev.hone.train.run.RunSummary;
@@ -22,11 +23,16 @@ public final class PipelineRun {
     private static final int ANSWERS = 3;
 
     private final PipelinePlan plan;
+    private final double planning;
     private final List<StageResult> results = new ArrayList<>();
     private Optional<PipelineStage> stopped = Optional.empty();
     private Optional<String> obstacle = Optional.empty();
 
-    PipelineRun(PipelinePlan plan) { this.plan = plan; }
+    /** @param planning seconds before the first stage */
+    PipelineRun(PipelinePlan plan, double planning) {
+        this.plan = plan;
+        this.planning = planning;
+    }
 
     void add(StageResult result) { results.add(result); }
 
@@ -52,6 +58,11 @@ public final class PipelineRun {
 
     public List<Map<String, String>> table() { return results.stream().map(StageResult::row).toList(); }
 
+    private PipelineTime time() { return PipelineTime.of(planning, results); }
+
+    /** The whole time by part; empty if it is short. */
+    public Optional<String> timeLine() { return TimeAccount.line(time().total()); }
+
     /** The origin of the model; empty without a model. */
     public Optional<String> origin() { return result().map(PipelineResult::origin); }
 
@@ -71,6 +82,7 @@ public final class PipelineRun {
         result().ifPresent(each -> each.save(out()));
         Verdict verdict = verdict();
         verdict.write(out());
+        Results.replace(out().resolve(PipelineTime.FILE), time());
         page(verdict, out(), stages()).write(report());
         return this;
     }
@@ -107,7 +119,7 @@ public final class PipelineRun {
                     stage.name() + Verdict.read(stage.folder()).map(each -> " · " + each.headline()).orElse(""));
         }
         ReportPage page = verdict.page("Pipeline", verdict.headline()).subtitle("The stages of " + out)
-                .links("Reports", reports).table("Stages", table());
+                .links("Reports", reports).table("Stages", table()).table("Time in seconds", time().table());
         stages.forEach(stage -> WorseAnswers.read(stage.folder()).addTo(page, " in " + stage.name()));
         Map<String, Map<String, Curve>> curves = new LinkedHashMap<>();
         for (PipelineStage stage : stages) {

@@ -22,7 +22,7 @@ public record StageResult(PipelineStage stage, State state, double seconds, Map<
         row.put("numbers", MAIN.stream().filter(numbers::containsKey).limit(NUMBERS)
                 .map(name -> String.format(Locale.ROOT, "%s %.3f", name, numbers.get(name)))
                 .collect(Collectors.joining(", ")));
-        row.put("folder", (stage.makesModel() ? stage.model() : stage.folder()).toString());
+        row.put("folder", (stage.makesModel() && state != State.STOPPED ? stage.model() : stage.folder()).toString());
         return row;
     }
 

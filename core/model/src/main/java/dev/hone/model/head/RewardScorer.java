@@ -2,6 +2,7 @@ package dev.hone.model.head;
 
 import module java.base;
 import dev.hone.config.Internal;
+import dev.hone.config.io.Activity;
 import dev.hone.model.ModelException;
 import dev.hone.model.TokenBatch;
 import dev.hone.model.backbone.ForwardOptions;
@@ -124,7 +125,9 @@ public record RewardScorer(RewardModel model, int microbatchTokens) {
 
     private List<double[]> read(List<Encoded> batch, Function<TokenBatch, Tensor> forward) {
         try (Scope scope = Scope.open()) {
-            return byRow(forward.apply(sharing().input(Packer.batch(batch), model.backbone())));
+            List<double[]> scores = byRow(forward.apply(sharing().input(Packer.batch(batch), model.backbone())));
+            Activity.count(batch.size(), "scores");
+            return scores;
         }
     }
 

@@ -38,8 +38,13 @@ public final class RunEstimate {
     private final Forecast longest;
     /** A step of average rows. */
     private final Forecast usual;
+    /** The usual tokens of a generated completion; 0 if they are unknown, or not below the limit. */
+    private final int answer;
 
-    RunEstimate(RunPlan plan, Hardware hardware, RowLengths lengths) {
+    RunEstimate(RunPlan plan, Hardware hardware, RowLengths lengths) { this(plan, hardware, lengths, 0); }
+
+    private RunEstimate(RunPlan plan, Hardware hardware, RowLengths lengths, int answer) {
+        this.answer = answer;
         this.plan = plan;
         this.job = plan.settings();
         this.hardware = hardware;
@@ -49,8 +54,11 @@ public final class RunEstimate {
         double completion = lengths.trained() / (others + 1);
         double rowsTogether = Math.max(1, job.training().rowsPerStep() / (double) plan.samples() / hardware.devices());
         double computed = lengths.tokens() - lengths.shared() * (1 - 1 / rowsTogether);
-        this.usual = longest.with(StepShape.of(plan, (int) Math.ceil(computed - others * completion),
-                (int) Math.ceil(completion), Math.min(1, lengths.trained() / computed)));
+        StepShape step = StepShape.of(plan, (int) Math.ceil(computed - others * completion),
+                (int) Math.ceil(completion), Math.min(1, lengths.trained() / computed));
+        this.usual = longest.with(answer == 0
+                ? step
+                : new StepShape(step.rows(), step.length() - step.completion() + answer, answer, step.headShare()));
     }
 
     /**
@@ -63,7 +71,16 @@ public final class RunEstimate {
     }
 
     /** The same data with some other settings, which must not change the rows. */
-    RunEstimate with(Map<String, ?> changes) { return new RunEstimate(plan.with(changes), hardware, lengths); }
+    RunEstimate with(Map<String, ?> changes) { return new RunEstimate(plan.with(changes), hardware, lengths, answer); }
+
+    /** The mean tokens with a loss in a row of demonstrations. */
+    double answerTokens() { return lengths.trained(); }
+
+    /** The same run if the policy's completions have this mean length. The memory still allows for their limit. */
+    RunEstimate withAnswersOf(double tokens) {
+        return rollouts().filter(each -> tokens < each.maxCompletionLength())
+                .map(_ -> new RunEstimate(plan, hardware, lengths, (int) Math.ceil(tokens))).orElse(this);
+    }
 
     /** The memory of a device at the peak of the run. */
     public Forecast.Moment memory() { return longest.peak(); }
@@ -137,6 +154,12 @@ public final class RunEstimate {
 
     /** The plan for the user. It measures the speed of a local device for about a second. */
     public List<Notice> notices() {
+        if (steps() == 0 && fits()) {
+            return Stream.concat(lengths.feedback().stream(),
+                    Stream.of(line("expected time %s (a head for %,d rows, on the frozen encoder; %.1f GB of memory)",
+                            text(time().total()), lengths.rows(), memory().total() / 1e9)))
+                    .toList();
+        }
         List<Notice> notices = new ArrayList<>();
         notices.add(line("%,d %s to train and %,d held out; %,.0f tokens on average, the longest sequence has %,d",
                 lengths.rows(), plan.online().isPresent() ? "prompts" : "rows", lengths.heldOut(), lengths.tokens(),
@@ -154,8 +177,7 @@ public final class RunEstimate {
                 hardware.memory() / 1e9));
         Time time = time();
         notices.add(line("expected time %s%s (training %s, evaluations %s, verdict %s)", text(time.total()),
-                plan.generatedShare() > 0 ? " if all completions reach their limit" : "", text(time.training()),
-                text(time.evaluations()), text(time.verdict())));
+                assumption(), text(time.training()), text(time.evaluations()), text(time.verdict())));
         job.run().timeLimit().filter(limit -> limit.toSeconds() < time.training()).ifPresent(_ -> notices.add(line(
                 "max_time will probably end the run before its schedule; time_budget shortens the schedule instead")));
         if (!fits()) {
@@ -163,6 +185,11 @@ public final class RunEstimate {
                     + ": try train_mode lora or qlora, fewer tokens (max_length), or optim adamw_8bit"));
         }
         return notices;
+    }
+
+    private String assumption() {
+        if (answer > 0) { return " if completions have " + answer + " tokens on average"; }
+        return plan.generatedShare() > 0 ? " if all completions reach their limit" : "";
     }
 
     private static Notice line(String format, Object... values) {

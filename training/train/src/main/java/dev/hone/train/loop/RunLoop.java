@@ -2,6 +2,7 @@ package dev.hone.train.loop;
 
 import module java.base;
 import dev.hone.config.Internal;
+import dev.hone.config.io.Activity;
 import dev.hone.config.io.Notice;
 import dev.hone.tensor.collective.Collective;
 import dev.hone.tensor.collective.LostPeerException;
@@ -17,12 +18,15 @@ import dev.hone.train.optim.NoUpdateException;
 import dev.hone.train.report.MetricWindow;
 import dev.hone.train.report.Phases;
 import dev.hone.train.report.RunListener;
+import dev.hone.train.report.TimeAccount.Part;
+import dev.hone.train.report.TimeAccount;
 import dev.hone.train.settings.RunSettings;
 
 /** Runs the training steps, and reports metrics, evaluates and saves checkpoints between them. */
 public final class RunLoop {
     private static final String PHASES = "phases";
     private static final String SECONDS = "seconds";
+    private static final String SAVING = "saving a checkpoint";
     private static final String EVALUATION_DUE = "evaluation_due";
     /** Longest wait for the other ranks to report the same error. */
     private static final Duration AGREEMENT = Duration.ofSeconds(10);
@@ -49,7 +53,7 @@ public final class RunLoop {
 
     /** @param stop returns whether to end the run after the current step */
     public record Watch(Optional<ModelEvaluation> evaluation, Checkpointing checkpointing, RunListener listener,
-            BooleanSupplier stop) {}
+            BooleanSupplier stop, TimeAccount time) {}
 
     /** Reason for the end of a run. */
     public enum End {
@@ -94,6 +98,7 @@ public final class RunLoop {
         begun = System.nanoTime() - Math.round(1e9 * stored.number(SECONDS));
         window.loadStateDict(stored.part(MetricWindow.KEY));
         phases.loadStateDict(stored.part(PHASES));
+        watch.time().loadStateDict(stored.part(TimeAccount.KEY));
         updates.loadStateDict(stored);
     }
 
@@ -125,7 +130,7 @@ public final class RunLoop {
      */
     private void settle() {
         try {
-            watch.checkpointing().awaitIdle();
+            watch.time().during(Part.SAVING, SAVING, watch.checkpointing()::awaitIdle);
         } catch (CheckpointException noRoom) {
             unsaved = Optional.of(noRoom);
         }
@@ -166,14 +171,15 @@ public final class RunLoop {
         logsEvery = settings.logsEvery(total, source.stepsPerEpoch());
         if (trainer.stepsDone() < total && trainer.endsRun()) { return End.EARLY_STOPPED; } // as before it was resumed
         while (trainer.stepsDone() < settings.stopsAt(total)) {
-            Batch batch = source.batch(trainer.stepsDone());
+            String phase = "in step " + (trainer.stepsDone() + 1) + " of " + total;
+            Batch batch = Activity.during(phase, () -> source.batch(trainer.stepsDone()));
             Optional<StepCallback.RollBack> rollBack = trainer.rollBack(batch);
             updating = true;
             if (rollBack.isPresent()) {
                 rollBack(rollBack.get());
                 return End.ROLLED_BACK;
             }
-            Trainer.Outcome outcome = step(batch);
+            Trainer.Outcome outcome = Activity.during(phase, () -> step(batch));
             reportStep(outcome);
             updates.add(outcome.report().metrics(trainer.tokensSeen()), batch)
                     .ifPresent(text -> warn("no_update", text));
@@ -354,7 +360,8 @@ public final class RunLoop {
     private boolean evaluates() { return settings.evaluates() && watch.evaluation().isPresent(); }
 
     private double measure(long step) {
-        ModelEvaluation.Result result = trainer.evaluating(() -> watch.evaluation().orElseThrow().evaluate());
+        ModelEvaluation.Result result = watch.time().during(Part.EVALUATIONS, "evaluating after step " + step,
+                () -> trainer.evaluating(() -> watch.evaluation().orElseThrow().evaluate()));
         watch.listener().metrics(step, result.metrics());
         return result.loss();
     }
@@ -368,11 +375,15 @@ public final class RunLoop {
     }
 
     private void save(long step, OptionalDouble evaluated, boolean last) {
+        watch.time().during(Part.SAVING, SAVING, () -> write(step, evaluated, last));
+    }
+
+    private void write(long step, OptionalDouble evaluated, boolean last) {
         source.beforeCheckpoint();
         StateDict loopState = StateDict.ofValues(Map.of(SECONDS, time().toMillis() / 1e3)).and(best.stateDict())
                 .and(evaluationDue ? StateDict.ofValues(Map.of(EVALUATION_DUE, true)) : StateDict.NONE)
                 .with(PHASES, phases.stateDict()).with(MetricWindow.KEY, window.stateDict()).and(updates.stateDict())
-                .and(trainer.stateDict());
+                .and(trainer.stateDict()).with(TimeAccount.KEY, watch.time().stateDict());
         CheckpointState state = new CheckpointState(step, trainer.tokensSeen(), epoch, evaluated, best.value(),
                 loopState.values());
         try {

@@ -1,6 +1,7 @@
 package dev.hone.train.loop;
 
 import module java.base;
+import dev.hone.config.io.Activity;
 import dev.hone.tensor.autograd.LossScale;
 import dev.hone.text.encode.Example;
 import dev.hone.objective.MetricTotals;
@@ -64,6 +65,7 @@ public final class SequenceStep<S extends LossInputs> implements TrainStep {
                 } // otherwise backward is skipped; the first leaves zero gradients, so the optimizer can step
                 tape.run();
                 if (batch.context().isFirst()) { results.add(loss.result()); }
+                Activity.count(rows.size(), "rows");
             }
         });
         return together(results.stream().reduce(Result.NONE, SequenceStep::plus), batch);
@@ -135,6 +137,7 @@ public final class SequenceStep<S extends LossInputs> implements TrainStep {
                     Result result = evaluate(builder.outputs(Tape.inference().across(batch.context()), rows), rows,
                             totals);
                     if (batch.context().isFirst()) { sum = plus(sum, result); }
+                    Activity.count(rows.size(), "rows");
                 }
             }
             return together(sum, batch);

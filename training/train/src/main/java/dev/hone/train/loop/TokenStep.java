@@ -1,6 +1,7 @@
 package dev.hone.train.loop;
 
 import module java.base;
+import dev.hone.config.io.Activity;
 import dev.hone.model.TokenBatch;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.backbone.ForwardOptions;
@@ -42,6 +43,7 @@ public record TokenStep(Decoder policy, TokenLoss loss, ForwardOptions options) 
             double[] more = run(tapes.apply(i).across(batch.context()), batch.microbatches().get(i), batch.sharing(),
                     step);
             Arrays.setAll(sums, n -> sums[n] + more[n]);
+            Activity.count(batch.microbatches().get(i).size(), "rows");
         };
         if (learns) {
             batch.learn(pass);

@@ -15,12 +15,13 @@ public final class ProgressLine implements RunListener, MetricSink {
     private static final String CLEAR_LINE = "\r\u001b[K";
     private static final int WIDTH = 79;
     private static final long REPAINT_NANOS = 100_000_000;
+    /** Below a minute, so that the line of a step usually comes before the command reports a silence. */
+    private static final Duration PAUSE_IN_LOG = Duration.ofSeconds(50);
 
     private final PrintStream out;
     private final boolean rewrite;
     private long totalSteps;
     private final Duration pause;
-    private final long steps;
     private final LongSupplier nanoTime;
     private StepClock clock;
     private final String dot;
@@ -31,17 +32,15 @@ public final class ProgressLine implements RunListener, MetricSink {
     /**
      * @param rewrite whether to update one line in place
      * @param totalSteps last step of the run, 0 if unknown
-     * @param pause longest time between two printed lines if {@code rewrite} is false
-     * @param steps largest number of steps between two printed lines if {@code rewrite} is false; the first and the
-     *     last step are always printed
+     * @param pause time between two printed lines if {@code rewrite} is false; the first and the last step are always
+     *     printed
      * @param nanoTime a monotonic clock such as {@link System#nanoTime}
      */
-    ProgressLine(PrintStream out, boolean rewrite, long totalSteps, Duration pause, long steps, LongSupplier nanoTime) {
+    ProgressLine(PrintStream out, boolean rewrite, long totalSteps, Duration pause, LongSupplier nanoTime) {
         this.out = out;
         this.rewrite = rewrite;
         this.totalSteps = totalSteps;
         this.pause = pause;
-        this.steps = steps;
         this.nanoTime = nanoTime;
         this.clock = new StepClock(nanoTime.getAsLong());
         this.dot = out.charset().newEncoder().canEncode('·') ? " · " : " | ";
@@ -54,7 +53,7 @@ public final class ProgressLine implements RunListener, MetricSink {
      * @param out standard error or a replacement for it
      */
     public static ProgressLine standard(PrintStream out) {
-        return new ProgressLine(out, updatesInPlace(), 0, Duration.ofSeconds(3), 100, System::nanoTime);
+        return new ProgressLine(out, updatesInPlace(), 0, PAUSE_IN_LOG, System::nanoTime);
     }
 
     /** A stream on which a run prints only its steps and evaluations, and no messages. */
@@ -144,9 +143,7 @@ public final class ProgressLine implements RunListener, MetricSink {
 
     private boolean due(long step, long now) {
         if (printedStep < 0 || step == totalSteps) { return true; }
-        return rewrite
-                ? now - printedNanos >= REPAINT_NANOS
-                : now - printedNanos >= pause.toNanos() || step - printedStep >= steps;
+        return now - printedNanos >= (rewrite ? REPAINT_NANOS : pause.toNanos());
     }
 
     private void show(String line) {

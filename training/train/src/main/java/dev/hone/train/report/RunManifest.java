@@ -55,13 +55,18 @@ public record RunManifest(List<String> command, long seed, Instant started, Opti
 
     /** Also stores the name of the method, which a program's run does not have in its command. */
     @Internal
-    public void write(Path path, Optional<String> method) {
-        RunFiles.replace(path, json(method).getBytes(StandardCharsets.UTF_8));
+    public void write(Path path, Optional<String> method) { write(path, method, Map.of()); }
+
+    /** @param seconds of a {@link TimeAccount}; empty while the run has not ended */
+    @Internal
+    public void write(Path path, Optional<String> method, Map<String, Double> seconds) {
+        RunFiles.replace(path, json(method, seconds).getBytes(StandardCharsets.UTF_8));
     }
 
-    String json(Optional<String> method) {
+    String json(Optional<String> method, Map<String, Double> seconds) {
         ObjectNode json = CheckpointJson.MAPPER.valueToTree(this);
         method.ifPresent(name -> json.put("method", name));
+        if (!seconds.isEmpty()) { json.putPOJO(TimeAccount.KEY, seconds); }
         return CheckpointJson.MAPPER.writerWithDefaultPrettyPrinter().writeValueAsString(json) + "\n";
     }
 }

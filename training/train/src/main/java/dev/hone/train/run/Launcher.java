@@ -19,6 +19,7 @@ import dev.hone.train.choice.TrainingChoice;
 import dev.hone.train.legacy.UnnamedMethod;
 import dev.hone.train.loop.Recipe;
 import dev.hone.train.plan.RunPlan;
+import dev.hone.train.report.TimeAccount;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.LabelledSettings;
 import dev.hone.train.settings.Methods;
@@ -97,7 +98,7 @@ public final class Launcher {
         columns.keySet().removeIf(key -> !key.equals("columns") || common.origins().containsKey(key));
         Map<String, Object> fetched = common.given();
         fetched.keySet().retainAll(Set.of("model", "data", "eval_data")); // a method may read other keys differently
-        return earlier.during(() -> RunRules.of(earlier).during(() -> {
+        return TimeAccount.planning(() -> earlier.during(() -> RunRules.of(earlier).during(() -> {
             TaskReader rows = MethodChoice.reader(common.with(columns));
             Supervision signal = stored.flatMap(Launcher::supervision)
                     .orElseGet(() -> MethodChoice.of(common, program == Program.REWARDS, rows));
@@ -105,7 +106,7 @@ public final class Launcher {
                     read, site, fetched);
             boolean chats = program == Program.CHATS && signal == Supervision.DEMONSTRATIONS;
             return chats ? settings.ofChats() : settings.of(signal, rows);
-        }));
+        })));
     }
 
     private static Optional<Supervision> supervision(Objectives.Entry method) {

@@ -15,6 +15,8 @@ import dev.hone.train.report.Phases;
 import dev.hone.train.report.RunHistory;
 import dev.hone.train.report.RunReport;
 import dev.hone.train.report.RunVerdict;
+import dev.hone.train.report.TimeAccount.Part;
+import dev.hone.train.report.TimeAccount;
 import dev.hone.train.report.Verdict;
 import dev.hone.train.report.WorseAnswers;
 import dev.hone.train.settings.JobSettings;
@@ -26,22 +28,35 @@ record RunFinish(PreparedRun run, TrainedRun trained, RunHost host) {
         if (!host.isFirst()) {
             return new RunSummary(trained.end(), trained.done(), "", model(), folder.report(), Map.of(), List.of());
         }
-        if (trained.saves()) { run.results().during(run.share()::apply); }
+        if (trained.saves()) {
+            host.time().during(Part.CHECKS, "choosing update_share", () -> run.results().during(run.share()::apply));
+        }
         Training.FinalMetrics measured = trained.end() == RunLoop.End.INTERRUPTED
                 ? Training.FinalMetrics.NONE
-                : run.results().during(run.training().finalMetrics());
+                : measure(Part.EVALUATIONS, "evaluating the final model", run.training().finalMetrics());
         if (!trained.phases().isEmpty()) { host.listener().message("time: " + Phases.line(trained.phases())); }
         measured.lines().forEach(host.notices());
         measured.warnings().forEach(warning -> host.warn("result", warning));
         if (trained.saves()) { save(); }
-        run.manifest().ended(Instant.now()).write(folder.manifest(), host.method());
+        writeManifest();
 
         RunHistory history = RunHistory.read(folder.metrics());
         Verdict verdict = trained.saves()
-                ? run.results().during(() -> run.check().end(history, trained.time(), host.context().stop(),
+                ? measure(Part.CHECKS, "measuring the trained model", () -> run.check().end(history, trained.time(), host.context().stop(),
                         task -> TrainingChoice.changes(run.settings(), task)))
                 : Verdict.unchecked("the run was stopped before it saved a model");
         return report(history, measured, verdict);
+    }
+
+    private <T> T measure(Part part, String phase, Supplier<T> work) {
+        return host.time().during(part, phase, () -> run.results().during(work));
+    }
+
+    /** @return the seconds of the run so far */
+    private Map<String, Double> writeManifest() {
+        Map<String, Double> seconds = host.time().seconds();
+        run.manifest().ended(Instant.now()).write(host.folder().manifest(), host.method(), seconds);
+        return seconds;
     }
 
     private Path model() { return host.folder().root().resolve("model"); }
@@ -110,9 +125,11 @@ record RunFinish(PreparedRun run, TrainedRun trained, RunHost host) {
             run.check().writeHeldOut(folder.root());
         }
         if (trained.saves()) { verdict.write(folder.root()); }
+        Map<String, Double> seconds = writeManifest();
+        TimeAccount.line(seconds).ifPresent(host.notices());
         if (checked) { verdict.lines().forEach(host.notices()); }
         report.page(recipe.title(), checked ? verdict.headline() : changed, subtitle, verdict, worse, measured.tables())
-                .write(folder.report());
+                .table("Time in seconds", List.of(TimeAccount.row(seconds))).write(folder.report());
         host.listener().ended(results);
         return new RunSummary(trained.end(), trained.done(), changed, model(), folder.report(), results, samples,
                 verdict.published());

@@ -9,6 +9,7 @@ import dev.hone.train.checkpoint.RunFolder;
 import dev.hone.train.report.ProgressLine;
 import dev.hone.train.report.RunListeners;
 import dev.hone.train.report.StepNoise;
+import dev.hone.train.report.TimeAccount;
 import dev.hone.train.report.Trackers;
 import dev.hone.train.settings.JobSettings;
 
@@ -18,9 +19,10 @@ import dev.hone.train.settings.JobSettings;
  * @param listener passes messages and metrics to the progress line, the files, the trackers and the program
  */
 record RunHost(TrainingJob.RunContext context, RunFolder folder, RunListeners listener, ProgressLine progress,
-        StepNoise noise, Optional<String> method) {
+        StepNoise noise, Optional<String> method, TimeAccount time) {
     /** @throws dev.hone.train.checkpoint.CheckpointException if the output folder is not writable */
     static RunHost of(JobSettings settings, TrainingJob.RunContext given, Optional<String> method) {
+        TimeAccount time = TimeAccount.start();
         ProgressLine progress = ProgressLine.standard(given.out());
         StepNoise noise = new StepNoise(settings.training().rowsPerStep());
         RunListeners listener = new RunListeners(given.ranks().isFirst()
@@ -29,7 +31,7 @@ record RunHost(TrainingJob.RunContext context, RunFolder folder, RunListeners li
         TrainingJob.RunContext context = TrainingQuestions.find(settings, listener.notices()).map(given::with)
                 .orElse(given);
         if (given.ranks().isFirst()) { Trackers.open(settings.run(), listener.notices()).forEach(listener::add); }
-        return new RunHost(context, RunFolder.open(settings.run().out()), listener, progress, noise, method);
+        return new RunHost(context, RunFolder.open(settings.run().out()), listener, progress, noise, method, time);
     }
 
     Collective ranks() { return context.ranks(); }

@@ -33,6 +33,7 @@ import dev.hone.train.optim.StepInBackward;
 import dev.hone.train.plan.OnlinePlan;
 import dev.hone.train.report.RunListeners;
 import dev.hone.train.report.RunManifest;
+import dev.hone.train.report.TimeAccount.Part;
 import dev.hone.train.report.Verdict;
 import dev.hone.train.settings.CriticSettings;
 import dev.hone.train.settings.ForecastSettings.Sharding;
@@ -45,6 +46,8 @@ import dev.hone.train.verdict.RunCheck;
 
 /** Builds the optimizer, the recipe's components, the checkpoints and the trainer for an open policy. */
 final class RunPreparation<M extends Model> {
+    private static final String MEASURING = "measuring the initial model";
+
     private final OpenedRun<M> opened;
     private final JobSettings settings;
     private final M policy;
@@ -95,13 +98,14 @@ final class RunPreparation<M extends Model> {
         RunCheck check = new RunCheck(settings, policy, host.notices());
         ResultCache results = results(run);
         if (host.isFirst() && settings.run().hasVerdict()) {
-            results.during(() -> check.begin(prepared.subject(), task, recipe.reading(), total));
+            host.time().during(Part.CHECKS, MEASURING,
+                    () -> results.during(() -> check.begin(prepared.subject(), task, recipe.reading(), total)));
         }
         Optional<CollapseStop> collapseStop = watchCollapse(check, total, SavedModel.of(settings, files, optimizer));
         Training training = prepared.with(collapseStop);
         training.start().ifPresent(Runnable::run);
-        UpdateShare share = resources
-                .add(results.during(() -> new UpdateShare(settings, policy, optimizer, check, host.notices())));
+        UpdateShare share = resources.add(host.time().during(Part.CHECKS, MEASURING,
+                () -> results.during(() -> new UpdateShare(settings, policy, optimizer, check, host.notices()))));
 
         CheckpointLayout layout = resources.add(new CheckpointLayout(policy));
         opened.store().layout(layout);
@@ -210,7 +214,7 @@ final class RunPreparation<M extends Model> {
         boolean whole = settings.training().optimFusedBackward() || settings.leastRows() > 1;
         DryRun.of(batches, opened.resumption().step(), total, whole, gradients).ifPresent(dryRun -> {
             host.listener().message("dry run of the longest micro-batch, " + dryRun.tokens() + " tokens");
-            trainer.rehearse(dryRun.batch());
+            host.time().during(Part.PLANNING, "dry run", () -> trainer.rehearse(dryRun.batch()));
         });
     }
 }

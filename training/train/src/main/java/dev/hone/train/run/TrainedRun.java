@@ -25,7 +25,8 @@ record TrainedRun(RunLoop.End end, long done, long kept, Duration time, List<Str
         RunSettings settings = run.settings().run();
         host.listener().started(run.manifest(), run.total());
         RunLoop loop = new RunLoop(run.trainer(), run.training().batches(),
-                new RunLoop.Watch(evaluation(run, host), run.checkpointing(), host.listener(), host.context()::stops),
+                new RunLoop.Watch(evaluation(run, host), run.checkpointing(), host.listener(), host.context()::stops,
+                        host.time()),
                 settings);
         run.resumed().ifPresent(loop::resume);
         RunLoop.End end = loop.run(run.total());

@@ -15,6 +15,7 @@ import dev.hone.train.plan.RunPlan;
 import dev.hone.train.report.RunListener;
 import dev.hone.train.report.RunListeners;
 import dev.hone.train.report.RunVerdict;
+import dev.hone.train.report.TimeAccount.Part;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.RunSettings;
 import dev.hone.train.task.Task;
@@ -129,12 +130,16 @@ public final class TrainingJob<M extends Model> {
     }
 
     private RunSummary phases(RunRules rules) {
-        CheckedRun<M> checked = CheckedRun.of(plan, recipes, host);
+        CheckedRun<M> checked = host.time().during(Part.LOADING, "reading the data",
+                () -> CheckedRun.of(plan, recipes, host));
         try (Resources resources = new Resources()) {
-            OpenedRun<M> opened = OpenedRun.of(checked, host, resources);
-            PreparedRun prepared = new RunPreparation<>(opened, host, resources).prepare(rules, task);
-            TrainedRun trained = TrainedRun.of(prepared, host, resources);
-            return new RunFinish(prepared, trained, host).finish();
+            OpenedRun<M> opened = host.time().during(Part.LOADING, "loading the model",
+                    () -> OpenedRun.of(checked, host, resources));
+            PreparedRun prepared = host.time().during(Part.LOADING, "preparing the training",
+                    () -> new RunPreparation<>(opened, host, resources).prepare(rules, task));
+            TrainedRun trained = host.time().during(Part.STEPS, "training",
+                    () -> TrainedRun.of(prepared, host, resources));
+            return host.time().during(Part.SAVING, "saving the model", new RunFinish(prepared, trained, host)::finish);
         }
     }
 

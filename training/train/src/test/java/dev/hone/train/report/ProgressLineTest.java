@@ -11,8 +11,8 @@ class ProgressLineTest {
     private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     private long nanos = 5_000;
 
-    private ProgressLine line(boolean rewrite, long total, Duration time, long steps) {
-        return new ProgressLine(new PrintStream(bytes, true, StandardCharsets.UTF_8), rewrite, total, time, steps,
+    private ProgressLine line(boolean rewrite, long total, Duration time) {
+        return new ProgressLine(new PrintStream(bytes, true, StandardCharsets.UTF_8), rewrite, total, time,
                 () -> nanos);
     }
 
@@ -26,7 +26,7 @@ class ProgressLineTest {
 
     @Test
     void aPlainLineSaysWhereTheRunStands() {
-        ProgressLine line = line(false, 640, Duration.ofHours(1), 1);
+        ProgressLine line = line(false, 640, Duration.ZERO);
         line.step(119, values());
         seconds(190.0 / 520);
         line.step(120, values());
@@ -35,21 +35,21 @@ class ProgressLineTest {
     }
 
     @Test
-    void plainLinesComeAfterTheTimeOrTheStepsAndAtBothEnds() {
-        ProgressLine line = line(false, 100, Duration.ofSeconds(10), 40);
+    void plainLinesComeAfterTheTimeAndAtBothEnds() {
+        ProgressLine line = line(false, 100, Duration.ofSeconds(10));
         for (int step = 1; step <= 100; step++) {
             seconds(step <= 30 ? 1 : 0.01);
             line.step(step, values());
         }
         line.close();
         assertThat(printed().lines().map(text -> text.substring(5, text.indexOf('/')))).containsExactly("1", "11", "21",
-                "61", "100");
+                "100");
         assertThat(printed()).doesNotContain("\r", "\u001b").endsWith(" · took 31 s" + System.lineSeparator());
     }
 
     @Test
     void aTerminalLineIsRewrittenAtMostTenTimesASecondAndLeftStandingAtTheEnd() {
-        ProgressLine line = line(true, 30, Duration.ofHours(1), 1000);
+        ProgressLine line = line(true, 30, Duration.ofHours(1));
         for (int step = 1; step <= 30; step++) {
             seconds(0.02);
             line.step(step, values());
@@ -65,7 +65,7 @@ class ProgressLineTest {
 
     @Test
     void aTerminalLineNeverWraps() {
-        ProgressLine line = line(true, 1_000_000_000, Duration.ofHours(1), 1);
+        ProgressLine line = line(true, 1_000_000_000, Duration.ZERO);
         for (int step = 1; step <= 3; step++) {
             seconds(1);
             line.step(999_999_900 + step,
@@ -77,7 +77,7 @@ class ProgressLineTest {
 
     @Test
     void messagesAndEvaluationsGetLinesOfTheirOwn() {
-        ProgressLine line = line(true, 10, Duration.ofHours(1), 1);
+        ProgressLine line = line(true, 10, Duration.ZERO);
         line.step(1, values());
         line.message("saved checkpoint");
         line.metrics(1, Map.of("eval_loss", 2.5));
@@ -89,7 +89,7 @@ class ProgressLineTest {
 
     @Test
     void timeLeftFallsSteadilyWhateverOneSlowStepDoes() {
-        ProgressLine line = line(false, 50, Duration.ofHours(1), 1);
+        ProgressLine line = line(false, 50, Duration.ZERO);
         for (int step = 1; step <= 50; step++) {
             seconds(step == 20 || step == 35 ? 90 : 2);
             line.step(step, values());
@@ -133,7 +133,7 @@ class ProgressLineTest {
     @Test
     void worksWithoutATotalALossOrUnicode() {
         ProgressLine line = new ProgressLine(new PrintStream(bytes, true, StandardCharsets.US_ASCII), false, 0,
-                Duration.ofHours(1), 1, () -> nanos);
+                Duration.ZERO, () -> nanos);
         line.step(1, Map.of("reward", 0.00012, "learning_rate", 0.0));
         seconds(1);
         line.step(2, Map.of("loss", Double.NaN));
@@ -142,7 +142,7 @@ class ProgressLineTest {
 
     @Test
     void showsWhatMattersInSuchARun() {
-        ProgressLine line = line(false, 9, Duration.ofHours(1), 1);
+        ProgressLine line = line(false, 9, Duration.ZERO);
         line.step(1, Map.of("loss", 1e-9, "reward", 0.83, "objective/kl", 1.94, "completions/mean_length", 48.23));
         line.step(2, Map.of("loss", 0.6, "rewards/margins", 0.42, "rewards/accuracies", 0.81, "rewards/chosen", 1.0));
         line.step(3, Map.of("loss", 0.6, "accuracy", 0.75, "margin", 2.0));

@@ -58,7 +58,7 @@ class RunManifestTest {
 
     @Test
     void secretsStayOut() throws IOException {
-        assertThat(manifest().json(Optional.empty())).doesNotContain("hunter2").contains("***");
+        assertThat(manifest().json(Optional.empty(), Map.of())).doesNotContain("hunter2").contains("***");
     }
 
     @Test
