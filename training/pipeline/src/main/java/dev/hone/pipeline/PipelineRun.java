@@ -120,7 +120,7 @@ public final class PipelineRun {
         }
         ReportPage page = verdict.page("Pipeline", verdict.headline()).subtitle("The stages of " + out)
                 .links("Reports", reports).table("Stages", table()).table("Time in seconds", time().table());
-        stages.forEach(stage -> WorseAnswers.read(stage.folder()).addTo(page, " in " + stage.name()));
+        stages.forEach(stage -> WorseAnswers.read(stage.folder()).addTask(page, " in " + stage.name()));
         Map<String, Map<String, Curve>> curves = new LinkedHashMap<>();
         for (PipelineStage stage : stages) {
             page.answers("Answers in " + stage.name(), Results.rows(stage.folder().resolve("answers.jsonl"), ANSWERS)
@@ -132,6 +132,7 @@ public final class PipelineRun {
                 curves.computeIfAbsent(metric, _ -> new LinkedHashMap<>()).put(stage.name(), history.curve(metric));
             }
         }
+        stages.forEach(stage -> WorseAnswers.read(stage.folder()).addGeneral(page, " in " + stage.name()));
         curves.forEach(page::runs);
         return page;
     }

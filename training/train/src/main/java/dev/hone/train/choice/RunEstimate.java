@@ -1,5 +1,9 @@
 package dev.hone.train.choice;
 
+import dev.hone.train.memory.ForecastSpeed;
+import dev.hone.train.plan.PolicyGradientPlan;
+import dev.hone.train.settings.PtxSettings;
+import dev.hone.train.settings.RehearsalSettings;
 import dev.hone.train.settings.ScoreSettings;
 import module java.base;
 import dev.hone.config.io.Notice;
@@ -13,6 +17,7 @@ import dev.hone.train.plan.RunPlan;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.RolloutSettings;
 import dev.hone.train.settings.RunSettings;
+import dev.hone.train.verdict.CheckBudget;
 
 /** The rows, steps, memory and time of a whole run, from its data and its {@link Forecast}. It reads no weights. */
 public final class RunEstimate {
@@ -27,6 +32,11 @@ public final class RunEstimate {
     private static final double VERDICT_SHARE = 0.2;
     /** The most work of a verdict, in rows of a forward pass: 400 rows that several models answer. */
     private static final double VERDICT_ROWS = 400 * 12;
+    /** The built-in prompts for rehearsal, and the usual tokens of one with its answer. */
+    private static final int REHEARSED_PROMPTS = 310;
+    private static final int REHEARSED_TOKENS = 40;
+    /** The work of training on a token, in forward passes. */
+    private static final int TRAINING_PASSES = 3;
     /** A time budget keeps this share for the steps, however long the other parts take. */
     private static final double LEAST_STEP_SHARE = 0.5;
 
@@ -119,7 +129,7 @@ public final class RunEstimate {
         double row = (plan.online().isPresent() ? generating : usual.forwardSeconds()) / forecastRows();
         double seen = Math.min(lengths.rows(), (double) steps * job.training().rowsPerStep());
         boolean cached = plan.models().stream().anyMatch(model -> model.updates() == PlannedModel.Updates.CACHED);
-        double training = steps * step + (cached ? row * (seen + lengths.heldOut()) : 0)
+        double training = steps * step + furtherRows(steps) + (cached ? row * (seen + lengths.heldOut()) : 0)
                 + (job.headFit() == ScoreSettings.HeadFit.NONE ? 0 : row * lengths.rows());
         double evaluations = evaluations(steps) * row * lengths.heldOut();
         RunSettings run = job.run();
@@ -127,6 +137,17 @@ public final class RunEstimate {
         ParameterCount policy = longest.base();
         return new Time(training, evaluations, run.hasVerdict() ? Math.min(planned, VERDICT_ROWS * row) : 0,
                 START + policy.parameters() * (double) Float.BYTES / FILES);
+    }
+
+    /** The seconds for rehearsal, and for the demonstrations of a policy if their length is known. */
+    private double furtherRows(long steps) {
+        double rehearsed = steps * RehearsalSettings.of(job).map(RehearsalSettings::rehearsalRows).orElse(0);
+        double imitated = steps * plan.online().flatMap(OnlinePlan::gradient).flatMap(PolicyGradientPlan::demonstrations)
+                .filter(_ -> answer > 0).map(PtxSettings::ptxBatchSize).orElse(0);
+        double tokens = TRAINING_PASSES * (rehearsed * REHEARSED_TOKENS + imitated * (lengths.tokens() + answer))
+                + Math.min(REHEARSED_PROMPTS, rehearsed) * REHEARSED_TOKENS * CheckBudget.GENERATED;
+        ForecastSpeed speed = hardware.speed().get();
+        return tokens * 2 * longest.base().worked() / (speed.products() * speed.efficiency() * hardware.devices());
     }
 
     private long evaluations(long steps) {

@@ -13,10 +13,8 @@ import dev.hone.model.head.ScoreMeaning;
 import dev.hone.objective.Need;
 import dev.hone.objective.Objective;
 import dev.hone.objective.RolloutInputs;
-import dev.hone.objective.TokenInputs;
 import dev.hone.objective.advantage.Advantage.OptimalValue;
 import dev.hone.objective.policy.MixturePolicy;
-import dev.hone.objective.policy.Sft;
 import dev.hone.objective.policy.TaughtObjective;
 import dev.hone.objective.policy.TrustRegionObjective;
 import dev.hone.rollout.sampling.GeometricMixture;
@@ -25,16 +23,12 @@ import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.text.encode.Example;
 import dev.hone.train.checkpoint.RunFolder;
-import dev.hone.train.data.DataPosition;
-import dev.hone.train.data.EpochBatches;
-import dev.hone.train.data.RowColumns;
 import dev.hone.train.data.SampleOrder;
 import dev.hone.train.data.TrainingData;
 import dev.hone.train.loop.Resources;
 import dev.hone.train.loop.Run;
 import dev.hone.train.loop.SequenceStep;
 import dev.hone.train.loop.StepPlan;
-import dev.hone.train.loop.TokenStep;
 import dev.hone.train.loop.TrainStep;
 import dev.hone.train.loop.Training;
 import dev.hone.train.offline.FollowingCopy;
@@ -232,11 +226,7 @@ public final class PolicyGradientRecipe extends OnlineRecipe<ActorCritic> {
     private TrainStep mixed(TrainStep step, Decoder policy, StepPlan steps) {
         PtxSettings ptx = gradient.demonstrations().orElseThrow();
         TrainingData data = demonstrations.orElseThrow();
-        Objective<TokenInputs> imitation = new Sft(Sft.LossType.NLL, 0);
-        EpochBatches batches = new EpochBatches(data.training().examples(), data.order(), new EpochBatches.Plan(
-                ptx.ptxBatchSize(), 1, steps.microbatches().tokens(), true, settings.training().seed(),
-                PrefixSharing.NONE, DataPosition.START), RowColumns.NONE, Long.MAX_VALUE);
-        return new MixedStep(step, batches, new TokenStep(policy,
-                inputs -> imitation.compute(inputs).mul(ptx.ptxCoef()), steps.options()), ptx.ptxCoef());
+        return MixedStep.of(step, new MixedStep.Mix(MixedStep.Kind.PTX, data.training().examples(), data.order(),
+                ptx.ptxBatchSize(), ptx.ptxCoef(), PrefixSharing.NONE), policy, steps, settings.training().seed());
     }
 }

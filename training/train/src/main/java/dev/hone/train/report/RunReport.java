@@ -53,8 +53,9 @@ public record RunReport(RunHistory history, RunManifest manifest, List<String> w
         settings.replaceAll((key, value) -> Hub.withNames(value));
         ReportPage page = verdict.page(title, headline).subtitle(Hub.withNames(subtitle) + size())
                 .warnings(allWarnings);
-        worse.addTo(page, "").answers("Before and after", cards(verdict.answers()));
+        worse.addTask(page, "").answers("Before and after", cards(verdict.answers()));
         tables.forEach(page::table);
+        worse.addGeneral(page, "");
         return page.charts("Training curves", MetricChart.key(history))
                 .folded()
                 .section("Completions and their rewards",

@@ -39,6 +39,7 @@ final class JobRun implements Run, AutoCloseable {
     private final Resources resources = new Resources();
     private final FolderDigests weights = new FolderDigests();
     private Optional<RunIdentity> identity = Optional.empty();
+    private Optional<StepPlan> steps = Optional.empty();
     private Optional<RouterLoss> routerLoss = Optional.empty();
     private boolean recomputesAll;
 
@@ -87,6 +88,8 @@ final class JobRun implements Run, AutoCloseable {
     /** The digests of the model folders that the run has read. */
     FolderDigests weights() { return weights; }
 
+    StepPlan steps() { return steps.orElseThrow(); }
+
     /** Returns the auxiliary loss that balances the experts of a mixture-of-experts model. */
     Optional<RouterLoss> routerLoss() { return routerLoss; }
 
@@ -112,9 +115,10 @@ final class JobRun implements Run, AutoCloseable {
         // the ranks plan separately, but must repeat a step alike
         recomputesAll = ranks.sum(learner.frozenLayers() + memory.checkpointedLayers() < layers ? 1 : 0)[0] == 0;
         listener.message(memory.describe(layers));
-        return new StepPlan(new Microbatches(memory.microbatchTokens(), ranks), options(memory), resumption.step(),
+        steps = Optional.of(new StepPlan(new Microbatches(memory.microbatchTokens(), ranks), options(memory), resumption.step(),
                 runIdentity.totalSteps(), weights, size.epochs().isPresent() ? runIdentity.start() : DataPosition.START,
-                runIdentity.sharesPrefixes().orElse(false));
+                runIdentity.sharesPrefixes().orElse(false)));
+        return steps();
     }
 
     /** Plans the memory of this rank. A resumed run keeps its micro-batch size. */

@@ -1,6 +1,7 @@
 package dev.hone.train.run;
 
 import module java.base;
+import dev.hone.config.io.Activity;
 import dev.hone.model.adapter.Adapter;
 import dev.hone.model.adapter.LoraSpec;
 import dev.hone.model.backbone.Decoder;
@@ -66,6 +67,7 @@ final class RunPreparation<M extends Model> {
     /** @param task empty if the verdict must describe the recipe's rows itself */
     PreparedRun prepare(RunRules rules, Optional<Task> task) {
         Recipe<M> recipe = opened.recipe();
+        Optional<Rehearsal> rehearsal = Rehearsal.of(settings, recipe.reading());
         TrainingSettings options = settings.training();
         options.residualDropout().ifPresent(policy.backbone()::residualDropout);
         ParameterPlan parameters = ParameterPlan.of(policy, settings.learning(),
@@ -92,7 +94,10 @@ final class RunPreparation<M extends Model> {
                 inBackward.<Consumer<List<Parameter>>>map(steps -> steps).orElse(gradients),
                 options.dropout(recipe.dropout()));
         JobRun run = resources.add(new JobRun(opened, host, learner, () -> claimFolder(manifest)));
-        Training prepared = recipe.prepare(run, policy);
+        Training method = recipe.prepare(run, policy);
+        Training prepared = rehearsal.map(each -> Activity.during("answering the prompts for rehearsal",
+                () -> each.addTo(method, (Decoder) policy.backbone(), recipe.reading(), run, run.steps())))
+                .orElse(method);
         long total = run.identity().totalSteps();
 
         RunCheck check = new RunCheck(settings, policy, host.notices());
