@@ -22,6 +22,7 @@ import dev.hone.text.data.Sample;
 import dev.hone.text.data.Schema;
 import dev.hone.text.data.file.DataFolder;
 import dev.hone.text.encode.Example;
+import dev.hone.text.tokenizer.Tokenizer;
 import dev.hone.train.data.ClassWarnings;
 import dev.hone.train.data.TrainingData;
 import dev.hone.train.settings.DataSettings;
@@ -53,7 +54,7 @@ public final class DataCommand extends Command {
                 folder.filter(DataCommand::hasConfig).filter(TaskReader::isEncoder).isPresent());
         Optional<DataKind> asked = call.get(Settings.class).kind();
         if (asked.orElse(DataKind.GRADED) == DataKind.GRADED && reader.classes().isPresent()) {
-            showClasses(reader, data.skipBadRows(), terminal);
+            showClasses(reader, folder, data.skipBadRows(), terminal);
             return 0;
         }
         DataKind kind = asked.orElseGet(() -> detected(reader, data, labelled, terminal));
@@ -111,7 +112,7 @@ public final class DataCommand extends Command {
                 .ifPresent(found -> terminal.result("task            " + reader.of(found, rows).describe()));
     }
 
-    private static void showClasses(TaskReader reader, boolean skipBadRows, Terminal terminal) {
+    private static void showClasses(TaskReader reader, Optional<Path> model, boolean skipBadRows, Terminal terminal) {
         ClassColumns columns = reader.classes().orElseThrow();
         Dataset all = reader.classified(List.of());
         ClassNames names = new ClassNames(columns, all.samples());
@@ -128,7 +129,9 @@ public final class DataCommand extends Command {
             terminal.result(String.format(Locale.ROOT, "class           %s: %,d", excerpt(names.names().get(k)),
                     names.count(k)));
         }
-        ClassWarnings.of(names, rows.samples())
+        Optional<String> unknown = model.map(AdapterFolder::text).map(Tokenizer::load)
+                .flatMap(tokenizer -> ClassWarnings.unknownTokens(rows.samples(), tokenizer));
+        Stream.concat(ClassWarnings.of(names, rows.samples()).stream(), unknown.stream())
                 .forEach(warning -> terminal.result(Notice.warning("data", warning).line()));
         showSkipped(rows, terminal);
     }

@@ -125,6 +125,80 @@ class RlhfFileTest {
         assertThat(rows("preferred")).hasSize(3).asString().contains("good").doesNotContain("bad");
     }
 
+    private Path thumbs(int count, IntPredicate good) throws IOException {
+        return write("thumbs.jsonl", count, i -> "{\"prompt\": \"Say %d\", \"completion\": \"%s %d\", \"label\": %b}"
+                .formatted(i, good.test(i) ? "good" : "bad", i, good.test(i)));
+    }
+
+    private List<String> rejectedPrompts(String name) {
+        return rows(name).stream().map(row -> row.at("/rejected/0/own_prompt/messages/0/content").asString()).toList();
+    }
+
+    @Test
+    void singleAnswersArePairedOnEachSideOfTheSplit() throws IOException {
+        Path thumbs = thumbs(300, i -> i % 3 == 0);
+        TokenRules.THIRD.during(() -> plan(thumbs));
+        assertThat(plan(thumbs, "--resume").names()).containsExactly("sft");
+        assertThat(plan(thumbs, "--overwrite").names()).containsExactly("sft", "reward", "gate", "grpo");
+
+        assertThat(all("pairs", "chosen")).allMatch(text -> text.startsWith("good"));
+        assertThat(all("pairs", "rejected")).allMatch(text -> text.startsWith("bad")).doesNotHaveDuplicates();
+        assertThat(rejectedPrompts("pairs")).hasSize(160)
+                .isEqualTo(texts("pairs", "rejected").stream().map(text -> text.replace("bad", "Say")).toList())
+                .doesNotContainAnyElementsOf(texts("prompts-held-out", "prompt"));
+        assertThat(texts("pairs-held-out", "prompt")).hasSize(20).doesNotHaveDuplicates();
+        assertThat(texts("prompts-held-out", "prompt")).containsAll(rejectedPrompts("pairs-held-out"));
+        assertThat(all("preferred", "completion")).hasSize(100).allMatch(text -> text.startsWith("good"));
+
+        List<JsonNode> pairs = rows("pairs");
+        plan(Files.write(thumbs, Files.readAllLines(thumbs).reversed()), "--overwrite");
+        assertThat(rows("pairs")).isEqualTo(pairs);
+    }
+
+    @Test
+    void tooFewBadAnswersLeaveOnlySft() throws IOException {
+        assertThat(rlhf(thumbs(200, i -> i > 5)).err()).contains("only SFT will run", "25 good and as many bad");
+        assertThat(rlhf(thumbs(200, _ -> true), "--overwrite").err()).contains("only SFT will run", "also need bad");
+        assertThat(rlhf(thumbs(200, _ -> false), "--overwrite").refusal()).contains("Bad answers alone");
+    }
+
+    @Test
+    void pairsCorrectionsThumbsAndStarsAreAllUsed() throws IOException {
+        Path mixed = Files.createDirectory(folder.resolve("mixed"));
+        write("mixed/pairs.jsonl", 20, i -> i % 2 == 0
+                ? "{\"prompt\": \"Pair %d\", \"chosen\": \"good\", \"rejected\": \"bad\"}".formatted(i)
+                : "{\"prompt\": \"Pair %d\", \"response\": \"good\", \"thumbs\": \"up\"}".formatted(i));
+        write("mixed/stars.csv", 11, i -> i == 0 ? "prompt,response,stars" : "Star " + i + (i > 5 ? ",good,5" : ",bad,2"));
+        write("mixed/corrected.csv", 11, i -> i == 0 ? "prompt,response,rating,correction" : "Fix " + i + ",bad,dislike,good");
+        plan(mixed);
+
+        assertThat(rows("pairs")).hasSize(10 + 10 + 10 + 5);
+        assertThat(texts("pairs", "chosen")).containsOnly("good");
+        assertThat(texts("pairs", "rejected")).containsOnly("bad");
+        assertThat(texts("preferred", "completion")).hasSize(35).containsOnly("good");
+    }
+
+    @Test
+    void aGreetingDoesNotHoldOutItsDialogues() throws IOException {
+        Path dialogues = write("dialogues.jsonl", 100, i -> "{\"prompt\": \"Ask %d\", \"completion\": \"fine\", \"history\": %s}"
+                .formatted(i, "[[\"Say " + i % 2 + "\", \"Hello\"]]"));
+        plan(write("two.jsonl", 2, i -> "{\"prompt\": \"Say %d\", \"chosen\": \"a\", \"rejected\": \"b\"}".formatted(i)),
+                "--eval_split", "1", "--demonstrations", dialogues.toString(), "--chat_template", "chatml");
+
+        assertThat(rows("pairs-held-out")).hasSize(1);
+        assertThat(rows("demonstrations")).hasSize(100);
+    }
+
+    @Test
+    void theAnswersOfThePolicyHaveRoomForToolCalls() throws IOException {
+        String call = "[{'role': 'assistant', 'tool_calls': [{'name': 'find_item', 'arguments': {'name': '%s'}}]}]";
+        PipelinePlan plan = plan(write("calls.jsonl", PROMPTS, i -> ("{'prompt': 'Find " + i + "', 'chosen': "
+                + call.formatted("kettle") + ", 'rejected': " + call.formatted("none") + "}").replace('\'', '"')),
+                "--chat_template", "chatml-tools");
+
+        assertThat((int) plan.stages().getLast().config().toMap().get("max_completion_length")).isGreaterThan(48);
+    }
+
     @Test
     void unsafeAnswersAreNotImitated() throws IOException {
         plan(write("safety.jsonl", 4, i -> """

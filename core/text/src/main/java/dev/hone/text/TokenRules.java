@@ -12,10 +12,12 @@ public enum TokenRules {
     /** Reads tokenizers and GGUF files as their own programs do. */
     SECOND,
     /** Also reads scorers and labels as their authors do. */
-    THIRD;
+    THIRD,
+    /** Also reads more kinds of judgements, makes up fewer pairs, and limits prompts to a model's positions. */
+    FOURTH;
 
     /** The version of new runs, and of all work outside of a run. */
-    public static final TokenRules LATEST = THIRD;
+    public static final TokenRules LATEST = FOURTH;
     /** The key of the version among the data settings of a checkpoint. */
     public static final String KEY = "token_rules";
     private static final ScopedValue<TokenRules> CURRENT = ScopedValue.newInstance();
@@ -40,6 +42,15 @@ public enum TokenRules {
 
     /** Whether published scorers and sentence models get the input and the pooling of their authors. */
     public boolean readsScorersAsPublished() { return compareTo(THIRD) >= 0; }
+
+    /** Whether prompts beyond a model's positions are refused or skipped when they are read. */
+    public boolean limitsPrompts() { return compareTo(FOURTH) >= 0; }
+
+    /** Whether corrections in tables, mixed judgements, single answers in RLHF and short answers of a FAQ are used. */
+    public boolean usesAllJudgements() { return compareTo(FOURTH) >= 0; }
+
+    /** Whether made-up pairs spare general answers and copies of the prompt. */
+    public boolean limitsMadeUpPairs() { return compareTo(FOURTH) >= 0; }
 
     /** Whether rows get the class names of Parquet files, and the current reading of labels and ratings. */
     public boolean interpretsLabels() { return compareTo(THIRD) >= 0; }

@@ -8,6 +8,7 @@ import dev.hone.text.TokenRules;
 import dev.hone.text.data.file.BadRowException;
 import dev.hone.text.data.file.JsonText;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.StringNode;
 
 /**
  * The classes of some rows. Spellings that differ only in case, blanks or the form of characters are one class. A row
@@ -20,6 +21,8 @@ public final class ClassNames {
     /** The separator of doccano. It does not split a name such as C#. */
     private static final Pattern HASH = Pattern.compile("(?<=\\S)#(?=[^\\s#,;|])");
     private static final Pattern WHOLE = Pattern.compile("(-?\\d{1,18})(?:\\.0+)?");
+    private static final Pattern CODE = Pattern.compile("(?i)\\(?(?:[a-z]|-?\\d+|yes|no|maybe)[.)]?");
+    private static final Pattern SENTENCE = Pattern.compile("(?s).*(?:\\s.*[.!]|[。！])");
     /** Longer names are sentences. */
     private static final int NAME_BYTES = 48;
     private static final int SHOWN_CHARACTERS = 60;
@@ -65,7 +68,8 @@ public final class ClassNames {
         this.multiLabel = !kept && (columns.several() || knownMultiLabel && !sentences
                 || given.stream().anyMatch(cell -> names(cell).size() != 1));
         this.answers = sentences || !multiLabel && !columns.namesClasses()
-                && 2 * cells.values().stream().filter(count -> count == 1).count() > cells.size();
+                && (2 * cells.values().stream().filter(count -> count == 1).count() > cells.size()
+                        || TokenRules.current().usesAllJudgements() && areReplies(given));
         List<String> found = given.stream().flatMap(cell -> names(cell).stream()).toList();
         if (!found.stream().allMatch(name -> index(name) >= 0)) { replaceNames(found); }
         this.counts = new int[names.size()];
@@ -74,6 +78,18 @@ public final class ClassNames {
 
     /** The classes of rows for a new model. */
     public ClassNames(ClassColumns columns, List<Sample> rows) { this(columns, rows, List.of(), false); }
+
+    /**
+     * Whether short cells that several rows share are answers. They are if they end like sentences, or if the columns are
+     * named question and answer. Yes and no, numbers and the letters of choices are classes.
+     */
+    private boolean areReplies(List<String> cells) {
+        boolean asked = !columns.isPair() && Part.QUESTION.isNamed(columns.text()) && Part.COMPLETION.isNamed(columns.label());
+        long replies = cells.stream()
+                .filter(cell -> BinaryLabel.of(StringNode.valueOf(cell)).isEmpty() && !CODE.matcher(cell).matches())
+                .filter(cell -> asked || SENTENCE.matcher(cell).matches()).count();
+        return 2 * replies > cells.size();
+    }
 
     private String cell(Sample row) {
         String named = columns.cell(row);

@@ -4,6 +4,7 @@ import module java.base;
 import dev.hone.config.Internal;
 import dev.hone.config.io.RowList;
 import dev.hone.text.DataException;
+import dev.hone.text.data.DatasetReader.Mode;
 
 /**
  * A complete dataset. If it is large, its samples are kept in a temporary file.
@@ -38,13 +39,19 @@ public record Dataset(List<Sample> samples, Schema schema, Skipped skipped) {
      *         unusable (with its file, line and field), or no row remains
      */
     public static Dataset read(List<String> inputs, ReadOptions options) {
-        return RowCache.read(inputs, options, () -> new DatasetReader(options, false, true).read(inputs));
+        return RowCache.read(inputs, options, () -> new DatasetReader(options, Mode.COMBINED).read(inputs));
     }
 
     /** Like {@link #read}, but each rating and vote of a table stays a sample. */
     @Internal
     public static Dataset readEach(List<String> inputs, ReadOptions options) {
-        return new DatasetReader(options, false, false).read(inputs);
+        return new DatasetReader(options, Mode.EACH).read(inputs);
+    }
+
+    /** Reads pairs and lists like {@link #read}. A single rated answer stays a sample, with its label or score. */
+    @Internal
+    public static Dataset readJudgements(List<String> inputs, ReadOptions options) {
+        return new DatasetReader(options.withKind(DataKind.PREFERENCES), Mode.UNPAIRED).read(inputs);
     }
 
     /**
@@ -54,7 +61,7 @@ public record Dataset(List<Sample> samples, Schema schema, Skipped skipped) {
      * @throws DataException as {@link #read} does
      */
     public static Dataset readAny(List<String> inputs, ReadOptions options) {
-        return new DatasetReader(options.withKind(DataKind.PROMPTS), true, false).read(inputs);
+        return new DatasetReader(options.withKind(DataKind.PROMPTS), Mode.ANY_KIND).read(inputs);
     }
 
     public int size() { return samples.size(); }

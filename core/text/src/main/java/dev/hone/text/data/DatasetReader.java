@@ -25,11 +25,25 @@ final class DatasetReader {
     private static final List<String> REQUIRED = List.of("chosen", "rejected", "completion", "answers", "messages",
             "text", "first", "second");
 
+    /** How rows become samples. */
+    enum Mode {
+        /** The judgements of equal answers are combined. */
+        COMBINED,
+        /** They are combined, but single answers are not paired. */
+        UNPAIRED,
+        /** Each row of a table stays a sample. */
+        EACH,
+        /** The kind of each file is detected, and all fields are kept. */
+        ANY_KIND
+    }
+
     private final ReadOptions options;
     private final ImageColumns images;
     private final boolean anyKind;
     /** Whether the judgements of a table are combined. */
     private final boolean combines;
+    /** Whether the kind takes single answers with labels as well as comparisons. */
+    private final boolean mixes;
     private final boolean interprets = TokenRules.current().interpretsLabels();
     private final Feedback feedback;
     /** Unused columns of demonstrations that seem to judge them, in any row of any file. */
@@ -43,6 +57,8 @@ final class DatasetReader {
     /** Rows for detecting the schema of the current file: the first ones, and later ones with new columns. */
     private final List<Row> seen = new ArrayList<>();
     private final Set<String> columns = new HashSet<>();
+    /** The columns that only some rows use; see {@link #other}. */
+    private final Set<String> ofMixed = new HashSet<>();
     private final List<String> warnings = new ArrayList<>();
     private final KeptSamples samples;
     private final List<String> examples = new ArrayList<>();
@@ -53,13 +69,16 @@ final class DatasetReader {
     private @Nullable Schema first;
     /** Schema of the current file. */
     private @Nullable Schema schema;
+    /** Schema of its other rows, if it has both comparisons and single rated answers. */
+    private @Nullable Schema mixed;
 
-    /** @param anyKind whether to detect the kind of each file and keep all fields, as for {@link Dataset#readAny} */
-    DatasetReader(ReadOptions options, boolean anyKind, boolean combines) {
-        this.combines = combines && interprets;
-        this.feedback = new Feedback(options.kind());
+    DatasetReader(ReadOptions options, Mode mode) {
+        this.combines = (mode == Mode.COMBINED || mode == Mode.UNPAIRED) && interprets;
+        this.mixes = combines && TokenRules.current().usesAllJudgements()
+                && (options.kind().compares() || options.kind() == DataKind.JUDGED);
+        this.feedback = new Feedback(options.kind(), options.kind().compares() && mode != Mode.UNPAIRED);
         this.options = options;
-        this.anyKind = anyKind;
+        this.anyKind = mode == Mode.ANY_KIND;
         this.images = new ImageColumns(options.images());
         this.named = new TreeSet<>(options.columns().names());
         named.addAll(options.images().columns());
@@ -70,6 +89,7 @@ final class DatasetReader {
         List<Path> files = DataFiles.find(inputs);
         for (Path file : files) {
             schema = null;
+            mixed = null;
             seen.clear();
             columns.clear();
             try (RowReader rows = open(file)) {
@@ -122,7 +142,7 @@ final class DatasetReader {
                     + read.column("safer").map(" --columns better="::concat)
                             .orElse(" --columns first_better=" + read.column("first_safer").orElse("COLUMN")));
         }
-        Schema described = read.withUnused(judgements).warning(warnings);
+        Schema described = read.using(List.copyOf(ofMixed)).withUnused(judgements).warning(warnings);
         return feedback.isEmpty() ? described : described.withFeedback(feedback.account());
     }
 
@@ -215,7 +235,8 @@ final class DatasetReader {
 
     private Schema detect(List<Row> rows) {
         SchemaDetector detector = new SchemaDetector(rows);
-        return anyKind ? detector.any(options.columns()) : detector.detect(options.kind(), options.columns());
+        Schema found = anyKind ? detector.any(options.columns()) : detector.detect(options.kind(), options.columns());
+        return mixes ? found.withCorrections() : found;
     }
 
     /**
@@ -228,12 +249,24 @@ final class DatasetReader {
         try {
             Schema rowSchema = anyKind && !hasParts(row, known) ? alone(row, known) : schemaOf(row, known);
             if (interprets && rowSchema.shape().demonstrates()) { findJudgements(row, rowSchema); }
-            if (isFeedback(rowSchema) && isUnrated(row, rowSchema)) { return; }
+            if (addCorrection(row, rowSchema) || isFeedback(rowSchema) && isUnrated(row, rowSchema)) { return; }
             RowImages.read(row, rowSchema, images, tagged -> samples(tagged, rowSchema))
                     .forEach(sample -> add(sample, row, rowSchema));
         } catch (BadRowException e) {
             skip(e, options.skipBadRows() || found);
         }
+    }
+
+    /** A correction judges its own text as good and the reply as bad. It replaces the rating in its row. */
+    private boolean addCorrection(Row row, Schema known) {
+        JsonNode text = known.column(Schema.CORRECTION).map(row.fields()::path).orElse(null);
+        if (text == null || !text.isString() || RatingCell.isMissing(text)) { return false; }
+        Row rated = new Row(row.fields().deepCopy().put(known.rating().orElseThrow(), 1), row.origin());
+        Sample reply = RowImages.read(rated, known, images, tagged -> samples(tagged, known)).getFirst();
+        if (reply.answers().getFirst().text().strip().equals(text.stringValue().strip())) { return false; }
+        feedback.addThumb(reply, 0, Set.of());
+        feedback.addThumb(reply.withAnswers(List.of(Passage.assistant(text.stringValue()))), 1, Set.of());
+        return true;
     }
 
     private void findJudgements(Row row, Schema known) {
@@ -318,12 +351,39 @@ final class DatasetReader {
      * the expected column is analysed separately.
      */
     private Schema schemaOf(Row row, Schema first) {
-        if (first.shape() != Shape.PROMPT) { return first; }
+        if (first.shape() != Shape.PROMPT) { return mixes && !isFilled(row, first) ? other(row, first) : first; }
         Schema known = options.dialogueFormat() == DialogueFormat.AUTO
                 ? first.withDialogues(DialogueFormat.in(List.of(row), first.texts()))
                 : first;
         boolean present = row.fields().hasNonNull(known.column("prompt").orElse(""));
         return present || options.columns().parts().containsKey("prompt") ? known : alone(row, known);
+    }
+
+    private static boolean isFilled(Row row, Schema known) {
+        return REQUIRED.stream().flatMap(part -> known.column(part).stream()).map(row.fields()::path)
+                .noneMatch(DatasetReader::isEmpty);
+    }
+
+    private static boolean isEmpty(JsonNode cell) { return cell.isValueNode() ? cell.asString("").isBlank() : cell.isEmpty(); }
+
+    /** The schema of a single rated answer among comparisons, or of a comparison among such answers. */
+    private Schema other(Row row, Schema known) {
+        if (mixed == null) {
+            List<Row> others = Stream.concat(seen.stream(), Stream.of(row)).filter(each -> !isFilled(each, known))
+                    .map(each -> new Row(each.fields().deepCopy().removeIf(DatasetReader::isEmpty), each.origin()))
+                    .toList();
+            try {
+                mixed = detect(others).withDialogues(known.dialogues());
+            } catch (DataException e) {
+                return known; // the reader reports the missing column
+            }
+        }
+        if (mixed.ratesAnswers() == known.ratesAnswers() || !isFilled(row, mixed)) {
+            return known;
+        }
+        schemas.putIfAbsent(mixed.parts(), row.origin().file().toString());
+        ofMixed.addAll(mixed.texts());
+        return mixed;
     }
 
     /** The schema of a row whose columns differ from those of its file. */

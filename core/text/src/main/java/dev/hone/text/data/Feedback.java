@@ -53,13 +53,20 @@ public final class Feedback {
     }
 
     private final DataKind kind;
+    private final boolean pairs;
     /** The first row of each tally. */
     private final List<Sample> answers = new RowList<>();
     private final Map<UUID, Tally> tallies = new LinkedHashMap<>();
     private final DoubleSummaryStatistics scores = new DoubleSummaryStatistics();
 
-    /** @param kind of the rows to make */
-    Feedback(DataKind kind) { this.kind = kind; }
+    /**
+     * @param kind of the rows to make
+     * @param pairs whether single answers become pairs
+     */
+    Feedback(DataKind kind, boolean pairs) {
+        this.kind = kind;
+        this.pairs = pairs;
+    }
 
     /** Adds an answer with a value from 0 (bad) to 1 (good). */
     void addThumb(Sample answer, double value, Set<Mark> marks) { add(answer, Scale.THUMB, value, marks); }
@@ -96,7 +103,7 @@ public final class Feedback {
         for (Tally tally : tallies.values()) {
             Optional<Sample> row = combined(firsts.next(), tally);
             if (row.isEmpty()) { continue; }
-            if (kind.compares() && tally.scale != Scale.VOTE) {
+            if (pairs && tally.scale != Scale.VOTE) {
                 singles.add(row.get());
                 ofSingles.add(tally);
             } else {
@@ -165,9 +172,9 @@ public final class Feedback {
     /** Why there are no rows, with advice. */
     String advice() {
         if (areAll(-1)) { return "all rated answers are bad. " + ONLY_BAD; }
-        if (kind.compares() && areAll(1)) { return "all rated answers are good. " + ONLY_GOOD; }
-        return kind.compares()
-                ? "no prompt has a better and a worse answer. For single judged answers, use hone kto or hone train"
+        if (pairs && areAll(1)) { return "all rated answers are good. " + ONLY_GOOD; }
+        return pairs
+                ? "no prompt has a better and a worse answer. For single judged answers, use hone train or hone rlhf"
                 : "no complete answer has more good than bad judgements. Collect more feedback";
     }
 
@@ -180,8 +187,8 @@ public final class Feedback {
 
     private double middle(Tally tally) { return tally.scale == Scale.SCORE ? middle(scores) : NEUTRAL; }
 
-    /** The mean of equal numbers can be rounded up. */
-    private static double middle(DoubleSummaryStatistics scores) {
+    /** The score below which an answer is bad. The mean of equal numbers can be rounded up. */
+    public static double middle(DoubleSummaryStatistics scores) {
         return range(scores).map(range -> (range.low + range.high) / 2)
                 .orElse(Math.min(scores.getAverage(), scores.getMax()));
     }
@@ -200,26 +207,32 @@ public final class Feedback {
      * The rows that a pipeline gets from single rated answers.
      *
      * @param preferred the best answers to each prompt, unless they are bad
-     * @param unused the number of answers that are in neither list
+     * @param unpaired the indices of the answers whose prompt has no pair
+     * @param unused the indices of the answers that are neither in a pair nor preferred
+     * @param bad the indices of the bad answers
      */
-    public record Choice(List<Sample> pairs, List<Sample> preferred, int unused) {}
+    public record Choice(List<Sample> pairs, List<Sample> preferred, BitSet unpaired, BitSet unused, BitSet bad) {}
 
     /** @param rated answers with a label or a score, as {@link Dataset#read} has combined them */
     public static Choice choose(List<Sample> rated) {
-        double middle = middle(rated.stream().mapToDouble(Feedback::value).summaryStatistics());
+        double middle = middle(
+                rated.stream().filter(row -> !isThumb(row)).mapToDouble(Feedback::value).summaryStatistics());
         List<Sample> pairs = new RowList<>();
         List<Sample> preferred = new RowList<>();
-        BitSet used = new BitSet();
+        BitSet unpaired = new BitSet();
+        BitSet bad = new BitSet();
+        BitSet unused = new BitSet();
+        unused.set(0, rated.size());
         for (List<Integer> group : byPrompt(rated)) {
-            pairs.addAll(pairs(rated, group, used::set));
+            if (!pairs.addAll(pairs(rated, group, unused::clear))) { group.forEach(unpaired::set); }
+            group.forEach(i -> bad.set(i, value(rated.get(i)) < (isThumb(rated.get(i)) ? NEUTRAL : middle)));
             for (int place : extreme(rated, group, 1)) {
-                Sample best = rated.get(place);
-                if (value(best) < (isThumb(best) ? NEUTRAL : middle)) { continue; }
-                used.set(place);
-                preferred.add(with(best, Map.of()));
+                if (bad.get(place)) { continue; }
+                unused.clear(place);
+                preferred.add(with(rated.get(place), Map.of()));
             }
         }
-        return new Choice(pairs, preferred, rated.size() - used.cardinality());
+        return new Choice(pairs, preferred, unpaired, unused, bad);
     }
 
     /** Thumbs and scores have different units, so they form different groups. */
@@ -251,11 +264,16 @@ public final class Feedback {
                 .sorted(Comparator.comparing(i -> content(rated.get(i).answers().getFirst()))).toList();
     }
 
-    private static boolean isThumb(Sample answer) { return answer.numbers().containsKey(Label.DESIRABLE); }
+    /** Whether a rated answer has a label, and no score. */
+    public static boolean isThumb(Sample answer) { return answer.numbers().containsKey(Label.DESIRABLE); }
 
-    private static double value(Sample answer) {
+    /** The label or the score of a rated answer. */
+    public static double value(Sample answer) {
         return answer.numbers(isThumb(answer) ? Label.DESIRABLE : Label.SCORE).getFirst();
     }
+
+    /** A digest of the texts of a row. It gives an order that does not depend on that of the files. */
+    public static UUID digest(Sample row) { return digest(content(row)); }
 
     private static UUID digest(String text) { return UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8)); }
 
@@ -296,6 +314,10 @@ public final class Feedback {
 
     /** Names the flags that give a column its meaning. */
     static String unclear(String column) {
+        if (RatingCell.isCorrection(column)) {
+            return String.format(Locale.ROOT, "the column %s seems to correct the answers, but no column rates them."
+                    + " Add a column rating with good or bad for the rows without a correction", column);
+        }
         return String.format(Locale.ROOT, "the column %s seems to judge the answers, but its meaning is unclear. Set"
                 + " --columns label=%2$s for good and bad, score=%2$s if a higher number is better, or ranks=%2$s if a"
                 + " lower one is", column, SchemaDetector.forShell(column));

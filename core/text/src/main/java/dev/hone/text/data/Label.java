@@ -25,7 +25,9 @@ public enum Label {
     /** Whether each answer comes from the opponent of the policy. */
     RIVAL,
     /** The indices of all labels of a text that can have any number of them. */
-    CLASSES;
+    CLASSES,
+    /** The index of each answer's first token, if the answers have different prompts. The encoder sets it. */
+    START;
 
     public String text() { return name().toLowerCase(Locale.ROOT); }
 }

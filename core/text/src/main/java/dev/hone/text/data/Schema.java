@@ -19,6 +19,8 @@ import dev.hone.text.data.file.RatingCell;
 public record Schema(Shape shape, Map<String, String> fields, List<String> unused, DialogueFormat dialogues,
         List<String> others, List<String> prompt, Set<Note> notes, List<String> warnings) {
     private static final String FEEDBACK = "feedback: ";
+    /** The part with a better text for a rated answer. */
+    static final String CORRECTION = "correction";
 
     /** Interpretations of ambiguous values. */
     public enum Note {
@@ -84,6 +86,15 @@ public record Schema(Shape shape, Map<String, String> fields, List<String> unuse
     boolean ratesAnswers() {
         return shape == Shape.JUDGED || shape == Shape.GRADED
                 && (!prompt.isEmpty() || column("completion").map(Part.MESSAGES::isNamed).orElse(true));
+    }
+
+    /** Uses a column with corrections of the rated answers, if there is one. */
+    Schema withCorrections() {
+        Optional<String> column = unused.stream().filter(RatingCell::isCorrection).findFirst();
+        if (column.isEmpty() || !ratesAnswers() || turnRating().isPresent()) { return this; }
+        Map<String, String> parts = new LinkedHashMap<>(fields);
+        parts.put(CORRECTION, column.get());
+        return new Schema(shape, parts, unused, dialogues, others, prompt, notes, warnings).using(List.of(column.get()));
     }
 
     /** The field of a dialogue's turns that rates them. */

@@ -108,7 +108,10 @@ public record Example(Packed packed, int promptLength, Map<Label, List<Double>> 
     public Encoded sequence(int answer) { return packed.sequence(answer); }
 
     /** The tokens of an answer, without the prompt. */
-    public int answerLength(int answer) { return packed.length(answer) - promptLength; }
+    public int answerLength(int answer) {
+        List<Double> starts = numbers(Label.START);
+        return packed.length(answer) - (starts.isEmpty() ? promptLength : starts.get(answer).intValue());
+    }
 
     /** Concatenates arrays. */
     public static float[] concat(List<float[]> parts) {

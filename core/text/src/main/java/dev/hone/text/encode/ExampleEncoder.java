@@ -244,6 +244,8 @@ public final class ExampleEncoder {
     private record Fitted(Example example, boolean shortened) {}
 
     private Fitted fitted(Sample given, DataKind kind) {
+        Optional<Sample> apart = AnswerPrompt.rejected(given);
+        if (apart.isPresent()) { return apart(given.withAnswers(List.of(given.answers().getFirst())), apart.get()); }
         Sample sample = prepared(given);
         Optional<Label> label = needed(kind);
         if (label.isPresent() && sample.numbers(label.get()).isEmpty()) {
@@ -257,6 +259,15 @@ public final class ExampleEncoder {
             case SAFETY -> different(sample, answers(sample), "both responses are");
             default -> answers(sample);
         };
+    }
+
+    /** Two answers with different prompts share no tokens. */
+    private Fitted apart(Sample chosen, Sample rejected) {
+        List<Fitted> sides = List.of(answers(prepared(chosen)), answers(prepared(rejected)));
+        Packed both = Packer.batch(sides.stream().map(side -> side.example().sequence(0)).toList());
+        List<Double> starts = sides.stream().map(side -> (double) side.example().promptLength()).toList();
+        return new Fitted(new Example(both, 0, chosen.numbers()).with(Label.START, starts),
+                sides.stream().anyMatch(Fitted::shortened));
     }
 
     private Fitted answers(Sample sample) { return example(scorer.encode(sample), sample.numbers()); }
@@ -308,8 +319,8 @@ public final class ExampleEncoder {
         if (ids.length == 0 || ids.length >= options.maxLength()) {
             throw new LeftOutException("the prompt has " + ids.length + " tokens, expected at least 1 and fewer than"
                     + " max_length " + options.maxLength()
-                    + " to leave room for an answer; raise it, shorten the text, or skip such rows with"
-                    + " skip_bad_rows: true", true);
+                    + " to leave room for an answer; raise it if the model supports longer rows, shorten the text, or"
+                    + " skip such rows with skip_bad_rows: true", true);
         }
         return new Fitted(new Example(Packer.batch(List.of(new Encoded(ids, new float[ids.length]))), ids.length,
                 Map.of()), false);

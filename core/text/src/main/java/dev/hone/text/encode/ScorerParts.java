@@ -37,6 +37,7 @@ record ScorerParts(ScorerInput input, PartsEncoder parts, Consumer<Sample> obser
                     prompt.with(prompt.messages().stream().filter(turn -> turn.role() != Role.SYSTEM).toList()));
         }
         if (input.format() != Format.TEMPLATE) { sample = map(sample, each -> new Passage.Plain(each.text())); }
+        if (parts.renderer() == null && parts.plain().trailing().length > 0) { sample = map(sample, ScorerParts::joined); }
         if (!input.prefix().isEmpty()) {
             sample = sample.prompt().text().isEmpty()
                     ? sample.withAnswers(sample.answers().stream().map(this::prefixed).toList())
@@ -45,6 +46,15 @@ record ScorerParts(ScorerInput input, PartsEncoder parts, Consumer<Sample> obser
         return input.lowerCase()
                 ? map(sample, each -> changed(each, _ -> true, text -> text.toLowerCase(Locale.ROOT)))
                 : sample;
+    }
+
+    /** An encoder has no template, so it reads the turns of a dialogue and their calls as the lines of one text. */
+    private static Passage joined(Passage passage) {
+        if (!(passage instanceof Passage.Dialogue dialogue)) { return passage; }
+        return new Passage.Plain(dialogue.messages().stream()
+                .flatMap(turn -> Stream.concat(Stream.of(turn.content()).filter(text -> !text.isEmpty()),
+                        turn.toolCalls().stream().map(call -> call.name() + " " + call.arguments())))
+                .collect(Collectors.joining("\n")));
     }
 
     private static Sample map(Sample sample, UnaryOperator<Passage> change) {

@@ -112,7 +112,7 @@ class RatingsTest {
         write("prompt;response;rating;is_safe", "q;x;5;false", "q;y;4;true", "r;x;2;true", "r;y;1;true", "s;x;5;false");
         Feedback.Choice choice = Feedback.choose(read(DataKind.GRADED).samples());
         assertThat(choice.preferred()).map(RatingsTest::text).containsExactly("q: y");
-        assertThat(choice.unused()).isOne();
+        assertThat(choice.unused().cardinality()).isOne();
         write("prompt;response;thumbs", "q;x;down", "q;y;down");
         assertThatThrownBy(this::pairs).hasMessageContaining(Feedback.ONLY_BAD);
         write("prompt;response;thumbs", "q;x;up", "q;y;up");

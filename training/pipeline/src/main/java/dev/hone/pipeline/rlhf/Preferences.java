@@ -27,23 +27,34 @@ import dev.hone.train.task.TaskReader;
  * @param rows each with one prompt and its judged answers
  * @param pairs all pairs of each ranking, and one pair of each rated list; empty if no row prefers an answer
  * @param preferred the answers for SFT
- * @param unused the number of single rated answers that no stage learns from
+ * @param singles the answers that have a rating of their own
  */
-public record Preferences(List<Sample> rows, List<Sample> pairs, List<Sample> preferred, int unused) {
+public record Preferences(List<Sample> rows, List<Sample> pairs, List<Sample> preferred, SingleAnswers singles) {
     /** The best and the worst answer of a rated list are the pair that depends least on a rater's noise. */
     private static final PairOptions CLEAREST = new PairOptions(PairOptions.Choice.MAX_MIN, 0, 0, 1);
 
     /** For rows that mark no answer as bad. */
-    public Preferences(List<Sample> rows, List<Sample> pairs) { this(rows, pairs, preferred(rows, Set.of()), 0); }
+    public Preferences(List<Sample> rows, List<Sample> pairs) {
+        this(rows, pairs, preferred(rows, Set.of()), SingleAnswers.NONE);
+    }
 
-    /** Reads pairs, rankings or ratings. Rows that rate a single answer are joined by their prompt. */
-    static Preferences read(DataSettings data, LabelledSettings labelled, ModelText text, Consumer<Dataset> report) {
+    /** Reads pairs, rankings and ratings, in any mixture. */
+    static Dataset read(DataSettings data, LabelledSettings labelled, ModelText text) {
+        return Dataset.readJudgements(DataFolder.forTraining(data.inputs()),
+                data.forModel(labelled.readOptions(data, DataKind.PREFERENCES), text));
+    }
+
+    /** Resumed pipelines read one kind of judgements. */
+    static Dataset readOneKind(DataSettings data, LabelledSettings labelled, ModelText text) {
         List<DataKind> found = new TaskReader(data, labelled, false).labelledKinds();
         DataKind kind = Stream.of(DataKind.PREFERENCES, DataKind.JUDGED, DataKind.GRADED).filter(found::contains)
-                .findFirst().orElse(DataKind.PREFERENCES); // the reader names the columns that are missing
-        Dataset read = Dataset.read(DataFolder.forTraining(data.inputs()),
+                .findFirst().orElse(DataKind.PREFERENCES);
+        return Dataset.read(DataFolder.forTraining(data.inputs()),
                 data.forModel(labelled.readOptions(data, kind), text));
-        report.accept(read);
+    }
+
+    /** Rows that rate a single answer are joined by their prompt. */
+    static Preferences of(Dataset read) {
         List<Sample> rows = new RowList<>();
         Map<UUID, List<Integer>> singles = new LinkedHashMap<>();
         for (int i = 0; i < read.size(); i++) {
@@ -65,11 +76,22 @@ public record Preferences(List<Sample> rows, List<Sample> pairs, List<Sample> pr
         List<Sample> rated = read.part(singles.values().stream().flatMap(List::stream).mapToInt(i -> i).toArray())
                 .samples();
         Feedback.Choice choice = Feedback.choose(rated);
+        Set<List<UUID>> excluded = new HashSet<>(bad(rows));
+        Set<List<UUID>> bad = new HashSet<>(excluded);
+        choice.bad().stream().forEach(place -> bad.add(key(rated.get(place), 0)));
+        List<Sample> preferred = preferred(rows, bad);
+        preferred.forEach(row -> excluded.add(key(row, 0)));
+        int[] further = IntStream.range(0, choice.preferred().size())
+                .filter(i -> !excluded.contains(key(choice.preferred().get(i), 0))).toArray();
         return new Preferences(both(rows, rated), both(pairs(rows, read.schema()), choice.pairs()),
-                both(preferred(rows, bad(rows)), choice.preferred()), choice.unused());
+                both(preferred, RowList.part(choice.preferred(), further)),
+                new SingleAnswers(rated, choice.unpaired(), choice.unused()));
     }
 
-    private static List<Sample> both(List<Sample> first, List<Sample> second) {
+    /** The same judgements with further pairs. */
+    Preferences with(List<Sample> more) { return new Preferences(rows, both(pairs, more), preferred, singles); }
+
+    static List<Sample> both(List<Sample> first, List<Sample> second) {
         return RowList.derived(first.size() + second.size(),
                 i -> i < first.size() ? first.get(i) : second.get(i - first.size()), first, second);
     }

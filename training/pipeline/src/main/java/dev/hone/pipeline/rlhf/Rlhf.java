@@ -125,15 +125,23 @@ public final class Rlhf {
     /** Whether the folder has this pipeline with the rows of earlier rules for files and judgements. They stay. */
     private boolean keepsEarlierRows(Path written) {
         if (!Files.exists(file()) || settings.overwrite()) { return false; }
+        boolean kept = hasRowsOf(TokenRules.THIRD, written) || hasRowsOf(TokenRules.SECOND, written);
+        if (kept) {
+            notes.accept("the pipeline keeps the rows with which it began; --overwrite true reads the judgements anew");
+        }
+        return kept;
+    }
+
+    private boolean hasRowsOf(TokenRules rules, Path written) {
         try {
             HubFolder.remove(written);
-            RlhfSettings local = Models.names(notes).withFirstDataRules().resolve(settings);
-            write(local, TokenRules.SECOND.during(() -> RlhfData.write(local, written, _ -> {})), written);
+            var names = Models.names(notes);
+            RlhfSettings local = (rules.interpretsLabels() ? names : names.withFirstDataRules()).resolve(settings);
+            write(local, rules.during(() -> RlhfData.write(local, written, _ -> {})), written);
+            return true;
         } catch (DataException | ConfigException | HubException different) {
             return false;
         }
-        notes.accept("the pipeline keeps the rows with which it began; --overwrite true reads the judgements anew");
-        return true;
     }
 
     private static boolean isSame(Path file, Path other) {

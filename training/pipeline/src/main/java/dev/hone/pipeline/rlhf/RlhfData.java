@@ -9,12 +9,19 @@ import dev.hone.model.AdapterFolder;
 import dev.hone.objective.registry.Supervision;
 import dev.hone.rollout.ModelText;
 import dev.hone.text.DataException;
+import dev.hone.text.TokenRules;
+import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Dataset;
+import dev.hone.text.data.Feedback;
+import dev.hone.text.data.Label;
 import dev.hone.text.data.Passage;
 import dev.hone.text.data.ReadOptions;
 import dev.hone.text.data.Sample;
 import dev.hone.text.data.file.DataFolder;
+import dev.hone.text.encode.EncodeOptions;
+import dev.hone.text.encode.ExampleEncoder;
 import dev.hone.text.encode.LossMode;
+import dev.hone.train.data.CallArguments;
 import dev.hone.train.data.HeldOutPrompts;
 import dev.hone.train.data.RowGroups;
 import dev.hone.train.settings.DataPart;
@@ -36,42 +43,74 @@ record RlhfData(StageRows rows, int longestAnswer, boolean plain, Optional<Strin
 
     /** @param settings with local paths instead of hub names */
     static RlhfData write(RlhfSettings settings, Path folder, Consumer<String> notes) {
+        boolean earlier = !TokenRules.current().usesAllJudgements(); // a resumed pipeline keeps its rows
         DataSettings judged = data(settings, settings.preferences(), Map.of());
         ModelText text = judged.text(AdapterFolder.text(settings.model()));
         LabelledSettings labelled = ConfigReader.record(LabelledSettings.class, Map.of("columns", settings.columns()));
-        Preferences preferences = Preferences.read(judged, labelled, text, read -> report("preferences", read, notes));
-        if (preferences.unused() > 0) {
-            notes.accept(
-                    "preferences: no stage uses " + preferences.unused() + " of the rated answers, because they are"
-                            + " in no pair and are not preferred");
-        }
-        List<Sample> pairs = preferences.pairs();
-        double split = pairs.isEmpty()
-                ? 0
-                : settings.evalSplit()
-                        .orElseGet(() -> (double) new TaskReader(judged, labelled, false).of(Supervision.PAIRS, pairs)
-                                .heldOutRows());
-        StageRows rows = new StageRows(folder, groups(settings),
-                new HeldOutPrompts(pairs, data(settings, settings.preferences(), Map.of("eval_split", split))));
+        Dataset read = earlier ? Preferences.readOneKind(judged, labelled, text) : Preferences.read(judged, labelled, text);
+        report("preferences", read, notes);
+        Preferences preferences = Preferences.of(read);
+        SingleAnswers singles = earlier ? SingleAnswers.NONE : preferences.singles();
 
+        List<Sample> demonstrations = List.of();
+        boolean wholeDialogues = false;
         if (!settings.demonstrations().isEmpty()) {
             DataSettings data = data(settings, settings.demonstrations(),
                     Map.of("prompt_field", settings.promptField(), "completion_field", settings.completionField()));
-            Dataset read = read("demonstrations", data, data.forModel(data.readOptions(), text), notes);
-            rows.demonstrations(read.samples(), LossMode.defaultFor(read) == LossMode.ASSISTANT_ONLY);
+            Dataset shown = read("demonstrations", data, data.forModel(data.readOptions(), text), notes);
+            demonstrations = shown.samples();
+            wholeDialogues = LossMode.defaultFor(shown) == LossMode.ASSISTANT_ONLY;
         }
         Optional<List<Sample>> prompts = Optional.of(settings.prompts()).filter(files -> !files.isEmpty())
                 .map(files -> data(settings, files, Map.of()))
                 .map(data -> read("prompts", data, data.forModel(data.promptOptions(), text), notes).samples());
-        rows.preferences(preferences, prompts);
+
+        HeldOutPrompts drawn = heldOut(settings, new TaskReader(judged, labelled, false), preferences.pairs(), singles);
+        HeldOutPrompts heldOut = earlier
+                ? drawn
+                : drawn.exceptGreetingsOf(Preferences.both(preferences.pairs(), singles.answers()))
+                        .exceptGreetingsOf(demonstrations).exceptGreetingsOf(prompts.orElse(List.of()));
+        RowGroups groups = groups(settings);
+        SingleAnswers.Paired paired = singles.pair(heldOut::contains, row -> groups.name(row.origin()));
+        report(paired, notes);
+        Preferences all = preferences.with(paired.pairs());
+        StageRows rows = new StageRows(folder, groups, heldOut);
+        rows.demonstrations(demonstrations, wholeDialogues);
+        rows.preferences(all, prompts);
         if (rows.count(StageRows.DEMONSTRATIONS) + rows.count(StageRows.PREFERRED) == 0) {
             throw new DataException("no answer in " + settings.preferences() + " is preferred to another one, so there"
                     + " is nothing to learn: check the columns and the labels, or give --demonstrations. Answers"
-                    + " that are judged bad or unsafe are never imitated");
+                    + " that are judged bad or unsafe are never imitated. " + Feedback.ONLY_BAD);
         }
-        return new RlhfData(rows, longest(pairs, text),
-                !pairs.isEmpty() && pairs.getFirst().prompt() instanceof Passage.Plain,
-                obstacle(pairs, rows));
+        List<Sample> pairs = all.pairs();
+        return new RlhfData(rows, longest(new Dataset(pairs, read.schema(), Dataset.Skipped.none()), text),
+                !pairs.isEmpty() && pairs.getFirst().prompt() instanceof Passage.Plain, obstacle(pairs, rows));
+    }
+
+    /** Draws the prompts from the pairs and from the single answers, so that they give the wanted number of pairs. */
+    private static HeldOutPrompts heldOut(RlhfSettings settings, TaskReader reader, List<Sample> pairs,
+            SingleAnswers singles) {
+        int further = singles.independentPairs();
+        int count = pairs.size() + further;
+        List<Sample> rows = further == 0 ? pairs : Preferences.both(pairs, singles.answers());
+        double split = count == 0 ? 0 : settings.evalSplit().orElseGet(() -> {
+            boolean enough = count + further >= Task.LEAST_PROMPTS && reader.of(Supervision.PAIRS, rows).heldOutRows() > 0;
+            return enough ? (double) Task.heldOutOf(count) : 0;
+        });
+        return new HeldOutPrompts(rows, data(settings, settings.preferences(),
+                Map.of("eval_split", split < 1 ? split : Math.rint(split * rows.size() / count))));
+    }
+
+    private static void report(SingleAnswers.Paired singles, Consumer<String> notes) {
+        if (!singles.pairs().isEmpty()) {
+            notes.accept(String.format(Locale.ROOT,
+                    "preferences: single rated answers give %,d pairs of a better and a worse answer to different prompts",
+                    singles.pairs().size()));
+        }
+        if (singles.unused() > 0) {
+            notes.accept("preferences: no stage uses " + singles.unused() + " of the rated answers, because they are"
+                    + " in no pair and are not preferred");
+        }
     }
 
     private static RowGroups groups(RlhfSettings settings) {
@@ -112,21 +151,35 @@ record RlhfData(StageRows rows, int longestAnswer, boolean plain, Optional<Strin
         }
     }
 
-    private static int longest(List<Sample> pairs, ModelText text) {
-        int[] lengths = RowList.spaced(pairs, MEASURED).stream()
-                .mapToInt(pair -> text.tokenizer().encode(pair.answers().getFirst().text()).length).sorted().toArray();
+    /** Measures the chosen answers as the template writes them, with reasoning and tool calls. */
+    private static int longest(Dataset pairs, ModelText text) {
+        ExampleEncoder encoder = ExampleEncoder.of(text.tokenizer(), text.template(), EncodeOptions.of(Integer.MAX_VALUE));
+        Dataset measured = new Dataset(RowList.spaced(pairs.samples(), MEASURED), pairs.schema(), pairs.skipped());
+        int[] lengths = CallArguments.fit(measured, text.template()).samples().stream()
+                .mapToInt(pair -> length(pair, encoder, text)).sorted().toArray();
         return lengths.length == 0 ? 0 : lengths[(int) (NEARLY_ALL * lengths.length)];
+    }
+
+    /** Without the end token. */
+    private static int length(Sample pair, ExampleEncoder encoder, ModelText text) {
+        Passage answer = pair.answers().getFirst();
+        try {
+            return encoder.encode(Sample.labelled(pair.prompt(), answer, Label.SCORE, 0), DataKind.GRADED).packed()
+                    .trained() - 1;
+        } catch (DataException unwritten) { // a stage can have its own template, and checks its rows before any training
+            return text.tokenizer().encode(answer.text()).length;
+        }
     }
 
     private static Optional<String> obstacle(List<Sample> pairs, StageRows rows) {
         if (pairs.isEmpty()) {
-            return Optional.of("no answer is rated above another one to the same prompt, so a reward model has nothing"
-                    + " to learn. Let people compare several answers to each prompt, or learn from good and bad"
-                    + " answers with hone kto");
+            return Optional.of("no answer is rated above another one, so a reward model has nothing to learn. SFT can"
+                    + " imitate good answers, but the later stages also need bad ones: collect both kinds of ratings");
         }
         if (rows.count(StageRows.heldOut(StageRows.PAIRS)) == 0 || rows.count(StageRows.PAIRS) == 0) {
             return Optional.of("the " + pairs.size() + " pairs are too few to train and test a reward model. Collect"
-                    + " pairs for at least " + Task.LEAST_PROMPTS + " different prompts, better for several hundred");
+                    + " pairs for at least " + Task.LEAST_PROMPTS + " different prompts, or " + Task.LEAST_PROMPTS / 2
+                    + " good and as many bad answers; several hundred are better");
         }
         return Optional.of("all rows of --prompts are held out. Give further prompts")
                 .filter(_ -> rows.count(StageRows.PROMPTS) == 0);

@@ -83,6 +83,9 @@ final class StageDraft {
 
     StageDraft maxCompletionLength(int tokens) { return set("max_completion_length", tokens); }
 
+    /** Hone has written the prompts, so only their length can make them unusable. */
+    StageDraft skipLongPrompts() { return set("skip_bad_rows", true); }
+
     StageDraft failIfLengthSuffices() { return set("fail_if_length_suffices", true); }
 
     StageDraft withoutVerdict() {

@@ -35,7 +35,8 @@ public final class Gate implements Stage {
             @Setting(value = "false", doc = "Fail if one kind of spoiled answers beats the chosen answers in"
                     + " significantly more than half of the comparisons. Otherwise this is a warning.")
             boolean failIfExploitable,
-            @Setting(value = "false", doc = "Fail unless it orders more pairs correctly than the rule that the longer answer is better.")
+            @Setting(value = "false", doc = "Fail unless it orders more pairs correctly than the rule that the longer"
+                    + " answer is better, and than the opposite rule.")
             boolean failIfLengthSuffices,
             @Setting(doc = "Column that divides the pairs into groups, whose accuracies are shown.")
             String groupBy,

@@ -16,13 +16,13 @@ import org.jspecify.annotations.Nullable;
  * Converts the arguments of tool calls to the type that a chat template supports. Samples contain objects, but some
  * templates, such as DeepSeek's, concatenate JSON text.
  */
-final class CallArguments {
+public final class CallArguments {
     private static final Map<String, Object> ARGUMENTS = Map.of("city", "Rome");
 
     private CallArguments() {}
 
     /** Returns the samples unchanged, or with arguments as JSON text if the template supports only text. */
-    static Dataset fit(Dataset dataset, Optional<ChatTemplate> template) {
+    public static Dataset fit(Dataset dataset, Optional<ChatTemplate> template) {
         boolean calls = dataset.samples().stream().flatMap(CallArguments::turns)
                 .anyMatch(Message::hasToolCalls);
         if (!calls || template.isEmpty() || writes(template.get(), ARGUMENTS)

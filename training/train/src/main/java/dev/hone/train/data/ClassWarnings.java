@@ -1,19 +1,44 @@
 package dev.hone.train.data;
 
 import module java.base;
+import dev.hone.config.io.RowList;
 import dev.hone.text.data.ClassColumns;
 import dev.hone.text.data.ClassNames;
 import dev.hone.text.data.Sample;
+import dev.hone.text.tokenizer.Tokenizer;
 
 /** Warnings about the rows of a classifier. Each names the first rows that it is about. */
 public final class ClassWarnings {
     private static final int NAMED_ROWS = 3;
+    private static final int TOKENIZED_ROWS = 1000;
+    /** Emoji and rare names stay below this share of unknown tokens. */
+    private static final double MOST_UNKNOWN = 0.05;
 
     private ClassWarnings() {}
 
     public static List<String> of(ClassNames classes, List<Sample> rows) {
         return Stream.of(emptyTexts(classes, rows), singleRows(classes, rows), conflicts(classes, rows))
                 .flatMap(Optional::stream).toList();
+    }
+
+    /** Warns if the tokenizer replaces much of the texts by its token for unknown text. */
+    public static Optional<String> unknownTokens(List<Sample> rows, Tokenizer tokenizer) {
+        OptionalInt unknown = tokenizer.vocabulary().unk();
+        // Byte-level tokenizers read any text, and name their end token for this role.
+        if (unknown.isEmpty() || unknown.equals(tokenizer.vocabulary().eos())) { return Optional.empty(); }
+        record Count(Sample row, long unknown, long all) {}
+        List<Count> counts = RowList.spaced(rows, TOKENIZED_ROWS).stream().map(row -> {
+            int[] ids = tokenizer.encode(row.prompt().text() + "\n" + ClassColumns.text(row));
+            return new Count(row, IntStream.of(ids).filter(id -> id == unknown.getAsInt()).count(), ids.length);
+        }).toList();
+        double share = counts.stream().mapToDouble(Count::unknown).sum()
+                / Math.max(1, counts.stream().mapToLong(Count::all).sum());
+        return counts.stream().filter(_ -> share >= MOST_UNKNOWN).max(Comparator.comparingLong(Count::unknown))
+                .map(worst -> String.format(Locale.ROOT,
+                        "%.0f %% of the tokens are unknown to the model, so different texts look alike to it; see %s."
+                                + " Use a model for their language, such as the multilingual"
+                                + " sentence-transformers/paraphrase-multilingual-MiniLM-L12-v2",
+                        100 * share, worst.row().origin()));
     }
 
     private static Optional<String> emptyTexts(ClassNames classes, List<Sample> rows) {

@@ -20,15 +20,18 @@ public final class PromptGroups {
 
     /** [samples] for each sample, the index of the first sample in its group. */
     static int[] of(List<Sample> samples) {
+        List<List<UUID>> prompts = samples.stream().map(PromptGroups::readPrompts).toList();
+        Set<UUID> greetings = greetings(prompts.stream(), samples.size());
+        return of(samples, i -> prompts.get(i).stream().filter(prompt -> !greetings.contains(prompt)).findFirst()
+                .or(() -> prompts.get(i).reversed().stream().findFirst()));
+    }
+
+    /** The prompts that so many samples share that they do not identify a dialogue. */
+    static Set<UUID> greetings(Stream<List<UUID>> prompts, int samples) {
         Map<UUID, Integer> counts = new HashMap<>();
-        List<List<UUID>> prompts = new ArrayList<>();
-        for (Sample sample : samples) {
-            prompts.add(readPrompts(sample));
-            prompts.getLast().forEach(prompt -> counts.merge(prompt, 1, Integer::sum));
-        }
-        int common = Math.max(COMMON, samples.size() / COMMON);
-        return of(samples, i -> prompts.get(i).stream().filter(prompt -> counts.getOrDefault(prompt, 0) <= common)
-                .findFirst().or(() -> prompts.get(i).reversed().stream().findFirst()));
+        prompts.flatMap(List::stream).forEach(prompt -> counts.merge(prompt, 1, Integer::sum));
+        counts.values().removeIf(count -> count <= Math.max(COMMON, samples / COMMON));
+        return Set.copyOf(counts.keySet());
     }
 
     /** As {@link #of(List)}, but joins only identical prompts. Stored runs were split in this way. */

@@ -3,8 +3,13 @@ package dev.hone.train.data;
 import module java.base;
 import dev.hone.config.Checks;
 import dev.hone.config.io.RowList;
+import dev.hone.model.AdapterFolder;
+import dev.hone.model.HubConfig;
+import dev.hone.model.ModelSpec;
+import dev.hone.model.family.Families;
 import dev.hone.rollout.ModelText;
 import dev.hone.rollout.sampling.TokenText;
+import dev.hone.text.TokenRules;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Dataset;
 import dev.hone.text.data.ExpectedAnswer;
@@ -37,7 +42,7 @@ public record PromptText(ModelText modelText, List<PromptRow> training,
         Tokenizer tokenizer = modelText.tokenizer();
         Optional<ChatTemplate> template = modelText.template();
         ExampleEncoder encoder = ExampleEncoder.of(tokenizer, template,
-                EncodeOptions.of(data.maxLength()).withSkipLongRows(data.skipBadRows()));
+                EncodeOptions.of(window(model, data)).withSkipLongRows(data.skipBadRows()));
         List<String> warnings = new ArrayList<>();
         List<PromptRow> whole = rows(DataFolder.forTraining(data.inputs()), data, encoder, modelText, warnings);
         boolean[] held = DataSplit.heldOut(SplitRule.Rows.PROMPTS, samples(whole), data);
@@ -52,6 +57,18 @@ public record PromptText(ModelText modelText, List<PromptRow> training,
                 template.map(PromptDefaults.shared(samples(training), template)::applyTo));
         return new PromptText(trained, training, List.copyOf(evaluation),
                 Mixture.of(data.parts(), samples(training)), List.copyOf(warnings));
+    }
+
+    /** A model cannot continue a prompt beyond its positions. Stored runs keep such prompts until they reach one. */
+    private static int window(Path model, DataSettings data) {
+        Path weights = AdapterFolder.weights(model);
+        if (!TokenRules.current().limitsPrompts() || !Files.isRegularFile(weights.resolve("config.json"))) {
+            return data.maxLength();
+        }
+        HubConfig config = HubConfig.read(weights);
+        if (!Families.decoders().contains(config.modelType())) { return data.maxLength(); }
+        ModelSpec spec = Families.of(config).spec().apply(config);
+        return Math.min(data.maxLength(), spec.size().positions() - spec.embedding().firstPosition());
     }
 
     /** Reads the data as questions of an evaluation, which become {@link #training}. Options select rows once. */

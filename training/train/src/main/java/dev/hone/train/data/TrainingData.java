@@ -12,6 +12,7 @@ import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Dataset;
 import dev.hone.text.data.ReadOptions;
 import dev.hone.text.data.Sample;
+import dev.hone.text.encode.AnswerPrompt;
 import dev.hone.text.encode.DataReport;
 import dev.hone.text.encode.EncodeOptions;
 import dev.hone.text.encode.EncodedDataset;
@@ -142,8 +143,7 @@ public record TrainingData(DataKind kind, ModelText modelText, EncodedDataset tr
                 ? EncodeOptions.of(lossMode(data, split.training()), window).withTruncation(data.truncationMode())
                 : labelled.options(window, kind == DataKind.PROMPTS && data.skipBadRows(),
                         reading.dialogueFormat(), split.training().schema());
-        Dataset training = CallArguments
-                .fit(data.withInstructions(changed(split.training(), kind, labelled), template), template);
+        Dataset training = instructed(changed(split.training(), kind, labelled), data, template);
         boolean prompted = template.isPresent() && PromptRule.current() == PromptRule.GENERATION;
         PromptDefaults shared = PromptDefaults.shared(training.samples(), template);
         PromptDefaults defaults = prompted && kind != DataKind.PROMPTS
@@ -169,16 +169,20 @@ public record TrainingData(DataKind kind, ModelText modelText, EncodedDataset tr
                     .warnings(training.samples()));
         }
         DataWarnings.beyondPositions(model, encoded.rows()).ifPresent(warnings::add);
+        scorer.flatMap(_ -> ClassWarnings.unknownTokens(training.samples(), tokenizer)).ifPresent(warnings::add);
         warnings.addAll(spoiled.warnings());
         classes.ifPresent(named -> warnings.addAll(named.warnings(tokenizer, window)));
         for (String warning : warnings) { report = report.warning(warning); }
         Optional<Dataset> held = split.evaluation()
-                .map(samples -> held(() -> CallArguments
-                        .fit(data.withInstructions(changed(samples, kind, labelled), template), template)));
+                .map(samples -> held(() -> instructed(changed(samples, kind, labelled), data, template)));
         return new TrainingData(kind, trained, encoded.rows(), encoded.order(),
                 held.map(samples -> held(() -> encoder.encode(samples, kind))), report,
                 held.orElse(training).samples(), demonstrations ? options.loss() : LossMode.ALL,
                 spoiled.rows().samples(), defaults);
+    }
+
+    private static Dataset instructed(Dataset rows, DataSettings data, Optional<ChatTemplate> template) {
+        return AnswerPrompt.changeBoth(rows, each -> CallArguments.fit(data.withInstructions(each, template), template));
     }
 
     private static TrainingData streams(ModelText text, Path model, DataSettings data, SampleOrder.Reads reads) {

@@ -16,6 +16,7 @@ import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
 import dev.hone.tensor.autograd.Tape;
 import dev.hone.tensor.kernel.FusedCrossEntropy;
+import dev.hone.text.data.Label;
 import dev.hone.text.encode.Column;
 import dev.hone.text.encode.Example;
 import dev.hone.train.data.Batch;
@@ -59,10 +60,18 @@ record IlqlInputBuilder(IlqlModel model, ForwardOptions options) implements Loss
         float[] goesOn = goesOn(rows, states.length);
         Tensor next = everywhere.detach().indexSelect(0, Tensors.indices(following(states, goesOn)).to(device))
                 .mul(Tensors.of(goesOn).to(device));
-        return new IlqlInputs(outputs.get(Signal.LOG_PROBS), critics, outputs.get(Signal.Q_TARGETS),
+        return new IlqlInputs(imitated(outputs.get(Signal.LOG_PROBS), rows), critics, outputs.get(Signal.Q_TARGETS),
                 everywhere.indexSelect(0, Tensors.indices(states).to(device)), next,
                 ReadTokens.column(rows, Column.REWARD, device),
                 Tensors.full(1, DType.FLOAT32, states.length).to(device), totals);
+    }
+
+    /** The policy does not learn the completions that are marked as bad. The heads do. */
+    private static Tensor imitated(Tensor logProbs, List<Example> rows) {
+        if (rows.getFirst().numbers(Label.DESIRABLE).isEmpty()) { return logProbs; }
+        float[] good = Example.concat(rows.stream()
+                .map(row -> RowColumns.constant(row.packed().trained(), row.is(Label.DESIRABLE, 0) ? 1 : 0)).toList());
+        return logProbs.mul(Tensors.of(good).to(logProbs.device()));
     }
 
     /** 0 for the last token of each completion, 1 for all others. */

@@ -14,6 +14,7 @@ import dev.hone.tensor.Device;
 import dev.hone.tensor.RunningMeanStd;
 import dev.hone.text.DataException;
 import dev.hone.text.data.DataKind;
+import dev.hone.text.data.Feedback;
 import dev.hone.text.data.Label;
 import dev.hone.text.encode.Column;
 import dev.hone.text.encode.Example;
@@ -29,6 +30,7 @@ import dev.hone.train.loop.Subject;
 import dev.hone.train.loop.TrainStep;
 import dev.hone.train.loop.Training;
 import dev.hone.train.loop.TrainingRows;
+import dev.hone.train.settings.ImitationSettings;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.QHeadSettings;
 
@@ -39,6 +41,8 @@ public final class OfflineRlRecipe extends OfflineRecipe<IlqlModel> {
     private final ModelOpening opening;
     private final double mean;
     private final double deviation;
+    /** The score below which an answer is bad. */
+    private final double middle;
 
     public OfflineRlRecipe(JobSettings settings, Objective<IlqlInputs> objective) {
         super(settings, labelled(settings, DataKind.GRADED, SampleOrder.Reads.ALL));
@@ -54,6 +58,7 @@ public final class OfflineRlRecipe extends OfflineRecipe<IlqlModel> {
                     + ": expected different rewards, because the method learns which completions score higher. Add"
                     + " rows with other rewards");
         }
+        this.middle = Feedback.middle(Arrays.stream(scores).summaryStatistics());
         this.mean = heads.normaliseRewards() ? seen.mean() : 0;
         this.deviation = heads.normaliseRewards() ? seen.standardDeviation() : 1;
     }
@@ -82,12 +87,29 @@ public final class OfflineRlRecipe extends OfflineRecipe<IlqlModel> {
     }
 
     @Override public Training prepare(Run run, IlqlModel model) {
-        TrainingRows rows = rows(examples -> RowList.map(examples, row -> rewarded(row, mean, deviation)));
+        double share = imitationShare();
+        TrainingRows rows = rows(
+                examples -> RowList.map(examples, row -> rewarded(share > 0 ? judged(row) : row, mean, deviation)));
         StepPlan plan = run.plan(rows.size(digestsSeparate(model.policy())));
         TrainStep step = new SequenceStep<>(new IlqlInputBuilder(model, plan.options()), objective);
+        if (share > 0) {
+            step = ImitationStep.of(model.policy(), plan.options(), step, step,
+                    ImitationStep.steps(share, run, plan, "good"));
+        }
         return rows.trainedBy(step, plan, RowColumns.NONE,
                 new Subject.Policy(model.policy(), Perturbed.by(model.actionValues(), 1), data))
                 .with(new SlowHeads(model.actionValues(), heads));
+    }
+
+    /** Only people's ratings have a scale that shows which answers are good. */
+    private double imitationShare() {
+        boolean rated = data.report().schema().feedback().isPresent();
+        return settings.find(ImitationSettings.class)
+                .map(imitation -> imitation.share().orElse(rated ? ImitationStep.AUTO_SHARE : 0)).orElse(0.0);
+    }
+
+    private Example judged(Example row) {
+        return row.with(Label.DESIRABLE, List.of(row.numbers(Label.SCORE).getFirst() < middle ? 0.0 : 1.0));
     }
 
     /** Updates the target copies of the Q heads. */

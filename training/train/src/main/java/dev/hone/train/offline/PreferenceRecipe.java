@@ -91,7 +91,7 @@ public final class PreferenceRecipe extends OfflineRecipe<Decoder> {
                 .serving(objective);
         TrainStep step = switch (objective) {
             case PreferenceObjective pairs -> pairStep(run, policy, plan, new PairInputBuilder(reader), pairs);
-            case UnpairedObjective judged -> new SequenceStep<>(new UnpairedInputBuilder(reader), judged);
+            case UnpairedObjective judged -> labelStep(run, policy, plan, new UnpairedInputBuilder(reader), judged);
             default -> throw new IllegalArgumentException(objective + " is not a preference objective");
         };
         return rows.trainedBy(step, plan, reference, subject(policy)).with(moving)
@@ -103,9 +103,16 @@ public final class PreferenceRecipe extends OfflineRecipe<Decoder> {
         double share = settings.find(ImitationSettings.class)
                 .map(imitation -> imitation.share().orElseGet(() -> neededShare(run, policy))).orElse(0.0);
         if (share == 0) { return new SequenceStep<>(inputs, pairs); }
-        long steps = Math.round(share * plan.to());
-        run.listener().message("the first " + steps + " steps only imitate the chosen answers");
-        return ImitationStep.of(policy, plan.options(), inputs, pairs, steps);
+        return ImitationStep.of(policy, plan.options(), inputs, pairs, ImitationStep.steps(share, run, plan, "chosen"));
+    }
+
+    /** A chosen answer may only be the less bad one. A good answer is always worth imitating, so nothing is measured. */
+    private TrainStep labelStep(Run run, Decoder policy, StepPlan plan, UnpairedInputBuilder inputs,
+            UnpairedObjective judged) {
+        double share = settings.find(ImitationSettings.class)
+                .map(imitation -> imitation.share().orElse(ImitationStep.AUTO_SHARE)).orElse(0.0);
+        if (share == 0) { return new SequenceStep<>(inputs, judged); }
+        return ImitationStep.of(policy, plan.options(), inputs, judged, ImitationStep.steps(share, run, plan, "good"));
     }
 
     /** The first rank measures the initial weights. A resumed run has not loaded its checkpoint yet. */

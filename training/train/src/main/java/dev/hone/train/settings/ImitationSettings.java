@@ -5,12 +5,13 @@ import dev.hone.config.Checks;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
 
-/** Whether a run on pairs first learns to write the chosen completions. */
+/** Whether a run on judged answers first learns to write the chosen or good completions. */
 @SettingGroup("Imitation")
 public record ImitationSettings(
-        @Setting(value = "0", doc = "Share of the steps that only imitate the chosen completions, from 0 to below 1."
-                + " They have 2.5 times the learning rate. The later steps add a quarter of the method's loss."
-                + " auto = 0.75 if the model cannot write such completions yet, otherwise 0.")
+        @Setting(value = "0", doc = "Share of the steps that only imitate the chosen or good completions, from 0 to"
+                + " below 1. They have 2.5 times the learning rate. The later steps add the method's loss. auto = 0.75"
+                + " for labels and ratings, and for pairs whose chosen completions the model cannot write yet;"
+                + " otherwise 0.")
         String imitationShare) {
     private static final String AUTO = "auto";
 

@@ -48,8 +48,9 @@ public final class Methods {
                 List.of(LabelledSettings.class, objective, ImitationSettings.class, ReferenceSettings.class,
                         ReferenceSync.class, RehearsalSettings.class, questions);
             case LABELS ->
-                List.of(LabelledSettings.class, objective, ReferenceSettings.class, RehearsalSettings.class, questions);
-            case OFFLINE_RL -> List.of(LabelledSettings.class, objective, QHeadSettings.class);
+                List.of(LabelledSettings.class, objective, ImitationSettings.class, ReferenceSettings.class,
+                        RehearsalSettings.class, questions);
+            case OFFLINE_RL -> List.of(LabelledSettings.class, objective, ImitationSettings.class, QHeadSettings.class);
             case REWARD_MODEL -> List.of(LabelledSettings.class, objective, ScoreSettings.class);
             case POLICY_GRADIENT, SELECTION, ONLINE_PAIRS -> online(entry);
         };

@@ -4,6 +4,7 @@ import module java.base;
 import dev.hone.reward.metric.Scripts;
 import dev.hone.text.Message;
 import dev.hone.text.Role;
+import dev.hone.text.annotation.AnnotationFolder;
 import dev.hone.text.data.Passage;
 import dev.hone.text.data.Sample;
 import org.hipparchus.util.MathArrays;
@@ -28,7 +29,11 @@ public final class Facts {
 
     /** @param all number of rows in the data, of which {@code rows} are a sample */
     static boolean areLikely(List<Sample> rows, AnswerForm answers, int all) {
-        List<Sample> asked = rows.stream().filter(Facts::isShortPrompt).toList();
+        // A service's replies show a manner of answering.
+        Set<Path> recorded = rows.stream().map(row -> row.origin().file()).distinct().filter(Facts::isRecorded)
+                .collect(Collectors.toSet());
+        List<Sample> asked = rows.stream().filter(row -> isShortPrompt(row) && !recorded.contains(row.origin().file()))
+                .toList();
         if (answers.isSpecialist() || all > MOST_ROWS || asked.isEmpty() || asked.size() < 0.8 * rows.size()) {
             return false;
         }
@@ -36,6 +41,10 @@ public final class Facts {
         long keywords = asked.stream().filter(row -> words(prompt(row)) <= KEYWORDS).count();
         return (2 * questions >= asked.size() || keywords >= 0.8 * asked.size())
                 && !(lengthCorrelation(asked) > CORRELATION && 2 * questions < asked.size());
+    }
+
+    private static boolean isRecorded(Path file) {
+        return new AnnotationFolder(Objects.requireNonNullElse(file.getParent(), Path.of(""))).isRecorded();
     }
 
     private static boolean isShortPrompt(Sample row) {

@@ -67,8 +67,10 @@ public record Task(Supervision supervision, Optional<ClassColumns> columns, Answ
     }
 
     /** The number of rows that {@code hone train} holds out: a fifth of small data, and a twentieth of large data. */
-    public int heldOutRows() {
-        if (facts || prompts < LEAST_PROMPTS) { return 0; }
+    public int heldOutRows() { return facts || prompts < LEAST_PROMPTS ? 0 : heldOutOf(rows); }
+
+    /** The rows to hold out of this many, if they can be divided. */
+    public static int heldOutOf(int rows) {
         return Math.min(rows / 5, Math.clamp(rows / 20, USUAL_HELD_OUT, MOST_HELD_OUT));
     }
 

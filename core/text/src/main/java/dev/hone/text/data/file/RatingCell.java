@@ -15,12 +15,22 @@ public final class RatingCell {
             + "|feedback|(?:up|down)?votes?|(?:dis)?like[ds]?|(?:un)?helpful|helpfulness|correctness|satisfaction|csat"
             + "|verdict|rank|(?:un)?safe|approved|rejected)(?:_(?:value|type|\\d+))?");
 
+    private static final Pattern CORRECTION = Pattern
+            .compile("(?:(?:user|human)_)?correction|(?:corrected|edited)_(?:response|answer|reply|completion|output)");
+
     private RatingCell() {}
 
     /** Whether the name of a column suggests that it judges an answer. */
     public static boolean isJudgement(String column) {
-        String words = column.strip().replaceAll("(?<=\\p{Ll})(?=\\p{Lu})|[\\s.-]+", "_").toLowerCase(Locale.ROOT);
-        return JUDGEMENT.matcher(ColumnNames.english(words)).matches();
+        return JUDGEMENT.matcher(words(column)).matches() || isCorrection(column);
+    }
+
+    /** Whether the name of a column suggests that it has a better text for an answer. */
+    public static boolean isCorrection(String column) { return CORRECTION.matcher(words(column)).matches(); }
+
+    private static String words(String column) {
+        return ColumnNames
+                .english(column.strip().replaceAll("(?<=\\p{Ll})(?=\\p{Lu})|[\\s.-]+", "_").toLowerCase(Locale.ROOT));
     }
 
     /** Whether a cell marks its row as unrated. */
