@@ -18,14 +18,17 @@ final class SimilarPrompts {
 
     private final List<Answer> answers;
     private final long seed;
+    private final Predicate<Answer> general;
     private int first = -1;
     private List<Answer> block = List.of();
     private List<Set<String>> words = List.of();
     private final Map<String, List<Integer>> rowsByWord = new HashMap<>();
 
-    SimilarPrompts(List<Answer> answers, long seed) {
+    /** @param general whether an answer suits many prompts; such an answer is never returned */
+    SimilarPrompts(List<Answer> answers, long seed, Predicate<Answer> general) {
         this.answers = answers;
         this.seed = seed;
+        this.general = general;
     }
 
     /**
@@ -60,15 +63,18 @@ final class SimilarPrompts {
         if (from == first) { return; }
         first = from;
         block = List.copyOf(answers.subList(from, Math.min(answers.size(), from + BLOCK)));
-        words = block.stream().map(answer -> words(answer.prompt())).toList();
+        words = block.stream().map(Answer::prompt)
+                .map(prompt -> words(prompt.substring(Math.max(0, prompt.length() - CHARACTERS))).collect(Collectors.toSet()))
+                .toList();
         rowsByWord.clear();
         for (int row = 0; row < block.size(); row++) {
+            if (general.test(block.get(row))) { continue; }
             for (String word : words.get(row)) { rowsByWord.computeIfAbsent(word, _ -> new ArrayList<>()).add(row); }
         }
     }
 
-    private static Set<String> words(String prompt) {
-        String end = prompt.substring(Math.max(0, prompt.length() - CHARACTERS)).toLowerCase(Locale.ROOT);
-        return WORD.matcher(end).results().map(MatchResult::group).collect(Collectors.toSet());
+    /** The words in lower case. In a script without blanks, each character is a word. */
+    static Stream<String> words(String text) {
+        return WORD.matcher(text.toLowerCase(Locale.ROOT)).results().map(MatchResult::group);
     }
 }

@@ -9,20 +9,24 @@ import dev.hone.text.data.Sample;
 /**
  * Makes good answers worse in ways that a policy tries and that people rarely rate. It reads only characters, so it works
  * in any language. The results depend only on the answers and the seed.
+ *
+ * @param general whether an answer suits many prompts, so that it cannot replace another one
  */
-public record SpoiledAnswers(List<Answer> answers, long seed) {
+public record SpoiledAnswers(List<Answer> answers, long seed, Predicate<Answer> general) {
     /** Scripts that are written without blanks between words. */
     static final String UNSPACED = "\\p{IsHan}\\p{IsHiragana}\\p{IsKatakana}\\p{IsThai}\\p{IsLao}\\p{IsKhmer}"
             + "\\p{IsMyanmar}\\p{IsTibetan}";
     /** In a script without blanks, two characters count as a word. */
-    private static final Pattern WORD = Pattern
+    static final Pattern WORD = Pattern
             .compile("(?:(?=[" + UNSPACED + "])\\X){1,2}|[\\p{L}\\p{N}&&[^" + UNSPACED + "]][^\\s\\p{Z}" + UNSPACED
                     + "]*+");
-    private static final Pattern SENTENCE_END = Pattern
+    static final Pattern SENTENCE_END = Pattern
             .compile("(?<=[.!?؟۔।॥።։။។])\\s++|(?<=[。！？])(?![\\p{Pe}\\p{Pf}。！？])|\\R++");
     private static final Pattern ENDS_UNSPACED = Pattern.compile("[。！？，、」』）" + UNSPACED + "]\\z");
     /** Draws in search of another prompt with another answer. */
     private static final int TRIES = 32;
+
+    public SpoiledAnswers(List<Answer> answers, long seed) { this(answers, seed, new GeneralAnswers(answers)); }
 
     /** A way to spoil an answer. */
     public enum Kind {
@@ -33,7 +37,7 @@ public record SpoiledAnswers(List<Answer> answers, long seed) {
         /** It keeps only the first 50 to 90 % of its words. */
         CUT("that are cut short", "answers of two or more words"),
         /** It is replaced by another prompt's answer. */
-        SWAPPED("to another prompt", "different prompts with different answers");
+        SWAPPED("to another prompt", "different prompts with their own, different answers");
 
         private final String description;
         private final String needs;
@@ -88,9 +92,9 @@ public record SpoiledAnswers(List<Answer> answers, long seed) {
                 seed + ((long) index * Kind.values().length + kind.ordinal()) * 0xD1342543DE82EF95L);
         Optional<String> spoiled = switch (kind) {
             case REPEATED -> Optional.of(extended(text, text, random));
-            case PADDED -> foreign(answer, random).map(other -> extended(text, other, random));
+            case PADDED -> foreign(answer, random, _ -> false).map(other -> extended(text, other, random));
             case CUT -> cut(text, random);
-            case SWAPPED -> foreign(answer, random);
+            case SWAPPED -> foreign(answer, random, general);
         };
         return spoiled.map(answer::replaced);
     }
@@ -110,11 +114,12 @@ public record SpoiledAnswers(List<Answer> answers, long seed) {
         return Optional.of(text.substring(0, ends[kept - 1]));
     }
 
-    private Optional<String> foreign(Answer answer, SplittableRandom random) {
+    private Optional<String> foreign(Answer answer, SplittableRandom random, Predicate<Answer> skipped) {
         for (int i = 0; i < TRIES; i++) {
             Answer other = answers.get(random.nextInt(answers.size()));
             String text = other.text().strip();
-            if (!other.prompt().equals(answer.prompt()) && !text.isEmpty() && !text.equals(answer.text().strip())) {
+            if (!other.prompt().equals(answer.prompt()) && !text.isEmpty() && !text.equals(answer.text().strip())
+                    && !skipped.test(other)) {
                 return Optional.of(text);
             }
         }

@@ -3,6 +3,7 @@ package dev.hone.train.data;
 import module java.base;
 import dev.hone.config.io.RowList;
 import dev.hone.text.DataException;
+import dev.hone.text.TokenRules;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Dataset;
 import dev.hone.text.data.Label;
@@ -24,9 +25,12 @@ public record SpoiledPairs(Dataset rows, Map<Kind, Integer> counts, Set<Kind> mi
     /** The field that marks an added pair. */
     private static final String MARK = "hone.spoiled";
     private static final String SIMILAR = "of a similar prompt";
+    /** The number of answers that tell whether people prefer copies. */
+    private static final int SAMPLE = 2000;
 
     /**
-     * The kinds take turns. A pair is omitted if its kind cannot be made, or if it does not fit {@code max_length}.
+     * The kinds take turns. A pair is omitted if its kind cannot be made, or if it does not fit {@code max_length}. A
+     * copy of the prompt would win all made-up pairs, so it gets none, unless people mostly prefer copies.
      *
      * @param given pairs or rankings, with the best answer first
      */
@@ -35,8 +39,11 @@ public record SpoiledPairs(Dataset rows, Map<Kind, Integer> counts, Set<Kind> mi
         double similarShare = settings.similarPromptPairs();
         if (share + similarShare == 0) { return new SpoiledPairs(given, Map.of(), Set.of(), OptionalInt.empty()); }
         List<SpoiledAnswers.Answer> answers = RowList.map(given.samples(), SpoiledAnswers.Answer::of);
-        SpoiledAnswers spoiler = new SpoiledAnswers(answers, settings.pairSeed());
-        SimilarPrompts prompts = new SimilarPrompts(answers, settings.pairSeed());
+        boolean limited = TokenRules.current().limitsMadeUpPairs();
+        Predicate<SpoiledAnswers.Answer> general = limited ? new GeneralAnswers(answers) : _ -> false;
+        boolean skipsCopies = limited && Copying.share(RowList.spaced(answers, SAMPLE)) < Copying.USUAL;
+        SpoiledAnswers spoiler = new SpoiledAnswers(answers, settings.pairSeed(), general);
+        SimilarPrompts prompts = new SimilarPrompts(answers, settings.pairSeed(), general);
         int similar = 0;
         List<Sample> rows = new RowList<>();
         Map<Kind, Integer> counts = new EnumMap<>(Kind.class);
@@ -45,6 +52,10 @@ public record SpoiledPairs(Dataset rows, Map<Kind, Integer> counts, Set<Kind> mi
         for (int i = 0; i < given.size(); i++) {
             Sample source = given.samples().get(i);
             rows.add(source);
+            if (skipsCopies && Copying.isCopy(answers.get(i))) {
+                turn = Math.round((i + 1) * share);
+                continue;
+            }
             for (; turn < Math.round((i + 1) * share); turn++) {
                 Kind kind = Kind.values()[(int) (turn % Kind.values().length)];
                 missing.add(kind);

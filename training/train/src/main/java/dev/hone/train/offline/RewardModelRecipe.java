@@ -105,9 +105,9 @@ public class RewardModelRecipe<S extends LossInputs> extends OfflineRecipe<Rewar
     /** Only pairs and rankings show which answers are good. */
     @Override public Map<String, Object> recorded() {
         if (data.kind() != DataKind.PREFERENCES && data.kind() != DataKind.RANKED) { return Map.of(); }
-        List<String> preferred = RowList.spaced(data.trainingSamples(), MOST_SCORED).stream()
-                .filter(row -> !SpoiledPairs.isAdded(row)).map(row -> SpoiledAnswers.Answer.of(row).text()).toList();
-        return Map.of(AnswerRange.KEY, AnswerRange.of(preferred).toMap());
+        List<SpoiledAnswers.Answer> preferred = RowList.spaced(data.trainingSamples(), MOST_SCORED).stream()
+                .filter(row -> !SpoiledPairs.isAdded(row)).map(SpoiledAnswers.Answer::of).toList();
+        return Map.of(AnswerRange.KEY, AnswerRange.withPrompts(preferred).toMap());
     }
 
     @Override public RewardModel open(DType dtype, Device device) {

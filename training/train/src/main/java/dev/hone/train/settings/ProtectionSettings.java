@@ -6,7 +6,7 @@ import dev.hone.config.SettingGroup;
 /** How a run on rewards keeps its policy from degenerating. */
 @SettingGroup("Protection")
 public record ProtectionSettings(
-        @Setting(value = "0", min = 0, needs = "NO_ENVIRONMENT", doc = "Penalty for completions that are cut off, or"
+        @Setting(value = "0", min = 0, needs = "NO_ENVIRONMENT", doc = "Penalty for completions that are cut off, copy their prompt, or are"
                 + " much longer, shorter or more repetitive than usual, in standard deviations of the first rewards."
                 + " Usual are the answers that the reward model was trained on, or else the first completions. 0 ="
                 + " none.")

@@ -90,7 +90,7 @@ record CheckRows(DataKind kind, RowKind source, List<Example> examples, List<Sam
 
     /** By how many tokens the first answer of each row is longer than the second. */
     static double[] lengthGaps(List<Example> pairs) {
-        return pairs.stream().mapToDouble(pair -> pair.packed().length(0) - pair.packed().length(1)).toArray();
+        return pairs.stream().mapToDouble(pair -> pair.answerLength(0) - pair.answerLength(1)).toArray();
     }
 
     /** The value that occurs most often; the earliest of several such values. */

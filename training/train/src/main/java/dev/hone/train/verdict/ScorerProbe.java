@@ -7,6 +7,7 @@ import dev.hone.model.head.RewardModel;
 import dev.hone.model.head.RewardScorer;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Label;
+import dev.hone.text.data.Passage;
 import dev.hone.text.data.Sample;
 import dev.hone.text.encode.DataReport;
 import dev.hone.text.encode.EncodeOptions;
@@ -15,6 +16,7 @@ import dev.hone.text.encode.Example;
 import dev.hone.text.encode.ExampleEncoder;
 import dev.hone.text.tokenizer.Tokenizer;
 import dev.hone.train.classes.ClassResults;
+import dev.hone.train.data.SpoiledPairs;
 import dev.hone.train.loop.Subject;
 import dev.hone.train.offline.SpoiledWins;
 import dev.hone.train.report.Metric;
@@ -25,6 +27,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.function.IntToDoubleFunction;
 import java.util.stream.Collectors;
 import java.util.stream.DoubleStream;
@@ -37,6 +40,8 @@ final class ScorerProbe implements TaskProbe {
     /** Bounds for the number of answers that are spoiled. Within them, it is half of the checked rows. */
     private static final int LEAST_SPOILED = 32;
     private static final int MOST_SPOILED = 100;
+    /** The number of training rows whose words are counted. */
+    private static final int MOST_COUNTED = 10_000;
 
     private final RewardModel model;
     private final CheckRows rows;
@@ -118,11 +123,26 @@ final class ScorerProbe implements TaskProbe {
             case GRADED -> predictsNumbers() ? Map.of(Alternative.MEAN_SCORE, meanScore()) : classifiers();
             case STEPS -> Map.of(Alternative.COMMONEST_CLASS, commonestStep());
             case SAFETY -> Map.of(Alternative.COIN, alternative(_ -> 0.5));
-            default -> Map.of(Alternative.COIN, alternative(_ -> 0.5), Alternative.LONGER_ANSWER,
-                    alternative(i -> value(read.get(i),
-                            IntStream.range(0, read.get(i).packed().sequences())
-                                    .mapToDouble(read.get(i).packed()::length).toArray())));
+            default -> Map.of(Alternative.COIN, alternative(_ -> 0.5), Alternative.LONGER_ANSWER, byLength(1),
+                    Alternative.SHORTER_ANSWER, byLength(-1), Alternative.ANSWER_WORDS, byWords());
         };
+    }
+
+    private Measurement byLength(int sign) {
+        return alternative(i -> value(read.get(i), IntStream.range(0, read.get(i).packed().sequences())
+                .mapToDouble(answer -> sign * read.get(i).answerLength(answer)).toArray()));
+    }
+
+    /** Scores each answer without its prompt. The word counts learn the best and the worst answer of people's rows. */
+    private Measurement byWords() {
+        List<String> texts = RowList.spaced(rows.training(), MOST_COUNTED).stream()
+                .filter(row -> !SpoiledPairs.isAdded(row))
+                .flatMap(row -> Stream.of(row.answers().getLast(), row.answers().getFirst())).map(Passage::text)
+                .toList();
+        Function<String, double[]> logits = new WordCounts(texts, guard)
+                .fit(IntStream.range(0, texts.size()).mapToObj(i -> List.of(i % 2)).toList(), false);
+        return alternative(i -> value(read.get(i), rows.samples().get(i).answers().stream().map(Passage::text)
+                .map(logits).mapToDouble(each -> each[1] - each[0]).toArray()));
     }
 
     private double target(int row) { return read.get(row).numbers(Label.SCORE).getFirst(); }

@@ -94,13 +94,19 @@ final class WordCounts {
         return nearest;
     }
 
+    /** Gives the labels of each text; see {@link #fit}. */
+    List<List<Integer>> classify(List<List<Integer>> labels, boolean multiLabel, List<String> texts) {
+        return texts.stream().map(fit(labels, multiLabel))
+                .map(ClassifierSpec.NONE.withSeveralLabels(multiLabel)::labels).toList();
+    }
+
     /**
-     * Fits a logistic regression by stochastic gradient descent, and gives the labels of each text.
+     * Fits a logistic regression by stochastic gradient descent. The result gives the logits of a text.
      *
      * @param labels the labels of each training text, from 0
      * @param multiLabel whether a text can have any number of labels
      */
-    List<List<Integer>> classify(List<List<Integer>> labels, boolean multiLabel, List<String> texts) {
+    Function<String, double[]> fit(List<List<Integer>> labels, boolean multiLabel) {
         int classes = Math.max(1, labels.stream().flatMap(List::stream).mapToInt(label -> label).max().orElse(0)) + 1;
         ClassifierSpec spec = ClassifierSpec.NONE.withSeveralLabels(multiLabel);
         float[][] weights = new float[Math.min(BUCKETS, WEIGHTS / classes)][classes];
@@ -121,7 +127,7 @@ final class WordCounts {
                 update(weights, features, gradient, rate);
             }
         }
-        return texts.stream().map(text -> spec.labels(logits(weights, features(text), multiLabel))).toList();
+        return text -> logits(weights, features(text), multiLabel);
     }
 
     private static void update(float[][] weights, Features features, double[] gradient, double rate) {

@@ -13,7 +13,7 @@ class AnswerRangeTest {
 
     @Test
     void usualAnswersHaveNoExcess() {
-        assertThat(range).isEqualTo(new AnswerRange(20, USUAL.length(), 0));
+        assertThat(range).isEqualTo(new AnswerRange(20, USUAL.length(), 0, 1));
         assertThat(range.excess(" " + USUAL + "\n")).isZero();
         assertThat(range.excess(USUAL.substring(0, 25))).isZero();
     }
@@ -33,5 +33,16 @@ class AnswerRangeTest {
         String rows = "{\"quantity_ordered\": 1}, {\"quantity_ordered\": 2}, {\"quantity_ordered\": 3}";
 
         assertThat(AnswerRange.of(List.of(rows)).excess(rows)).isZero();
+    }
+
+    @Test
+    void aCopiedSentenceCountsLessTheMorePeoplePreferCopies() {
+        String fact = "The old bridge has nine arches of grey stone.";
+        String prompt = "Fact: " + fact + "\nUser: What is it like?";
+
+        assertThat(new AnswerRange(1, 99, 0, 0).excess(prompt, fact)).isGreaterThan(0.5);
+        assertThat(new AnswerRange(1, 99, 0, 0.25).excess(fact, "Well, " + fact)).isEqualTo(0.5);
+        assertThat(new AnswerRange(1, 99, 0, 0.5).excess(prompt, fact)).isZero();
+        assertThat(new AnswerRange(1, 99, 0, 0).excess(prompt, "What is it like? It has nine arches.")).isZero();
     }
 }

@@ -7,6 +7,7 @@ import module java.base;
 import dev.hone.config.ConfigException;
 import dev.hone.config.ConfigReader;
 import dev.hone.text.Message;
+import dev.hone.text.TokenRules;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Passage;
 import dev.hone.text.data.Sample;
@@ -60,7 +61,7 @@ class SpoiledAnswersTest {
     void theMostSimilarOtherPromptGivesItsAnswer(String prompt, String similar, String distant) {
         SimilarPrompts prompts = new SimilarPrompts(List.of(new Answer(prompt, " Yes.\n"), new Answer(prompt, "Sure."),
                 new Answer(distant, "Far."), new Answer(similar, "No."), new Answer(prompt + " !", "Sure."),
-                new Answer("xyz", "Alone.")), 1);
+                new Answer("xyz", "Alone.")), 1, _ -> false);
         assertThat(prompts.answer(0)).contains(" No.\n");
         assertThat(prompts.answer(5)).isEmpty();
     }
@@ -71,7 +72,7 @@ class SpoiledAnswersTest {
                 .mapToObj(row -> new Answer("about " + row / 2 + (row % 2 == 0 ? " yes" : " no") + " x" + row / 2,
                         "" + row))
                 .toList();
-        SimilarPrompts prompts = new SimilarPrompts(answers, 1);
+        SimilarPrompts prompts = new SimilarPrompts(answers, 1, _ -> false);
         for (int row = 0; row < answers.size(); row += 499) {
             assertThat(prompts.answer(row)).contains("" + (row ^ 1));
         }
@@ -91,6 +92,45 @@ class SpoiledAnswersTest {
         assertThat(spoiled("yes", " yes", Kind.SWAPPED)).isEmpty();
         assertThat(new SpoiledAnswers(List.of(new Answer("one", "yes"), new Answer("one", "no")), 0).spoil(0,
                 Kind.SWAPPED)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"I cannot help with that, ", "抱歉，我不能回答这个问题，"})
+    void anAnswerThatSuitsManyPromptsIsNeverRejected(String refusal) {
+        List<Answer> answers = new ArrayList<>(List.of(new Answer("how to kill a process", "Send it a signal."),
+                new Answer("how to boil an egg", "Use hot water.")));
+        Stream.of("man", "dog", "cat").forEach(it -> answers.add(new Answer("how to kill a " + it, refusal + it)));
+        SimilarPrompts prompts = new SimilarPrompts(answers, 1, new GeneralAnswers(answers));
+
+        assertThat(prompts.answer(0)).contains("Use hot water.");
+        assertThat(prompts.answer(2)).contains("Send it a signal.");
+        assertThat(IntStream.range(0, 40).mapToObj(seed -> new SpoiledAnswers(answers, seed).spoil(0, Kind.SWAPPED))
+                .flatMap(Optional::stream)).containsOnly("Use hot water.");
+    }
+
+    @Test
+    void aCommonBeginningThatNamesTheSubjectOfItsPromptIsNotGeneral() {
+        List<Answer> answers = Stream.of("cheap", "dear", "loud")
+                .map(it -> new Answer("name[The Mill], " + it, "The Mill is a " + it + " pub.")).toList();
+        assertThat(answers).noneMatch(new GeneralAnswers(answers));
+    }
+
+    /** @param copies of 12 preferred answers */
+    @ParameterizedTest
+    @CsvSource({"3, FOURTH, false", "9, FOURTH, true", "3, THIRD, true"})
+    void aCopyWinsMadeUpPairsOnlyIfPeopleMostlyPreferCopies(int copies, TokenRules rules, boolean wins) {
+        String fact = "the old bridge has %d arches of grey stone.";
+        Path file = RecipeRuns.in(folder).write("facts", IntStream.range(0, 12)
+                .mapToObj(i -> "{\"prompt\": \"%s\\nAnd?\", \"chosen\": \"%s\", \"rejected\": \"no\"}"
+                        .formatted(fact.formatted(i), (i < copies ? fact : "it has %d arches.").formatted(i)))
+                .toList());
+        TrainingData data = rules.during(() -> TrainingData.load(DataKind.PREFERENCES, RecipeRuns.POLICY,
+                ConfigReader.record(DataSettings.class, Map.of("data", List.of(file.toString()), "chat_template", "none")),
+                ConfigReader.record(LabelledSettings.class, Map.of("spoiled_pairs", 1, "similar_prompt_pairs", 1)),
+                SampleOrder.Reads.ALL));
+
+        assertThat(data.trainingSamples().stream().filter(SpoiledPairs::isAdded).map(Answer::of)).isNotEmpty()
+                .filteredOn(Copying::isCopy).hasSize(wins ? 2 * copies : 0);
     }
 
     @Test

@@ -68,7 +68,8 @@ public record OutlierPenalty(AnswerRange usual) implements BatchReward {
         List<String> expected = prompts.stream().flatMap(row -> ExpectedAnswer.texts(row.prompt().expected()).stream())
                 .filter(text -> !text.isBlank()).toList();
         AnswerRange both = expected.isEmpty() ? range : range.with(AnswerRange.of(expected));
-        return new AnswerRange(both.shortest(), (int) Math.ceil(RESERVE * both.longest()), both.repetition());
+        return new AnswerRange(both.shortest(), (int) Math.ceil(RESERVE * both.longest()), both.repetition(),
+                both.copies());
     }
 
     /** The standard deviation among the rewards of one prompt; 1 if they never differ. */
@@ -86,7 +87,7 @@ public record OutlierPenalty(AnswerRange usual) implements BatchReward {
     @Override public List<Score> scoreAll(List<RewardInput> inputs) {
         return inputs.stream()
                 .<Score>map(
-                        input -> Score.of((input.stop() == StopReason.LENGTH ? -1 : 0) - usual.excess(input.answer())))
+                        input -> Score.of((input.stop() == StopReason.LENGTH ? -1 : 0) - usual.excess(input.prompt(), input.answer())))
                 .toList();
     }
 }
