@@ -19,6 +19,7 @@ import dev.hone.objective.Objective;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.RunningMeanStd;
+import dev.hone.tensor.Tensor;
 import dev.hone.tensor.autograd.Tape;
 import dev.hone.text.DataException;
 import dev.hone.text.data.DataKind;
@@ -177,11 +178,13 @@ public class RewardModelRecipe<S extends LossInputs> extends OfflineRecipe<Rewar
             ScoreKind<S> kind, PrefixSharing sharing) implements LossInputBuilder<S> {
         @Override public Outputs outputs(Tape tape, List<Example> microbatch) {
             TokenBatch rows = Batch.input(microbatch, model.backbone(), sharing);
-            return kind.everyToken()
-                    ? Outputs.NONE.recorded(Signal.SCORES, model.tokenScores(tape, rows, options),
-                            Batch.tokens(microbatch))
-                    : Outputs.NONE.recorded(Signal.SCORES, model.scores(tape, rows, options, rows.given()),
-                            rows.given());
+            if (kind.everyToken()) {
+                return Outputs.NONE.recorded(Signal.SCORES, model.tokenScores(tape, rows, options),
+                        Batch.tokens(microbatch));
+            }
+            Tensor scores = model.scores(tape, rows, options, rows.given());
+            RewardScorer.cache(model, microbatch, scores); // no cache is active in a step
+            return Outputs.NONE.recorded(Signal.SCORES, scores, rows.given());
         }
 
         @Override public S inputs(Outputs outputs, List<Example> rows, LossDivisors totals, RunningMeanStd history) {
