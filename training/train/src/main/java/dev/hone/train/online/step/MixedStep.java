@@ -39,11 +39,6 @@ public record MixedStep(TrainStep method, BatchSource demonstrations, TrainStep 
     public record Mix(Kind kind, List<Example> rows, SampleOrder order, int rowsPerStep, double weight,
             PrefixSharing sharing) {}
 
-    public MixedStep(TrainStep method, BatchSource demonstrations, TrainStep imitation, double weight) {
-        this(method, demonstrations, imitation,
-                new Mix(Kind.PTX, List.of(), SampleOrder.of(0), 1, weight, PrefixSharing.NONE));
-    }
-
     public static MixedStep of(TrainStep method, Mix mix, Decoder policy, StepPlan steps, long seed) {
         Sft likelihood = new Sft(Sft.LossType.NLL, 0);
         EpochBatches batches = new EpochBatches(mix.rows(), mix.order(), new EpochBatches.Plan(mix.rowsPerStep(), 1,
