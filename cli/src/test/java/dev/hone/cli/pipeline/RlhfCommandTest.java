@@ -14,6 +14,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Runs all stages of {@code hone rlhf} on a tiny model. People prefer answers that begin with a colour. */
 @Tag("slow")
@@ -86,6 +88,20 @@ class RlhfCommandTest {
     }
 
     @Test
+    void theTimeOfAllStagesIsAccountedFor() {
+        JsonNode time = JsonMapper.shared().readTree(folder.resolve("whole/time.json"));
+        assertThat(time.path("stages").propertyNames()).containsAll(STAGES).contains("gate");
+        assertThat(time.path("stages").path("reward").path("steps")).isEqualTo(JsonMapper.shared()
+                .readTree(folder.resolve("whole/reward/manifest.json")).path("time_spent").path("steps"));
+        for (String part : List.of("loading", "planning", "steps", "evaluations", "checks", "saving")) {
+            assertThat(time.path("total").path(part).asDouble()).as(part).isPositive();
+        }
+        assertThat(whole.err()).contains("plan: the whole pipeline takes about");
+        assertThat(folder.resolve("whole/pipeline.html")).content().contains("Time in seconds", "in all");
+        assertThat(folder.resolve("whole/grpo/report.html")).content().contains("Time in seconds");
+    }
+
+    @Test
     void groupsAndPreferredAnswersReachTheStages() {
         assertThat(folder.resolve("whole/gate/gate.json")).content().contains("groups/even/accuracy");
         assertThat(folder.resolve("whole/grpo/metrics.jsonl")).content().contains("groups/odd/reward");
@@ -130,6 +146,7 @@ class RlhfCommandTest {
         STAGES.forEach(
                 stage -> assertThat(weights("killed/" + stage)).hasSameBinaryContentAs(weights("whole/" + stage)));
         assertThat(weights("killed")).hasSameBinaryContentAs(weights("whole"));
+        assertThat(verdict("killed").lines()).isEqualTo(verdict("whole").lines());
     }
 
     private static void endsWithTheSftModel(String out, Path preferences, String reason) {

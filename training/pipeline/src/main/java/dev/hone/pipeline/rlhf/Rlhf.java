@@ -29,8 +29,10 @@ import dev.hone.text.TokenRules;
 import dev.hone.train.checkpoint.CheckpointLock;
 import dev.hone.train.checkpoint.FileDigest;
 import dev.hone.train.checkpoint.RunFiles;
+import dev.hone.train.choice.PipelineEstimate;
 import dev.hone.train.choice.TrainingChoice;
 import dev.hone.train.report.RunListener;
+import dev.hone.train.report.TimeAccount;
 import dev.hone.train.task.DataCheck;
 
 /** Writes a pipeline of SFT, a reward model, its test and reinforcement learning, and runs it. */
@@ -72,7 +74,9 @@ public final class Rlhf {
      * Writes the rows of the stages and the pipeline file. The files of an earlier start with the same arguments and
      * rows stay, so the user's changes to the pipeline apply.
      */
-    public Rlhf write() {
+    public Rlhf write() { return TimeAccount.planning(this::writeFiles); }
+
+    private Rlhf writeFiles() {
         RlhfSettings local = DataCheck.resolve(named, Models.names(notes)).get(RlhfSettings.class);
         LoadedModel.requireFolder(local.model());
         local.rewardBase().ifPresent(LoadedModel::requireFolder);
@@ -108,9 +112,11 @@ public final class Rlhf {
         }
         new Checks().require(Files.exists(file()) || !Files.exists(settings.out().resolve("model")), "out",
                 settings.out() + " with the model of another run", "a new folder", "Choose another --out.").done();
+        PipelineEstimate estimate = new PipelineEstimate();
         RlhfStages stages = new RlhfStages(settings, local, data,
-                new StageDraft.Common(settings, overrides, data.rows(), kept, notes));
+                new StageDraft.Common(settings, overrides, data.rows(), kept, notes, estimate));
         List<StageDraft> drafts = stages.all();
+        estimate.total().ifPresent(total -> total.sendTo(notes));
         String text = heading + ConfigWriter.yaml(Results.row("out", settings.out().toString(), PipelineResult.KEY,
                 stages.results(), "stages", drafts.stream().map(StageDraft::section).toList()));
         RunFiles.createFolder(kept);

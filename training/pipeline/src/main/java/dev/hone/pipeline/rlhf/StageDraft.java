@@ -13,8 +13,8 @@ import dev.hone.pipeline.PipelineStage;
 import dev.hone.pipeline.io.Results;
 import dev.hone.pipeline.stage.Stage;
 import dev.hone.pipeline.stage.TrainingStage;
+import dev.hone.train.choice.PipelineEstimate;
 import dev.hone.train.choice.RlhfStage;
-import dev.hone.train.choice.RunEstimate;
 import dev.hone.train.choice.TrainingChoice;
 
 /** Builds one stage of a pipeline file. The user's values come before those set here, and those before chosen ones. */
@@ -32,7 +32,8 @@ final class StageDraft {
     private Section given;
 
     /** @param kept the folder in which the stages will find the rows */
-    record Common(RlhfSettings settings, Overrides overrides, StageRows rows, Path kept, Consumer<String> notes) {}
+    record Common(RlhfSettings settings, Overrides overrides, StageRows rows, Path kept, Consumer<String> notes,
+            PipelineEstimate estimate) {}
 
     /** A model as the file names it, and an existing one with the same shape and tokenizer. */
     record Model(String name, Path standIn) {
@@ -120,7 +121,7 @@ final class StageDraft {
         TrainingChoice choice = TrainingChoice.of(((TrainingStage) kind).method(), role, this::read,
                 TrainingChoice.Site.local(ranks, common.notes()));
         common.notes().accept("stage " + name + ": " + String.join(" ", choice.flags()));
-        choice.estimate().map(RunEstimate::notices).orElse(List.of()).forEach(each -> each.sendTo(common.notes()));
+        common.estimate().add(name, role, choice.estimate()).forEach(each -> each.sendTo(common.notes()));
         complete(choice.methodReader());
         devices.ifPresent(count -> set(PipelineStage.DEVICES, count));
         chosen.putAll(choice.settings());
