@@ -14,6 +14,8 @@ import dev.hone.reward.judge.ModelReward;
 import dev.hone.rollout.chat.PromptTooLongException;
 import dev.hone.runtime.LocalClassifier;
 import dev.hone.runtime.ModelLoader;
+import dev.hone.runtime.ModelVersion;
+import dev.hone.runtime.Recorder;
 import dev.hone.serve.Json;
 import dev.hone.serve.RawClient;
 import dev.hone.tensor.ComputeDType;
@@ -93,7 +95,7 @@ class ClassifierCommandsTest {
         String data = table("text,label", 90, row -> text(row) + "," + CLASSES.get(row == 4 ? 0 : row % 3));
         assertThat(train(data, "--target_accuracy", "0.8")).contains("--head_fit only", "x 31, y 29, z 30",
                 "verdict: better", "on 90 held-out rows",
-                "it promises 80.0 % accuracy", "line 6: y instead of x");
+                "it promises 80.0 % accuracy", "line 6: labelled x, probably y");
         assertThat(folder.resolve("run/report.html")).content().contains("share of answered texts",
                 "Commonest confusions", "probably wrong");
         assertThat(score(data).getFirst().path("declined").isBoolean()).isTrue();
@@ -115,6 +117,33 @@ class ClassifierCommandsTest {
         }
         assertThatThrownBy(() -> classifier.answer("a")).isInstanceOf(IllegalStateException.class);
         assertThat(train(data, "--target_accuracy", "0.8", "--resume", "true")).contains("verdict: better");
+    }
+
+    /** The same texts are right as new rows of their own class, and contradict the table in another class. */
+    @Test
+    void aClassifierIsComparedWithTheOneThatHasServed() throws IOException {
+        String data = classes(30);
+        assertThat(train(data).lines()).hasSizeLessThan(14).noneMatch(line -> line.contains("reward-bins"));
+        Files.move(folder.resolve("run"), folder.resolve("served"));
+        ModelVersion served = ModelVersion.of("router", folder.resolve("served/model"));
+        for (String label : List.of("x", "y")) {
+            try (Recorder recorder = Recorder.open(folder.resolve(label))) {
+                IntStream.range(10, 40).forEach(row -> recorder.correct(recorder.recordClass(served, text(3 * row), "z"), label));
+            }
+        }
+        String[] gate = {"--overwrite", "true", "--require_verdict", "better"};
+        assertThat(train(data + "," + at("x#classes"), gate)).contains("has served as router", "(untrained)",
+                "loses none of the 30 older rows");
+
+        Cli wrong = attempt(data + "," + at("y#classes"), gate);
+        assertThat(wrong.code()).as(wrong.err()).isEqualTo(2);
+        assertThat(wrong.err()).contains("older rows (failed)", "\"x\" → \"y\"", "Keep the replaced model");
+        assertThat(folder.resolve("run/report.html")).content().contains("Answers that got worse");
+
+        assertThat(train(data, "--overwrite", "true", "--verdict_baseline", at("served/model")))
+                .contains("verdict: unchecked: the replaced model has learned all these rows");
+        Files.writeString(folder.resolve("served/model/notes.txt"), "changed");
+        assertThat(train(data + "," + at("x#classes"), gate)).contains("is missing here or has changed");
     }
 
     @Test

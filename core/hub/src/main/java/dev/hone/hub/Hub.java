@@ -96,6 +96,15 @@ public final class Hub {
                 : Path.of(here(Log.NOTICES).places(Setting.Names.MODEL, same).getFirst()));
     }
 
+    /** Returns the folder or the file of a model if the cache has it. It does not ask the hub. */
+    @Internal
+    public static Optional<Path> cached(String model) {
+        return HubName.of(model).filter(name -> !name.isWord()).flatMap(name -> {
+            CachedRepository cached = CachedRepository.of(HubSettings.here(false), Setting.Names.MODEL, name.repository());
+            return cached.kept(name.revision()).map(listing -> cached.snapshot(listing.commit()).resolve(name.part()));
+        }).filter(Files::exists);
+    }
+
     /** Returns the cache folder for the files of the hub. */
     public static Path cache() { return HubSettings.here(false).cache(); }
 

@@ -11,7 +11,7 @@ import dev.hone.train.verdict.CheckName;
 
 /** Combines the verdicts of a pipeline's stages. The last training compares its model with the pipeline's first one. */
 final class PipelineVerdict {
-    static final String BASELINE = "verdict_baseline";
+    static final String BASELINE = "verdict_first_model";
 
     /** The findings of a training that count until a comparison of the last model with the first clears them. */
     static final Set<String> UNTIL_COMPARED = keys(CheckName.CHANCE, CheckName.COST, CheckName.COLLAPSE, CheckName.TASK,

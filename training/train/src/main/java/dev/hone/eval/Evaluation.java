@@ -36,6 +36,7 @@ import dev.hone.train.settings.ComparisonSettings;
 import dev.hone.train.settings.DataSettings;
 import dev.hone.train.settings.ModelSettings;
 import dev.hone.train.settings.RewardSettings;
+import dev.hone.train.verdict.VerdictRules;
 
 /**
  * Evaluates a model: generates answers to questions and scores them with rules, text metrics, reward models, services
@@ -181,7 +182,8 @@ public final class Evaluation {
             String name = score.name().equals(REWARD_MODEL) ? "the reward model's score" : score.name();
             String value = ScoreSummary.number(score.value());
             return score.other().map(other -> {
-                String change = " from " + ScoreSummary.number(other.value()) + " to " + value;
+                String change = " from " + ScoreSummary.number(other.value()) + " (" + VerdictRules.OTHER_MODEL
+                        + ") to " + value;
                 String moved = name + (other.difference() > 0 ? " rose" : " fell") + change;
                 return switch (other.verdict()) {
                     case BETTER -> "The model became better: " + moved;

@@ -182,13 +182,28 @@ class PlantedRunsTest {
     }
 
     @Test
-    void aFurtherModelGetsItsOwnVerdict() throws IOException {
-        Path learned = run("sft", i -> label(i, false), "--learning_rate 1e-2 --max_steps 50 --verdict false").model();
-        RunSummary run = run("sft", i -> label(i, false),
-                "--learning_rate 1e-9 --max_steps 1 --model " + learned + " --verdict_baseline " + base);
-        expect(run, Outcome.SAME);
-        assertThat(RunVerdict.readOfBaseline(RunFiles.folderOf(run.report())).orElseThrow().verdict())
-                .isEqualTo(Outcome.BETTER);
+    void aModelIsComparedWithTheFirstOneAndWithTheOneThatItReplaces() throws IOException {
+        IntFunction<Map<String, Object>> rows = i -> label(i, false);
+        Path learned = run("sft", rows, "--learning_rate 1e-2 --max_steps 50").model();
+        String idle = "--learning_rate 1e-9 --max_steps 1 ";
+        RunSummary chained = run("sft", rows, idle + "--model " + learned + " --verdict_first_model " + base);
+        expect(chained, Outcome.SAME);
+        assertThat(RunVerdict.readOfBaseline(RunFiles.folderOf(chained.report())).orElseThrow().headline())
+                .startsWith("Better").contains("(first model)");
+
+        RunSummary ahead = run("sft", rows, idle + "--model " + learned + " --verdict_baseline " + base);
+        expect(ahead, Outcome.BETTER);
+        assertThat(ahead.verdict().headline()).contains("(replaced model)", "64 rows that neither has learned");
+
+        Files.writeString(learned.resolve("chat_template.jinja"), "{% for m in messages %}> {{ m.content }}{% endfor %}");
+        RunSummary behind = run("sft", rows, idle + "--verdict_baseline " + learned);
+        assertThat(behind.verdict().headline()).startsWith("Worse: right answers fell from 100 % (replaced model)");
+        assertThat(behind.verdict().advice()).startsWith("Keep the replaced model");
+
+        RunSummary older = run("sft", rows, idle + "--eval_data " + write(200, 232, rows) + " --data "
+                + write(500, 532, rows) + " --verdict_baseline " + learned);
+        assertThat(older.verdict().findings()).as("%s", older.verdict().lines()).contains("older_rows");
+        assertThat(older.verdict().headline()).contains("of the 32 older rows of the replaced model");
     }
 
     @Test

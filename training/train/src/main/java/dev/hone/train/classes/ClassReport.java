@@ -10,15 +10,18 @@ import dev.hone.text.data.Sample;
 
 /** Collects the lines and the tables that a run reports about its classifier. */
 public final class ClassReport {
+    /** In the description of a run's data, it precedes the column of the classes. */
+    public static final String SCHEMA = "; classes in ";
+    /** A class with this probability is a clear answer. */
+    public static final double CONFIDENT = 0.8;
     private static final int LINE = 110;
     private static final int LISTED_CLASSES = 200;
     private static final int LISTED_ANSWERS = 10;
     private static final int TABLE_ROWS = 30;
-    private static final int PRINTED_ROWS = 5;
+    private static final int PRINTED_ROWS = 3;
     private static final double[] SHARES = {1, 0.9, 0.8, 0.7, 0.5, 0.25};
     /** A label is suspect if it has at most this probability. */
     private static final double IMPROBABLE = 0.1;
-    private static final double CONFIDENT = 0.8;
     private static final double IMPROBABLE_OF_SEVERAL = 0.02;
 
     private final ClassNames classes;
@@ -84,8 +87,6 @@ public final class ClassReport {
                     "decline_below", number(Math.floor(1000 * threshold) / 1000)));
         }
         tables.put("Accuracy against the share of answered texts, on " + results.size() + " " + source + " rows", rows);
-        lines.add("accuracy by the share of answered texts: " + rows.stream()
-                .map(row -> row.get("accuracy") + " for " + row.get("answered")).collect(Collectors.joining(", ")));
         confusions(results);
     }
 
@@ -136,10 +137,10 @@ public final class ClassReport {
                         "found", names(each.getKey().getLast())))
                 .toList();
         tables.put("Commonest confusions", rows);
-        if (!rows.isEmpty()) { lines.add("most frequent confusions:"); }
-        rows.stream().limit(PRINTED_ROWS)
-                .forEach(row -> lines
-                        .add("  " + row.get("rows") + " × " + row.get("found") + " instead of " + row.get("expected")));
+        if (rows.isEmpty()) { return; }
+        lines.add(rows.stream().limit(PRINTED_ROWS)
+                .map(row -> row.get("rows") + " × " + row.get("expected") + " taken for " + row.get("found"))
+                .collect(Collectors.joining("; ", "commonest mistakes: ", "")));
     }
 
     /** Adds the training rows whose labels are probably wrong, the least probable first. */
@@ -155,8 +156,8 @@ public final class ClassReport {
         tables.put("Training rows whose labels are probably wrong", rows);
         if (!rows.isEmpty()) { lines.add("training rows whose labels are probably wrong: " + suspects.length); }
         rows.stream().limit(PRINTED_ROWS)
-                .forEach(row -> lines.add("  " + row.get("row") + ": " + row.get("probably") + " instead of "
-                        + row.get("label") + ": " + row.get("text")));
+                .forEach(row -> lines.add("  " + row.get("row") + ": labelled " + row.get("label") + ", probably "
+                        + row.get("probably") + ": " + row.get("text")));
     }
 
     /**

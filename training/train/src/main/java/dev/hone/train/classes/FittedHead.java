@@ -54,6 +54,15 @@ public record FittedHead(float[] weight, float[] bias, Optional<ClassResults> va
             return new LinearHead(tensor(rows), RowList.part(targets, rows), classes, spec.multiLabel(), whitens);
         }
 
+        /** Cross-validates some rows without the others; empty if a fold has none of them. */
+        public Optional<ClassResults> validatePart(int[] rows) {
+            int[] kept = IntStream.of(rows).map(row -> folds[row]).toArray();
+            if (IntStream.of(kept).distinct().count() < FOLDS) { return Optional.empty(); }
+            int[] all = IntStream.concat(IntStream.of(rows), IntStream.range(folds.length, features.size())).toArray();
+            return of(new Rows(RowList.part(features, all), RowList.part(targets, all), kept, classes, spec, whitens), true)
+                    .validated();
+        }
+
         /** The scores that a layer [classes × D] gives the rows. */
         public ClassResults scores(float[] weight, float[] bias) {
             try (Scope scope = Scope.open()) {

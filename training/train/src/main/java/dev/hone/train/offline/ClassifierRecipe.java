@@ -87,7 +87,7 @@ final class ClassifierRecipe<S extends LossInputs> extends RewardModelRecipe<S> 
     @Override public Reading reading() {
         Reading usual = super.reading();
         return new Reading(usual.tokenizer(), usual.template(),
-                usual.schema() + "; classes in " + named.columns().label(), usual.warnings(), usual.wholeTexts());
+                usual.schema() + ClassReport.SCHEMA + named.columns().label(), usual.warnings(), usual.wholeTexts());
     }
 
     @Override public RewardModel open(DType dtype, Device device) {
@@ -106,10 +106,10 @@ final class ClassifierRecipe<S extends LossInputs> extends RewardModelRecipe<S> 
         Subject subject = new Subject.Scorer(model, data, classes.areAnswers());
         Steps planned = steps(run, model, evaluated, subject);
         Training steps = planned.training();
-        ClassReport.counts(classes).forEach(run.listener().notices());
+        if (!isFrozen()) { ClassReport.counts(classes).forEach(run.listener().notices()); }
         if (!fitsHead()) { return steps.endingWith(() -> finish(scorer, Optional.empty(), planned.rows())); }
 
-        run.listener().message("fitting the head on the frozen model");
+        if (!isFrozen()) { run.listener().message("fitting the head on the frozen model"); }
         model.head().passThrough();
         List<Example> texts = Stream.concat(rows.fitting().stream(), nameRows(model).stream()).toList();
         FittedHead.Rows features = new FittedHead.Rows(
@@ -121,7 +121,7 @@ final class ClassifierRecipe<S extends LossInputs> extends RewardModelRecipe<S> 
             ClassResults initial = features.scores(model.head().output().weight().value().toFloats(),
                     new float[model.labels()]);
             subject = new Subject.Validated(rows.samples(), features.folds(),
-                    () -> started ? head.validated().get() : initial);
+                    () -> started ? head.validated().get() : initial, features::validatePart);
         }
         return new Training(steps.batches(), steps.step(),
                 steps.evaluation().map(usual -> evaluation(usual, scorer, evaluated)), subject)
@@ -209,7 +209,9 @@ final class ClassifierRecipe<S extends LossInputs> extends RewardModelRecipe<S> 
         List<String> warnings = warnings(model, calibrated.isPresent());
         promise.filter(_ -> spec.promise().isEmpty())
                 .ifPresent(wanted -> warnings.add(ClassReport.unpromised(wanted, tested.with(spec))));
-        return new Training.FinalMetrics(numbers, report.lines(), warnings, report.tables());
+        List<String> lines = new ArrayList<>(isFrozen() ? ClassReport.counts(classes) : List.of());
+        lines.addAll(report.lines());
+        return new Training.FinalMetrics(numbers, lines, warnings, report.tables());
     }
 
     /** A FAQ always gets a threshold, because most questions have no answer in it. */

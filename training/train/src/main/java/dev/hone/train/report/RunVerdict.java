@@ -16,8 +16,8 @@ import java.util.Optional;
  * {@code verdict.json}.
  *
  * @param headline the verdict and its main reason, without a full stop
- * @param findings names of the failed checks: {@code task}, {@code chance}, {@code alternative},
- *         {@code forgetting}, {@code collapse}, {@code gaming}, {@code shortcut}, {@code group},
+ * @param findings names of the failed checks: {@code task}, {@code replaced}, {@code older_rows}, {@code chance},
+ *         {@code alternative}, {@code forgetting}, {@code collapse}, {@code gaming}, {@code shortcut}, {@code group},
  *         {@code exploitable} or {@code cost}
  * @param checks all checks, including remarks
  * @param advice one thing to try next; can be empty
@@ -102,7 +102,7 @@ public record RunVerdict(Outcome verdict, String headline, List<String> findings
     /** Reads the verdict of a run, an evaluation or a pipeline; empty if the folder has no readable one. */
     public static Optional<RunVerdict> read(Path folder) { return readFile(new RunFolder(folder).verdict()); }
 
-    /** Reads the comparison of a run's model with its {@code verdict_baseline}. */
+    /** Reads the comparison of a run's model with its {@code verdict_first_model} and its {@code verdict_baseline}. */
     public static Optional<RunVerdict> readOfBaseline(Path folder) {
         return readFile(folder.resolve(Verdict.OF_BASELINE));
     }

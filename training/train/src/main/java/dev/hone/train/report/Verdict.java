@@ -110,7 +110,7 @@ public record Verdict(Outcome verdict, String reason, List<Check> checks, Advice
     /** Reads the verdict of a run, an evaluation or a pipeline; empty if the folder has no readable one. */
     public static Optional<Verdict> read(Path folder) { return readFile(new RunFolder(folder).verdict()); }
 
-    /** Reads the comparison of a run's model with its {@code verdict_baseline}. */
+    /** Reads the comparison of a run's model with its {@code verdict_first_model} and its {@code verdict_baseline}. */
     public static Optional<Verdict> readOfBaseline(Path folder) { return readFile(folder.resolve(OF_BASELINE)); }
 
     private static Optional<Verdict> readFile(Path file) {
@@ -144,8 +144,9 @@ public record Verdict(Outcome verdict, String reason, List<Check> checks, Advice
     public List<String> lines() {
         List<String> lines = new ArrayList<>();
         for (Check check : mainChecks()) {
+            if (check.kind().equals("note")) { continue; }
             RunVerdict.Check shown = check.published();
-            lines.add("  " + check.kind() + (shown.failed() ? " (failed): " : ": ") + shown.text());
+            lines.add("  " + check.kind().replace('_', ' ') + (shown.failed() ? " (failed): " : ": ") + shown.text());
         }
         lines.add("verdict: " + verdict + ": " + reason);
         checkpoint.ifPresent(folder -> lines.add("last healthy checkpoint: " + folder));

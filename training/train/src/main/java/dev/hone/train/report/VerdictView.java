@@ -13,7 +13,8 @@ import dev.hone.train.report.RunVerdict.Alternative;
 public record VerdictView(List<Line> checks, String measure, List<ReportPage.Bar> bars, String advice) {
     private static final Map<String, String> TITLES = Map.of("chance", "Better than a guess",
             "alternative", "Alternative without training", "forgetting", "General knowledge",
-            "gaming", "Gaming of the score", "exploitable", "Spoiled answers", "answers", "Style");
+            "gaming", "Gaming of the score", "exploitable", "Spoiled answers", "answers", "Style",
+            "replaced", "Replaced model", "older_rows", "Older rows", "note", "Note");
     private static final Map<String, String> ALTERNATIVES = Map.of("few_shot", "examples in the prompt", "nearest_row",
             "nearest training row");
 
@@ -27,6 +28,9 @@ public record VerdictView(List<Line> checks, String measure, List<ReportPage.Bar
                 .toList();
         String advice = verdict.next().text((key, value) -> key + " " + Advice.format(value), ", ");
         List<Alternative> others = verdict.alternatives();
+        Optional<Alternative> replaced = verdict.checks().stream().limit(1).filter(check -> check.kind().equals("replaced"))
+                .flatMap(check -> check.change().stream()).map(change -> change.against("replaced_model")).findFirst();
+        if (replaced.isPresent()) { return withBars(lines, List.of(replaced.get()), advice); }
         boolean ofOneRun = others.stream().map(Alternative::name).distinct().count() == others.size();
         if (others.isEmpty() || !ofOneRun) {
             others = verdict.checks().stream().filter(check -> check.kind().equals("task") && check.counts())
@@ -34,6 +38,13 @@ public record VerdictView(List<Line> checks, String measure, List<ReportPage.Bar
                     .toList();
         }
         return others.isEmpty() ? new VerdictView(lines, "", List.of(), advice) : withBars(lines, others, advice);
+    }
+
+    /** The model's result on its task, such as "accuracy 94 %"; empty if it was not measured. */
+    public static Optional<String> figure(Verdict verdict) {
+        return verdict.checks().stream().filter(check -> List.of("task", "replaced").contains(check.kind()) && check.counts())
+                .flatMap(check -> check.change().stream()).findFirst()
+                .map(change -> Metric.of(change.metric()).label() + " " + Metric.of(change.metric()).number(change.after()));
     }
 
     /** A slow alternative may have answered only the first rows. Its bar then has their number. */

@@ -102,9 +102,12 @@ public record RunSettings(
         @Setting(doc = "Second judge for the verdict, in the form of reward, such as model(path=DIR). It takes no"
                 + " part in the training.")
         List<String> verdictJudge,
-        @Setting(names = Setting.Names.MODEL, doc = "A further model with the same tokenizer to compare with, in"
-                + " verdict-baseline.json. A pipeline gives its first model to its last training.")
+        @Setting(names = Setting.Names.MODEL, doc = "The model that this one is to replace. The verdict compares them."
+                + " Default: the model that a recorder's folder in the data names.")
         Optional<Path> verdictBaseline,
+        @Setting(names = Setting.Names.MODEL, doc = "The first model of a chain of trainings, for a second verdict in"
+                + " verdict-baseline.json. A pipeline sets it for its last training.")
+        Optional<Path> verdictFirstModel,
         @Setting(value = "30", above = 0, needs = "CHECKS", doc = "Seconds that the verdict may plan to use, if that"
                 + " is more than a fifth of the run. More time checks more rows.")
         double verdictTime,

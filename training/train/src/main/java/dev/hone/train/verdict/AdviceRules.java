@@ -12,6 +12,7 @@ import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.LabelledSettings;
 import dev.hone.train.settings.ProtectionSettings;
 import dev.hone.train.settings.ShareLimit;
+import dev.hone.train.verdict.CheckResult.Effect;
 
 /**
  * Chooses the advice after a verdict. It advises a higher rate only if the model has hardly moved.
@@ -36,6 +37,16 @@ record AdviceRules(Findings result, Evidence evidence, JobSettings settings, Run
     private Advice remedy() {
         if (result.failed(CheckName.COLLAPSE) && !result.failed(CheckName.CHANCE)) {
             return isUndertrained() ? moreSteps() : afterCollapse();
+        }
+        if (result.failed(CheckName.OLDER_ROWS)) {
+            return Advice.of("Keep the replaced model. New rows may contradict the older ones that the report lists:"
+                    + " review them, for a recorder with hone annotate, and train again.");
+        }
+        if (result.failed(CheckName.REPLACED)) {
+            return Advice.of("Keep the replaced model. Train again on its rows and the new ones, with its base and its settings.");
+        }
+        if (result.checks().anyMatch(each -> each.name() == CheckName.REPLACED && each.effect() == Effect.UNMEASURED)) {
+            return Advice.of("Compare both models on new rows: give them as --eval_data, or to hone evaluate --before.");
         }
         if (result.failed(CheckName.EXPLOITABLE) && !result.failed(CheckName.CHANCE)) { return harder(); }
         if (result.failed(CheckName.COST)) {

@@ -6,6 +6,10 @@ import module java.base;
 public enum CheckName {
     /** Compares the model with the initial model. */
     TASK,
+    /** Compares the model with the one that it replaces. */
+    REPLACED,
+    /** Whether the model keeps the rows that the replaced one has learned. */
+    OLDER_ROWS,
     /** Compares the model with an answer that ignores the input. */
     CHANCE,
     /** Compares the model with another way to do the task without training. */
@@ -21,7 +25,9 @@ public enum CheckName {
     EXPLOITABLE,
     COST,
     /** A remark on the length and variety of the answers. */
-    ANSWERS;
+    ANSWERS,
+    /** A remark on how the model was measured. */
+    NOTE;
 
     /** The name in {@code verdict.json}. */
     public String key() { return name().toLowerCase(Locale.ROOT); }

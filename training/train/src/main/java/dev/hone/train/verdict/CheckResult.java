@@ -42,6 +42,12 @@ public record CheckResult(CheckName name, Status status, Effect effect, String c
 
     CheckResult withIf(boolean applies, Effect value) { return applies ? with(value) : this; }
 
+    /** The same result, which neither gives a gain nor leaves one open. */
+    CheckResult withoutGain() {
+        return new CheckResult(name, status, effect == Effect.GAIN ? Effect.NONE : effect, claim, difference, alternative,
+                Optional.empty());
+    }
+
     CheckResult against(Alternative other, Difference lead) {
         return new CheckResult(name, status, effect, claim, Optional.of(lead), Optional.of(other), doubt);
     }

@@ -118,9 +118,13 @@ public record Difference(Metric metric, double before, double after, Comparison 
     }
 
     /** @param rows a name for the rows, such as "held-out rows" */
-    String sentence(String rows) {
+    String sentence(String rows) { return sentence("", rows); }
+
+    /** @param reference names the model with the earlier value; can be empty */
+    String sentence(String reference, String rows) {
         String verb = !improved() && !worsened() ? " went" : after > before ? " rose" : " fell";
-        return metric.label() + verb + " from " + metric.number(before) + " to " + metric.number(after) + " on "
+        return metric.label() + verb + " from " + metric.number(before)
+                + (reference.isEmpty() ? "" : " (" + reference + ")") + " to " + metric.number(after) + " on "
                 + comparison.questions() + " " + rows;
     }
 

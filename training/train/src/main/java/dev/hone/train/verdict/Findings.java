@@ -42,6 +42,13 @@ record Findings(CheckResult task, List<CheckResult> others, RowKind rows) {
         return new Findings(task, Stream.concat(others.stream(), more).toList(), rows);
     }
 
+    /** Another comparison decides the task. Gains over the initial model then count no more, but its failures do. */
+    Findings decidedBy(CheckResult comparison) {
+        return new Findings(comparison, checks().map(check -> check.name() == CheckName.TASK || check.effect() == Effect.GAIN
+                ? check.withoutGain()
+                : check).toList(), rows);
+    }
+
     Stream<CheckResult> checks() { return Stream.concat(Stream.of(task), others.stream()); }
 
     boolean failed(CheckName name) { return checks().anyMatch(check -> check.failed() && check.name() == name); }
@@ -62,11 +69,14 @@ record Findings(CheckResult task, List<CheckResult> others, RowKind rows) {
                 .map(check -> check.claim() + "; ").collect(Collectors.joining()) + task.claim();
     }
 
-    /** The changes and one failure, preferably a collapse. */
+    /** The changes and one failure, preferably a collapse. Without a failure, the older rows follow. */
     private String summary() {
         return changes() + others.stream().filter(CheckResult::failed)
                 .min(Comparator.comparing(check -> check.name() != CheckName.COLLAPSE))
-                .map(check -> (gained() ? ", but " : "; ") + check.claim()).orElse("");
+                .map(check -> (gained() ? ", but " : "; ") + check.claim())
+                .or(() -> others.stream().filter(check -> check.name() == CheckName.OLDER_ROWS).findFirst()
+                        .map(check -> "; " + check.claim()))
+                .orElse("");
     }
 
     private String unmeasured() {

@@ -73,7 +73,7 @@ record FoldProbe(Subject.Validated subject, int[] checked, int shown, Runnable g
 
     @Override public List<CheckResult> finalChecks() {
         return List
-                .of(CheckResult.of(CheckName.TASK, Status.REMARK, "each row was held out once, in " + FittedHead.FOLDS
+                .of(CheckResult.of(CheckName.NOTE, Status.REMARK, "each row was held out once, in " + FittedHead.FOLDS
                         + " folds; the saved head is fitted on all rows, and the encoder is unchanged"));
     }
 }

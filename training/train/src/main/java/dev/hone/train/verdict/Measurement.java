@@ -18,6 +18,8 @@ import dev.hone.train.report.Metric;
  */
 public record Measurement(Metric task, Map<Metric, double[]> values, List<Reply> replies, List<Reply> samples,
         List<Scored> scored, List<GeneralQuestions.Reply> general, List<Source> sources) {
+    static final Measurement NONE = new Measurement(Metric.ACCURACY, Map.of(), List.of());
+
     /** @param prompt equal for rows that are not independent */
     record Source(Object prompt, Origin origin) {}
 
@@ -62,6 +64,38 @@ public record Measurement(Metric task, Map<Metric, double[]> values, List<Reply>
 
     Measurement from(List<Source> rows) {
         return new Measurement(task, values, replies, samples, scored, general, rows);
+    }
+
+    Measurement showing(List<Scored> examples) {
+        return new Measurement(task, values, replies, samples, examples, general, sources);
+    }
+
+    /** The places of all measured rows. */
+    Set<Origin> origins() {
+        return Stream.concat(replies.stream().map(Reply::origin), sources.stream().map(Source::origin))
+                .collect(Collectors.toSet());
+    }
+
+    /**
+     * The task's results for some rows, without examples.
+     *
+     * @param rows a measurement of the same rows that has their origins
+     */
+    Measurement only(Measurement rows, Predicate<Origin> wanted) {
+        int[] asked = IntStream.range(0, rows.replies.size()).filter(i -> wanted.test(rows.replies.get(i).origin()))
+                .toArray();
+        int[] read = IntStream.range(0, rows.sources.size()).filter(i -> wanted.test(rows.sources.get(i).origin()))
+                .toArray();
+        Map<Metric, double[]> kept = new EnumMap<>(Metric.class);
+        values.forEach((metric, all) -> kept.put(metric, IntStream.of(metric.isOfReplies() ? asked : read)
+                .filter(i -> i < all.length).mapToDouble(i -> all[i]).toArray()));
+        kept.remove(Metric.GENERAL);
+        return new Measurement(task, kept, part(replies, asked), part(samples, asked), List.of(), List.of(),
+                part(sources, read));
+    }
+
+    private static <T> List<T> part(List<T> all, int[] places) {
+        return IntStream.of(places).filter(i -> i < all.size()).mapToObj(all::get).toList();
     }
 
     /** A key that is equal for the values of one prompt. */

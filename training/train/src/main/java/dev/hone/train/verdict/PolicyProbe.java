@@ -76,8 +76,9 @@ final class PolicyProbe implements TaskProbe {
                 : Math.min(distilled, answers ? ANSWER_TOKENS : TEXT_TOKENS);
     }
 
-    private ReplyWriter writer(Decoder model) {
-        ModelText text = subject.data().modelText();
+    private ReplyWriter writer(Decoder model) { return writer(model, subject.data().modelText()); }
+
+    private ReplyWriter writer(Decoder model, ModelText text) {
         if (task.schema().isPresent()) {
             return new ReplyWriter(model, text, ReplyWriter.constraint(task.schema().get(), text, model), true, guard);
         }
@@ -131,6 +132,13 @@ final class PolicyProbe implements TaskProbe {
         boolean unpaired = metric == Metric.PREFERENCE && rows.kind() != DataKind.PREFERENCES;
         return new Measurement(metric, values, replies, samples, List.of())
                 .from((unpaired ? half(true) : IntStream.range(0, read.size())).mapToObj(rows::source).toList());
+    }
+
+    /** Only replies can be compared, because the loss depends on the tokens. */
+    @Override public Optional<Measurement> measureOther(Decoder model, ModelText text) {
+        if (grades.isEmpty()) { return Optional.empty(); }
+        List<Measurement.Reply> replies = questions.askAnew(writer(model, text), asked, limit);
+        return Optional.of(new Measurement(metric, questions.grade(replies, grades), replies));
     }
 
     private static double surprise(Measurement.Reply sample) {

@@ -9,6 +9,8 @@ import dev.hone.train.report.WorseAnswers;
 final class Regressions {
     /** The most answers of each kind. */
     private static final int SHOWN = 6;
+    /** The most older rows of a classifier. */
+    private static final int LOST_ROWS = 30;
     /** A smaller fall of the word overlap is usually only another wording. */
     private static final double OVERLAP_FALL = 0.15;
 
@@ -16,7 +18,8 @@ final class Regressions {
 
     static WorseAnswers of(Measurement before, Measurement after) {
         List<RunVerdict.Answer> general = new ArrayList<>();
-        for (int i : fallen(Metric.GENERAL, before, after, Math.min(before.general().size(), after.general().size()))) {
+        for (int i : fallen(Metric.GENERAL, before, after, Math.min(before.general().size(), after.general().size()),
+                SHOWN)) {
             GeneralQuestions.Reply reply = after.general().get(i);
             general.add(new RunVerdict.Answer(reply.question(), reply.expected(), before.general().get(i).text(),
                     reply.text()));
@@ -24,16 +27,40 @@ final class Regressions {
         return new WorseAnswers(task(before, after), general);
     }
 
+    /** The rows with another class or another reply, beginning with those that got worse. */
+    static List<RunVerdict.Answer> changed(Measurement before, Measurement after) {
+        List<RunVerdict.Answer> changed = new ArrayList<>(ofReplaced(before, after));
+        for (int i = 0; i < Math.min(before.scored().size(), after.scored().size()); i++) {
+            changed.add(classes(before, after, i));
+        }
+        for (int i = 0; i < Math.min(before.replies().size(), after.replies().size()); i++) {
+            changed.add(replies(before.replies().get(i), after.replies().get(i)));
+        }
+        return changed.stream().filter(row -> !row.before().equals(row.after())).distinct().toList();
+    }
+
+    static RunVerdict.Answer classes(Measurement before, Measurement after, int row) {
+        Measurement.Scored scored = after.scored().get(row);
+        return new RunVerdict.Answer(scored.text(), scored.expected(), before.scored().get(row).score(), scored.score());
+    }
+
+    static RunVerdict.Answer replies(Measurement.Reply before, Measurement.Reply after) {
+        return new RunVerdict.Answer(after.prompt(), after.expected(), before.text(), after.text());
+    }
+
+    /** The older rows that a classifier has lost, or else the replies that became worse. */
+    static List<RunVerdict.Answer> ofReplaced(Measurement before, Measurement after) {
+        if (after.scored().isEmpty()) { return task(before, after); }
+        return fallen(Metric.ACCURACY, before, after, after.scored().size(), LOST_ROWS).stream()
+                .map(row -> classes(before, after, row)).toList();
+    }
+
     private static List<RunVerdict.Answer> task(Measurement before, Measurement after) {
         Metric metric = after.task().isOfReplies() ? after.task() : Metric.OVERLAP;
         List<Measurement.Reply> old = graded(before);
         List<Measurement.Reply> now = graded(after);
-        List<RunVerdict.Answer> answers = new ArrayList<>();
-        for (int i : fallen(metric, before, after, Math.min(old.size(), now.size()))) {
-            answers.add(new RunVerdict.Answer(now.get(i).prompt(), now.get(i).expected(), old.get(i).text(),
-                    now.get(i).text()));
-        }
-        return answers;
+        return fallen(metric, before, after, Math.min(old.size(), now.size()), SHOWN).stream()
+                .map(i -> replies(old.get(i), now.get(i))).toList();
     }
 
     /** A run on pairs grades its samples instead of its greedy replies. */
@@ -42,12 +69,12 @@ final class Regressions {
     }
 
     /** The places of the largest falls among the first values of a metric. */
-    private static List<Integer> fallen(Metric metric, Measurement before, Measurement after, int count) {
+    private static List<Integer> fallen(Metric metric, Measurement before, Measurement after, int count, int most) {
         double[] old = before.of(metric);
         double[] now = after.of(metric);
         double least = metric == Metric.OVERLAP ? OVERLAP_FALL : 0;
         return IntStream.range(0, Math.min(count, Math.min(old.length, now.length)))
                 .filter(i -> old[i] - now[i] > least).boxed().sorted(Comparator.comparingDouble(i -> now[i] - old[i]))
-                .limit(SHOWN).toList();
+                .limit(most).toList();
     }
 }

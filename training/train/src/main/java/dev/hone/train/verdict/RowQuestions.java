@@ -133,12 +133,20 @@ final class RowQuestions {
         return ask(model, asked, asked.stream().map(Question::ids).toList(), limit, sampling);
     }
 
+    /** As {@link #ask}, but the model encodes the prompts with its own tokenizer and template. */
+    List<Measurement.Reply> askAnew(ReplyWriter model, int count, int limit) {
+        List<Question> asked = first(count);
+        return ask(model, asked, asked.stream().map(each -> model.encode(each.turn().prompt())).toList(), limit,
+                Sampling.GREEDY);
+    }
+
     private List<Measurement.Reply> ask(ReplyWriter model, List<Question> asked, List<int[]> prompts, int limit,
             Sampling sampling) {
         List<Rollout> rollouts = model.replies(prompts,
                 asked.stream().map(each -> each.limit(limit))
                         .toList(),
                 sampling);
+        ReplyDecoder decoder = model.text().replies();
         List<Measurement.Reply> all = new ArrayList<>();
         for (Question question : asked) {
             Rollout rollout = rollouts.get(all.size());
@@ -149,7 +157,7 @@ final class RowQuestions {
             Passage prompt = given.messages().isEmpty() ? Passage.user(given.text()) : given;
             all.add(new Measurement.Reply(question.index(), prompt.messages().getLast().content(), expected,
                     rollout.stop() == StopReason.LENGTH && question.room() <= limit,
-                    RewardInput.of(prompt, rollout, facts, replies),
+                    RewardInput.of(prompt, rollout, facts, decoder),
                     question.answers().stream().map(AnswerMatch::shown).toList(), question.row().origin()));
         }
         return all;

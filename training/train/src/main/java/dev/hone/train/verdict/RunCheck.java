@@ -17,6 +17,7 @@ import dev.hone.model.hub.WeightFormat;
 import dev.hone.model.layer.Quantisation;
 import dev.hone.objective.registry.Supervision;
 import dev.hone.rollout.ModelText;
+import dev.hone.runtime.classify.TextClassifier;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.Machine;
 import dev.hone.train.checkpoint.RunFolder;
@@ -36,6 +37,7 @@ import dev.hone.train.settings.RolloutSettings;
 import dev.hone.train.settings.RunSettings;
 import dev.hone.train.settings.TrainMode;
 import dev.hone.train.task.Task;
+import dev.hone.train.verdict.ReplacedModel.Kind;
 
 /**
  * Measures the model of a run before and after training, and gets the verdict. A failure of the check never ends the
@@ -61,10 +63,10 @@ public final class RunCheck {
     private String reason = "the verdict is switched off";
     private WorseAnswers worse = WorseAnswers.NONE;
     private HeldOutQuestions heldOut = HeldOutQuestions.NONE;
+    private Optional<ReplacedModel> replaced = Optional.empty();
     private BooleanSupplier stop = () -> false;
     private double allowedSeconds;
     private long begun;
-    private long spent;
 
     /**
      * The plan of the check, and the results of the initial model.
@@ -72,8 +74,8 @@ public final class RunCheck {
      * @param writer empty if the model generates no text
      * @param generalTokens budget of the general questions
      */
-    private record Start(TaskProbe probe, Optional<ReplyWriter> writer, Optional<GeneralQuestions> general,
-            double generalTokens, Measurement measured, Map<Alternative, Measurement> alternatives) {}
+    private record Start(Subject subject, TaskProbe probe, CheckBudget budget, Optional<ReplyWriter> writer,
+            Optional<GeneralQuestions> general, double generalTokens, Measurement measured, Map<Alternative, Measurement> alternatives) {}
 
     private record Asked(GeneralQuestions questions, double[] before) {}
 
@@ -87,7 +89,8 @@ public final class RunCheck {
     public static void require(RunSettings settings) {
         RewardSettings.chosen(Optional.empty(), settings.verdictJudge());
         if (!settings.verdictQuestions().isEmpty()) { GeneralQuestions.read(settings.verdictQuestions()); }
-        settings.verdictBaseline().ifPresent(folder -> HubConfig.read(AdapterFolder.weights(folder)));
+        Stream.concat(settings.verdictBaseline().stream(), settings.verdictFirstModel().stream())
+                .forEach(folder -> HubConfig.read(AdapterFolder.weights(folder)));
     }
 
     /** Reports mistakes in the groups and the preferred answers before the training. */
@@ -106,12 +109,11 @@ public final class RunCheck {
                 .filter(_ -> !(policy instanceof RewardModel) && !ModelOpening.of(settings).startsAsReference());
         fresh.ifPresent(Adapter::off);
         allowedSeconds = PATIENCE * LEAST_SECONDS;
-        start = attempt(() -> start(TaskProbe.of(subject, settings, task, this::guard), reading, steps));
+        start = attempt(() -> start(subject, TaskProbe.of(subject, settings, task, this::guard), reading, steps));
         fresh.ifPresent(Adapter::on);
-        spent = System.nanoTime() - begun;
     }
 
-    private Start start(TaskProbe probe, Recipe.Reading reading, long steps) {
+    private Start start(Subject subject, TaskProbe probe, Recipe.Reading reading, long steps) {
         if (probe.rows() == RowKind.HELD_OUT) { heldOut = probe.questions(); }
         ParameterCount count = ParameterCount.of(policy.backbone().config());
         double head = policy instanceof RewardModel
@@ -135,7 +137,9 @@ public final class RunCheck {
         probe.plan(budget.times(1 - Math.min(generalTokens, general.map(GeneralQuestions::cost).orElse(0.0)) / tokens));
         Measurement measured = measure(probe, general, policy);
         probe.warnings(measured).forEach(notices::notice);
-        return new Start(probe, writer, general, generalTokens, measured, alternatives(probe, policy, measured));
+        replaced = ReplacedModel.of(settings, kind(), notices::notice);
+        return new Start(subject, probe, budget, writer, general, generalTokens, measured,
+                alternatives(probe, policy, measured));
     }
 
     private boolean hasNamedQuestions() { return !settings.run().verdictQuestions().isEmpty(); }
@@ -254,8 +258,7 @@ public final class RunCheck {
     private String healthy() {
         Path saved = settings.run().out().resolve(RunFolder.HEALTHY);
         return Hub.withNames(
-                (Files.isDirectory(saved) ? saved : settings.formerAdapter().orElse(settings.model().model()))
-                        .toString());
+                (Files.isDirectory(saved) ? saved : initial()).toString());
     }
 
     /**
@@ -270,8 +273,6 @@ public final class RunCheck {
         Verdict verdict = start.flatMap(each -> attempt(() -> compare(each, history, chosen)))
                 .orElseGet(() -> Verdict.of(RunVerdict.Outcome.UNCHECKED, reason,
                         known.stream().map(CheckResult::written).toList(), Advice.NONE));
-        if (start.isPresent()) { spent += System.nanoTime() - begun; }
-        if (spent >= 1e9) { notices.accept("time of the check: " + Math.round(spent / 1e9) + " s"); }
         boolean collapsed = verdict.findings().contains(CheckName.COLLAPSE.key())
                 || known.stream().anyMatch(check -> check.name() == CheckName.COLLAPSE);
         if (collapsed && settings.find(RolloutSettings.class).isPresent()) {
@@ -282,26 +283,69 @@ public final class RunCheck {
     }
 
     private Verdict compare(Start begin, RunHistory history, Function<Task, Map<String, Object>> chosen) {
-        boolean others = isRounded() || settings.run().verdictBaseline().isPresent();
+        boolean others = isRounded() || settings.run().verdictFirstModel().isPresent();
         Measurement after = measure(begin.probe(), begin.general().filter(_ -> others || canForget(begin.measured())),
                 policy);
         known.addAll(begin.probe().finalChecks());
         Supplier<Map<String, Object>> changes = () -> begin.probe().task().map(chosen).orElse(Map.of());
-        Optional<Evidence> baseline = settings.run().verdictBaseline().flatMap(folder -> against(folder, begin, after));
-        baseline.ifPresent(evidence -> verdict(evidence, history, changes).writeOfBaseline(settings.run().out()));
-        Optional<Evidence> original = isRounded() ? against(settings.model().model(), begin, after) : Optional.empty();
+        Optional<Replacement> replacement = replaced.flatMap(model -> replacement(model, begin, after));
+        Optional<Evidence> first = settings.run().verdictFirstModel()
+                .flatMap(folder -> against(folder, "first model", begin, after));
+        first.ifPresent(each -> verdict(each, replacement, history, changes).writeOfBaseline(settings.run().out()));
+        Optional<Evidence> original = isRounded()
+                ? against(settings.model().model(), Evidence.INITIAL, begin, after)
+                : Optional.empty();
         Evidence evidence = original.orElseGet(() -> evidence(begin, withTuning(begin.measured(), Asked::before),
                 withTuning(after, asked -> asked.questions().score((Decoder) policy.backbone())),
-                begin.alternatives()));
-        worse = Regressions.of(evidence.before(), evidence.after());
-        return verdict(evidence, history, changes);
+                begin.alternatives(), hasNewHead() ? "untrained" : Evidence.INITIAL));
+        Verdict verdict = verdict(evidence, replacement, history, changes);
+        if (first.isEmpty() && replacement.isPresent()) { verdict.writeOfBaseline(settings.run().out()); }
+        return verdict;
+    }
+
+    private Kind kind() {
+        return !(policy instanceof RewardModel scorer)
+                ? Kind.LANGUAGE_MODEL
+                : scorer.meaning().classes().isEmpty() ? Kind.REWARD_MODEL : Kind.CLASSIFIER;
+    }
+
+    /** Whether a scorer has begun with a random head, so that its first result says nothing about any model. */
+    private boolean hasNewHead() {
+        return policy instanceof RewardModel scorer && (Kind.of(initial()) == Kind.LANGUAGE_MODEL
+                || !TextClassifier.classes(initial()).equals(scorer.meaning().classes()));
+    }
+
+    /** Empty if the models cannot be compared. Then the verdict has the reason, and is not {@code better}. */
+    private Optional<Replacement> replacement(ReplacedModel other, Start begin, Measurement after) {
+        Kind kind = Kind.of(other.folder());
+        if (kind != kind()) { // a pipeline gives the setting to its reward model too
+            known.add(CheckResult.doubtful(CheckName.REPLACED,
+                    "not compared with " + other.name() + ", which is no " + kind()));
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(other.compare(new ReplacedModel.Check(policy, begin.subject(), begin.probe(),
+                    begin.budget(), settings, this::guard), isRounded() ? Optional.empty() : Optional.of(begin.measured()),
+                    after));
+        } catch (NoVerdictException obstacle) {
+            known.add(CheckResult.doubtful(CheckName.REPLACED,
+                    "the model was not compared with " + other.name() + ": " + obstacle.getMessage())
+                    .with(CheckResult.Effect.UNMEASURED));
+            return Optional.empty();
+        }
     }
 
     /** The answers that {@link #end} has found to be worse than before. */
     public WorseAnswers worseAnswers() { return worse; }
 
-    /** Stores the held-out prompts for {@link ExportCheck}, if the run has some. */
-    public void writeHeldOut(Path run) { heldOut.write(run); }
+    /** Stores the held-out prompts for {@link ExportCheck}, and the trained ones for a model that replaces this one. */
+    public void writeHeldOut(Path run) {
+        heldOut.write(run);
+        start.filter(_ -> !settings.data().hasStreams())
+                .ifPresent(each -> TrainedPrompts.write(run, ReplacedModel.training(each.subject()), initial()));
+    }
+
+    private Path initial() { return settings.formerAdapter().orElse(settings.model().model()); }
 
     /** Whether the run has quantised the user's model, so that its initial weights are no longer the user's. */
     private boolean isRounded() {
@@ -329,18 +373,22 @@ public final class RunCheck {
                         .toArray());
     }
 
+    static boolean fitsMemory(Path model, JobSettings settings, Device device) {
+        return (double) GpuWeights.count(model).parameters() * settings.model().computed().bytes() <= MEMORY_SHARE
+                * Machine.memoryAvailable(device);
+    }
+
     /** Opens another language model, and measures it on the rows of the check. Empty, with a remark, if it cannot be. */
-    private Optional<Evidence> against(Path folder, Start begin, Measurement after) {
+    private Optional<Evidence> against(Path folder, String reference, Start begin, Measurement after) {
         Device device = policy.backbone().device();
-        double bytes = (double) GpuWeights.count(folder).parameters() * settings.model().computed().bytes();
         String cause = "it does not fit into the free memory";
         if (begin.writer().isEmpty()) {
             cause = "only language models can be compared";
-        } else if (bytes <= MEMORY_SHARE * Machine.memoryAvailable(device)) {
+        } else if (fitsMemory(folder, settings, device)) {
             try (Decoder other = Models.decoder(folder, settings.model().computed(), device)) {
                 if (other.vocabulary() == policy.backbone().vocabulary()) {
                     Measurement before = measure(begin.probe(), begin.general(), other);
-                    return Optional.of(evidence(begin, before, after, alternatives(begin.probe(), other, before)));
+                    return Optional.of(evidence(begin, before, after, alternatives(begin.probe(), other, before), reference));
                 }
                 cause = "it has another vocabulary";
             }
@@ -352,7 +400,7 @@ public final class RunCheck {
     }
 
     private Evidence evidence(Start begin, Measurement before, Measurement after,
-            Map<Alternative, Measurement> alternatives) {
+            Map<Alternative, Measurement> alternatives, String reference) {
         List<CheckResult> checks = new ArrayList<>(known);
         if (begin.general().isPresent() && !canForget(before)) {
             checks.add(CheckResult.doubtful(CheckName.FORGETTING,
@@ -361,27 +409,28 @@ public final class RunCheck {
         }
         return new Evidence(before, canForget(before) ? after : after.with(Metric.GENERAL, new double[0]),
                 begin.probe().rows(), alternatives,
-                isSpecialist(begin.probe()) && !hasNamedQuestions(), checks);
+                isSpecialist(begin.probe()) && !hasNamedQuestions(), checks, reference);
     }
 
-    private Verdict verdict(Evidence evidence, RunHistory history, Supplier<Map<String, Object>> chosen) {
-        Findings result = VerdictRules.ofRun(evidence, settings);
+    /** Also keeps the answers that got worse. With a replaced model, its answers are the earlier ones. */
+    private Verdict verdict(Evidence evidence, Optional<Replacement> replacement, RunHistory history,
+            Supplier<Map<String, Object>> chosen) {
+        Findings own = VerdictRules.ofRun(evidence, settings);
+        Findings result = replacement.map(each -> each.applyTo(own)).orElse(own);
+        WorseAnswers ofInitial = Regressions.of(evidence.before(), evidence.after());
+        worse = replacement.map(each -> each.shown(own))
+                .map(rows -> new WorseAnswers(Regressions.ofReplaced(rows.before(), rows.after()), ofInitial.general()))
+                .orElse(ofInitial);
         Advice advice = new AdviceRules(result, evidence, settings, history, chosen).advice();
-        return result.written(advice).with(answers(evidence.before(), evidence.after()), Optional.empty());
+        return result.written(advice).with(
+                answers(replacement.map(Replacement::replaced).orElse(evidence.before()), evidence.after()),
+                Optional.empty());
     }
 
     private List<RunVerdict.Answer> answers(Measurement before, Measurement after) {
-        List<RunVerdict.Answer> answers = new ArrayList<>();
-        for (int i = 0; i < Math.min(settings.run().samples(), after.replies().size()); i++) {
-            Measurement.Reply reply = after.replies().get(i);
-            answers.add(new RunVerdict.Answer(reply.prompt(), reply.expected(), before.replies().get(i).text(),
-                    reply.text()));
-        }
-        for (int i = 0; i < after.scored().size(); i++) {
-            Measurement.Scored scored = after.scored().get(i);
-            answers.add(new RunVerdict.Answer(scored.text(), scored.expected(), before.scored().get(i).score(),
-                    scored.score()));
-        }
-        return answers;
+        return Stream.concat(
+                IntStream.range(0, Math.min(settings.run().samples(), after.replies().size()))
+                        .mapToObj(i -> Regressions.replies(before.replies().get(i), after.replies().get(i))),
+                IntStream.range(0, after.scored().size()).mapToObj(i -> Regressions.classes(before, after, i))).toList();
     }
 }

@@ -3,8 +3,10 @@ package dev.hone.train.verdict;
 import module java.base;
 import dev.hone.config.io.Notice;
 import dev.hone.config.io.RowList;
+import dev.hone.model.backbone.Decoder;
 import dev.hone.model.backbone.Model;
 import dev.hone.objective.registry.Supervision;
+import dev.hone.rollout.ModelText;
 import dev.hone.train.data.PromptRow;
 import dev.hone.train.loop.Subject;
 import dev.hone.train.online.RewardedPolicy;
@@ -52,6 +54,13 @@ interface TaskProbe {
 
     /** Measures the current weights of the run's model, or another language model with the same tokenizer. */
     Measurement measure(Model model);
+
+    /**
+     * Measures another language model that may have its own tokenizer and chat template.
+     *
+     * @return empty if the task has no measure for such a model
+     */
+    default Optional<Measurement> measureOther(Decoder model, ModelText text) { return Optional.empty(); }
 
     /**
      * Measures the alternatives on held-out rows.

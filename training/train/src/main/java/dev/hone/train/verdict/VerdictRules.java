@@ -18,6 +18,8 @@ import dev.hone.train.verdict.Difference.Decision;
 
 /** The checks of a verdict. Each one compares the measurements of two models, and returns its result. */
 public final class VerdictRules {
+    /** The name of the model that an evaluation compares with. */
+    public static final String OTHER_MODEL = "earlier model";
     /** The share of its general answers that a model may lose. */
     private static final double FORGOTTEN = 0.1;
     /** If short answers stay wrong, a loss that has risen by this share shows damage. */
@@ -56,7 +58,8 @@ public final class VerdictRules {
 
     /** @param remarks further results of the evaluation */
     public static Verdict ofEvaluation(Measurement before, Measurement after, List<CheckResult> remarks) {
-        return of(new Evidence(before, after, RowKind.HELD_OUT, Map.of(), false, remarks)).written(Advice.NONE);
+        return of(new Evidence(before, after, RowKind.HELD_OUT, Map.of(), false, remarks, OTHER_MODEL))
+                .written(Advice.NONE);
     }
 
     /** The checks that need no settings. */
@@ -113,20 +116,24 @@ public final class VerdictRules {
     private CheckResult task(Difference change) {
         String claim = evidence.rows() == RowKind.FACTS && change.metric() == Metric.EXACT
                 ? factsLearned(change)
-                : change.sentence(rows);
-        if (change.worsened()) { return damage(true, claim, change); }
-        Status status = change.improved() && evidence.rows() == RowKind.HELD_OUT ? Status.PASSED : Status.DOUBTFUL;
-        CheckResult result = CheckResult.of(CheckName.TASK, status, claim).with(change);
+                : change.sentence(evidence.reference(), rows);
+        return task(CheckName.TASK, change, claim, evidence.rows() == RowKind.HELD_OUT);
+    }
+
+    static CheckResult task(CheckName name, Difference change, String claim, boolean heldOut) {
+        if (change.worsened()) { return CheckResult.of(name, Status.FAILED, claim).with(change).with(Effect.HARM); }
+        Status status = change.improved() && heldOut ? Status.PASSED : Status.DOUBTFUL;
+        CheckResult result = CheckResult.of(name, status, claim).with(change);
         return change.decision() == Decision.UNDECIDED
                 ? result.undecided("about " + change.rowsNeeded() + " rows could tell whether that is chance")
                 : result.withIf(change.improved(), Effect.GAIN);
     }
 
-    private static String factsLearned(Difference right) {
+    private String factsLearned(Difference right) {
         int asked = right.comparison().questions();
         return "the model gives " + Math.round(right.after() * asked) + " of the " + asked
-                + " trained facts that were asked ("
-                + Math.round(right.before() * asked) + " before)";
+                + " trained facts that were asked (" + evidence.reference() + ": "
+                + Math.round(right.before() * asked) + ")";
     }
 
     /** The loss can show damage that wrong answers hide. A lower loss is no gain, because learning the form lowers it too. */
