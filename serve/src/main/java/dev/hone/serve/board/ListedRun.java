@@ -9,6 +9,7 @@ import dev.hone.serve.FileTail;
 import dev.hone.serve.Json;
 import dev.hone.train.checkpoint.CheckpointFolder;
 import dev.hone.train.checkpoint.RunFolder;
+import dev.hone.train.classes.ClassReport;
 import dev.hone.train.report.KeyMetrics;
 import dev.hone.train.report.MetricRow;
 import dev.hone.train.report.Verdict;
@@ -155,12 +156,14 @@ final class ListedRun {
                 .filter(model -> AdapterFolder.isAdapter(model) || Files.exists(model.resolve("config.json")));
     }
 
-    /** A run that was stopped has an end in its manifest, too, but it has checkpoints instead of a model. */
+    /**
+     * A run that was stopped has an end in its manifest, too, but neither a model nor a later verdict. It can have done all
+     * steps, but then it has a checkpoint.
+     */
     private boolean isFinished() {
         if (about.isEmpty()) { return !judged.equals(Stamp.NONE); }
-        return about.hasEnded()
-                && (model().isPresent() || share() >= 1
-                        || new CheckpointFolder(folder.root(), _ -> {}).steps().isEmpty());
+        return about.hasEnded() && (model().isPresent() || !judged.time().isBefore(manifest.time())
+                || share() >= 1 && new CheckpointFolder(folder.root(), _ -> {}).steps().isEmpty());
     }
 
     /** @param started state of the process if the board started it */
@@ -182,8 +185,10 @@ final class ListedRun {
                 metrics.size() + "-" + changed + "-" + state);
         if (state.equals("finished")) {
             run.put("verdict", verdict.map(each -> each.verdict().toString()).orElse(""));
+            verdict.flatMap(VerdictView::figure).ifPresent(figure -> run.put("figure", figure));
             run.put("downloads", downloads());
         }
+        if (about.schema().contains(ClassReport.SCHEMA)) { run.put("kind", "classifier"); }
         process.flatMap(ListedRun::memory).ifPresent(memory -> run.put("memory", memory));
         return run;
     }

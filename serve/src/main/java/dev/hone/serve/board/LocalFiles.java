@@ -5,12 +5,15 @@ import dev.hone.config.Config;
 import dev.hone.config.ConfigException;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.io.AtomicFiles;
+import dev.hone.config.io.TryParse;
 import dev.hone.hub.Hub;
 import dev.hone.model.AdapterFolder;
 import dev.hone.model.ModelException;
 import dev.hone.serve.ApiException;
+import dev.hone.serve.FileTail;
 import dev.hone.serve.Json;
 import dev.hone.text.DataException;
+import dev.hone.text.annotation.AnnotationFolder;
 import dev.hone.text.data.DataPreview;
 import dev.hone.text.data.file.DataFiles;
 import dev.hone.text.data.file.DataFolder;
@@ -28,7 +31,9 @@ record LocalFiles(SortedSet<String> models, SortedSet<String> data) {
     private static final Pattern DATA = Pattern.compile("(?i).+\\.(jsonl|json|csv|tsv|xls[xm]|parquet)(\\.gz|\\.zst)?");
     private static final Pattern SKIPPED = Pattern
             .compile("\\..*|~\\$.*|target|build|src|node_modules|venv|checkpoint-\\d+"
-                    + "|(package|package-lock|composer|[jt]sconfig.*|renovate)\\.json");
+                    + "|(package|package-lock|composer|[jt]sconfig.*|renovate|pipeline|gate|chosen)\\.json");
+    /** The bytes at the end of a recorder's log that show which kinds of records it has. */
+    private static final int RECORDS_TAIL = 1 << 20;
     private static final List<String> DATA_KEYS = List.of("data", "eval_data", "preferences", "demonstrations",
             "prompts");
 
@@ -62,6 +67,11 @@ record LocalFiles(SortedSet<String> models, SortedSet<String> data) {
             add(models, folder);
             return List.of();
         }
+        AnnotationFolder recorder = new AnnotationFolder(folder);
+        if (recorder.isRecorded()) {
+            parts(recorder).forEach(part -> add(data, Path.of(folder + part)));
+            return List.of();
+        }
         boolean run = RunFinder.marks(folder).anyMatch(Files::exists);
         List<Path> folders = new ArrayList<>();
         for (Path child : AtomicFiles.childrenIfReadable(folder)) {
@@ -74,6 +84,13 @@ record LocalFiles(SortedSet<String> models, SortedSet<String> data) {
             } else if (!run && DATA.matcher(name).matches()) { add(data, child); }
         }
         return folders;
+    }
+
+    /** A training reads either the classes or the replies of a recorder. */
+    private static Stream<String> parts(AnnotationFolder recorder) {
+        return FileTail.read(recorder.records(), RECORDS_TAIL).lines()
+                .flatMap(line -> TryParse.json(Json.MAPPER, line).stream()).filter(row -> row.has("id"))
+                .map(row -> row.path(AnnotationFolder.CLASS).asBoolean(false) ? "#classes" : "#replies").distinct();
     }
 
     private static void add(Set<String> names, Path path) {

@@ -15,6 +15,8 @@ const PICKED = { model: 'models', teacher_model: 'models', ref_model: 'models', 
 /** The fields that nearly every run has, with their titles and explanations. Other fields have the names of their settings. */
 const TITLES = { model: ['Model', 'A folder, or a name on the hub such as HuggingFaceTB/SmolLM2-135M-Instruct.'],
   data: ['Data', 'A table (CSV or Excel), JSON Lines or Parquet, or a name on the hub.'] };
+/** A part of a recorder's folder. It is added to the data, because a new model needs the original rows too. */
+const RECORDER = /#(classes|replies)$/;
 const EVERYDAY = ['train', 'rlhf', 'evaluate'];
 const PAUSE = 300;
 
@@ -138,9 +140,11 @@ export class StartForm {
     const names = this.files[PICKED[key]] ?? [];
     if (!names.length) { return []; }
     const list = make('select', { 'aria-label': 'Choose ' + key, onchange: () => {
-      input.value = list.value;
+      const others = input.value.split(',').map(name => name.trim()).filter(name => name && name !== list.value);
+      input.value = RECORDER.test(list.value) ? [...others, list.value].join(',') : list.value;
       input.dispatchEvent(new Event('input'));
-    } }, make('option', { value: '', textContent: 'Choose, or type below' }), ...names.map(name => make('option', { value: name, textContent: name })));
+    } }, make('option', { value: '', textContent: 'Choose, or type below' }), ...names.map(name => make('option', { value: name,
+      textContent: RECORDER.test(name) ? `${name}: add the feedback of this recorder` : name })));
     const follow = () => { list.value = names.includes(input.value) ? input.value : ''; };
     input.addEventListener('input', follow);
     follow();

@@ -4,10 +4,14 @@ import static dev.hone.serve.Waiting.patiently;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
+import dev.hone.runtime.Recorder;
 import dev.hone.serve.Json;
 import dev.hone.serve.RawClient;
 import dev.hone.serve.ServerSettings;
 import dev.hone.serve.WebServer;
+import dev.hone.train.report.Advice;
+import dev.hone.train.report.RunVerdict;
+import dev.hone.train.report.Verdict;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -53,6 +57,38 @@ class BoardTest {
         assertThat(runs.path(0).path("share").asDouble(0)).isEqualTo(1);
         assertThat(runs.path(0).path("values").path("loss").asDouble(0)).isEqualTo(1);
         assertThat(get("/board/about?run=one").path("settings").path("learning_rate").asDouble(0)).isEqualTo(0.1);
+    }
+
+    @Test
+    void aRunWithAllStepsButNoModelIsStopped() throws IOException {
+        Path run = RunFixtures.run(folder.resolve("one"), 10, 0.1);
+        Files.writeString(Files.createDirectory(run.resolve("checkpoint-10")).resolve("state.json"), "{}");
+        assertThat(get("/board/runs").at("/runs/0/state").asString("")).isEqualTo("stopped");
+    }
+
+    @Test
+    void aClassifierIsListedWithItsAccuracy() throws IOException {
+        Path run = RunFixtures.run(folder.resolve("one"), 10, 0.1);
+        Path manifest = run.resolve("manifest.json");
+        Files.writeString(manifest, "{\"schema\": \"text; classes in label\", " + Files.readString(manifest).substring(1));
+        Verdict.of(RunVerdict.Outcome.BETTER, "", List.of(new Verdict.Check("task", Optional.empty(), Verdict.Status.PASSED,
+                true, "", Optional.of(new RunVerdict.Change("accuracy", 36, 0.44, 0.944, 0.3, 0.7, 0)))), Advice.NONE)
+                .write(run);
+        JsonNode listed = get("/board/runs").at("/runs/0");
+        assertThat(listed.path("kind").asString("")).isEqualTo("classifier");
+        assertThat(listed.path("figure").asString("")).isEqualTo("accuracy 94 %");
+    }
+
+    @Test
+    void aRecorderIsOfferedByItsPartsAndResultsAreNoData() throws IOException {
+        try (Recorder recorder = Recorder.open(folder.resolve("feedback"))) {
+            recorder.correct(recorder.recordClass("router", "Where is it?", "BILLING"), "SHIPPING");
+        }
+        for (String name : List.of("pipeline.json", "gate.json", "tickets.csv")) {
+            Files.writeString(folder.resolve(name), "{}");
+        }
+        assertThat(LocalFiles.in(List.of(folder)).data()).containsExactly(folder.resolve("feedback#classes").toString(),
+                folder.resolve("tickets.csv").toString());
     }
 
     @Test
