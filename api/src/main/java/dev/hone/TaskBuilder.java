@@ -4,6 +4,7 @@ import module java.base;
 import dev.hone.config.Config;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.io.Log;
+import dev.hone.objective.registry.Supervision;
 import dev.hone.objective.registry.Objectives;
 import dev.hone.train.choice.TrainingChoice;
 import dev.hone.train.run.Launcher;
@@ -27,7 +28,9 @@ public final class TaskBuilder extends OfflineBuilder<TaskBuilder, Record> {
     @Override Launcher launcher(Map<String, Object> values) {
         TrainingChoice choice = Launcher.choose(values, hasExamples ? Launcher.Program.CHATS : Launcher.Program.NONE,
                 Log.NOTICES);
-        Log.message("training on " + choice.supervision().title() + " by " + choice.method() + "; chosen settings: "
+        Log.message((choice.supervision() == Supervision.CLASSES
+                ? "training a classifier"
+                : "training on " + choice.supervision().title() + " by " + choice.method()) + "; chosen settings: "
                 + choice.settings());
         choice.report(new ProgressLog(getClass()).notices());
         return Launcher.of(choice, values, ORIGIN);

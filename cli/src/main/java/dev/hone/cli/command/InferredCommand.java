@@ -36,8 +36,11 @@ public final class InferredCommand extends Command {
     }
 
     static Invocation announce(Supervision found, String caller, Invocation invocation, Consumer<String> notes) {
-        notes.accept(
-                "training on " + found.title() + "; equivalent command: " + caller + " "
+        notes.accept(found == Supervision.CLASSES // the name of its method would mean nothing to the user
+                ? "training a classifier" + (invocation.chosen().isEmpty()
+                        ? ""
+                        : "; chosen settings: " + Commands.typed(invocation.chosen()))
+                : "training on " + found.title() + "; equivalent command: " + caller + " "
                         + Commands.typed(invocation.words()));
         return invocation;
     }

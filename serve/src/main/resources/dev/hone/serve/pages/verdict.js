@@ -69,8 +69,8 @@ function card({ prompt, expected, before, after }) {
 export function comparedAnswers({ verdict, worse } = {}) {
   return Object.entries({
     "Answers that got worse": worse?.task,
-    "General answers that were lost": worse?.general,
     "Before and after": verdict?.answers,
+    "General answers that were lost": worse?.general,
   })
     .filter(([, answers]) => answers?.length)
     .flatMap(([textContent, answers]) => [

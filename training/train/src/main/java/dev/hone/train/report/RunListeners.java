@@ -14,6 +14,7 @@ public final class RunListeners implements RunListener {
     /** The warnings before {@link #logWarnings}. */
     private final Set<Notice> earlier = new LinkedHashSet<>();
     private boolean logsWarnings;
+    private boolean quiet;
     private final boolean retries;
     private final Consumer<String> warnings;
 
@@ -66,8 +67,14 @@ public final class RunListeners implements RunListener {
         earlier.forEach(log::notice);
     }
 
-    @Override
-    public void started(RunManifest run, long totalSteps) { each(listener -> listener.started(run, totalSteps)); }
+    /** Passes on only warnings until the run has {@link #started}. */
+    @Internal
+    public void quietUntilStart() { quiet = true; }
+
+    @Override public void started(RunManifest run, long totalSteps) {
+        quiet = false;
+        each(listener -> listener.started(run, totalSteps));
+    }
 
     @Override public void step(long step, Map<String, Double> values) {
         Map<String, Double> fixed = Collections.unmodifiableMap(values);
@@ -85,6 +92,7 @@ public final class RunListeners implements RunListener {
     }
 
     @Override public void notice(Notice notice) {
+        if (quiet && !notice.isWarning()) { return; }
         if (notice.isWarning() && !logsWarnings) { earlier.add(notice); }
         each(listener -> listener.notice(notice));
     }

@@ -21,6 +21,8 @@ record OpenedRun<M extends Model>(RunPlan plan, Recipe<M> recipe, CheckpointStor
     /** @param resources gets all that must be closed after the run */
     static <M extends Model> OpenedRun<M> of(CheckedRun<M> checked, RunHost host, Resources resources) {
         JobSettings given = checked.plan().settings();
+        // A run that only fits a head takes seconds. Its arithmetic and its memory would hide its few results.
+        if (given.totalSteps(1) == 0) { host.listener().quietUntilStart(); }
         CheckpointStore store = resources.add(store(given, host));
         Resumption resumption = resources.add(Resumption.open(given, store));
         DTypeChoice arithmetic = RunArithmetic.of(given, resumption.former());
