@@ -49,6 +49,7 @@ class BoardTest {
         RunFixtures.run(folder.resolve("one"), 10, 0.1);
         RunFixtures.run(folder.resolve("sweep/<b>two</b>"), 20, 0.2);
         RunFixtures.run(folder.resolve("one/checkpoint-5"), 5, 0.1);
+        Files.writeString(Files.createDirectory(folder.resolve("one/model")).resolve("config.json"), "{}");
         JsonNode runs = get("/board/runs").path("runs");
         assertThat(runs.valueStream().map(run -> run.path("id").asString(""))).containsExactly("one",
                 "sweep/<b>two</b>");

@@ -88,7 +88,7 @@ class VerdictRulesTest {
 
     @ParameterizedTest
     @CsvSource({"TRAINED, new rows were not tested", "COPIES, every held-out row is a copy",
-            "FACTS, gives 56 of the 60 trained facts that were asked (0 before); new questions were not tested"})
+            "FACTS, gives 56 of the 60 trained facts that were asked (initial model: 0); new questions were not tested"})
     void trainedRowsAreNeverBetter(RowKind rows, String reason) {
         Verdict verdict = verdict(answers(0, 60), answers(56, 60), rows, Map.of());
         assertThat(verdict.verdict()).isEqualTo(Outcome.UNCHECKED);
