@@ -104,8 +104,11 @@ public final class Helpers {
             long begun = System.nanoTime();
             Work found = current;
             for (int i = 1; found.number <= last && !ended; i++) {
-                Thread.onSpinWait();
-                if (i % CHECKS == 0 && System.nanoTime() - begun > alertNanos) {
+                if (i % CHECKS != 0) {
+                    Thread.onSpinWait();
+                } else if (System.nanoTime() - begun <= alertNanos) {
+                    Thread.yield(); // otherwise a busy machine takes the core in the middle of the next loop
+                } else {
                     asleep = true;
                     if (current.number <= last && !ended) { LockSupport.park(this); }
                     asleep = false;

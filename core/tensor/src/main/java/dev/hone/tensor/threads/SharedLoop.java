@@ -6,10 +6,12 @@ import org.jspecify.annotations.Nullable;
 /** A loop whose indices are taken by free threads. After an exception, the remaining indices are skipped. */
 public final class SharedLoop implements Runnable {
     private static final ThreadLocal<Boolean> INSIDE = ThreadLocal.withInitial(() -> false);
-    private static final int CHECKS = 64;
+    /** A thread that takes longer for its last index has probably lost its core. */
+    private static final long SPIN_NANOS = 200_000;
 
     private final int count;
     private final IntConsumer body;
+    private volatile @Nullable Thread sleeper;
     private final AtomicInteger next = new AtomicInteger();
     private final AtomicInteger done = new AtomicInteger();
     private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
@@ -31,25 +33,27 @@ public final class SharedLoop implements Runnable {
             } catch (Throwable thrown) {
                 failure.compareAndSet(null, thrown);
             } finally {
-                done.getAndIncrement();
+                if (done.incrementAndGet() == count) { LockSupport.unpark(sleeper); }
             }
         }
         INSIDE.set(false);
     }
 
     /**
-     * Waits for indices that other threads have taken.
+     * Waits for indices that other threads have taken. It soon sleeps, so that such a thread can have this core.
      *
      * @throws RuntimeException the first exception from the body
      */
     public void finish() {
-        for (int i = 1; done.get() < count; i++) {
-            if (i % CHECKS == 0) {
-                Thread.yield();
-            } else {
-                Thread.onSpinWait();
-            }
+        long begun = System.nanoTime();
+        while (done.get() < count && System.nanoTime() - begun < SPIN_NANOS) { Thread.onSpinWait(); }
+        boolean interrupted = false;
+        while (done.get() < count) {
+            sleeper = Thread.currentThread();
+            if (done.get() < count) { LockSupport.park(this); }
+            interrupted |= Thread.interrupted(); // the other threads still use the caller's memory
         }
+        if (interrupted) { Thread.currentThread().interrupt(); }
         switch (failure.get()) {
             case null -> {
             }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import module java.base;
 import dev.hone.tensor.Engine;
 import dev.hone.tensor.system.SystemFacts;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -45,6 +46,22 @@ class JavaPoolTest {
         }), 2);
         assertThat(teams).isEqualTo(Map.of(Thread.currentThread().getName(), size, "hone-helper-0", size));
         assertThat(Engine.threads()).isEqualTo(limit);
+    }
+
+    @Test
+    void theCallerSleepsWhileAHelperDoesNotRun() {
+        Thread caller = Thread.currentThread();
+        Phaser both = new Phaser(2);
+        SharedLoop loop = new SharedLoop(2, _ -> {
+            both.arriveAndAwaitAdvance();
+            if (Thread.currentThread().equals(caller)) {
+                caller.interrupt();
+            } else {
+                Awaitility.await().until(() -> LockSupport.getBlocker(caller) instanceof SharedLoop);
+            }
+        });
+        assertThat(Helpers.run(loop, 1)).isTrue();
+        assertThat(Thread.interrupted()).isTrue();
     }
 
     @Test
