@@ -27,6 +27,7 @@ public final class EpochBatches implements BatchSource {
     private final RowColumns columns;
     private final BitSet filled = new BitSet();
     private final long end;
+    private int rowsPerPrompt = 1;
     private long orderedEpoch = -1;
     private int[] order = {};
 
@@ -67,6 +68,32 @@ public final class EpochBatches implements BatchSource {
         this.end = end;
     }
 
+    /** Lets rows with the same prompt follow each other, in groups of up to this size. Call it before the first batch. */
+    public EpochBatches grouping(int rows) {
+        rowsPerPrompt = rows;
+        return this;
+    }
+
+    /** The groups are shuffled again. Otherwise the prompts with many rows would come early. */
+    private int[] grouped(int[] drawn, long epoch) {
+        if (rowsPerPrompt == 1) { return drawn; }
+        List<List<Integer>> groups = new ArrayList<>();
+        Map<Integer, List<Integer>> open = new HashMap<>(); // a collision only joins two groups
+        for (int index : drawn) {
+            Example row = rows.get(index);
+            int prompt = Arrays.hashCode(Arrays.copyOf(row.packed().ids(), row.promptLength()));
+            List<Integer> group = open.get(prompt);
+            if (group == null || group.size() == rowsPerPrompt || row.promptLength() == 0) {
+                group = new ArrayList<>();
+                groups.add(group);
+                open.put(prompt, group);
+            }
+            group.add(index);
+        }
+        return IntStream.of(SampleOrder.order(groups.size(), plan.shuffle(), ~plan.seed(), epoch))
+                .flatMap(group -> groups.get(group).stream().mapToInt(Integer::intValue)).toArray();
+    }
+
     public EpochSteps steps() { return new EpochSteps(samples.size(), plan.rowsPerStep(), plan.leastRows()); }
 
     @Override public long stepsPerEpoch() { return steps().perEpoch(); }
@@ -95,7 +122,7 @@ public final class EpochBatches implements BatchSource {
         DataPosition at = steps().position(plan.start(), step);
         long epoch = at.epoch();
         if (epoch != orderedEpoch) {
-            order = samples.rows(plan.shuffle(), plan.seed(), epoch);
+            order = grouped(samples.rows(plan.shuffle(), plan.seed(), epoch), epoch);
             orderedEpoch = epoch;
         }
         int last = steps().end(at.row());

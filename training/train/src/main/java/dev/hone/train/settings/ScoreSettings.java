@@ -33,7 +33,10 @@ public record ScoreSettings(
                 + " declines no text.")
         Optional<Double> declineBelow,
         @Setting(doc = ScorerReading.DOC)
-        Map<String, String> scorerInput) {
+        Map<String, String> scorerInput,
+        @Setting(value = "1", min = 1, doc = "Rows with the same prompt follow each other in groups of up to this size. A"
+                + " step then computes their prompt and their common answers once, but has fewer prompts.")
+        int rowsPerPrompt) {
     /** Whether the head of a classifier is fitted on the frozen model. */
     public enum HeadFit {
         NONE, FIRST, ONLY
@@ -47,6 +50,14 @@ public record ScoreSettings(
                 .require(targetAccuracy.isEmpty() || declineBelow.isEmpty(), "decline_below", declineBelow.orElse(0.0),
                         "no value with target_accuracy", "target_accuracy finds the threshold.")
                 .done();
+    }
+
+    /** With rows in any order. */
+    public ScoreSettings(Optional<Pooling> pooling, boolean normaliseScores, boolean roleEmbeddings, HeadFit headFit,
+            Optional<Double> targetAccuracy, double targetConfidence, Optional<Double> declineBelow,
+            Map<String, String> scorerInput) {
+        this(pooling, normaliseScores, roleEmbeddings, headFit, targetAccuracy, targetConfidence, declineBelow,
+                scorerInput, 1);
     }
 
     /** With the model's own input. */
