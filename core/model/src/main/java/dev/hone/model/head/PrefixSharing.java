@@ -4,6 +4,7 @@ import module java.base;
 import dev.hone.model.LayerSpec;
 import dev.hone.model.TokenBatch;
 import dev.hone.model.backbone.Backbone;
+import dev.hone.text.TokenRules;
 import dev.hone.text.encode.Encoded;
 import dev.hone.text.encode.Packed;
 import dev.hone.text.encode.Packer;
@@ -49,6 +50,14 @@ public record PrefixSharing(int repeatsPerToken) {
         PrefixSharing training = training(model);
         return training.isOn() ? new PrefixSharing(WITHOUT_BACKWARD * training.repeatsPerToken) : NONE;
     }
+
+    /** For completions that share their prompt: equal ones, and their equal beginnings, are then computed once too. */
+    public static PrefixSharing ofCompletions(Packed sequences, Backbone model) {
+        return sequences.isBranched() && joinsEqualRows() ? training(model) : NONE;
+    }
+
+    /** A run that began with older rules computes equal rows separately, so that its sums keep their rounding. */
+    static boolean joinsEqualRows() { return TokenRules.current().compareTo(TokenRules.THIRD) > 0; }
 
     public boolean isOn() { return repeatsPerToken > 1; }
 

@@ -52,11 +52,14 @@ public record RewardScorer(RewardModel model, int microbatchTokens) {
 
     /** Equal rows are scored once. */
     private List<double[]> rawScores(List<Encoded> rows) {
-        Map<List<Object>, Integer> places = new HashMap<>();
+        Map<Object, Integer> places = new HashMap<>();
         List<Encoded> distinct = new ArrayList<>();
         List<Integer> order = new ArrayList<>();
         for (Encoded row : rows) {
-            order.add(places.computeIfAbsent(List.of(IntBuffer.wrap(row.ids()), answerStart(model, row)), _ -> {
+            Object key = PrefixSharing.joinsEqualRows()
+                    ? List.of(IntBuffer.wrap(row.ids()), answerStart(model, row))
+                    : order.size();
+            order.add(places.computeIfAbsent(key, _ -> {
                 distinct.add(row);
                 return distinct.size() - 1;
             }));

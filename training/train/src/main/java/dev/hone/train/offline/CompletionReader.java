@@ -5,6 +5,8 @@ import dev.hone.model.TokenBatch;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.backbone.ForwardOptions;
 import dev.hone.model.backbone.TokenHead;
+import dev.hone.model.head.DistinctTargets;
+import dev.hone.model.head.PrefixSharing;
 import dev.hone.objective.Metrics;
 import dev.hone.objective.Need;
 import dev.hone.objective.Objective;
@@ -15,6 +17,8 @@ import dev.hone.tensor.autograd.Tape;
 import dev.hone.tensor.kernel.FusedCrossEntropy;
 import dev.hone.text.encode.Column;
 import dev.hone.text.encode.Example;
+import dev.hone.text.encode.Packed;
+import dev.hone.text.encode.Packer;
 import dev.hone.train.data.Batch;
 import dev.hone.train.data.Microbatches;
 import dev.hone.train.loop.Outputs;
@@ -66,6 +70,23 @@ public record CompletionReader(Decoder policy, ForwardOptions options, Optional<
         Tape tape = Tape.inference();
         return reference.head().logProbs(tape,
                 reference.hidden(tape, rows, ForwardOptions.PLAIN.reading(rows.rowMap().predicting())), rows);
+    }
+
+    /** As {@link #logProbs(List, Microbatches)}, for sampled completions. Equal ones are computed once. */
+    public List<float[]> sampledLogProbs(List<Example> rows, Microbatches microbatches) {
+        return microbatches.read(rows, float[].class, part -> {
+            Packed sequences = Packer.join(part.stream().map(Example::packed).toList());
+            PrefixSharing sharing = PrefixSharing.ofCompletions(sequences, policy);
+            try (Scope scope = Scope.open()) {
+                Tape tape = Tape.inference();
+                TokenBatch all = sharing.input(sequences, policy);
+                DistinctTargets targets = sharing.isOn() ? DistinctTargets.of(sequences, all) : DistinctTargets.all(all);
+                Tensor hidden = policy.hidden(tape, all, options.reading(all.rowMap().predicting()));
+                Tensor logProbs = policy.head().readings(tape, hidden, targets.rows(),
+                        new TokenHead.Reading(temperature, false).only(statistics)).logProbs();
+                return new ReadTokens(part).split(targets.expand(tape, logProbs).toFloats());
+            }
+        });
     }
 
     /** Adds the log-probs of the trained tokens as the reference column. */

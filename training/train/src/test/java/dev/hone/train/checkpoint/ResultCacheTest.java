@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import module java.base;
+import dev.hone.config.io.Activity;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.head.RewardModel;
 import dev.hone.model.head.RewardScorer;
@@ -122,6 +123,11 @@ class ResultCacheTest {
         AtomicInteger count = new AtomicInteger();
         try (RewardModel reward = Models.reward(model, DType.FLOAT32, Device.CPU)) {
             List<double[]> expected = new RewardScorer(reward, 512).score(rows);
+            assertThat(Activity.during("scoring", () -> {
+                assertThat(new RewardScorer(reward, 512).score(List.of(rows.get(1), rows.get(0), rows.get(1))).get(2))
+                        .containsExactly(expected.get(1), within(1e-5));
+                return Activity.ofThisThread().text();
+            })).as("equal texts are scored once").hasValue("scoring (2 scores so far)");
             List<double[]> found = ResultCache.afterStages(List.of(folder.resolve(saved)), ResultCache::inMemory)
                     .scores(reward, rows, missing -> {
                         count.addAndGet(missing.size());

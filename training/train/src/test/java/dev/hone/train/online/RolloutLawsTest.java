@@ -11,7 +11,9 @@ import dev.hone.model.backbone.ForwardOptions;
 import dev.hone.model.backbone.TokenHead;
 import dev.hone.model.head.ActorCritic;
 import dev.hone.model.head.Critic;
+import dev.hone.model.head.DistinctTargets;
 import dev.hone.model.head.HeadOptions;
+import dev.hone.model.head.PrefixSharing;
 import dev.hone.model.head.RewardModel;
 import dev.hone.model.hub.Models;
 import dev.hone.objective.KlEstimator;
@@ -36,10 +38,12 @@ import dev.hone.tensor.collective.Collective;
 import dev.hone.tensor.kernel.FusedCrossEntropy;
 import dev.hone.testkit.Golden;
 import dev.hone.text.Message;
+import dev.hone.text.TokenRules;
 import dev.hone.text.data.Sample;
 import dev.hone.text.data.file.Origin;
 import dev.hone.text.encode.Column;
 import dev.hone.text.encode.Example;
+import dev.hone.text.encode.Packed;
 import dev.hone.text.encode.Packer;
 import dev.hone.train.data.Batch;
 import dev.hone.train.data.EpochBatches;
@@ -62,6 +66,7 @@ import dev.hone.train.settings.RolloutSettings;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -159,6 +164,10 @@ class RolloutLawsTest {
     /** Loss, metrics and gradients of a step. */
     private record Taken(double loss, Map<String, Double> metrics, Map<String, float[]> gradients) {
         static Taken of(String line, Kind kind, boolean sharesPrompt, int microbatchTokens) {
+            return of(line, kind, rows(sharesPrompt, kind != Kind.NONE), microbatchTokens);
+        }
+
+        static Taken of(String line, Kind kind, List<Example> rows, int microbatchTokens) {
             Objective<RolloutInputs> objective = objective(line);
             boolean entropy = objective.needs().contains(dev.hone.objective.Need.ENTROPY);
             try (ActorCritic model = model(kind)) {
@@ -166,8 +175,7 @@ class RolloutLawsTest {
                         ForwardOptions.PLAIN, new RolloutInputBuilder.Reading(COLD, LIMIT, entropy, kind.bins())),
                         objective);
                 TrainStep.Result result = trainStep
-                        .train(new Batch(EpochBatches.inOrder(rows(sharesPrompt, kind != Kind.NONE),
-                                microbatchTokens), 0, List.of()), 1, 0);
+                        .train(new Batch(EpochBatches.inOrder(rows, microbatchTokens), 0, List.of()), 1, 0);
                 return new Taken(result.loss(), result.metrics().reported(), gradients(model.parameters()));
             }
         }
@@ -215,6 +223,48 @@ class RolloutLawsTest {
             Taken.of(line, kind, true, 1).equalTo(whole);
             Taken.of(line, kind, false, 10_000).equalTo(whole);
             assertThat(whole.gradients.keySet()).anyMatch(name -> name.contains("score") || name.contains("value"));
+        }
+    }
+
+    /** Four of five completions begin alike, and three are equal. Each has its own advantages and weights. */
+    private static List<Example> repeating(boolean critic) {
+        Random random = new Random(4);
+        int[] prompt = random.ints(6, 0, 500).toArray();
+        int[] usual = random.ints(LIMIT, 0, 500).toArray();
+        List<int[]> completions = List.of(usual, new int[]{7, 8}, usual, Arrays.copyOf(usual, 6), usual);
+        return List.of(
+                row(prompt, completions, completions.stream().map(ids -> answer(random, ids.length, critic)).toList()));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"grpo beta 0.1 entropy_coef 0.1, NONE", "ppo, SHARED_LAYERS", "ppo, SEPARATE"})
+    void equalCompletionsAreComputedOnceWithTheSameLossAndGradients(String line, Kind kind) {
+        List<Example> rows = repeating(kind != Kind.NONE);
+        Taken.of(line, kind, rows, 10_000).equalTo(Taken.of(line, kind, List.of(rows.getFirst().shared(false)), 10_000));
+        try (ActorCritic model = model(kind); Scope scope = Scope.open()) {
+            Packed sequences = rows.getFirst().packed();
+            TokenBatch computed = PrefixSharing.ofCompletions(sequences, model.policy()).input(sequences,
+                    model.policy());
+            assertThat(computed.tokens()).as("a repeated completion keeps its last row").isEqualTo(6 + LIMIT + 2 + 3);
+            assertThat(DistinctTargets.of(sequences, computed).rows().predicted()).isEqualTo(LIMIT + 2);
+            assertThat(TokenRules.THIRD.during(() -> PrefixSharing.ofCompletions(sequences, model.policy())))
+                    .isEqualTo(PrefixSharing.NONE);
+            CompletionReader reference = new CompletionReader(model.policy(), COLD);
+            near(reference.sampledLogProbs(rows, new Microbatches(99)), reference.logProbs(rows, new Microbatches(99)));
+        }
+    }
+
+    @Test
+    void aPaddedBatchStaysPaddedWithoutItsRepeatedTargets() {
+        try (Decoder policy = Models.decoder(Golden.path("runs", "init"), DType.BFLOAT16, Device.CPU);
+                Scope scope = Scope.open()) {
+            List<Example> rows = Collections.nCopies(5, repeating(false).getFirst());
+            Packed sequences = Packer.join(rows.stream().map(Example::packed).toList());
+            TokenBatch computed = PrefixSharing.training(policy).input(sequences, policy);
+            DistinctTargets targets = DistinctTargets.of(sequences, computed);
+            assertThat(targets.rows().predicted()).isEqualTo(64);
+            assertThat(Arrays.copyOf(targets.expand(Tape.inference(), targets.rows().targets()).toLongs(),
+                    sequences.trained())).isEqualTo(Arrays.copyOf(computed.targets().toLongs(), sequences.trained()));
         }
     }
 

@@ -27,7 +27,7 @@ public record KlMeter(ExperienceMaker maker, ReferenceModel reference, int sampl
         Microbatches amongPeers = new Microbatches(microbatches.tokens(), placement.peers());
         CompletionReader reader = new CompletionReader(reference.decoder(), temperature);
         return placement.reads(reference.role(), float[].class,
-                () -> reference.reading(() -> reader.logProbs(rows, amongPeers)));
+                () -> reference.reading(() -> reader.sampledLogProbs(rows, amongPeers)));
     }
 
     @Override public Result make(List<RolloutGroup> groups, Turn turn) {

@@ -6,6 +6,8 @@ import dev.hone.model.backbone.ForwardOptions;
 import dev.hone.model.backbone.TokenHead;
 import dev.hone.model.head.ActorCritic;
 import dev.hone.model.head.Critic;
+import dev.hone.model.head.DistinctTargets;
+import dev.hone.model.head.PrefixSharing;
 import dev.hone.objective.CompletionInputs;
 import dev.hone.objective.LossDivisors;
 import dev.hone.objective.Metrics;
@@ -21,6 +23,8 @@ import dev.hone.tensor.collective.Collective;
 import dev.hone.tensor.kernel.FusedCrossEntropy;
 import dev.hone.text.encode.Column;
 import dev.hone.text.encode.Example;
+import dev.hone.text.encode.Packed;
+import dev.hone.text.encode.Packer;
 import dev.hone.text.tokenizer.TokenSet;
 import dev.hone.train.data.Batch;
 import dev.hone.train.data.ModelPlacement;
@@ -69,11 +73,20 @@ public record RolloutInputBuilder(ActorCritic model, ForwardOptions options, Rea
 
     @Override public Outputs outputs(Tape tape, List<Example> microbatch) {
         long read = new ReadTokens(microbatch).total();
-        TokenBatch rows = Batch.input(microbatch, model.policy());
+        Packed sequences = Packer.join(microbatch.stream().map(Example::packed).toList());
+        PrefixSharing sharing = sharing(sequences);
+        TokenBatch rows = sharing.input(sequences, model.policy());
         List<Tensor> hidden = placement.has(ModelRole.POLICY) ? model.hidden(tape, rows, options) : List.of();
-        List<Tensor> local = hidden.isEmpty() ? List.of() : policyOutputs(tape, hidden.getFirst(), rows, microbatch);
-        List<Tensor> localValues = placement.has(ModelRole.CRITIC) ? values(tape, rows, hidden) : List.of();
         boolean whole = !supports(microbatch).isEmpty();
+        // Supports and a teacher's prompts can differ between equal targets.
+        DistinctTargets targets = sharing.isOn() && !whole && reading.teacher().isEmpty()
+                ? DistinctTargets.of(sequences, rows)
+                : DistinctTargets.all(rows);
+        List<Tensor> local = hidden.isEmpty()
+                ? List.of()
+                : policyOutputs(tape, hidden.getFirst(), targets.rows(), microbatch).stream()
+                        .map(each -> targets.expand(tape, each)).toList();
+        List<Tensor> localValues = placement.has(ModelRole.CRITIC) ? values(tape, rows, hidden) : List.of();
         List<Tensor> policyOutputs = placement.broadcast(ModelRole.POLICY, local,
                 2 + (whole ? 1 : 0) + (reading.teacher().isPresent() ? 1 : 0), model.dtype().wide());
         Tensor entropy = policyOutputs.get(1);
@@ -91,6 +104,13 @@ public record RolloutInputBuilder(ActorCritic model, ForwardOptions options, Rea
             outputs = outputs.recorded(CRITICS.get(i), values.get(i), Batch.tokens(microbatch));
         }
         return outputs;
+    }
+
+    /** A critic with dropout needs a row for each token. */
+    private PrefixSharing sharing(Packed sequences) {
+        boolean shares = model.critics().stream().allMatch(critic -> critic.dropout() == 0
+                && critic.model().map(separate -> separate.sharesAcrossRows(options.dropout())).orElse(true));
+        return shares ? PrefixSharing.ofCompletions(sequences, model.policy()) : PrefixSharing.NONE;
     }
 
     /**
@@ -111,9 +131,12 @@ public record RolloutInputBuilder(ActorCritic model, ForwardOptions options, Rea
     private List<Tensor> values(Tape tape, TokenBatch rows, List<Tensor> hidden) {
         return IntStream.range(0, model.critics().size()).mapToObj(i -> {
             Critic critic = model.critics().get(i);
-            return hidden.isEmpty()
-                    ? critic.model().orElseThrow().tokenScores(tape, rows, options)
-                    : critic.values(tape, rows, hidden.get(i + 1), options);
+            if (critic.model().isPresent()) { return critic.model().get().tokenScores(tape, rows, options); }
+            Tensor values = critic.values(tape, rows, hidden.get(i + 1), options);
+            int[] ofTokens = rows.rowMap().ofTokens();
+            return ofTokens.length == rows.starts()[rows.given()]
+                    ? values
+                    : DistinctTargets.repeated(tape, values, TokenBatch.index(ofTokens, values.device()));
         }).toList();
     }
 
