@@ -226,6 +226,24 @@ class LauncherTest {
     }
 
     @Test
+    void aLinuxWithAnUnsuitableCLibraryIsWarnedBeforeTheSearchForAJdk() throws Exception {
+        tool("uname", "Linux x86_64");
+        tool("ldd", "musl libc; exit 1");
+        Ran musl = hone("doctor");
+        assertThat(musl.code()).isEqualTo(2);
+        assertThat(musl.err()).containsSubsequence("has musl,", "glibc 2.35", "Docker", "no JDK 25");
+        environment.put("JAVA_HOME", jdk("good", "25").toString());
+        tool("getconf", "glibc 2.34");
+        Ran old = hone("version");
+        assertThat(old.code()).isZero();
+        assertThat(old.err()).contains("this Linux has glibc 2.34");
+        for (String version : List.of("2.35", "2.41.9000", "3.0")) {
+            tool("getconf", "glibc " + version);
+            assertThat(hone("--print-jdk").err()).isEmpty();
+        }
+    }
+
+    @Test
     void theJavaOfThePathIsFollowedToItsHome() throws Exception {
         Files.createSymbolicLink(tools.resolve("java"), jdk("linked", "27").resolve("bin/java"));
         assertThat(hone("doctor").out()).contains("linked/bin/java");
