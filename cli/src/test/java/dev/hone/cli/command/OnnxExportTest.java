@@ -15,6 +15,7 @@ import dev.hone.onnx.OnnxScorer;
 import dev.hone.runtime.LocalClassifier;
 import dev.hone.runtime.ModelLoader;
 import dev.hone.tensor.ComputeDType;
+import dev.hone.testkit.ChildJvm;
 import dev.hone.testkit.Golden;
 import dev.langchain4j.data.segment.TextSegment;
 import dev.langchain4j.model.scoring.onnx.OnnxScoringModel;
@@ -193,6 +194,35 @@ class OnnxExportTest {
         assertThat(refusal.apply(encoder, "q8_0")).contains("--type onnx");
         Files.writeString(Files.createDirectory(out).resolve("config.json"), "mine");
         assertThat(refusal.apply(encoder, "onnx")).contains("is no ONNX export");
+    }
+
+    @Test
+    void anExportInAJarGivesTheSameScores() throws IOException {
+        Path out = export(golden("ernie"));
+        try (FileSystem jar = FileSystems.newFileSystem(folder.resolve("service.jar"), Map.of("create", "true"))) {
+            for (File file : out.toFile().listFiles()) { Files.copy(file.toPath(), jar.getPath(file.getName())); }
+            try (OnnxScorer packed = OnnxScorer.open(jar.getPath("/"), 1); OnnxScorer plain = OnnxScorer.open(out, 1)) {
+                assertThat(packed.scores(PROMPT, ANSWERS)).isEqualTo(plain.scores(PROMPT, ANSWERS));
+            }
+        }
+    }
+
+    /** A JVM loads native code only once. */
+    static final class Opening {
+        public static void main(String[] arguments) { OnnxScorer.open(Path.of(arguments[0])).close(); }
+    }
+
+    /** The tokenizer fails for the first option, and ONNX Runtime for the second. */
+    @Test
+    void aMachineThatCannotLoadTheNativeCodeLearnsWhatItNeeds() throws IOException {
+        Path out = export(golden("ernie"));
+        for (String option : List.of("-Dos.arch=ppc64le", "-Djava.io.tmpdir=" + folder.resolve("absent"))) {
+            ProcessBuilder child = new ProcessBuilder(
+                    ChildJvm.command(Opening.class, option, "-DDJL_CACHE_DIR=" + folder.resolve("djl")));
+            assertThat(ChildJvm.run(child, out.toString()).errors())
+                    .contains("OnnxException: the native code of hone-onnx did not load", "glibc 2.34")
+                    .doesNotContain("export the folder again");
+        }
     }
 
     @Test

@@ -1,14 +1,18 @@
 package dev.hone.onnx;
 
+import ai.djl.engine.EngineException;
 import ai.djl.huggingface.tokenizers.HuggingFaceTokenizer;
+import ai.djl.huggingface.tokenizers.jni.LibUtils;
 import ai.onnxruntime.OnnxTensor;
 import ai.onnxruntime.OrtEnvironment;
 import ai.onnxruntime.OrtException;
 import ai.onnxruntime.OrtSession;
 import dev.hone.decision.KeptTexts;
 import dev.hone.decision.RowLayout.Row;
+import java.io.IOException;
 import java.io.InputStream;
 import java.nio.LongBuffer;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -48,16 +52,28 @@ final class EncoderSession implements AutoCloseable {
         if (threads < 0) { throw new IllegalArgumentException("threads is " + threads + ", expected 0 or more"); }
         this.folder = folder;
         this.description = description;
+        OrtEnvironment environment = loadNativeCode();
         this.tokenizer = tokenizer(folder.resolve("tokenizer.json"));
         Path model = folder.resolve("model.onnx");
-        OrtEnvironment environment = OrtEnvironment.getEnvironment();
         try (OrtSession.SessionOptions options = new OrtSession.SessionOptions()) {
             environment.setTelemetry(false);
             options.setIntraOpNumThreads(threads);
-            this.session = environment.createSession(model.toString(), options);
-        } catch (OrtException e) {
+            this.session = model.getFileSystem() == FileSystems.getDefault() // native code cannot read from a jar
+                    ? environment.createSession(model.toString(), options)
+                    : environment.createSession(Files.readAllBytes(model), options);
+        } catch (OrtException | IOException e) {
             tokenizer.close();
             throw OnnxException.unreadable(model, e);
+        }
+    }
+
+    /** Comes before the files are read, so that they are not blamed for a fault of the machine. */
+    private static OrtEnvironment loadNativeCode() {
+        try {
+            LibUtils.checkStatus();
+            return OrtEnvironment.getEnvironment();
+        } catch (EngineException | LinkageError e) {
+            throw OnnxException.notLoaded(e);
         }
     }
 
