@@ -8,12 +8,12 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * A test that asks a model questions, and fails if a score is below its limit. The test may take the
- * {@link dev.hone.eval.Evaluation.Result} as a parameter, to look at single answers.
+ * A test that asks a model questions, and fails if a score is below its limit. If it passes, it prints the scores. The
+ * test may take the {@link dev.hone.eval.Evaluation.Result} as a parameter, to look at single answers.
  *
  * <pre>{@code
  * @Test
- * @ModelGate(model = "support-bot", questions = "src/test/model/questions.jsonl", reward = "exact_match",
+ * @ModelGate(model = "assistant", questions = "src/test/model/questions.jsonl", reward = "exact_match",
  *         minScore = "exact_match=0.8")
  * void answersHeldOutQuestions(Evaluation.Result result) {}
  * }</pre>
@@ -26,7 +26,7 @@ public @interface ModelGate {
     /** A folder, a name on the hub, or the name of a model that the Maven plugin has packed. */
     String model();
 
-    /** A file with questions and expected answers. */
+    /** A file with questions and expected answers; for a classifier, with texts and their labels. */
     String questions();
 
     /** Checks of each answer, by the names of {@code hone evaluate --reward}. */

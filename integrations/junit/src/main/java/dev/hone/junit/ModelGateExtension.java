@@ -47,7 +47,9 @@ public final class ModelGateExtension implements BeforeTestExecutionCallback, Pa
             evaluation = evaluation.with(setting.getKey(), value(setting.getValue()));
         }
         try {
-            return evaluation.run();
+            Evaluation.Result result = evaluation.run();
+            result.scores().forEach(score -> score.lines().forEach(line -> IO.println(gate.model() + ": " + line)));
+            return result;
         } catch (GateException failed) {
             throw new AssertionError(failed.getMessage(), failed);
         }

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.engine.discovery.DiscoverySelectors;
+import org.junit.platform.engine.reporting.ReportEntry;
 import org.junit.platform.launcher.LauncherDiscoveryRequest;
 import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestIdentifier;
@@ -48,12 +49,19 @@ class ModelGateTest {
     void aTestFailsWithItsModel() {
         Map<String, TestExecutionResult> results = new HashMap<>();
         LauncherDiscoveryRequest request = LauncherDiscoveryRequestBuilder.request()
-                .selectors(DiscoverySelectors.selectClass(Users.class)).build();
+                .selectors(DiscoverySelectors.selectClass(Users.class))
+                .configurationParameter("junit.platform.output.capture.stdout", "true").build();
+        StringBuilder printed = new StringBuilder();
         LauncherFactory.create().execute(request, new TestExecutionListener() {
             @Override public void executionFinished(TestIdentifier test, TestExecutionResult result) {
                 results.put(test.getDisplayName().replaceFirst("\\(.*", ""), result);
             }
+
+            @Override public void reportingEntryPublished(TestIdentifier test, ReportEntry entry) {
+                entry.getKeyValuePairs().values().forEach(printed::append);
+            }
         });
+        assertThat(printed).containsPattern(MODEL + ": length \\d\\.\\d{3}.*, 2 questions");
         assertThat(results.get("passes").getThrowable()).isEmpty();
         assertThat(results.get("fails").getThrowable().orElseThrow()).isInstanceOf(AssertionError.class)
                 .hasMessageContaining("exact_match is 0.000, expected at least 0.500");

@@ -28,7 +28,8 @@ import java.util.stream.Stream;
  * @param version of the plugin; a new version trains again
  * @param trainer runs {@code hone train}
  */
-record ModelBuild(Path sources, Path work, Path resources, String version, Trainer trainer, Consumer<String> log) {
+record ModelBuild(Path sources, Path work, Path resources, String version, Trainer trainer, Consumer<String> log,
+        Consumer<String> warnings) {
     private static final String INDEX = "files.txt";
 
     /** Runs the command in the folder of the settings, since paths of data files are relative to it. */
@@ -93,6 +94,11 @@ record ModelBuild(Path sources, Path work, Path resources, String version, Train
             Files.writeString(mark, digest);
         }
         copy(run.resolve("model"), resources.resolve(name));
+        if (Files.exists(run.resolve("model/adapter_config.json"))) {
+            warnings.accept("model " + name + ": the jar has only an adapter, so the program also needs its base model,"
+                    + " from the hub or from its folder. To pack the whole model, add merge_adapter: true to "
+                    + settings);
+        }
         return !current;
     }
 

@@ -76,7 +76,7 @@ public final class TrainMojo extends AbstractMojo {
         try {
             new ModelBuild(sources.toPath(), work.toPath(), classes.toPath().resolve("META-INF/hone"),
                     plugin.getVersion() + settings, (arguments, folder) -> start(program, arguments, folder),
-                    getLog()::info).run();
+                    getLog()::info, getLog()::warn).run();
         } catch (ModelBuild.FailedException | IOException failure) {
             throw new MojoExecutionException(failure.getMessage(), failure);
         } catch (InterruptedException stopped) {

@@ -22,6 +22,7 @@ class ModelBuildTest {
     private Path sources;
     private Path questions;
     private final List<String> log = new ArrayList<>();
+    private final List<String> warnings = new ArrayList<>();
 
     @BeforeEach
     void write() throws IOException {
@@ -56,7 +57,7 @@ class ModelBuildTest {
                     int code = Main.run(arguments, InputStream.nullInputStream(), out, out);
                     log.add(told.toString(StandardCharsets.UTF_8));
                     return code;
-                }, log::add);
+                }, log::add, warnings::add);
     }
 
     private void ask() {
@@ -78,6 +79,20 @@ class ModelBuildTest {
         rows("no");
         assertThat(build().run()).containsExactly("bot");
         assertThatThrownBy(this::ask).isInstanceOf(GateException.class).hasMessageContaining("words is ");
+    }
+
+    @Test
+    void anAdapterGetsAWarningWhoseRemedyPacksTheWholeModel() throws Exception {
+        Path settings = sources.resolve("bot.yaml");
+        Files.writeString(settings,
+                Files.readString(settings).replace("max_steps: 25", "max_steps: 1\ntrain_mode: lora\nverdict: false"));
+        build().run();
+        assertThat(warnings).singleElement().asString().contains("only an adapter", "add merge_adapter: true");
+
+        Files.writeString(settings, "merge_adapter: true\n", StandardOpenOption.APPEND);
+        build().run();
+        assertThat(warnings).hasSize(1);
+        assertThat(project.resolve("target/classes/META-INF/hone/bot/model.safetensors")).isNotEmptyFile();
     }
 
     @Test
