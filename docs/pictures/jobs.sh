@@ -4,8 +4,8 @@ set -euo pipefail
 root=$(cd "$(dirname "$0")/../.." && pwd)
 run=$(mktemp -d)
 model=HuggingFaceTB/SmolLM2-135M-Instruct url=http://127.0.0.1:8137
-head -n 20 "$root/examples/support-bot/src/main/model/tickets.jsonl" | sed -E \
-  's/\{"question": (".*"), "answer": (".*")\}/{"messages": [{"role": "user", "content": \1}, {"role": "assistant", "content": \2}]}/' >"$run/train.jsonl"
+awk 'NR % 2 == 0' "$root/examples/support-bot/src/main/model/tickets.csv" | tr -d '"' | sed -E \
+  's/(.*),(.*)/{"messages": [{"role": "user", "content": "Which team answers this customer? \1"}, {"role": "assistant", "content": "\2"}]}/' >"$run/train.jsonl"
 (cd "$run" && exec "$root/hone" serve --model $model --base_models "gpt-4*=$model" --port "${url##*:}") &
 trap 'kill $!; wait; rm -r "$run"' EXIT
 curl -fs --retry 120 --retry-delay 1 --retry-connrefused $url/health

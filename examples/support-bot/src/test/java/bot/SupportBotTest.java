@@ -4,9 +4,9 @@ import dev.hone.junit.ModelGate;
 import org.junit.jupiter.api.Test;
 
 class SupportBotTest {
-    /** The build fails if fewer than 70 % of the 50 held-out questions are answered right. */
+    /** The bot must route most of the held-out messages itself, and must rarely choose the wrong team. */
     @Test
-    @ModelGate(model = "support-bot", questions = "src/test/model/questions.jsonl", reward = "exact_match",
-            minScore = "exact_match=0.7", settings = "max_completion_length=8")
+    @ModelGate(model = "support-bot", questions = "src/test/model/messages.csv",
+            minScore = {"answered_share=0.7", "answered_accuracy=0.9"})
     void namesTheRightTeam() {}
 }
