@@ -16,7 +16,14 @@
     <fileSet>
       <directory>${maven.multiModuleProjectDirectory}</directory>
       <outputDirectory/>
-      <includes><include>LICENSE</include></includes>
+      <!-- The help and the messages name these files. -->
+      <includes>
+        <include>LICENSE</include><include>README*.md</include><include>docs/**</include><include>examples/**</include>
+      </includes>
+      <excludes>
+        <exclude>**/target/**</exclude><exclude>**/runs/**</exclude>
+        <exclude>examples/pom.xml</exclude><exclude>examples/src/**</exclude>
+      </excludes>
     </fileSet>
   </fileSets>
   <files>

@@ -76,6 +76,17 @@ class InstalledTest {
     }
 
     @Test
+    void archiveHasTheFilesThatItsHelpNames() throws Exception {
+        List<String> hone = unpackedHone();
+        Path folder = Path.of(hone.getFirst()).resolveSibling("");
+        String texts = Files.readString(CLONE.resolve("cli/src/main/resources/dev/hone/cli/manuals.yaml"))
+                + Files.readString(folder.resolve("README.md"));
+        assertThat(Pattern.compile("\\b(docs|examples)/[\\w/-]+\\.\\w+").matcher(texts).results().map(MatchResult::group))
+                .contains("examples/faq.csv").allSatisfy(name -> assertThat(folder.resolve(name)).exists());
+        run(folder, command(hone, "data", "examples/faq.csv"));
+    }
+
+    @Test
     void archiveAndArtifactShipTheNativeKernels() throws Exception {
         assumeTrue(Files.isExecutable(Path.of("/usr/bin/cc")) && Files.exists(Path.of("/proc/cpuinfo"))
                 && Files.readString(Path.of("/proc/cpuinfo")).contains(" avx2"), "needs Linux, AVX2 and a C compiler");
@@ -148,32 +159,35 @@ class InstalledTest {
 
     /**
      * The example project, with the test model in place of the one from the hub. This model is too small to generalise,
-     * so it trains on the questions themselves.
+     * so it trains on the messages of the test.
      */
     @Test
     void aModelThatMavenBuilds() throws Exception {
         copy(CLONE.resolve("examples/support-bot"), project);
         Files.writeString(project.resolve("src/main/model/support-bot.yaml"), """
                 model: '%s'
-                data: tickets.jsonl
-                chat_template: chatml
-                learning_rate: 1e-2
-                num_train_epochs: 80
+                data: tickets.csv
+                decline_below: 0.6
+                eval_split: 0
+                learning_rate: 3e-3
+                num_train_epochs: 40
                 per_device_train_batch_size: 16
                 """.formatted(project.resolve("model")));
-        Path tickets = project.resolve("src/main/model/tickets.jsonl");
-        Files.writeString(tickets, Files.readString(project.resolve("src/test/model/questions.jsonl")));
+        Path tickets = project.resolve("src/main/model/tickets.csv");
+        Files.writeString(tickets, Files.readString(project.resolve("src/test/model/messages.csv")));
         List<String> verify = command(MAVEN, "-Dhone.version=" + VERSION, "verify");
         String unchanged = "model support-bot: nothing has changed";
-        assertThat(run(project, verify)).contains("Tests run: 1, Failures: 0, Errors: 0").doesNotContain(unchanged);
+        assertThat(run(project, verify))
+                .contains("support-bot: answered_accuracy ", "Tests run: 1, Failures: 0, Errors: 0")
+                .doesNotContain(unchanged, "only an adapter");
         try (ZipFile jar = new ZipFile(project.resolve("target/support-bot-1.0-SNAPSHOT.jar").toFile())) {
             assertThat(jar.getEntry("META-INF/hone/support-bot/model.safetensors")).isNotNull();
         }
         assertThat(run(project, verify)).contains(unchanged);
 
-        Files.writeString(tickets,
-                Files.readString(tickets).replaceAll("\"answer\": \"\\w+\"", "\"answer\": \"billing\""));
-        assertThat(run(project, 1, verify)).contains("exact_match is 0.", "expected at least 0.7")
+        Files.writeString(tickets, Files.readString(tickets).replace(",billing", ",swapped")
+                .replace(",returns", ",billing").replace(",swapped", ",returns"));
+        assertThat(run(project, 1, verify)).contains("answered_accuracy is 0.", "expected at least 0.9")
                 .doesNotContain(unchanged);
     }
 
