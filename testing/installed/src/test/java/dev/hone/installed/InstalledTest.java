@@ -178,7 +178,7 @@ class InstalledTest {
         List<String> verify = command(MAVEN, "-Dhone.version=" + VERSION, "verify");
         String unchanged = "model support-bot: nothing has changed";
         assertThat(run(project, verify))
-                .contains("support-bot: answered_accuracy ", "Tests run: 1, Failures: 0, Errors: 0")
+                .contains("support-bot: accuracy ", "Tests run: 1, Failures: 0, Errors: 0")
                 .doesNotContain(unchanged, "only an adapter");
         try (ZipFile jar = new ZipFile(project.resolve("target/support-bot-1.0-SNAPSHOT.jar").toFile())) {
             assertThat(jar.getEntry("META-INF/hone/support-bot/model.safetensors")).isNotNull();
@@ -187,7 +187,7 @@ class InstalledTest {
 
         Files.writeString(tickets, Files.readString(tickets).replace(",billing", ",swapped")
                 .replace(",returns", ",billing").replace(",swapped", ",returns"));
-        assertThat(run(project, 1, verify)).contains("answered_accuracy is 0.", "expected at least 0.9")
+        assertThat(run(project, 1, verify)).contains("accuracy is 0.", "expected at least 0.8")
                 .doesNotContain(unchanged);
     }
 
