@@ -26,12 +26,10 @@ public record WorseAnswers(List<RunVerdict.Answer> task, List<RunVerdict.Answer>
     }
 
     /**
-     * Adds a section for each kind of answers that there is.
+     * Adds a section with the answers to the task, if there are any.
      *
      * @param place ends the headings, such as {@code " in sft"}; can be empty
      */
-    public ReportPage addTo(ReportPage page, String place) { return addGeneral(addTask(page, place), place); }
-
     public ReportPage addTask(ReportPage page, String place) {
         return page.answers("Answers that got worse" + place, RunReport.cards(task));
     }

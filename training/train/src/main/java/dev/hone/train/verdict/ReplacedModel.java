@@ -29,6 +29,7 @@ import dev.hone.train.data.PromptRow;
 import dev.hone.train.data.TrainingData;
 import dev.hone.train.loop.Subject;
 import dev.hone.train.online.RewardedPolicy;
+import dev.hone.train.settings.DataPart;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.verdict.Replacement.Pair;
 
@@ -59,8 +60,8 @@ public record ReplacedModel(Path folder, String name) {
 
     static Optional<ReplacedModel> of(JobSettings settings, Kind kind, Consumer<Notice> notices) {
         return settings.run().verdictBaseline().map(folder -> new ReplacedModel(folder, Hub.withNames(folder.toString())))
-                .or(() -> served(Stream.concat(settings.data().inputs().stream(), settings.data().evalInputs().stream())
-                        .toList(), kind, notices));
+                .or(() -> served(Stream.concat(settings.data().parts().stream(), settings.data().evalParts().stream())
+                        .filter(part -> !part.isStream()).map(DataPart::input).toList(), kind, notices));
     }
 
     /**
@@ -102,7 +103,7 @@ public record ReplacedModel(Path folder, String name) {
     }
 
     private static List<AnnotationFolder> recorders(List<String> inputs) {
-        return DataFiles.find(inputs).stream().map(file -> new AnnotationFolder(RunFiles.folderOf(file)))
+        return inputs.stream().flatMap(input -> DataFiles.find(List.of(input)).stream()).map(file -> new AnnotationFolder(RunFiles.folderOf(file)))
                 .filter(AnnotationFolder::isRecorded).distinct().toList();
     }
 
