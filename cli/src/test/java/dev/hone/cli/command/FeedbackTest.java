@@ -64,6 +64,22 @@ class FeedbackTest {
     }
 
     @Test
+    void repliesAreExamplesAndTheirThumbsReachAllStagesOfRlhf() {
+        Path feedback = folder.resolve("feedback");
+        try (Recorder recorder = Recorder.open(feedback)) {
+            for (int i = 0; i < 120; i++) {
+                recorder.rate(recorder.record("m", "Where is order " + i + "?", "Order " + i + " is on its way."), i % 2 == 0);
+            }
+            recorder.correct(recorder.record("m", "Is it free?", "No idea."), "From 50 euros.");
+        }
+        assertThat(Cli.run("data", feedback.toString()).out()).contains("examples with", "holds out 12 rows");
+
+        Cli rlhf = Cli.run("rlhf", "--model", Cli.MODEL.toString(), "--preferences", feedback.toString(), "--out",
+                folder.resolve("rlhf").toString(), "--chat_template", "chatml", "--write_only");
+        assertThat(rlhf.err()).contains("122 judgements read", "single rated answers give", "stage grpo");
+    }
+
+    @Test
     void aClassifierLearnsATableAndItsCorrections() throws IOException {
         Path table = Files.writeString(folder.resolve("tickets.csv"), "text,label\n" + IntStream.range(0, 12)
                 .mapToObj(i -> i + (i % 2 == 0 ? " paid,billing" : " lost,shipping"))

@@ -51,6 +51,17 @@ class SingleJudgementsTest {
         assertThat(answer("rlhf")).containsAnyOf(COLOURS.toArray(String[]::new));
     }
 
+    @Test
+    void aChosenAnswerWithTooFewStarsIsNotImitated() throws IOException {
+        Path lists = Files.write(folder.resolve("lists.jsonl"), IntStream.range(0, 120).mapToObj(i -> """
+                {"prompt": "Say %d:", "responses": [" %s.", " no."], "scores": [%d, 1]}"""
+                .formatted(i, i % 3 == 0 ? "red" : "cat", i % 3 == 0 ? 5 : 2)).toList());
+        run("dpo", "dpo --data " + lists + " --imitation_share 0.5 --beta 1e-6 --learning_rate 4e-3 --max_steps 60"
+                + " --verdict false --samples 0");
+
+        assertThat(answer("dpo")).contains("red");
+    }
+
     @ParameterizedTest
     @CsvSource({"kto,like,dislike", "bco,like,dislike", "ilql,5,2"})
     void theFirstStepsImitateTheGoodAnswers(String method, String good, String bad) throws IOException {

@@ -3,17 +3,30 @@ package dev.hone.text.data;
 import module java.base;
 import dev.hone.config.io.RowList;
 import dev.hone.text.DataException;
+import dev.hone.text.TokenRules;
 
 /** Converts compared answers to the form that a method needs: pairs, rankings, or answers with labels. */
 public final class AnswerChoice {
     /** Number of rows that are split together, as in the datasets library with TRL's unpair_preference_dataset. */
     private static final int BLOCK = 1000;
+    public static final int GOOD_STARS = 3;
 
     private final Dataset before;
     private final List<Sample> samples = new RowList<>();
     private final List<String> skipped = new ArrayList<>();
+    private final boolean marksBad = TokenRules.current().usesAllJudgements();
+    /** Whether all scores are from one to five. */
+    private final boolean stars;
 
-    private AnswerChoice(Dataset before) { this.before = before; }
+    private AnswerChoice(Dataset before) {
+        this.before = before;
+        this.stars = hasStars(before.samples());
+    }
+
+    /** Whether the scores of some rows are stars, of which fewer than {@link #GOOD_STARS} are bad. */
+    public static boolean hasStars(List<Sample> rows) {
+        return rows.stream().flatMap(row -> row.numbers(Label.SCORE).stream()).allMatch(score -> score >= 1 && score <= 5);
+    }
 
     /**
      * Converts samples to preference pairs: one pair from each scored list according to the options, all pairs of a
@@ -147,9 +160,16 @@ public final class AnswerChoice {
         return IntStream.range(0, numbers.size()).boxed().sorted(Comparator.comparingDouble(numbers::get)).toList();
     }
 
+    /** If even the chosen answer is bad or unsafe, both are marked as undesirable, so that no method imitates it. */
     private void addPair(Sample list, int chosen, int rejected, OptionalDouble margin) {
-        add(list, Sample.pair(list.prompt(), list.answers().get(chosen), list.answers().get(rejected), margin,
-                Optional.empty()));
+        Sample pair = Sample.pair(list.prompt(), list.answers().get(chosen), list.answers().get(rejected), margin,
+                Optional.empty());
+        Map<Label, List<Double>> numbers = new EnumMap<>(pair.numbers());
+        boolean bad = list.numbers(Label.SCORE).isEmpty()
+                ? !list.numbers(Label.SAFE).isEmpty() && !list.is(Label.SAFE, chosen)
+                : stars && list.numbers(Label.SCORE).get(chosen) < GOOD_STARS;
+        if (bad && marksBad) { numbers.put(Label.DESIRABLE, List.of(0.0, 0.0)); }
+        add(list, new Sample(pair.prompt(), pair.answers(), numbers));
     }
 
     private void add(Sample source, Sample sample) { samples.add(sample.at(source.origin(), source.fields())); }

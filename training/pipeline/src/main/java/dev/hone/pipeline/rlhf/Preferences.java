@@ -98,15 +98,14 @@ public record Preferences(List<Sample> rows, List<Sample> pairs, List<Sample> pr
 
     /** The answers that any row marks as unsafe, and those with fewer than three of five stars on average. */
     private static Set<List<UUID>> bad(List<Sample> rows) {
-        boolean stars = rows.stream().flatMap(row -> row.numbers(Label.SCORE).stream())
-                .allMatch(score -> score >= 1 && score <= 5);
+        boolean stars = AnswerChoice.hasStars(rows);
         Map<List<UUID>, Double> leads = new HashMap<>();
         for (Sample row : rows) {
             for (int i = 0; i < row.numbers(Label.SAFE).size(); i++) {
                 if (!row.is(Label.SAFE, i)) { leads.put(key(row, i), Double.NEGATIVE_INFINITY); }
             }
             for (int i = 0; stars && i < row.numbers(Label.SCORE).size(); i++) {
-                leads.merge(key(row, i), row.numbers(Label.SCORE).get(i) - 3, Double::sum);
+                leads.merge(key(row, i), row.numbers(Label.SCORE).get(i) - AnswerChoice.GOOD_STARS, Double::sum);
             }
         }
         leads.values().removeIf(lead -> lead >= 0);

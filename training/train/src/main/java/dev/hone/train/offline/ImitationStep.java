@@ -4,6 +4,7 @@ import module java.base;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.backbone.ForwardOptions;
 import dev.hone.objective.CompletionInputs;
+import dev.hone.objective.LossDivisors;
 import dev.hone.objective.Metrics;
 import dev.hone.objective.Need;
 import dev.hone.objective.Objective;
@@ -14,11 +15,15 @@ import dev.hone.objective.UnpairedObjective;
 import dev.hone.objective.policy.Sft;
 import dev.hone.tensor.RunningMeanStd;
 import dev.hone.tensor.Tensor;
+import dev.hone.tensor.Tensors;
+import dev.hone.tensor.autograd.Tape;
 import dev.hone.text.data.Label;
 import dev.hone.text.encode.Example;
 import dev.hone.train.checkpoint.StateDict;
 import dev.hone.train.checkpoint.Stateful;
 import dev.hone.train.data.Batch;
+import dev.hone.train.loop.LossInputBuilder;
+import dev.hone.train.loop.Outputs;
 import dev.hone.train.loop.Run;
 import dev.hone.train.loop.SequenceStep;
 import dev.hone.train.loop.StepPlan;
@@ -52,8 +57,9 @@ record ImitationStep(TrainStep imitation, TrainStep method, TrainStep later, lon
 
     static ImitationStep of(Decoder policy, ForwardOptions options, PairInputBuilder inputs,
             PreferenceObjective objective, long steps) {
+        WithLikelihood later = new WithLikelihood(inputs, objective);
         return new ImitationStep(imitation(policy, options), new SequenceStep<>(inputs, objective),
-                new SequenceStep<>(inputs, new WithLikelihood(objective)), steps, new Stateful() {});
+                new SequenceStep<>(later, later), steps, new Stateful() {});
     }
 
     static ImitationStep of(Decoder policy, ForwardOptions options, UnpairedInputBuilder inputs,
@@ -96,13 +102,37 @@ record ImitationStep(TrainStep imitation, TrainStep method, TrainStep later, lon
 
     @Override public void loadStateDict(StateDict saved) { state.loadStateDict(saved); }
 
-    /** The cross-entropy of the chosen completions, and a part of a method's loss. */
-    private record WithLikelihood(PreferenceObjective method) implements Objective<PairInputs> {
+    /** The cross-entropy of the chosen completions that are not bad, and a part of a method's loss. */
+    private static final class WithLikelihood implements Objective<PairInputs>, LossInputBuilder<PairInputs> {
+        private final PairInputBuilder builder;
+        private final PreferenceObjective method;
+        /** For the rows of the last inputs, 1 if the chosen completion is imitated. The inputs have no place for this. */
+        private List<Double> imitated = List.of();
+
+        WithLikelihood(PairInputBuilder builder, PreferenceObjective method) {
+            this.builder = builder;
+            this.method = method;
+        }
+
+        @Override public Outputs outputs(Tape tape, List<Example> microbatch) { return builder.outputs(tape, microbatch); }
+
+        @Override
+        public PairInputs inputs(Outputs outputs, List<Example> rows, LossDivisors totals, RunningMeanStd history) {
+            imitated = rows.stream().map(row -> isImitated(row) ? 1.0 : 0.0).toList();
+            return builder.inputs(outputs, rows, totals, history);
+        }
+
+        @Override public LossDivisors counts(Example row) { return builder.counts(row); }
+
+        @Override public Metrics metrics(Outputs outputs, List<Example> rows) { return builder.metrics(outputs, rows); }
+
         @Override public Set<Need> needs() { return method.needs(); }
 
         @Override public Tensor compute(PairInputs inputs) {
-            return method.compute(inputs).mul(PAIR_WEIGHT)
-                    .sub(inputs.chosen().sums().sum().div(inputs.totals().tokens()));
+            Tensor loss = method.compute(inputs).mul(PAIR_WEIGHT);
+            Tensor chosen = inputs.chosen().sums();
+            Tensor kept = chosen.mul(Tensors.of(imitated).to(chosen.dtype()).to(chosen.device()));
+            return loss.sub(kept.sum().div(inputs.totals().tokens()));
         }
 
         @Override public Metrics metrics(PairInputs inputs) { return method.metrics(inputs); }
