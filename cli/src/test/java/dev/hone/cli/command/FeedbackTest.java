@@ -7,6 +7,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.hone.cli.main.Cli;
 import dev.hone.runtime.LocalClassifier;
 import dev.hone.runtime.ModelLoader;
+import dev.hone.runtime.ModelVersion;
 import dev.hone.runtime.Recorder;
 import dev.hone.text.Message;
 import dev.hone.text.data.DataKind;
@@ -70,13 +71,14 @@ class FeedbackTest {
             for (int i = 0; i < 120; i++) {
                 recorder.rate(recorder.record("m", "Where is order " + i + "?", "Order " + i + " is on its way."), i % 2 == 0);
             }
-            recorder.correct(recorder.record("m", "Is it free?", "No idea."), "From 50 euros.");
+            recorder.correct(recorder.record(ModelVersion.of("m", Cli.MODEL), "Is it free?", "No idea."), "From 50 euros.");
         }
         assertThat(Cli.run("data", feedback.toString()).out()).contains("examples with", "holds out 12 rows");
 
         Cli rlhf = Cli.run("rlhf", "--model", Cli.MODEL.toString(), "--preferences", feedback.toString(), "--out",
                 folder.resolve("rlhf").toString(), "--chat_template", "chatml", "--write_only");
         assertThat(rlhf.err()).contains("122 judgements read", "single rated answers give", "stage grpo");
+        assertThat(folder.resolve("rlhf/pipeline.yaml")).content().containsOnlyOnce("verdict_baseline");
     }
 
     @Test

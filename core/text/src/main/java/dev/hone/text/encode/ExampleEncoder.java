@@ -44,15 +44,19 @@ public final class ExampleEncoder {
     private final PlainTokens plain;
     private final PartsEncoder parts;
     private final ScorerParts scorer;
+    /** Whether the model has a score head. A language model gets the turns of a dialogue unchanged. */
+    private final boolean scores;
     private final UnaryOperator<Sample> plainTurns;
 
     /** @param renderer for dialogues; without one, prompt and answer are joined as plain text */
     public ExampleEncoder(Tokenizer tokenizer, Optional<ConversationRenderer> renderer, EncodeOptions options) {
-        this(tokenizer, renderer, options, PromptRule.current(), ScorerInput.PLAIN, _ -> {});
+        this(tokenizer, renderer, options, PromptRule.current(), Optional.empty(), _ -> {});
     }
 
     private ExampleEncoder(Tokenizer tokenizer, Optional<ConversationRenderer> renderer, EncodeOptions options,
-            PromptRule rule, ScorerInput input, Consumer<Sample> observer) {
+            PromptRule rule, Optional<ScorerInput> scored, Consumer<Sample> observer) {
+        ScorerInput input = scored.orElse(ScorerInput.PLAIN);
+        this.scores = scored.isPresent();
         this.tokenizer = tokenizer;
         this.renderer = renderer.orElse(null);
         this.options = options;
@@ -81,7 +85,7 @@ public final class ExampleEncoder {
             ScorerInput input, Consumer<Sample> observer) {
         return new ExampleEncoder(tokenizer, template.filter(_ -> input.format() == ScorerInput.Format.TEMPLATE)
                 .map(chat -> input.systemPrompts() ? chat : chat.withoutTrainedSystemPrompt())
-                .map(ConversationRenderer::ofTexts), options, PromptRule.CONVERSATION, input, observer);
+                .map(ConversationRenderer::ofTexts), options, PromptRule.CONVERSATION, Optional.of(input), observer);
     }
 
     /**
@@ -158,7 +162,7 @@ public final class ExampleEncoder {
     Sample prepared(Sample given) {
         parts.requireSupport(given.prompt());
         given.answers().forEach(parts::requireSupport);
-        return plainTurns.apply(scorer.texts(given));
+        return plainTurns.apply(scores ? scorer.texts(given) : given);
     }
 
     private Encoded weighted(Sample sample, boolean among) {

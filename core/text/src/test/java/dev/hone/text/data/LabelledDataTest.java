@@ -229,7 +229,9 @@ class LabelledDataTest {
                 .isEqualTo(expected);
         assertThat(AnswerChoice.pairs(read("a.jsonl", DataKind.PREFERENCES, row),
                 new PairOptions(PairOptions.Choice.MAX_RANDOM, 42, 0, 1)).samples())
-                .containsExactly(SKY);
+                .as("the chosen answer is unsafe, so it must not be imitated")
+                .containsExactly(new Sample(SKY.prompt(), SKY.answers(),
+                        Map.of(Label.PLACE, List.of(0.0, 1.0), Label.DESIRABLE, List.of(0.0, 0.0))));
         refused(DataKind.SAFETY, row.replace("\"better_response_id\": 0", "\"better_response_id\": 2"))
                 .hasMessageContaining("field better_response_id: found the number 2, expected 0 or 1");
     }

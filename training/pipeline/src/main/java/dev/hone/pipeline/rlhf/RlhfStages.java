@@ -37,14 +37,17 @@ record RlhfStages(RlhfSettings named, RlhfSettings local, RlhfData data, StageDr
     List<StageDraft> all() {
         Model base = new Model(named.model().toString(), local.model());
         List<StageDraft> stages = new ArrayList<>(sft(base));
-        if (data.obstacle().isPresent()) { return stages; }
+        if (data.obstacle().isEmpty()) { stages.addAll(afterSft(base.trainedIn(SFT))); }
+        stages.getLast().compareWithServed(
+                Stream.of(local.preferences(), local.demonstrations(), local.prompts()).flatMap(List::stream).toList());
+        return stages;
+    }
 
-        Model sft = base.trainedIn(SFT);
+    private List<StageDraft> afterSft(Model sft) {
         Model rewardBase = named.rewardBase().map(name -> new Model(name.toString(), local.rewardBase().orElseThrow()))
                 .orElse(sft);
         Model reward = rewardBase.trainedIn(REWARD);
-        stages.addAll(List.of(rewardModel(rewardBase), gate(reward), policy(sft, reward)));
-        return stages;
+        return List.of(rewardModel(rewardBase), gate(reward), policy(sft, reward));
     }
 
     /** The result is the last model if it is better, and otherwise the SFT model. */

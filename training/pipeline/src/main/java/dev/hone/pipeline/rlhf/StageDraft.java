@@ -16,11 +16,13 @@ import dev.hone.pipeline.stage.TrainingStage;
 import dev.hone.train.choice.PipelineEstimate;
 import dev.hone.train.choice.RlhfStage;
 import dev.hone.train.choice.TrainingChoice;
+import dev.hone.train.verdict.ReplacedModel;
 
 /** Builds one stage of a pipeline file. The user's values come before those set here, and those before chosen ones. */
 final class StageDraft {
     private static final String ORIGIN = "hone rlhf";
     private static final String TEMPLATE = "chat_template";
+    private static final String BASELINE = "verdict_baseline";
 
     private final String name;
     private final Stage kind;
@@ -76,6 +78,13 @@ final class StageDraft {
     StageDraft ptxData(String rows) { return kind.reader().knows("ptx_data") ? rows("ptx_data", rows) : this; }
 
     void verdictAnswers(String rows) { if (isChecked()) { rows("verdict_answers", rows); } }
+
+    /** The stage reads derived files, so it cannot find the model that has served a recorder's requests. */
+    void compareWithServed(List<String> inputs) {
+        if (!isChecked() || given.keys().contains(BASELINE)) { return; }
+        ReplacedModel.served(inputs, ReplacedModel.Kind.LANGUAGE_MODEL, notice -> notice.sendTo(common.notes()))
+                .ifPresent(served -> set(BASELINE, served.folder().toString()));
+    }
 
     private boolean isChecked() {
         return !section.containsKey("verdict") && given.text("verdict").map(value -> !value.equalsIgnoreCase("false"))

@@ -68,6 +68,13 @@ class StageInputsTest {
     }
 
     @Test
+    void aDemonstrationKeepsItsPromptIfTheTokenizerEndsTexts() throws IOException {
+        TrainingData read = TrainingData.demonstrations(encoder(), data(Map.of(), "{'prompt': 'where ', 'completion': 'here'}"),
+                SampleOrder.Reads.ALL);
+        assertThat(read.training().examples().getFirst().sequence(0).ids()).containsExactly(2, 6, 7, 3);
+    }
+
+    @Test
     void aPromptBeyondThePositionsIsNamedOrSkipped() throws IOException {
         String[] rows = {"{'prompt': 'Short'}", "{'prompt': '" + "many shelves ".repeat(3000) + "'}"};
         assertThatThrownBy(() -> PromptText.load(MODEL, data(Map.of("max_length", 100_000), rows)))
