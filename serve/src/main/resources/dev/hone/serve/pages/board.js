@@ -183,7 +183,7 @@ export class Board {
   /** The list of runs. Elements stay, so that the focus does. */
   list() {
     const find = this.search.value.toLowerCase();
-    const shown = [...this.runs.values()].filter(run => (run.id + ' ' + run.method + ' ' + run.model).toLowerCase().includes(find));
+    const shown = [...this.runs.values()].filter(run => [run.id, run.kind, run.method, run.model].join(' ').toLowerCase().includes(find));
     const former = new Map([...this.items.children].map(item => [item.run, item]));
     const items = shown.map(run => this.item(run, former.get(run.id)));
     if (items.length !== this.items.children.length || items.some((item, i) => this.items.children[i] !== item)) {
@@ -262,9 +262,10 @@ export class Board {
       make('div', {}, make('button', { onclick: () => this.pick(run.id, false) }, make('span', { className: 'name', textContent: name }),
         make('span', { className: 'line' }, make('span', { className: 'state ' + state, textContent: state.replaceAll('_', ' ') }),
           run.verdict ? make('b', { className: 'outcome ' + run.verdict, textContent: run.verdict }) : '',
-          ...[run.method, run.step ? `step ${run.step.toLocaleString('en')}` : '', live ? '' : ago(run.changed)].filter(Boolean)
+          ...[run.kind ?? run.method, run.step ? `step ${run.step.toLocaleString('en')}` : '', live ? '' : ago(run.changed)].filter(Boolean)
             .map(textContent => make('span', { textContent }))),
-        make('span', { className: 'line' }, ...Object.entries(run.values).slice(0, 1).map(([metric, value]) =>
+        make('span', { className: 'line' }, run.figure ? make('span', { textContent: run.figure }) : '',
+          ...Object.entries(run.values).slice(0, run.figure ? 0 : 1).map(([metric, value]) =>
           make('span', { textContent: `${metric.replace(/^.*\//, '')} ${short(value)}` })),
         ...(run.memory ? [make('span', { textContent: `${gigabytes(run.memory.now)}, at most ${gigabytes(run.memory.peak)}`,
           title: 'Memory of the process, without the memory of a GPU' })] : []))),
