@@ -6,6 +6,7 @@ hone:
     assistant:
       location: HuggingFaceTB/SmolLM2-135M-Instruct
       temperature: 0
+      max-tokens: 60
   recorder:
     folder: feedback
 management.endpoints.web.exposure.include: health,metrics

@@ -18,7 +18,7 @@ help:
       chat        talk to a model in the terminal
       score       classify or score the texts of a file
       serve       offer a model over OpenAI's HTTP interface
-      export      write a GGUF file for llama.cpp and Ollama
+      export      write a model for Ollama, llama.cpp or ONNX Runtime
       doctor      check this machine
 
     Example: hone train --model sentence-transformers/all-MiniLM-L6-v2 \
@@ -55,7 +55,7 @@ help:
   # Sections of the command list; other commands follow under "Other".
   sections:
     Start: [quickstart, train, rlhf, data]
-    Models: [chat, generate, serve, score, evaluate, benchmark, compare, merge, export, push, new]
+    Models: [chat, generate, serve, score, evaluate, benchmark, compare, ratings, merge, export, push, new]
     Runs: [board, launch, pipeline, recipe, sweep, plan]
     Fine-tuning and distillation: [sft, gkd, sdft, opd, minillm, gold]
     Preference optimisation: [dpo, cpo, simpo, cpo-simpo, orpo, kto, bco, tpo]
@@ -291,6 +291,17 @@ compare:
   examples:
     - hone compare --runs runs/eval-base,runs/eval-sft,runs/eval-dpo --page comparison.html
 
+ratings:
+  summary: compare the versions of a service's models by their users' ratings
+  usage: 'FOLDER [--json true]'
+  purpose: |
+    Reads the folder of a recorder, also while the service runs. For each version of a model, it prints the share of
+    good ratings. It then says whether a version is rated better or worse than the one that served beside it. The
+    95 % intervals stay valid however often you look. Versions that did not serve at the same time get a warning.
+    docs/ratings.md shows how a service divides its requests between two versions.
+  examples:
+    - hone ratings feedback
+
 benchmark:
   summary: run MMLU, ARC, HellaSwag, GSM8K, IFEval and other public benchmarks
   usage: '--model DIR [--before DIR] --data FILES [--shots N --shot_data FILES] [--key value …]'
@@ -430,12 +441,14 @@ annotate:
     continues. The folder has the rows that training reads: pairs.jsonl, rankings.jsonl, demonstrations.jsonl,
     labels.jsonl or scores.jsonl, and Open-Assistant's message trees in trees.jsonl.
     With --task tree people write prompts and continue each other's conversations.
+    With --task review people accept or reject the corrections in a recorder's folder, or choose the class.
     With --train dpo the model trains after every 200 annotations and writes the next answers.
   examples:
     - hone annotate --data prompts.txt --model runs/chat/model --out annotations/first
     - hone annotate --data answers.jsonl --guidelines guidelines.txt --annotators_per_record 2
     - hone annotate --data answers.jsonl --task scale --question 'How polite is this answer?'
     - hone annotate --data prompts.txt --model runs/chat/model --out annotations/loop --train dpo
+    - hone annotate --data feedback --task review
 
 board:
   summary: watch, compare and start runs in the browser
@@ -444,7 +457,8 @@ board:
     Shows all runs in a folder and its subfolders: live curves, completions with their rewards, warnings, memory, and
     the settings in which runs differ. A form starts new runs and shows the command line for the same run. Each run is
     a separate process. Ctrl-C stops the board; the runs that it started end after their current step with a
-    checkpoint. You can chat with a finished run next to its base model. Open the link that the command prints.
+    checkpoint. You can chat with a finished run next to its base model. Another view shows the result of hone ratings.
+    Open the link that the command prints.
   examples:
     - hone board
     - hone board runs/experiments --port 8080

@@ -25,6 +25,7 @@ import dev.hone.cli.command.MergeCommand;
 import dev.hone.cli.command.NewCommand;
 import dev.hone.cli.command.PlanCommand;
 import dev.hone.cli.command.PushCommand;
+import dev.hone.cli.command.RatingsCommand;
 import dev.hone.cli.command.ScoreCommand;
 import dev.hone.cli.command.ServeCommand;
 import dev.hone.cli.command.TrainCommand;
@@ -56,7 +57,7 @@ public final class Main {
             Objectives.commands().stream().map(TrainCommand::new),
             Stream.of(new InferredCommand(), new LaunchCommand(), new GateCommand(),
                     new EvaluateCommand(), new BenchmarkCommand(),
-                    new CompareCommand(),
+                    new CompareCommand(), new RatingsCommand(),
                     new RlhfCommand(), new PipelineCommand(), new RecipeCommand(), new SweepCommand(),
                     new DataCommand(),
                     new GenerateCommand(), new EpisodesCommand(), new ChatCommand(), new ServeCommand(),

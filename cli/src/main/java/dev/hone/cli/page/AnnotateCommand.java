@@ -76,6 +76,8 @@ public final class AnnotateCommand extends Command {
         new Checks().require(!tree || settings.model().isEmpty(), "model", settings.model(),
                 "no value with the task tree",
                 "People write all turns. To let a model answer their prompts, rank written-prompts.jsonl afterwards.")
+                .require(!annotated.isReview() || settings.model().isEmpty(), "model", settings.model(),
+                        "no value with the task review", "The recorder's folder has the answers.")
                 .done();
         settings.model().ifPresent(LoadedModel::requireFolder);
         ComputeSettings compute = call.get(ComputeSettings.class);
@@ -91,8 +93,10 @@ public final class AnnotateCommand extends Command {
             int code = PageServer.serve("annotation", call.get(ServerSettings.class), routes, terminal);
             rounds.close();
             annotation.close();
-            terminal.note(annotation.done() + " annotations in " + annotated.out() + ". To train on them: "
-                    + Commands.typed(AnnotationRounds.words(annotation.task(), annotated.out(), settings.model())));
+            terminal.note(annotation.done() + (annotated.isReview()
+                    ? " reviews are stored. Each training on the recorder's folder now follows them"
+                    : " annotations in " + annotated.out() + ". To train on them: "
+                            + Commands.typed(AnnotationRounds.words(annotation.task(), annotated.out(), settings.model()))));
             return code;
         }
     }

@@ -52,10 +52,11 @@ final class AnnotationRounds implements AutoCloseable {
             case WRITE, TREE -> "demonstrations";
             case YES_NO -> "labels";
             case SCALE -> "scores";
+            case REVIEW -> throw new IllegalArgumentException("reviews have no file of rows");
         };
         String method = switch (task) {
             case RANK, SCALE -> "dpo";
-            case WRITE, TREE -> "sft";
+            case WRITE, TREE, REVIEW -> "sft";
             case YES_NO -> "kto";
         };
         return List.of("hone", method, "--model", model.map(Path::toString).orElse("MODEL"), "--data",

@@ -8,6 +8,7 @@ import dev.hone.cli.command.RunPlanCommand;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
+import dev.hone.eval.VersionRatings;
 import dev.hone.hub.Hub;
 import dev.hone.model.GgufFolder;
 import dev.hone.pipeline.io.LoadedModel;
@@ -19,6 +20,7 @@ import dev.hone.serve.Route;
 import dev.hone.serve.ServerSettings;
 import dev.hone.serve.board.Board;
 import dev.hone.serve.board.FormCommand;
+import dev.hone.serve.board.RecorderFolders;
 import dev.hone.serve.board.RunStarter;
 import dev.hone.serve.openai.OpenAiRoutes;
 import dev.hone.serve.openai.ServedModels;
@@ -35,7 +37,8 @@ public final class BoardCommand extends Command {
     record Settings(
             @Setting(value = "runs", doc = "Folder with runs, also in subfolders. New runs appear automatically.")
             Path runs,
-            @Setting(value = ".", doc = "Folder in which the form for new runs finds models and data files.")
+            @Setting(value = ".", doc = "Folder in which the form for new runs finds models and data files. The ratings of recorders"
+                    + " below it are shown too.")
             Path files) {}
 
     /** @param main main class of the program, to start runs */
@@ -57,6 +60,7 @@ public final class BoardCommand extends Command {
         Command rlhf = call.commands().require("rlhf");
         FormCommand stages = new FormCommand(rlhf.name(), rlhf.manual().summary(), rlhf::reader, _ -> {});
         Board board = new Board(folder,
+                new RecorderFolders(List.of(settings.files(), folder), each -> VersionRatings.read(List.of(each))),
                 Optional.of(
                         new RunStarter(folder, settings.files(), main, Commands::typed, List.of(stages, evaluation),
                                 RunPlanCommand::notices)));

@@ -31,6 +31,7 @@ public class LocalClassifier implements AutoCloseable {
 
     private final TextClassifier model;
     private final RequestEvents events = new RequestEvents();
+    private final LongAdder declined = new LongAdder();
     private volatile boolean closed;
 
     @Internal
@@ -152,6 +153,7 @@ public class LocalClassifier implements AutoCloseable {
                 score(texts.subList(from, Math.min(texts.size(), from + BATCH)))
                         .forEach(scored -> predictions.add(published(scored.prediction())));
             }
+            declined.add(predictions.stream().filter(Prediction::declined).count());
             texts.forEach(_ -> events.answered(start, 0, 0));
             return List.copyOf(predictions);
         } catch (RuntimeException failure) {
@@ -178,6 +180,13 @@ public class LocalClassifier implements AutoCloseable {
 
     /** Whether {@link #close} has not been called. It does not wait for a running batch. */
     public boolean isOpen() { return !closed; }
+
+    /** The folder of the model or adapter, for {@link ModelVersion#of(String, Path)}. */
+    public Path folder() { return model.folder(); }
+
+    /** The number of texts so far whose confidence was below the threshold. */
+    @Internal
+    public long declined() { return declined.sum(); }
 
     /** Reports one request for each text. */
     @Internal

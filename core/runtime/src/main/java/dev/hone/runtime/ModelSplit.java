@@ -1,6 +1,7 @@
 package dev.hone.runtime;
 
 import module java.base;
+import dev.hone.config.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,14 +43,17 @@ public final class ModelSplit<T> {
      */
     public ModelSplit<T> withCandidate(T model, ModelVersion version, double share) {
         ModelVersion current = sides.getFirst().version;
-        if (!(share >= 0 && share <= 1)) {
-            throw new IllegalArgumentException("the share is " + share + ", expected a number from 0 to 1, such as 0.1");
-        }
         if (!version.name().equals(current.name()) || version.version().equals(current.version())) {
             throw new IllegalArgumentException("the candidate is " + version + ", expected the name " + current.name()
                     + " with another version than " + current.version() + ": choose another model, or name its version");
         }
-        return new ModelSplit<>(List.of(sides.getFirst(), new Side<>(model, version.asCandidate())), share);
+        return new ModelSplit<>(List.of(sides.getFirst(), new Side<>(model, version.asCandidate())), requireShare(share));
+    }
+
+    @Internal
+    public static double requireShare(double share) {
+        if (share >= 0 && share <= 1) { return share; }
+        throw new IllegalArgumentException("the share is " + share + ", expected a number from 0 to 1, such as 0.1");
     }
 
     /** Draws a side at random. */

@@ -111,7 +111,8 @@ public final class Recorder implements AutoCloseable {
     /** Gives this version to the later records that only name its model. Other such records have the version "unknown". */
     public void register(ModelVersion model) { registered.put(model.name(), model); }
 
-    private ModelVersion named(String model) {
+    /** The registered version of a model, or else the version "unknown". */
+    public ModelVersion version(String model) {
         return Optional.ofNullable(registered.get(model)).orElseGet(() -> ModelVersion.of(model, RecordedReply.UNKNOWN));
     }
 
@@ -147,7 +148,7 @@ public final class Recorder implements AutoCloseable {
      * @return this id, or a new one if it is blank or belongs to another reply
      */
     public String record(String id, String model, List<Message> prompt, String reply, boolean truncated) {
-        return record(id, named(model), prompt, reply, truncated);
+        return record(id, version(model), prompt, reply, truncated);
     }
 
     /** Like {@link #record(String, String, List, String, boolean)}, with the model's version. */
@@ -165,7 +166,7 @@ public final class Recorder implements AutoCloseable {
      * @return the id for {@link #rate(String, boolean)} and {@link #correct}
      */
     public String recordClass(String model, String text, String predicted) {
-        return recordClass(named(model), text, predicted);
+        return recordClass(version(model), text, predicted);
     }
 
     /** Like {@link #recordClass(String, String, String)}, with the model's version. */

@@ -4,6 +4,7 @@ import module java.base;
 import dev.hone.runtime.Recorder;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -47,6 +48,13 @@ public final class HoneAutoConfiguration {
                 return kept;
             });
         });
+    }
+
+    /** Also serves a recorder that the application declares. */
+    @Bean
+    @Lazy(false)
+    SmartInitializingSingleton honeVersions(OpenModels models, ObjectProvider<Recorder> recorders) {
+        return () -> recorders.forEach(models::register);
     }
 
     @Configuration(proxyBeanMethods = false)

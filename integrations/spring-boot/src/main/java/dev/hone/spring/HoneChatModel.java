@@ -33,6 +33,11 @@ import reactor.core.publisher.FluxSink;
  * schema of a structured output. It works with Spring AI 1.1 and 2.
  */
 public final class HoneChatModel implements ChatModel {
+    /**
+     * The key in a message's metadata for the id of a user or a session. If the starter divides the requests between two
+     * versions, prompts with the same id get the same version.
+     */
+    public static final String CALLER = "hone.caller";
     /** The name of this provider in observations and in the property {@code spring.ai.model.chat}. */
     static final String PROVIDER = "hone";
     private static final ChatModelObservationConvention CONVENTION = new DefaultChatModelObservationConvention();

@@ -19,10 +19,15 @@ record HoneProperties(@DefaultValue Map<String, Model> models, @DefaultValue Map
     record Model(@DefaultValue("") String location, @DefaultValue("auto") String device,
             @DefaultValue("auto") ComputeDType dtype, @DefaultValue("auto") WeightFormat quantisation,
             @DefaultValue("256") int maxWaiting, @DefaultValue("true") boolean drafts, @Nullable Boolean chatModel, @Nullable Integer maxTokens,
-            @Nullable Double temperature) {}
+            @Nullable Double temperature, @DefaultValue("") String version, @Nullable Candidate candidate) {}
 
     record Classifier(@DefaultValue("") String location, @DefaultValue("auto") String device,
-            @DefaultValue("auto") ComputeDType dtype, @DefaultValue("auto") WeightFormat quantisation) {}
+            @DefaultValue("auto") ComputeDType dtype, @DefaultValue("auto") WeightFormat quantisation,
+            @DefaultValue("") String version, @Nullable Candidate candidate) {}
+
+    /** A second model for a share of the requests. It has the other properties of the first. */
+    record Candidate(@DefaultValue("") String location, @DefaultValue("") String version,
+            @DefaultValue("0.1") double share) {}
 
     record Recording(String folder) {}
 

@@ -2,9 +2,12 @@ package dev.hone.spring;
 
 import module java.base;
 import dev.hone.config.HoneException;
+import dev.hone.config.io.Log;
+import dev.hone.config.io.Notice;
 import dev.hone.rollout.chat.LocalModel;
 import dev.hone.rollout.chat.ReplyOptions;
 import dev.hone.runtime.LocalClassifier;
+import dev.hone.runtime.ModelSplit;
 import dev.hone.runtime.Recorder;
 import io.micrometer.observation.ObservationRegistry;
 import org.springframework.ai.chat.model.ChatModel;
@@ -16,6 +19,7 @@ import org.springframework.beans.factory.support.AutowireCandidateQualifier;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.context.annotation.ImportBeanDefinitionRegistrar;
+import org.springframework.core.ResolvableType;
 import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotationMetadata;
 import org.springframework.util.ClassUtils;
@@ -34,13 +38,11 @@ final class ModelBeans implements ImportBeanDefinitionRegistrar {
 
     @Override public void registerBeanDefinitions(AnnotationMetadata source, BeanDefinitionRegistry registry) {
         HoneProperties properties = HoneProperties.of(environment);
-        for (String name : properties.classifiers().keySet()) {
-            registry.registerBeanDefinition(name + "Classifier",
-                    bean(name, LocalClassifier.class, () -> Objects.requireNonNull(open().classifiers().get(name))));
-        }
+        properties.classifiers().forEach((name, model) -> declare(registry, name, "Classifier", LocalClassifier.class,
+                model.candidate() != null, () -> Objects.requireNonNull(open().classifiers().get(name))));
         properties.models().forEach((name, model) -> {
-            Supplier<LocalModel> opened = () -> Objects.requireNonNull(open().models().get(name));
-            registry.registerBeanDefinition(name + "LocalModel", bean(name, LocalModel.class, opened));
+            Supplier<ModelSplit<LocalModel>> opened = () -> Objects.requireNonNull(open().models().get(name));
+            declare(registry, name, "LocalModel", LocalModel.class, model.candidate() != null, opened);
             if (hasChatModel(model) && isPresent("org.springframework.ai.chat.model.ChatModel")) {
                 if (!isPresent("org.springframework.ai.model.tool.StructuredOutputChatOptions")) {
                     throw new HoneException("this version of Spring AI has no options for structured output, expected"
@@ -50,6 +52,23 @@ final class ModelBeans implements ImportBeanDefinitionRegistrar {
                 registry.registerBeanDefinition(name + "ChatModel", ChatBeans.of(name, model, opened, beans));
             }
         });
+    }
+
+    /** Declares the split of a model's versions, and its current version. The latter warns if it bypasses a candidate. */
+    private static <T> void declare(BeanDefinitionRegistry registry, String name, String suffix, Class<T> type,
+            boolean hasCandidate, Supplier<ModelSplit<T>> opened) {
+        RootBeanDefinition split = bean(name, ModelSplit.class, opened::get);
+        split.setTargetType(ResolvableType.forClassWithGenerics(ModelSplit.class, type));
+        registry.registerBeanDefinition(name + suffix + "Split", split);
+        RootBeanDefinition current = bean(name, type, () -> {
+            if (hasCandidate) {
+                Log.notice(Notice.warning("unused_setting", "the bean " + name + suffix + " sends no requests to the"
+                        + " candidate of " + name + ": inject ModelSplit<" + type.getSimpleName() + "> instead"));
+            }
+            return opened.get().sides().getFirst().model();
+        });
+        if (hasCandidate) { current.setLazyInit(true); }
+        registry.registerBeanDefinition(name + suffix, current);
     }
 
     /** The model's own property has priority over Spring AI's choice of a provider. */
@@ -71,18 +90,20 @@ final class ModelBeans implements ImportBeanDefinitionRegistrar {
 
     /** Loaded only if the application has Spring AI. */
     private static final class ChatBeans {
-        static RootBeanDefinition of(String name, HoneProperties.Model properties, Supplier<LocalModel> model,
-                BeanFactory beans) {
+        static RootBeanDefinition of(String name, HoneProperties.Model properties,
+                Supplier<ModelSplit<LocalModel>> opened, BeanFactory beans) {
             return bean(name, ChatModel.class, () -> {
                 ObservationRegistry observations = beans.getBeanProvider(ObservationRegistry.class)
                         .getIfUnique(() -> ObservationRegistry.NOOP);
-                ChatModel chat = new HoneChatModel(model.get(), name, defaults("hone.models." + name, properties),
-                        beans.getBeanProvider(ToolCallingManager.class)
-                                .getIfUnique(
-                                        () -> ToolCallingManager.builder().observationRegistry(observations).build()),
-                        observations, beans.getBeanProvider(ChatModelObservationConvention.class).getIfUnique());
+                ReplyOptions defaults = defaults("hone.models." + name, properties);
+                ToolCallingManager tools = beans.getBeanProvider(ToolCallingManager.class)
+                        .getIfUnique(() -> ToolCallingManager.builder().observationRegistry(observations).build());
+                ModelSplit<HoneChatModel> split = opened.get().map(side -> new HoneChatModel(side.model(), name, defaults,
+                        tools, observations, beans.getBeanProvider(ChatModelObservationConvention.class).getIfUnique()));
                 Recorder recorder = beans.getBeanProvider(Recorder.class).getIfUnique();
-                return recorder == null ? chat : new RecordingChatModel(chat, recorder);
+                if (split.sides().size() > 1) { return new SplitChatModel(split, recorder); }
+                ModelSplit.Side<HoneChatModel> only = split.choose();
+                return recorder == null ? only.model() : new RecordingChatModel(only.model(), recorder, only.version());
             });
         }
 

@@ -1,6 +1,7 @@
 package dev.hone.spring;
 
 import module java.base;
+import dev.hone.runtime.ModelVersion;
 import dev.hone.runtime.Recorder;
 import dev.hone.text.DataException;
 import org.springframework.ai.chat.messages.AssistantMessage;
@@ -28,11 +29,24 @@ public final class RecordingChatModel implements ChatModel {
 
     private final ChatModel model;
     private final Recorder recorder;
+    private final Optional<ModelVersion> version;
 
-    /** @param recorder remains open; the caller closes it */
-    public RecordingChatModel(ChatModel model, Recorder recorder) {
+    /**
+     * Records the replies under the model's name in the responses; see {@link Recorder#register}.
+     *
+     * @param recorder remains open; the caller closes it
+     */
+    public RecordingChatModel(ChatModel model, Recorder recorder) { this(model, recorder, Optional.empty()); }
+
+    /** Records the replies under this name and version. */
+    public RecordingChatModel(ChatModel model, Recorder recorder, ModelVersion version) {
+        this(model, recorder, Optional.of(version));
+    }
+
+    private RecordingChatModel(ChatModel model, Recorder recorder, Optional<ModelVersion> version) {
         this.model = model;
         this.recorder = recorder;
+        this.version = version;
     }
 
     @Override
@@ -113,8 +127,8 @@ public final class RecordingChatModel implements ChatModel {
                     .anyMatch(message -> message instanceof MediaContent content && !content.getMedia().isEmpty());
             if (id.isEmpty() || callsTools || media) { return; }
             try {
-                id = recorder.record(id, modelName, Conversion.messages(withoutThinking(prompt)), text.toString(),
-                        truncated);
+                id = recorder.record(id, version.orElseGet(() -> recorder.version(modelName)),
+                        Conversion.messages(withoutThinking(prompt)), text.toString(), truncated);
             } catch (DataException _) {
                 // An earlier tool call has arguments that are no JSON. No training could use this conversation.
             }

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import module java.base;
 import dev.hone.rollout.chat.LocalModel;
 import dev.hone.runtime.LocalClassifier;
+import dev.hone.runtime.ModelSplit;
 import dev.hone.runtime.Recorder;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.ai.chat.client.ChatClient;
 import org.springframework.ai.chat.model.ChatModel;
 import org.springframework.ai.chat.observation.ChatModelMeterObservationHandler;
 import org.springframework.ai.chat.observation.ChatModelObservationContext;
@@ -31,6 +33,8 @@ import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 import org.springframework.util.ReflectionUtils;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 @Tag("slow")
 class HoneAutoConfigurationTest {
@@ -139,6 +143,8 @@ class HoneAutoConfigurationTest {
             hone.models.chat.temperature     | -1                      | at least 0
             hone.models.chat.dtype           | fp8                     | fp8
             hone.models.chat.path            | FOLDER/chat             | unbound
+            hone.models.chat.candidate.location | FOLDER/missing       | missing
+            hone.models.chat.candidate.share | 10                      | from 0 to 1
             hone.recorder.folder             | FOLDER/chat/config.json | config.json
             """)
     void aMistakeStopsTheStartWithTheNameOfItsProperty(String property, String value, String reason) {
@@ -193,13 +199,68 @@ class HoneAutoConfigurationTest {
     }
 
     @Test
-    void theRecorderGetsRedactedTexts(@TempDir Path feedback) {
+    void theRecorderGetsRedactedTextsAndTheVersions(@TempDir Path feedback) throws IOException {
         both.withPropertyValues("hone.recorder.folder=" + feedback)
                 .withBean(Redactor.class, () -> text -> text.replace("Kim", "[name]")).run(context -> {
                     String id = context.getBean(ChatModel.class).call(new Prompt("I am Kim")).getMetadata().getId();
                     assertThat(context.getBean(Recorder.class).rate(id, true)).isTrue();
+                    context.getBean(Recorder.class).recordClass("router", "a cat", "c0");
                 });
         assertThat(feedback.resolve("records.jsonl")).content().contains("I am [name]").doesNotContain("Kim");
+        assertThat(records(feedback)).allMatch(row -> row.path("version").asString().matches("[0-9a-f]{12}"))
+                .map(row -> Path.of(row.path("location").asString()))
+                .containsExactly(folder.resolve("chat"), folder.resolve("router"));
+    }
+
+    private static List<JsonNode> records(Path feedback) throws IOException {
+        return Files.readAllLines(feedback.resolve("records.jsonl")).stream().map(JsonMapper.shared()::readTree).toList();
+    }
+
+    record Routers(ModelSplit<LocalClassifier> split) {}
+
+    @Test
+    void aCandidateGetsItsShareOfTheCallersAndItsOwnMeters(@TempDir Path feedback) {
+        both.withPropertyValues("hone.recorder.folder=" + feedback, "hone.models.chat.version=old",
+                "hone.models.chat.candidate.location=" + folder.resolve("chat"), "hone.models.chat.candidate.version=new",
+                "hone.models.chat.candidate.share=0.5", "hone.classifiers.router.candidate.share=1",
+                "hone.classifiers.router.candidate.location=" + folder.resolve("router"),
+                "hone.classifiers.router.candidate.version=next").withBean(Routers.class).run(context -> {
+                    MeterRegistry meters = new SimpleMeterRegistry();
+                    context.getBean(MeterBinder.class).bindTo(meters);
+                    Recorder recorder = context.getBean(Recorder.class);
+                    ChatClient client = ChatClient.create(context.getBean(ChatModel.class));
+                    for (int i = 0; i < 16; i++) {
+                        int caller = i / 2;
+                        ChatClient.ChatClientRequestSpec request = client.prompt()
+                                .user(user -> user.text("Hi").metadata(HoneChatModel.CALLER, caller));
+                        recorder.rate((i % 2 == 0 ? request.call().chatResponse() : request.stream().chatResponse().blockLast())
+                                .getMetadata().getId(), true);
+                    }
+                    Map<String, List<String>> sides = records(feedback).stream()
+                            .collect(Collectors.groupingBy(row -> row.path("caller").asString(),
+                                    Collectors.mapping(row -> row.path("version").asString(), Collectors.toList())));
+                    assertThat(sides.values()).hasSize(8).containsOnly(List.of("old", "old"), List.of("new", "new"));
+                    long expected = 2L * Collections.frequency(sides.values(), List.of("new", "new"));
+                    assertThat(meters.get("hone.ratings").tags("version", "new", "rating", "good").counter().count())
+                            .isEqualTo(expected);
+                    await().until(() -> meters.get("hone.requests").tags("version", "new", "outcome", "answered").timer()
+                            .count() == expected);
+
+                    ModelSplit.Side<LocalClassifier> side = context.getBean(Routers.class).split().choose();
+                    assertThat(side.model()).isNotSameAs(context.getBean(LocalClassifier.class));
+                    recorder.correct(recorder.recordClass(side.version(), "a cat", side.model().answer("a cat")), "c1");
+                    assertThat(meters.get("hone.corrections").tags("version", "next").counter().count()).isOne();
+                    assertThat(health(context)).contains("classifiers.router.candidate", "version=next", "share=1.0",
+                            folder.resolve("router").toString());
+                    context.close();
+                    assertThat(side.model().isOpen()).isFalse();
+                });
+    }
+
+    @Test
+    void aCandidateWithTheSameFilesNeedsAVersion() {
+        both.withPropertyValues("hone.classifiers.router.candidate.location=" + folder.resolve("router")).run(context -> assertThat(
+                context).getFailure().hasMessageContaining("hone.classifiers.router.candidate.version"));
     }
 
     @ParameterizedTest

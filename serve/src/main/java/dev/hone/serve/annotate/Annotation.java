@@ -3,6 +3,7 @@ package dev.hone.serve.annotate;
 import module java.base;
 import dev.hone.config.Checks;
 import dev.hone.config.io.Notice;
+import dev.hone.config.io.TryParse;
 import dev.hone.serve.ApiException;
 import dev.hone.serve.Fields;
 import dev.hone.serve.Json;
@@ -38,8 +39,9 @@ public final class Annotation implements AutoCloseable {
     private final AnnotationSettings settings;
     private final String guidelines;
     private final Task task;
-    private final SyncedLog records;
-    private final SyncedLog log;
+    /** The open logs. Unless the task is a review, the first one has the records. */
+    private final List<SyncedLog> logs = new ArrayList<>();
+    private final Optional<Corrections> corrections;
     private final Annotations annotations;
     private final Deque<List<Message>> prompts = new ArrayDeque<>();
     private final List<List<Message>> all = new ArrayList<>();
@@ -67,34 +69,34 @@ public final class Annotation implements AutoCloseable {
         this.guidelines = settings.guidelineText();
         this.writer = writer;
         this.notes = notes;
-        Map<String, Item> stored = new LinkedHashMap<>();
-        AnnotationFolder folder = new AnnotationFolder(settings.out());
-        this.records = SyncedLog.open(folder.records(), row -> {
-            Item item = Item.of(row);
-            stored.put(item.id(), item);
-        }, notes);
         try {
-            List<Item> data = settings.data().isEmpty()
-                    ? List.of()
-                    : ItemReader.read(settings.data(), columns, variables::put, notes);
-            this.task = settings.task().orElseGet(() -> usual(Stream.concat(stored.values().stream(), data.stream())
-                    .toList(), writer.isPresent(), settings.newPrompts()));
-            if (folder.isRecorded()) { requireTask(AnnotationFolder.RECORDED_TASK); }
-            List<Judgement> former = new ArrayList<>();
-            this.log = SyncedLog.open(folder.judgements(), row -> {
-                requireTask(row.path("task").asString(task.text()));
-                former.add(Judgement.of(row));
-            }, notes);
-            this.annotations = new Annotations(task, settings, InstantSource.system(), log,
-                    new OpenRecords(settings.out().resolve("open.jsonl")), former);
-            try {
+            if (settings.isReview()) {
+                Corrections found = new Corrections(settings, logs::add, notes);
+                this.task = Task.REVIEW;
+                this.corrections = Optional.of(found);
+                this.annotations = new Annotations(task, settings, InstantSource.system(), found::log,
+                        new OpenRecords(found.openRecords()), found.former());
+                annotations.add(found.items());
+            } else {
+                Map<String, Item> stored = new LinkedHashMap<>();
+                AnnotationFolder folder = new AnnotationFolder(settings.out());
+                logs.add(SyncedLog.open(folder.records(), row -> {
+                    Item item = Item.of(row);
+                    stored.put(item.id(), item);
+                }, notes));
+                List<Item> data = settings.data().isEmpty()
+                        ? List.of()
+                        : ItemReader.read(settings.data(), columns, variables::put, notes);
+                this.task = settings.task().orElseGet(() -> usual(
+                        Stream.concat(stored.values().stream(), data.stream()).toList(), writer.isPresent(),
+                        settings.newPrompts()));
+                this.corrections = Optional.empty();
+                this.annotations = open(folder, task, settings, logs::add, notes);
                 take(stored, task == Task.TREE ? Trees.roots(settings.newPrompts(), data) : data);
-            } catch (RuntimeException refused) {
-                log.close();
-                throw refused;
+                mentionCorrections();
             }
         } catch (RuntimeException refused) {
-            records.close();
+            logs.forEach(SyncedLog::close);
             throw refused;
         }
         this.worker = Thread.ofPlatform().name("annotation").daemon().start(this::work);
@@ -106,9 +108,27 @@ public final class Annotation implements AutoCloseable {
         return writes || most > 1 ? Task.RANK : most == 1 ? Task.YES_NO : Task.WRITE;
     }
 
-    private void requireTask(String former) {
-        new Checks().require(former.equals(task.text()), "task", task.text(), former + ", as before in "
-                + settings.out(), "Use a different out folder for a different task.").done();
+    private static Annotations open(AnnotationFolder folder, Task task, AnnotationSettings settings,
+            Consumer<SyncedLog> opened, Consumer<String> notes) {
+        Consumer<String> requireTask = former -> new Checks().require(former.equals(task.text()), "task", task.text(),
+                former + ", as before in " + settings.out(), "Use a different out folder for a different task.").done();
+        if (folder.isRecorded()) { requireTask.accept(AnnotationFolder.RECORDED_TASK); }
+        List<Judgement> former = new ArrayList<>();
+        SyncedLog log = SyncedLog.open(folder.judgements(), row -> {
+            requireTask.accept(row.path("task").asString(task.text()));
+            former.add(Judgement.of(row));
+        }, notes);
+        opened.accept(log);
+        return new Annotations(task, settings, InstantSource.system(), _ -> log,
+                new OpenRecords(settings.out().resolve("open.jsonl")), former);
+    }
+
+    private void mentionCorrections() {
+        Stream.concat(settings.data().stream(), Stream.of(settings.out().toString()))
+                .filter(input -> TryParse.path(AnnotationFolder.withoutPart(input))
+                        .filter(path -> !AnnotationFolder.below(path).isEmpty()).isPresent())
+                .findFirst().ifPresent(input -> notes.accept("the task " + task.text() + " does not show the corrections in "
+                        + input + ". To accept or reject them, or to choose a class, use --task review"));
     }
 
     private void take(Map<String, Item> stored, List<Item> data) {
@@ -119,7 +139,7 @@ public final class Annotation implements AutoCloseable {
                 few++;
                 all.add(item.prompt());
             } else if (stored.putIfAbsent(item.id(), item) == null) {
-                records.append(item.json());
+                logs.getFirst().append(item.json());
                 annotations.add(List.of(item));
             }
         }
@@ -232,7 +252,7 @@ public final class Annotation implements AutoCloseable {
                         : ", and the training files have them only as bad examples") + ": raise --max_new_tokens")
                         .sendTo(notes);
             }
-            records.append(item.json());
+            logs.getFirst().append(item.json());
             annotations.add(List.of(item));
         }
     }
@@ -259,7 +279,7 @@ public final class Annotation implements AutoCloseable {
     /** Writes the rows for training if there are new judgements. Returns the number of rows by file. */
     public synchronized Map<String, Integer> save() {
         long version = annotations.version();
-        if (version == written) { return Map.of(); }
+        if (version == written || task == Task.REVIEW) { return Map.of(); } // training reads the reviews themselves
         Map<String, Integer> rows = TrainingRows.write(settings, task, annotations);
         written = version;
         return rows;
@@ -343,11 +363,12 @@ public final class Annotation implements AutoCloseable {
                 });
     }
 
-    private static Map<String, Object> view(Item item, String annotator, Optional<Judgement> judgement) {
+    private Map<String, Object> view(Item item, String annotator, Optional<Judgement> judgement) {
         List<String> answers = item.order(annotator).stream().map(item.answers()::get).toList();
         return Json.object("item", item.id(), "prompt", Item.turns(item.prompt()), "answers", answers, "truncated",
                 answers.stream().map(item.truncated()::contains).toList(), "judgement",
-                Json.orNull(judgement.map(each -> JudgementForm.view(each, item))));
+                Json.orNull(judgement.map(each -> JudgementForm.view(each, item))), "review",
+                Json.orNull(corrections.map(all -> all.view(item.id()))));
     }
 
     private Response judge(Request request) throws IOException {
@@ -356,7 +377,7 @@ public final class Annotation implements AutoCloseable {
         Item item = annotations.require(form.requiredText("item"));
         Judgement judgement = JudgementForm.read(form, item, annotator, task, settings.scale(), Instant.now());
         try {
-            annotations.submit(judgement);
+            annotations.submit(corrections.map(all -> all.complete(judgement)).orElse(judgement));
         } catch (UncheckedIOException full) {
             Notice.warning("not_saved", String.valueOf(full.getMessage())).sendTo(notes);
             throw ApiException.of(503, "the annotation could not be stored: " + full.getMessage());
@@ -376,8 +397,7 @@ public final class Annotation implements AutoCloseable {
             }
         }
         save();
-        log.close();
-        records.close();
+        logs.forEach(SyncedLog::close);
         if (interrupted) { Thread.currentThread().interrupt(); }
     }
 }

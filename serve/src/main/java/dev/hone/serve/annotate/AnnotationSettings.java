@@ -10,12 +10,13 @@ import dev.hone.config.SettingGroup;
 public record AnnotationSettings(
         @Setting(names = Setting.Names.DATASET, doc = "Files with prompts, with or without answers: all formats that training reads. Not needed to continue in a folder.")
         List<String> data,
-        @Setting(value = "annotations", doc = "Folder for the annotations and the exported training rows. Use the same"
+        @Setting(value = AnnotationSettings.OUT, doc = "Folder for the annotations and the exported training rows. Use the same"
                 + " folder again to continue.")
         Path out,
         @Setting(doc = "Annotation task: rank answers, write answers, answer a question with yes_no, rate on a"
-                + " scale, or grow a tree of conversations. Default: tree with new_prompts, rank if records have several"
-                + " answers or a model generates them, yes_no if they have one, otherwise write.")
+                + " scale, grow a tree of conversations, or review the corrections in a recorder's folder. Default: tree"
+                + " with new_prompts, rank if records have several answers or a model generates them, yes_no if they"
+                + " have one, otherwise write.")
         Optional<Task> task,
         @Setting(doc = "Question for yes_no and scale. Default: whether the answer is good, or how good it is.")
         String question,
@@ -33,6 +34,7 @@ public record AnnotationSettings(
         int newPrompts,
         @Setting(min = 1, max = 100, doc = "tree: turns after which a conversation is complete. Default: 4.")
         Optional<Integer> maxTurns) {
+    static final String OUT = "annotations";
     private static final int LONGEST = 100_000;
 
     public AnnotationSettings {
@@ -45,6 +47,10 @@ public record AnnotationSettings(
                         maxTurns.orElse(0), "no value without the task tree")
                 .done();
     }
+
+    public boolean isReview() { return task.equals(Optional.of(Task.REVIEW)); }
+
+    boolean hasDefaultOut() { return out.equals(Path.of(OUT)); }
 
     /**
      * The guidelines' text; empty if there are none.

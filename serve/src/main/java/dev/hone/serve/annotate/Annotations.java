@@ -16,7 +16,8 @@ final class Annotations {
     private final Task task;
     private final int wanted;
     private final InstantSource clock;
-    private final SyncedLog log;
+    /** The log for each record. */
+    private final Function<String, SyncedLog> logs;
     private final Map<String, Item> items = new LinkedHashMap<>();
     private final Trees trees;
     /** The records from which those of {@link Task#TREE} grow. */
@@ -28,13 +29,13 @@ final class Annotations {
     private final Set<String> seen = new HashSet<>();
     private long version;
 
-    Annotations(Task task, AnnotationSettings settings, InstantSource clock, SyncedLog log, OpenRecords open,
-            List<Judgement> former) {
+    Annotations(Task task, AnnotationSettings settings, InstantSource clock, Function<String, SyncedLog> logs,
+            OpenRecords open, List<Judgement> former) {
         this.task = task;
         this.wanted = settings.annotatorsPerRecord();
         this.trees = new Trees(settings);
         this.clock = clock;
-        this.log = log;
+        this.logs = logs;
         this.open = open;
         former.forEach(this::count);
     }
@@ -109,7 +110,7 @@ final class Annotations {
     synchronized void submit(Judgement judgement) {
         if (seen.contains(judgement.id())) { return; }
         Item item = require(judgement.item());
-        log.append(judgement.json(task.text(), item.model(), item.order(judgement.annotator())));
+        logs.apply(item.id()).append(judgement.json(task.text(), item.model(), item.order(judgement.annotator())));
         count(judgement);
         if (task == Task.TREE) {
             items.clear();

@@ -63,7 +63,7 @@ final class JudgementForm {
             case WRITE, TREE -> {
                 if (given.text().isEmpty()) { throw ApiException.badField("text", "the written answer is empty"); }
             }
-            case YES_NO, SCALE -> {
+            case YES_NO, SCALE, REVIEW -> {
                 double least = task == Task.SCALE ? 1 : 0;
                 double most = task == Task.SCALE ? scale : 1;
                 if (scores.size() != item.answers().size()

@@ -13,7 +13,9 @@ public enum Task {
     /** Rate each answer on a scale. */
     SCALE,
     /** Write first prompts, and the next turn of a conversation in either role. */
-    TREE;
+    TREE,
+    /** Accept or reject the corrections in a recorder's folder, or choose the class. */
+    REVIEW;
 
     /** The name in settings and files, in lower case. */
     public String text() { return name().toLowerCase(Locale.ROOT); }

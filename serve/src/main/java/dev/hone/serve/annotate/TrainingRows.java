@@ -113,7 +113,7 @@ final class TrainingRows {
                             "scores", usable.stream().map(values::get).toList());
                 }
             }
-            case WRITE, TREE -> {
+            case WRITE, TREE, REVIEW -> {
                 /* written answers follow */ }
         }
         done.stream().map(Judgement::text).filter(text -> !text.isEmpty() && mayTeach(item, text)).distinct()

@@ -32,11 +32,16 @@ public final class Board {
 
     private final Path folder;
     private final RunFinder finder;
+    private final RecorderFolders recorders;
     private final Optional<RunStarter> starter;
     private final SequencedMap<Path, RunCurves> curves = new LinkedHashMap<>(16, 0.75f, true);
 
     /** @param starter starts runs from the page; without it, the page only watches */
-    public Board(Path folder, Optional<RunStarter> starter) {
+    public Board(Path folder, Optional<RunStarter> starter) { this(folder, RecorderFolders.NONE, starter); }
+
+    /** A board that also shows the ratings of a service's users. */
+    public Board(Path folder, RecorderFolders recorders, Optional<RunStarter> starter) {
+        this.recorders = recorders;
         this.folder = folder.toAbsolutePath().normalize();
         this.finder = new RunFinder(this.folder);
         this.starter = starter;
@@ -52,7 +57,9 @@ public final class Board {
                 Route.get("/board/download", "Returns a report or an exported file of `?run=` by its `name`.",
                         request -> download(run(request), request.query("name").orElse(""))),
                 Route.get("/board/about", "Returns the settings and the log of `?run=`.",
-                        request -> Response.json(about(run(request)))));
+                        request -> Response.json(about(run(request)))),
+                Route.get("/board/ratings", "Lists the folders of recorders, and compares the versions in `?folder=`.",
+                        request -> Response.json(recorders.ratings(request.query("folder")))));
         return Stream.concat(watching.stream(),
                 starter.stream().flatMap(each -> each.routes(this::run, finder::refresh).stream())).toList();
     }

@@ -26,13 +26,13 @@ public final class Pages {
     /** The page of {@link dev.hone.serve.board.Board}, and a chat page for the trained models. */
     public static List<Route> board() {
         return pages(Map.of("/", "board.html", "/chat", "chat.html"),
-                Stream.concat(CHAT.stream(), Stream.of("board-page.js", "start.js", "columns.js")).toList());
+                Stream.concat(CHAT.stream(), Stream.of("board-page.js", "start.js", "columns.js", "ratings.js")).toList());
     }
 
     /** The page of {@link dev.hone.serve.annotate.Annotation}. */
     public static List<Route> annotation() {
         return pages(Map.of("/", "annotate.html"),
-                List.of("annotate.css", "annotate.js", "markdown.js", "markdown-it.js"));
+                List.of("annotate.css", "annotate.js", "review.js", "markdown.js", "markdown-it.js"));
     }
 
     /** @param html the pages by their paths */

@@ -1,6 +1,7 @@
 // The annotation page. What an annotator enters is kept in the browser until the server has stored it.
 import { ask, make } from '/pages/dom.js';
 import { markdown } from '/pages/markdown.js';
+import { reviewCards, reviewQuestion, reviewResult } from '/pages/review.js';
 
 const $ = id => document.getElementById(id);
 const NAME = 'hone-annotator';
@@ -13,6 +14,7 @@ const KEYS = {
   write: [['Ctrl Enter', 'submit while you write']],
   tree: [['Ctrl Enter', 'submit while you write']],
   yes_no: [['y n', 'yes or no'], ['↑ ↓', 'other answer']],
+  review: [['y n', 'accept or reject'], ['1 2 3 …', 'choose the class'], ['e', 'write the right answer']],
   scale: [['1 2 3 …', 'value'], ['↑ ↓', 'other answer']],
 };
 const COMMON = [['Enter', 'submit'], ['d', 'keep as a draft'], ['s', 'skip'], ['u', 'undo: open the last record again']];
@@ -57,6 +59,8 @@ async function insist(path, body, kept = '') {
 }
 
 const writes = () => about.task === 'write' || about.task === 'tree';
+
+const reviews = () => about.task === 'review';
 
 /** Whether the annotator writes the user's turn. */
 const asks = () => about.task === 'tree' && [undefined, 'system', 'assistant'].includes(record.prompt.at(-1)?.role);
@@ -116,6 +120,7 @@ function turn({ role, content }) {
 }
 
 function question() {
+  if (reviews()) { return about.question || reviewQuestion(record.review); }
   const several = record.answers.length > 1;
   return { rank: 'Which answer is best, which is next?', write: 'Write the best answer.',
     tree: asks() ? `Write the user's ${record.prompt.length ? 'next message' : 'first prompt'}.` : 'Write the best answer.',
@@ -127,9 +132,10 @@ function question() {
 function view() {
   const field = make('textarea', { id: 'text', value: entry.text, dir: 'auto', 'aria-label': asks() ? 'Written prompt' : 'Written answer',
     placeholder: asks() ? 'What a user would write' : writes()
-    ? 'The answer that the model should learn' : 'A better answer, which the model should learn',
-  oninput: () => { entry.text = field.value; keep(); update(); } });
-  const written = make('div', { id: 'written', hidden: !writes() && !entry.text }, field);
+    ? 'The answer that the model should learn' : record.review?.classes.length ? 'The name of the class' : 'A better answer, which the model should learn',
+  oninput: () => { entry.text = field.value; if (reviews()) { entry.scores = [0]; } keep(); update(); } });
+  const listed = reviews() && (entry.scores[0] === 1 || record.review.classes.includes(entry.text));
+  const written = make('div', { id: 'written', hidden: listed || !writes() && !entry.text }, field);
   const actions = make('div', { className: 'actions' });
   const answers = make('div', { className: 'answers', role: 'group', 'aria-label': 'Answers' });
   const order = make('span', { className: 'order', role: 'status' });
@@ -142,7 +148,7 @@ function view() {
 function update() {
   const { answers, actions } = update.parts;
   const focused = document.activeElement?.dataset?.name;
-  answers.replaceChildren(...record.answers.map(answer));
+  answers.replaceChildren(...(reviews() ? reviewCards(record, entry, { decide, edit }) : record.answers.map(answer)));
   const button = (name, key, textContent, onclick, more = {}) =>
     make('button', { 'data-name': name, className: 'keyless', 'aria-keyshortcuts': key, onclick, ...more }, textContent + ' ',
       make('kbd', { 'aria-hidden': 'true', textContent: key }));
@@ -153,7 +159,7 @@ function update() {
       button('edit', 'e', 'Write a better one', edit)] : []),
     make('span', { className: 'space' }),
     button('undo', 'u', 'Undo', undo), button('draft', 'd', 'Draft', () => send('draft')), button('skip', 's', 'Skip', () => send('skipped')));
-  update.parts.order.textContent = rank ? told() : '';
+  update.parts.order.textContent = rank ? told() : reviews() ? reviewResult(record.review, entry) : '';
   if (focused) { document.querySelector(`[data-name="${focused}"]`)?.focus(); }
 }
 
@@ -240,9 +246,18 @@ function rate(place, value) {
   changed();
 }
 
+/** Sets the right answer of a review; an empty one rejects the correction. */
+function decide(right) {
+  entry.scores = [right && right === record.review.proposal ? 1 : 0];
+  entry.text = update.parts.field.value = entry.scores[0] ? '' : right;
+  update.parts.written.hidden = true;
+  changed();
+}
+
 /** Opens the text field with the best answer, to improve it. */
 function edit() {
   update.parts.written.hidden = false;
+  if (reviews() && !entry.text && !record.review.classes.length) { update.parts.field.value = record.review.proposal; }
   if (!entry.text && entry.groups.length) { improve(record.answers[entry.groups[0][0]]); }
   update.parts.field.focus();
 }
@@ -270,7 +285,7 @@ async function alone(work) {
 function send(state) {
   if (busy || !record?.item || state === 'done' && !complete()) { return; }
   const judgement = { id: crypto.randomUUID?.() ?? `${Date.now()}-${Math.random()}`, annotator, item: record.item, state,
-    groups: entry.groups, all_bad: entry.bad, text: entry.text, scores: about.task === 'yes_no' || about.task === 'scale' ? entry.scores : [],
+    groups: entry.groups, all_bad: entry.bad, text: entry.text, scores: ['yes_no', 'scale', 'review'].includes(about.task) ? entry.scores : [],
     seconds: (Date.now() - entry.since) / 1000, queue: $('queue').value };
   const key = UNSENT + '-' + judgement.id;
   keepAs(key, judgement);
@@ -342,7 +357,9 @@ function named() {
 const PRESSED = {
   Enter: () => send('done'), s: () => send('skipped'), d: () => send('draft'), u: undo,
   '=': () => about.task === 'rank' && equal(), 0: () => about.task === 'rank' && allBad(), Backspace: () => about.task === 'rank' && back(),
-  e: () => about.task === 'rank' && edit(), y: () => about.task === 'yes_no' && rate(entry.current, 1), n: () => about.task === 'yes_no' && rate(entry.current, 0),
+  e: () => (about.task === 'rank' || reviews()) && edit(),
+  y: () => reviews() ? decide(record.review.proposal) : about.task === 'yes_no' && rate(entry.current, 1),
+  n: () => reviews() ? decide('') : about.task === 'yes_no' && rate(entry.current, 0),
   ArrowDown: () => move(1), ArrowUp: () => move(-1),
 };
 
@@ -365,6 +382,7 @@ document.addEventListener('keydown', event => {
   if (pressed || arrows || !entry && event.key !== 'u') { return; }
   const number = Number(event.key) - 1;
   const action = PRESSED[event.key] ?? (number >= 0 && (about.task === 'rank' && number < record.answers.length ? () => choose(number)
+    : record.review?.classes[number] ? () => decide(record.review.classes[number])
     : about.task === 'scale' && number < about.scale ? () => rate(entry.current, number + 1) : undefined));
   if (action) {
     event.preventDefault();

@@ -1,9 +1,18 @@
 import { Board } from '/pages/board.js';
 import { ask } from '/pages/dom.js';
+import { showRatings } from '/pages/ratings.js';
 import { StartForm } from '/pages/start.js';
 
 const $ = id => document.getElementById(id);
-const form = new StartForm($('form'), run => board.expect(run));
+const form = new StartForm($('form'), run => { show('board'); board.expect(run); });
+
+/** Shows the runs, or the ratings of a service's users. */
+function show(view) {
+  $('board').hidden = view !== 'board';
+  $('ratings').hidden = view !== 'ratings';
+  $('switch').textContent = view === 'board' ? 'Show ratings' : 'Show runs';
+  if (view === 'ratings') { showRatings($('ratings'), $('recorder')?.value); }
+}
 
 /** Opens the form for a comparison of a run's model with its base. The user chooses the questions. */
 async function evaluate(id) {
@@ -34,4 +43,5 @@ const board = new Board($('board'), {
   },
   again: about => form.open(about),
 });
+$('switch').onclick = () => show($('board').hidden ? 'board' : 'ratings');
 $('start').onclick = () => form.open();

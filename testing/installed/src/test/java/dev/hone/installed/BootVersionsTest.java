@@ -105,7 +105,7 @@ class BootVersionsTest {
 
     private static String artifact(String fileName) { return fileName.replaceFirst("-\\d.*", ""); }
 
-    /** The build runs the example's test, which trains on corrections, and the tests of the starter. */
+    /** The build runs the example's test, which trains on corrections and serves both routers, and the tests of the starter. */
     @ParameterizedTest
     @MethodSource("chosenVersions")
     void thePackagedServiceAnswers(String boot) throws Exception {
@@ -182,9 +182,13 @@ class BootVersionsTest {
     private static String useService(URI service) throws Exception {
         assertThat(send(service, "/triage", TICKET, 200)).matches("\\{" + TEAM + ",\"urgent\":(true|false)}");
         String routed = send(service, "/tickets", TICKET, 200);
-        assertThat(routed).containsPattern(TEAM).contains("\"by\":\"assistant\"");
+        assertThat(routed).contains("\"team\":null", "\"by\":\"person\"");
+        String draft = send(service, "/drafts", TICKET, 200).replaceFirst("(?s).*\"id\":\"([^\"]+)\".*", "$1");
+        send(service, "/drafts/" + draft + "/rating", "{\"good\": true}", 204);
+        assertThat(send(service, "/actuator/metrics/hone.ratings", "", 200)).contains("\"value\":1.0");
         send(service, "/triage", "{\"text\": \"" + "Quince ".repeat(1000) + "\"}", 500);
-        assertThat(send(service, "/actuator/health", "", 200)).contains("models.assistant", "classifiers.router");
+        assertThat(send(service, "/actuator/health", "", 200)).contains("models.assistant", "classifiers.router",
+                "classpath:models/tiny");
         assertThat(send(service, "/actuator/metrics/hone.requests", "", 200)).contains("assistant", "router")
                 .doesNotContain("Quince");
         String id = routed.replaceFirst(".*\"id\":\"([^\"]+)\".*", "$1");

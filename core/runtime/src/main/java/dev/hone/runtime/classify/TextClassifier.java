@@ -35,6 +35,7 @@ public final class TextClassifier implements AutoCloseable {
     private static final int SCORED_TOGETHER = 1024;
 
     private final ModelText text;
+    private final Path folder;
     private final RewardModel model;
     private final int window;
     private final ExampleEncoder encoder;
@@ -65,11 +66,16 @@ public final class TextClassifier implements AutoCloseable {
             throw failure;
         }
         this(model, text, Families.window(text.folder(), model.classifier().window(model.backbone().longest())),
-                SCORED_TOGETHER);
+                SCORED_TOGETHER, folder);
     }
 
     /** For an open model. A caller that closes the model itself ends with {@link #stop}. */
     public TextClassifier(RewardModel model, ModelText text, int window, int batchTokens) {
+        this(model, text, window, batchTokens, text.folder());
+    }
+
+    private TextClassifier(RewardModel model, ModelText text, int window, int batchTokens, Path folder) {
+        this.folder = folder;
         this.model = model;
         this.text = text;
         this.window = window;
@@ -94,6 +100,9 @@ public final class TextClassifier implements AutoCloseable {
     public static ClassifierSpec spec(Path folder) {
         return classes(folder).isEmpty() ? ClassifierSpec.NONE : ClassifierSpec.read(HubConfig.read(folder));
     }
+
+    /** The folder of the weights. That of an adapter's tokenizer can be another. */
+    public Path folder() { return folder; }
 
     public ModelText text() { return text; }
 

@@ -3,6 +3,7 @@ package dev.hone.text.annotation;
 import module java.base;
 import dev.hone.config.Checks;
 import dev.hone.config.io.AtomicFiles;
+import dev.hone.text.DataException;
 import tools.jackson.databind.JsonNode;
 
 /** The files of the store in a folder. {@code hone annotate} or a recorder writes them. */
@@ -14,11 +15,38 @@ public record AnnotationFolder(Path path) {
     /** The key of a recorded reply or correction that is true if the redactor has changed its text. */
     public static final String REDACTED = "redacted";
 
+    private static final Pattern PART = Pattern.compile("(?s)(.+)(#(?:classes|replies))");
     /** The folders of recorders are searched down to this depth. */
     private static final int DEPTH = 3;
 
+    /** The end of an input that selects a part of a recorder's folder, such as {@code #classes}; or an empty text. */
+    public static String part(String input) {
+        Matcher name = PART.matcher(input);
+        return name.matches() ? name.group(2) : "";
+    }
+
+    public static String withoutPart(String input) { return input.substring(0, input.length() - part(input).length()); }
+
+    /** Whether an input includes the classes, or the replies. */
+    public static boolean selects(String input, boolean classes) { return !input.endsWith(classes ? "#replies" : "#classes"); }
+
     /** A folder if a recorder writes it, or else the folders of the recorders below it, such as those of a service's instances. */
     public static List<AnnotationFolder> below(Path folder) { return below(folder, DEPTH).toList(); }
+
+    /** Like {@link #below} for several folders, without duplicates. Each of them must have a recorder's folder. */
+    public static List<AnnotationFolder> require(List<Path> paths) {
+        Map<Path, AnnotationFolder> all = new LinkedHashMap<>();
+        for (Path path : paths) {
+            List<AnnotationFolder> found = below(path);
+            if (found.isEmpty()) {
+                throw new DataException(path + (Files.exists(path) ? " has no recorder.json" : " does not exist")
+                        + ", expected the folder of a recorder or a folder above it: name the folder that your service"
+                        + " records to" + (path.toString().contains("#") ? ", without #classes or #replies" : ""));
+            }
+            found.forEach(folder -> all.putIfAbsent(folder.path.toAbsolutePath().normalize(), folder));
+        }
+        return List.copyOf(all.values());
+    }
 
     private static Stream<AnnotationFolder> below(Path path, int depth) {
         AnnotationFolder folder = new AnnotationFolder(path);

@@ -68,7 +68,7 @@ public record Judgement(String id, String item, String annotator, Instant time, 
                 scores, seconds);
     }
 
-    Judgement withText(String other) {
+    public Judgement withText(String other) {
         return new Judgement(id, item, annotator, time, state, groups, allBad, other, scores, seconds);
     }
 

@@ -5,6 +5,7 @@ import dev.hone.config.Described;
 import dev.hone.config.Internal;
 import dev.hone.config.io.TryParse;
 import dev.hone.text.DataException;
+import dev.hone.text.annotation.AnnotationFolder;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 
@@ -86,11 +87,11 @@ public final class DataFiles {
 
     private static List<Path> files(String input) {
         if (isFolder(input)) { return below(Path.of(input)); }
-        if (!FeedbackRows.part(input).isEmpty()) {
-            List<Path> whole = TryParse.path(FeedbackRows.withoutPart(input)).filter(Files::exists)
+        if (!AnnotationFolder.part(input).isEmpty()) {
+            List<Path> whole = TryParse.path(AnnotationFolder.withoutPart(input)).filter(Files::exists)
                     .map(path -> Files.isDirectory(path) ? below(path) : List.of(path)).orElse(List.of());
             if (!whole.isEmpty() && whole.stream().allMatch(FeedbackRows::isNamed)) {
-                return whole.stream().map(file -> Path.of(file + FeedbackRows.part(input))).toList();
+                return whole.stream().map(file -> Path.of(file + AnnotationFolder.part(input))).toList();
             }
         }
         List<Path> files = TryParse.path(input).filter(path -> Files.isRegularFile(onDisk(path))).stream().toList();
@@ -135,7 +136,7 @@ public final class DataFiles {
     @Internal
     public static Path onDisk(Path found) {
         String name = String.valueOf(found.getFileName());
-        if (FeedbackRows.isNamed(found)) { return Path.of(FeedbackRows.withoutPart(found.toString())); }
+        if (FeedbackRows.isNamed(found)) { return Path.of(AnnotationFolder.withoutPart(found.toString())); }
         return withoutEncoding(name).equals(name) ? Workbook.file(found) : found.resolveSibling(withoutEncoding(name));
     }
 

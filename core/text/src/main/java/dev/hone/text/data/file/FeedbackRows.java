@@ -19,7 +19,6 @@ import tools.jackson.databind.node.ObjectNode;
  * stands for it, and {@code #classes} or {@code #replies} after the name selects a part. The recorder can be open.
  */
 final class FeedbackRows extends RowReader {
-    private static final Pattern PART = Pattern.compile("(?s)(.+)(#(?:classes|replies))");
     private static final double NEUTRAL = 0.5;
 
     private final LogReader records;
@@ -27,7 +26,6 @@ final class FeedbackRows extends RowReader {
     /** The ids of the corrections that the redactor has changed. */
     private final Set<String> redacted;
     private final FeedbackForm form;
-    private final String part;
     private final Deque<ObjectNode> pending = new ArrayDeque<>();
     /** For the rows so far, whether they are classes. */
     private final Set<Boolean> kinds = new HashSet<>();
@@ -39,16 +37,7 @@ final class FeedbackRows extends RowReader {
         this.judgements = judgements;
         this.redacted = redacted;
         this.form = form;
-        this.part = part(found.toString());
     }
-
-    /** The end of an input that selects a part, such as {@code #classes}; or an empty text. */
-    static String part(String input) {
-        Matcher name = PART.matcher(input);
-        return name.matches() ? name.group(2) : "";
-    }
-
-    static String withoutPart(String input) { return input.substring(0, input.length() - part(input).length()); }
 
     private static AnnotationFolder folder(Path file) {
         return new AnnotationFolder(Objects.requireNonNullElse(file.getParent(), Path.of("")));
@@ -56,7 +45,7 @@ final class FeedbackRows extends RowReader {
 
     /** Whether a file, with or without a part, means the folder of a recorder. */
     static boolean isNamed(Path found) {
-        return folder(found).records().toString().equals(withoutPart(found.toString())) && folder(found).isRecorded();
+        return folder(found).records().toString().equals(AnnotationFolder.withoutPart(found.toString())) && folder(found).isRecorded();
     }
 
     /** Whether a file is another one in the folder of a recorder, such as an export or a run, within a root folder. */
@@ -93,7 +82,7 @@ final class FeedbackRows extends RowReader {
             while (pending.isEmpty()) {
                 Optional<RecordedReply> next = records.next(RecordedReply::of);
                 if (next.isEmpty()) { return Optional.empty(); }
-                if (!part.equals(next.get().isClass() ? "#replies" : "#classes")) { add(next.get()); }
+                if (AnnotationFolder.selects(file.toString(), next.get().isClass())) { add(next.get()); }
             }
         } catch (IOException failure) {
             throw unreadable(file, failure);
