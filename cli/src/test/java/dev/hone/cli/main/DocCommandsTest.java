@@ -130,7 +130,7 @@ class DocCommandsTest {
     void theCommandsOfAPageWork(String page) throws IOException {
         prepare(page);
         if (page.endsWith("vision.md")) { preparePhotos(); }
-        if (page.endsWith("spring.md")) { prepareFeedback(); }
+        if (page.endsWith("spring.md") || page.endsWith("ratings.md")) { prepareFeedback(); }
         List<String> failed = new ArrayList<>();
         for (Line line : lines(page)) {
             String problem = line.run() ? run(line.text()) : unknownFlags(line.text());
