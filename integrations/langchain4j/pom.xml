@@ -14,6 +14,7 @@
   <description>LangChain4j's ChatModel on a model in the same process.</description>
 
   <properties>
+    <hone.forks>1</hone.forks>
     <langchain4j.version>1.24.0</langchain4j.version>
   </properties>
 

@@ -19,6 +19,7 @@ import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
 import dev.hone.tensor.TestDevice;
+import dev.hone.tensor.WithReferenceKernels;
 import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.autograd.Tape;
 import dev.hone.tensor.kernel.DecodeCache;
@@ -28,6 +29,7 @@ import dev.hone.testkit.Golden;
 import dev.hone.text.encode.Packed;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -179,14 +181,10 @@ class MixedModelsTest {
     /** The plain ops are those that run on a GPU. */
     @ParameterizedTest
     @ValueSource(strings = {"qwen3_5", "nemotron_h", "lfm2"})
+    @ExtendWith(WithReferenceKernels.class)
     void plainOpsComputeTheSame(String name) {
-        String before = System.setProperty("hone.kernels", "reference");
-        try {
-            gradientsAgreeAlsoWhenLayersAreRecomputed(Golden.path("mixed_models", name));
-            cachedEqualsFull(Golden.path("mixed_models", name));
-        } finally {
-            System.setProperty("hone.kernels", Objects.requireNonNullElse(before, ""));
-        }
+        gradientsAgreeAlsoWhenLayersAreRecomputed(Golden.path("mixed_models", name));
+        cachedEqualsFull(Golden.path("mixed_models", name));
     }
 
     @ParameterizedTest
