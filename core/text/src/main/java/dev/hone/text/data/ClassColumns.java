@@ -50,6 +50,11 @@ public record ClassColumns(String first, String text, String label, boolean seve
         return rows.isEmpty() ? Optional.empty() : new Search(new SampledColumns(rows), named, certain).find();
     }
 
+    /** Searches rows that are already read, if the user has named no columns. */
+    static Optional<ClassColumns> find(SampledColumns rows, boolean certain) {
+        return new Search(rows, Map.of(), certain).find();
+    }
+
     /**
      * Finds the texts for a trained classifier. The rows need no labels.
      *

@@ -42,8 +42,8 @@ public record DataPreview(List<String> columns, List<List<String>> rows, String 
         roles.put(TEXTS, inOrder(texts, "text"));
         roles.put(PROMPTS, inOrder(texts, "prompt"));
 
-        Optional<ClassColumns> named = ClassColumns.find(inputs, options, false);
-        Optional<ClassColumns> classes = named.or(() -> ClassColumns.find(inputs, options, true))
+        Optional<ClassColumns> named = ClassColumns.find(sampled, false);
+        Optional<ClassColumns> classes = named.or(() -> ClassColumns.find(sampled, true))
                 .filter(found -> !found.isPair() && !found.several());
         classes.ifPresent(found -> roles.put(CLASSES, found.roles()));
         if (named.isPresent()) {
