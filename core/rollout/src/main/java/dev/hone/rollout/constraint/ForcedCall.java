@@ -38,8 +38,9 @@ public record ForcedCall(String begin, Grammar grammar) {
                 throw new IllegalArgumentException("the parameters of " + name + ": " + mistake.getMessage(), mistake);
             }
         });
+        // Many tokenizers join the last braces and the line break. Without that token, a model does not end its last argument.
         return new ForcedCall(written.map(text -> text.substring(0, text.indexOf('{'))).orElse(""),
-                Grammar.choice(calls));
+                Grammar.sequence(Grammar.choice(calls), Grammar.optional(Grammar.text("\n"))));
     }
 
     /** The template's text of a JSON call, from the end of the reasoning to the first argument. */
