@@ -14,6 +14,7 @@ import dev.hone.text.DataException;
 import dev.hone.text.Image;
 import dev.hone.text.Message;
 import dev.hone.text.Role;
+import dev.hone.text.image.ImageTokenizer;
 import dev.langchain4j.agent.tool.ToolExecutionRequest;
 import dev.langchain4j.agent.tool.ToolSpecification;
 import dev.langchain4j.data.message.AiMessage;
@@ -33,6 +34,7 @@ import dev.langchain4j.model.chat.request.ResponseFormatType;
 import dev.langchain4j.model.chat.response.ChatResponse;
 import dev.langchain4j.model.output.FinishReason;
 import dev.langchain4j.model.output.TokenUsage;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -64,7 +66,7 @@ final class Conversion {
                 Map.of(), options);
     }
 
-    private static <T> Optional<T> given(@org.jspecify.annotations.Nullable T value) { return Optional.ofNullable(value); }
+    private static <T> Optional<T> given(@Nullable T value) { return Optional.ofNullable(value); }
 
     private static ChatRequest.ToolChoice choice(dev.langchain4j.model.chat.request.ChatRequest request,
             List<?> tools) {
@@ -108,22 +110,21 @@ final class Conversion {
             case AiMessage reply -> {
                 Map<String, Object> extras = new LinkedHashMap<>();
                 if (reply.thinking() != null) { extras.put("reasoning_content", reply.thinking()); }
-                if (reply.hasToolExecutionRequests()) {
-                    extras.put("tool_calls", reply.toolExecutionRequests().stream().map(call -> Map.of("id",
-                            given(call.id()).orElse("call00000"),
-                            "type", "function", "function", Map.of("name", call.name(), "arguments",
-                                    JSON.readValue(given(call.arguments()).filter(text -> !text.isBlank()).orElse("{}"),
-                                            Object.class))))
-                            .toList());
-                }
-                yield new Message(Role.ASSISTANT, given(reply.text()).orElse(""), extras);
+                yield new Message(Role.ASSISTANT, given(reply.text()).orElse(""), extras)
+                        .withToolCalls(reply.toolExecutionRequests().stream().map(Conversion::call).toList());
             }
             case ToolExecutionResultMessage result -> new Message(Role.TOOL, text(result.contents()),
-                    Map.of("tool_call_id", given(result.id()).orElse("call00000"), "name",
+                    Map.of("tool_call_id", id(result.id()), "name",
                             given(result.toolName()).orElse("")));
             default -> throw new UnsupportedFeatureException("unsupported message type " + message.type());
         };
     }
+
+    private static Message.Call call(ToolExecutionRequest call) {
+        return Message.Call.of(Map.of("id", id(call.id()), "name", call.name(), "arguments", given(call.arguments()).orElse("")));
+    }
+
+    private static String id(@Nullable String id) { return given(id).filter(text -> !text.isEmpty()).orElse(Message.Call.id(0)); }
 
     private static String text(List<Content> contents) {
         return Image.joined(contents.stream().map(content -> switch (content) {
@@ -146,8 +147,15 @@ final class Conversion {
                 .arguments(JSON.writeValueAsString(call.arguments())).build();
     }
 
+    private static boolean hasImage(ChatMessage message) {
+        return message instanceof UserMessage user && user.contents().stream().anyMatch(ImageContent.class::isInstance);
+    }
+
     /** Submits a request. Converts Hone's exceptions to LangChain4j's. */
     static Replies ask(LocalModel model, dev.langchain4j.model.chat.request.ChatRequest request) {
+        if (ImageTokenizer.of(model.tokenizer()).isEmpty() && request.messages().stream().anyMatch(Conversion::hasImage)) {
+            throw new UnsupportedFeatureException("images are not supported by this model: choose one that sees (docs/vision.md)");
+        }
         try {
             return model.ask(request(request, model.adapters()));
         } catch (QueueFullException full) {

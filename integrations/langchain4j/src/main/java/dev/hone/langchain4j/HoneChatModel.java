@@ -5,6 +5,7 @@ import dev.hone.rollout.chat.LocalModel;
 import dev.hone.rollout.chat.Replies;
 import dev.langchain4j.model.chat.Capability;
 import dev.langchain4j.model.chat.ChatModel;
+import dev.langchain4j.model.chat.listener.ChatModelListener;
 import dev.langchain4j.model.chat.request.ChatRequest;
 import dev.langchain4j.model.chat.request.ChatRequestParameters;
 import dev.langchain4j.model.chat.response.ChatResponse;
@@ -30,6 +31,9 @@ public record HoneChatModel(LocalModel model, ChatRequestParameters defaultReque
     @Override
     public Set<Capability> supportedCapabilities() { return Set.of(Capability.RESPONSE_FORMAT_JSON_SCHEMA); }
 
+    /** This model, with listeners for its requests, responses and errors. */
+    public ChatModel withListeners(ChatModelListener... listeners) { return new Listened(this, List.of(listeners)); }
+
     @Override public ChatResponse doChat(ChatRequest request) {
         return Conversion.response(request, Conversion.ask(model, request).await(event -> {}).getFirst());
     }
@@ -47,5 +51,15 @@ public record HoneChatModel(LocalModel model, ChatRequestParameters defaultReque
             }
         });
         return response;
+    }
+
+    private record Listened(HoneChatModel model, List<ChatModelListener> listeners) implements ChatModel {
+        @Override public ChatRequestParameters defaultRequestParameters() { return model.defaultRequestParameters(); }
+
+        @Override public Set<Capability> supportedCapabilities() { return model.supportedCapabilities(); }
+
+        @Override public ChatResponse doChat(ChatRequest request) { return model.doChat(request); }
+
+        @Override public CompletableFuture<ChatResponse> doChatAsync(ChatRequest request) { return model.doChatAsync(request); }
     }
 }

@@ -4,6 +4,7 @@ import module java.base;
 import dev.hone.rollout.chat.LocalModel;
 import dev.langchain4j.model.chat.Capability;
 import dev.langchain4j.model.chat.StreamingChatModel;
+import dev.langchain4j.model.chat.listener.ChatModelListener;
 import dev.langchain4j.model.chat.request.ChatRequest;
 import dev.langchain4j.model.chat.request.ChatRequestParameters;
 import dev.langchain4j.model.chat.response.ChatModelStreamingEvent;
@@ -13,6 +14,8 @@ import dev.langchain4j.model.chat.response.PartialResponse;
 import dev.langchain4j.model.chat.response.PartialResponseContext;
 import dev.langchain4j.model.chat.response.PartialThinking;
 import dev.langchain4j.model.chat.response.PartialThinkingContext;
+import dev.langchain4j.model.chat.response.PartialToolCall;
+import dev.langchain4j.model.chat.response.PartialToolCallContext;
 import dev.langchain4j.model.chat.response.StreamingChatResponseHandler;
 
 /**
@@ -30,6 +33,9 @@ public record HoneStreamingChatModel(LocalModel model,
 
     @Override
     public Set<Capability> supportedCapabilities() { return Set.of(Capability.RESPONSE_FORMAT_JSON_SCHEMA); }
+
+    /** This model, with listeners for its requests, responses and errors. A refused request then goes to {@code onError}. */
+    public StreamingChatModel withListeners(ChatModelListener... listeners) { return new Listened(this, List.of(listeners)); }
 
     /** An exception of the handler goes to its {@code onError}, and the reply continues. */
     @Override public void doChat(ChatRequest request, StreamingChatResponseHandler handler) {
@@ -66,6 +72,7 @@ public record HoneStreamingChatModel(LocalModel model,
         switch (event) {
             case PartialThinking part -> handler.onPartialThinking(part, new PartialThinkingContext(stream));
             case PartialResponse part -> handler.onPartialResponse(part, new PartialResponseContext(stream));
+            case PartialToolCall part -> handler.onPartialToolCall(part, new PartialToolCallContext(stream));
             case CompleteToolCall call -> handler.onCompleteToolCall(call);
             case CompleteResponse end -> handler.onCompleteResponse(end.chatResponse());
             default -> handler.onUnmappedRawEvent(event);
@@ -83,5 +90,17 @@ public record HoneStreamingChatModel(LocalModel model,
                         "onError of a handler failed", second);
             }
         }
+    }
+
+    private record Listened(HoneStreamingChatModel model, List<ChatModelListener> listeners) implements StreamingChatModel {
+        @Override public ChatRequestParameters defaultRequestParameters() { return model.defaultRequestParameters(); }
+
+        @Override public Set<Capability> supportedCapabilities() { return model.supportedCapabilities(); }
+
+        @Override public void doChat(ChatRequest request, StreamingChatResponseHandler handler) {
+            guarded(handler, () -> model.doChat(request, handler));
+        }
+
+        @Override public Flow.Publisher<ChatModelStreamingEvent> doChat(ChatRequest request) { return model.doChat(request); }
     }
 }

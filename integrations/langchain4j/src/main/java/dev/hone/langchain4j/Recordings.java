@@ -2,6 +2,7 @@ package dev.hone.langchain4j;
 
 import module java.base;
 import dev.hone.runtime.Recorder;
+import dev.hone.text.DataException;
 import dev.hone.text.Message;
 import dev.langchain4j.data.message.ChatMessage;
 import dev.langchain4j.data.message.TextContent;
@@ -11,7 +12,6 @@ import dev.langchain4j.exception.UnsupportedFeatureException;
 import dev.langchain4j.model.chat.request.ChatRequest;
 import dev.langchain4j.model.chat.response.ChatResponse;
 import dev.langchain4j.model.output.FinishReason;
-import tools.jackson.core.JacksonException;
 
 /** Passes LangChain4j's requests and responses to a recorder. */
 final class Recordings {
@@ -26,7 +26,7 @@ final class Recordings {
         List<Message> prompt;
         try {
             prompt = request.messages().stream().map(Conversion::message).toList();
-        } catch (UnsupportedFeatureException | JacksonException _) {
+        } catch (UnsupportedFeatureException | DataException _) {
             return response; // a provider's own type of message, or a tool call whose arguments are no JSON
         }
         String id = recorder.record(Objects.toString(response.id(), ""), Objects.toString(response.modelName(), ""),

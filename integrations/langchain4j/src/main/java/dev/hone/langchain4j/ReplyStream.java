@@ -11,6 +11,7 @@ import dev.langchain4j.model.chat.response.CompleteResponse;
 import dev.langchain4j.model.chat.response.CompleteToolCall;
 import dev.langchain4j.model.chat.response.PartialResponse;
 import dev.langchain4j.model.chat.response.PartialThinking;
+import dev.langchain4j.model.chat.response.PartialToolCall;
 import dev.langchain4j.model.chat.response.StreamingHandle;
 
 /** One running request, whose reply arrives as LangChain4j's events. After {@link #cancel}, no further event begins. */
@@ -43,7 +44,11 @@ final class ReplyStream implements StreamingHandle {
             }).getFirst());
             // An AI service that runs its tools concurrently starts them only on these events.
             List<ToolExecutionRequest> calls = response.aiMessage().toolExecutionRequests();
-            for (int i = 0; i < calls.size(); i++) { events.accept(new CompleteToolCall(i, calls.get(i))); }
+            for (int i = 0; i < calls.size(); i++) {
+                ToolExecutionRequest call = calls.get(i);
+                events.accept(PartialToolCall.builder().index(i).id(call.id()).name(call.name()).partialArguments(call.arguments()).build());
+                events.accept(new CompleteToolCall(i, call));
+            }
             events.accept(new CompleteResponse(response));
         } catch (CancellationException stopped) {
             if (!cancelled) { throw stopped; }

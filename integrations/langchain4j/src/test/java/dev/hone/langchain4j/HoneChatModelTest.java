@@ -7,12 +7,19 @@ import static org.awaitility.Awaitility.await;
 import module java.base;
 import dev.hone.rollout.RequestEvents;
 import dev.hone.rollout.chat.LocalModel;
+import dev.langchain4j.agent.tool.ToolExecutionRequest;
 import dev.langchain4j.agent.tool.ToolSpecification;
 import dev.langchain4j.data.message.AiMessage;
 import dev.langchain4j.data.message.ChatMessage;
+import dev.langchain4j.data.message.ImageContent;
 import dev.langchain4j.data.message.ToolExecutionResultMessage;
 import dev.langchain4j.data.message.UserMessage;
 import dev.langchain4j.exception.InvalidRequestException;
+import dev.langchain4j.exception.UnsupportedFeatureException;
+import dev.langchain4j.model.chat.ChatModel;
+import dev.langchain4j.model.chat.listener.ChatModelErrorContext;
+import dev.langchain4j.model.chat.listener.ChatModelListener;
+import dev.langchain4j.model.chat.listener.ChatModelResponseContext;
 import dev.langchain4j.model.chat.request.ChatRequest;
 import dev.langchain4j.model.chat.request.ChatRequestParameters;
 import dev.langchain4j.model.chat.request.ToolChoice;
@@ -74,6 +81,32 @@ class HoneChatModelTest {
                 .toolSpecifications(ToolSpecification.builder().name("f").description("d").build()).build();
         assertThat(Conversion.request(request, Set.of()).tools()).hasToString(
                 "[{type=function, function={name=f, description=d, parameters={type=object, properties={}}}}]");
+    }
+
+    @Test
+    void aCallHasItsKeysInTheUsualOrder() {
+        AiMessage call = AiMessage.from(ToolExecutionRequest.builder().name("f").arguments("{\"a\": 1}").build());
+        assertThat(Conversion.message(call).extras().get("tool_calls"))
+                .hasToString("[{id=call00000, type=function, function={name=f, arguments={a=1}}}]");
+    }
+
+    @Test
+    void listenersGetResponsesAndErrors() throws InterruptedException {
+        BlockingQueue<Object> events = new LinkedBlockingQueue<>();
+        ChatModelListener listener = new ChatModelListener() {
+            @Override public void onResponse(ChatModelResponseContext context) { events.add(context.chatResponse()); }
+
+            @Override public void onError(ChatModelErrorContext context) { events.add(context.error()); }
+        };
+        ChatRequestParameters limit = ChatRequestParameters.builder().maxOutputTokens(2).build();
+        ChatModel chat = new HoneChatModel(model, limit).withListeners(listener);
+        ChatResponse response = chat.chat(UserMessage.from("Hi"));
+        assertThat(events.remove()).isSameAs(response);
+        assertThatThrownBy(() -> chat.chat(UserMessage.from(ImageContent.from("AAAA", "image/png"))))
+                .isInstanceOf(UnsupportedFeatureException.class).isSameAs(events.remove());
+        AiServices.builder(Assistant.class).streamingChatModel(new HoneStreamingChatModel(model, limit).withListeners(listener))
+                .build().stream("Hi").onPartialResponse(_ -> {}).ignoreErrors().start();
+        assertThat(events.take()).isInstanceOf(ChatResponse.class);
     }
 
     @Test
