@@ -127,10 +127,15 @@ record DataSelection(HubName name, Listing listing, boolean firstRules) {
         return oneFormat(parts.getOrDefault(found.getFirst(), List.of()));
     }
 
-    /** Leaves out text files if there is another format, because they are then mostly notes or logs. */
-    private static List<String> structured(List<String> files) {
+    /**
+     * Leaves out text files if there is another format, because they are then mostly notes or logs. A {@code train.txt} stays
+     * if no other format has a split, as beside {@code labels.json}.
+     */
+    private List<String> structured(List<String> files) {
         List<String> others = files.stream().filter(file -> !format(file).equals("txt")).toList();
-        return others.isEmpty() ? files : others;
+        boolean onlyTextsSplit = others.stream().noneMatch(file -> split(file).isPresent())
+                && files.stream().anyMatch(file -> file.matches("(?i)(.*/)?train\\.txt(\\.\\w+)?"));
+        return others.isEmpty() || onlyTextsSplit ? files : others;
     }
 
     /**
@@ -174,16 +179,16 @@ record DataSelection(HubName name, Listing listing, boolean firstRules) {
         return folder.endsWith(split + "/") ? folder.substring(0, folder.length() - 1) : folder + split;
     }
 
-    /** Folders decide before the file's name, unless this name is only a split, as in {@code train_data/test.csv}. */
+    /** Folders decide before the file's name, unless only this name is exactly a split, as in {@code train_data/test.csv}. */
     private Optional<String> split(String file) {
         Matcher shard = SHARD.matcher(file);
         if (shard.matches()) { return Optional.of(shard.group(1)); }
         if (firstRules) { return splitIn(file); }
         int name = file.lastIndexOf('/') + 1;
         String stem = ENDING.matcher(file.substring(name)).replaceFirst("");
-        if (stem.matches("[a-zA-Z]+") && splitIn(stem).isPresent()) { return splitIn(stem); }
-        List<String> folders = List.of(file.substring(0, name).split("/"));
-        return Stream.concat(folders.reversed().stream(), Stream.of(stem))
+        List<String> names = Stream.concat(List.of(file.substring(0, name).split("/")).reversed().stream(), Stream.of(stem))
+                .toList();
+        return Stream.concat(names.stream().filter(each -> each.matches("[a-zA-Z]+")), names.stream())
                 .flatMap(each -> splitIn(each).stream()).findFirst();
     }
 

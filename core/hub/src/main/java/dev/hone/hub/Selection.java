@@ -12,9 +12,10 @@ record Selection(HubName name, List<String> files) {
             + "|added_tokens|vocab|chat_template|hone)\\.json|(merges|vocab|rwkv_vocab_v20230424)\\.txt"
             + "|(tokenizer|spiece|spm)\\.model"
             + "|(processor|(video_)?preprocessor)_config\\.json|(additional_chat_templates/)?[\\w.-]+\\.jinja";
-    /** The files of sentence-transformers, with the folders of its modules. */
-    private static final String SENTENCE = "(modules|config_sentence_transformers|sentence_bert_config)\\.json"
-            + "|[1-9]\\d*_\\w+/config\\.json|\\d+_Dense/(model\\.safetensors|pytorch_model\\.bin)";
+    /** The settings of sentence-transformers and of its modules. A plan needs them to know a decoder that embeds. */
+    private static final String SENTENCE_CONFIG = "(modules|config_sentence_transformers|sentence_bert_config)\\.json"
+            + "|[1-9]\\d*_\\w+/config\\.json";
+    private static final String SENTENCE = SENTENCE_CONFIG + "|\\d+_Dense/(model\\.safetensors|pytorch_model\\.bin)";
     /** The ending of a file that lists the files of sharded weights, whose names can be chosen freely. */
     static final String INDEX = ".index.json";
     /** The forms of a model's weights, by priority. */
@@ -33,8 +34,8 @@ record Selection(HubName name, List<String> files) {
         return switch (wanted) {
             case DATASET -> new DataSelection(name, listing).files();
             case MODEL -> name.part().isEmpty() ? all.model() : all.file();
-            case TOKENIZER -> all.matching(TOKENIZER);
-            default -> all.matching(CONFIG);
+            case TOKENIZER -> all.matching(TOKENIZER + "|" + SENTENCE_CONFIG);
+            default -> all.matching(CONFIG + "|" + SENTENCE_CONFIG);
         };
     }
 

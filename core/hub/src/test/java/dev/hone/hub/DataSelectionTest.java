@@ -106,9 +106,15 @@ class DataSelectionTest {
         }
     }
 
+    @Test
+    void textFilesOfSplitsPrecedeOtherFilesWithoutOne() {
+        assertThat(select("org/rows", "{}", List.of("labels.json", "test.txt", "train.txt"))).containsExactly("train.txt");
+    }
+
     @ParameterizedTest
     @CsvSource({"test/train_times.jsonl train/a.jsonl train/code_eval.jsonl", "test.txt train.txt",
-            "code_eval/test/a.csv code_eval/train/a.csv", "train_data/test.csv train_data/train.csv"})
+            "code_eval/test/a.csv code_eval/train/a.csv", "train_data/test.csv train_data/train.csv",
+            "test/dev.csv train/dev.csv train/eval.csv"})
     void foldersNameTheSplitBeforeFiles(String testAndTraining) {
         List<String> files = List.of(testAndTraining.split(" "));
         assertThat(select("org/rows:test", "{}", files)).containsExactly(files.getFirst());

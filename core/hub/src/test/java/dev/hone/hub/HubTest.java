@@ -179,6 +179,14 @@ class HubTest {
     }
 
     @Test
+    void aPlanGetsTheModulesOfASentenceModelWithoutTheirWeights() {
+        server.put("models/org/model", Access.ALL, Map.of("config.json", bytes("{}"), "modules.json", bytes("[]"),
+                "1_Pooling/config.json", bytes("{ }"), "2_Dense/model.safetensors", WEIGHTS));
+        assertThat(hub().fetch(Names.CONFIG, NAME).getFirst().toFile().list())
+                .containsExactlyInAnyOrder("config.json", "modules.json", "1_Pooling");
+    }
+
+    @Test
     void onlyTheConfigurationWhereNothingElseIsRead() {
         server.put("models/org/model", Access.ALL, MODEL);
         assertThat(hub().fetch(Names.CONFIG, NAME).getFirst().toFile().list()).containsExactly("config.json");

@@ -71,7 +71,7 @@ public final class ClassNames {
                 && (2 * cells.values().stream().filter(count -> count == 1).count() > cells.size()
                         || TokenRules.current().usesAllJudgements() && areReplies(given));
         List<String> found = given.stream().flatMap(cell -> names(cell).stream()).toList();
-        if (!found.stream().allMatch(name -> index(name) >= 0)) { replaceNames(found); }
+        if (!found.stream().allMatch(name -> index(name) >= 0)) { replaceNames(found, storedNumbers(rows)); }
         this.counts = new int[names.size()];
         cells.forEach((cell, count) -> indices(cell).forEach(index -> counts[index] += count));
     }
@@ -102,10 +102,20 @@ public final class ClassNames {
         names.add(name);
     }
 
-    /** A class has its first spelling. Numbers are sorted by value. */
-    private void replaceNames(List<String> found) {
+    /** The number under which a Parquet file stores each class, by its {@link #key}. */
+    private Map<String, Long> storedNumbers(List<Sample> rows) {
+        Map<String, Long> numbers = new HashMap<>();
+        for (Sample row : rows) {
+            String stored = columns.rawCell(row);
+            if (!stored.equals(cell(row)) && stored.matches("\\d{1,9}")) { numbers.putIfAbsent(key(cell(row)), Long.valueOf(stored)); }
+        }
+        return numbers;
+    }
+
+    /** A class has its first spelling. Numbers are sorted by value, also those behind names, so the outputs match the data. */
+    private void replaceNames(List<String> found, Map<String, Long> numbers) {
         Map<String, String> spellings = new TreeMap<>(Comparator
-                .<String>comparingLong(key -> WHOLE.matcher(key).matches() ? Long.parseLong(key) : Long.MAX_VALUE)
+                .<String>comparingLong(key -> numbers.getOrDefault(key, WHOLE.matcher(key).matches() ? Long.parseLong(key) : Long.MAX_VALUE))
                 .thenComparing(Comparator.naturalOrder()));
         found.forEach(name -> spellings.putIfAbsent(key(name), answers ? name : ClassSpelling.tidy(name)));
         names.clear();

@@ -44,6 +44,7 @@ class ParquetClassesTest {
         ClassNames names = new ClassNames(COLUMNS, all.samples());
         Dataset labelled = names.labelled(all, false);
         assertThat(labelled.samples()).flatMap(names::written).containsExactly("shipping", "Büro");
+        assertThat(names.names()).containsExactly("shipping", "Büro");
         assertThat(labelled.skipped().examples()).singleElement().asString().contains("row 2", "-1");
     }
 
