@@ -107,7 +107,8 @@ class ScorerInputTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"decoder, full, 'lasttoken pooling, Normalize'", "dense, lora, 'max pooling, Dense, Dense'"})
+    @CsvSource({"decoder, full, 'lasttoken pooling, Normalize'", "decoder_chat, full, in the frame",
+            "dense, lora, 'max pooling, Dense, Dense'"})
     void aClassifierKeepsItsModulesAndPrefix(String name, String mode, String modules) throws IOException {
         Path data = data("classes", IntStream.range(0, 12).mapToObj(
                 i -> Map.of("text", (i % 2 == 0 ? "red " : "garden ") + i, "label", i % 2 == 0 ? "colour" : "place")));

@@ -13,7 +13,9 @@ public enum TokenRules {
     SECOND,
     /** Also reads scorers and labels as their authors do. */
     THIRD,
-    /** Also reads more kinds of judgements, makes up fewer pairs, and limits prompts to a model's positions. */
+    /**
+     * Also reads more kinds of judgements and of scorers, makes up fewer pairs, and limits prompts to a model's positions.
+     */
     FOURTH;
 
     /** The version of new runs, and of all work outside of a run. */
@@ -42,6 +44,9 @@ public enum TokenRules {
 
     /** Whether published scorers and sentence models get the input and the pooling of their authors. */
     public boolean readsScorersAsPublished() { return compareTo(THIRD) >= 0; }
+
+    /** Whether a published scorer also gets the end token, frame, token types and letter case of its library. */
+    public boolean followsScorerLibraries() { return compareTo(FOURTH) >= 0; }
 
     /** Whether prompts beyond a model's positions are refused or skipped when they are read. */
     public boolean limitsPrompts() { return compareTo(FOURTH) >= 0; }

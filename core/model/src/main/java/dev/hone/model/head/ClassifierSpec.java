@@ -22,7 +22,7 @@ import tools.jackson.databind.node.ObjectNode;
  * @param threshold a text with a lower confidence is declined
  * @param promise the accuracy of the other texts
  * @param slope turns the {@link DecisionRule#lead} into the log-odds of a right answer; 0 if the softmax gives the confidence
- * @param prefix that of the model's input, for which the texts must leave room
+ * @param prefix the {@linkplain ScorerInput#fixedText fixed text} of the model's input, for which the texts must leave room
  */
 public record ClassifierSpec(boolean multiLabel, ClassColumns columns, String separator, int maxLength,
         double threshold,

@@ -315,7 +315,7 @@ public final class RewardModel implements Model {
 
     /** Sets how the model reads texts and declines. It is saved with the model. */
     @Internal
-    public void classifier(ClassifierSpec spec) { classifier = spec.withPrefix(input.prefix()); }
+    public void classifier(ClassifierSpec spec) { classifier = spec.withPrefix(input.fixedText()); }
 
     /** Normalises the mean of the tokens from now on, if the model pools it and can be saved with a {@link MeanLayer}. */
     @Internal
@@ -418,7 +418,7 @@ public final class RewardModel implements Model {
         // Cross-encoders without a recorded input get their pair from a chat template.
         boolean pairs = classifier.readsPairs() || input.format() == ScorerInput.Format.PAIR
                 || input.format() == ScorerInput.Format.TEMPLATE && ScoreConfig.readsPairs(backbone.config());
-        return pairs && backbone.spec().embedding().tokenTypes() > 1;
+        return pairs && input.tokenTypes() && backbone.spec().embedding().tokenTypes() > 1;
     }
 
     /**

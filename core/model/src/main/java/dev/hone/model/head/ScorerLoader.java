@@ -45,6 +45,9 @@ public record ScorerLoader(Path folder, DType dtype, Device device, Quantisation
                         + ". Give the folder of a trained reward model, or train one from this folder");
             }
             Optional<SentenceEmbedding> sentence = embedding(config, modules, source);
+            boolean complete = ScoreFormat.head(config, modules).dense().stream()
+                    .allMatch(dense -> source.shape(dense.name() + ".weight").isPresent());
+            if (!complete) { ScoreFormat.requireSupported(config); }
             RewardModel model = new RewardModel(Backbone.make(config, source, dtype, device), sentence,
                     HeadOptions.reward(0).withLabels(ScoreConfig.labels(config)), source::make, name -> true);
             finish(source, config, sentence);

@@ -32,6 +32,7 @@ public record ScorerReading(ScorerInput input, Optional<Pooling> pooling, Option
     private static final String POOLING = "pooling";
     private static final String FORMAT = "format";
     private static final String END = "end_token";
+    private static final String FRAME = "frame";
     private static final String SKIP = "skip_padding";
     private static final String UNPOOLED = "unpooled_tokens";
     /** As transformers reads a row. */
@@ -61,11 +62,11 @@ public record ScorerReading(ScorerInput input, Optional<Pooling> pooling, Option
         boolean configured = Files.isRegularFile(folder.resolve("config.json")) || AdapterFolder.isAdapter(folder);
         HubConfig config = configured ? HubConfig.read(folder) : HubConfig.parse("{}");
         ScorerReading found = of(folder, config);
-        if (!chatTemplate.isEmpty()) { found = found.withTemplate(); }
+        if (!chatTemplate.isEmpty()) { found = found.with(Map.of(FORMAT, Format.TEMPLATE.name())).withoutGuess(); }
         ScorerReading changed = found.with(changes);
         new Checks().require(chatTemplate.isEmpty() || chatTemplate.equals("none")
-                || changed.input.format() == Format.TEMPLATE, ScorerInput.KEY, changes,
-                "no other format than template together with chat_template", "Remove one of them.").done();
+                || changed.input.format() == Format.TEMPLATE && changed.input.frame().isEmpty(), ScorerInput.KEY, changes,
+                "no frame, and no other format than template, together with chat_template", "Remove one of them.").done();
         return changes.containsKey("prefix") && !changes.containsKey(UNPOOLED)
                 ? changed.withUnpooledPrefix(AdapterFolder.text(folder), config)
                 : changed;
@@ -83,7 +84,9 @@ public record ScorerReading(ScorerInput input, Optional<Pooling> pooling, Option
         }
         Path base = config.folder().orElse(folder);
         ScorerFolder marks = new ScorerFolder(base);
-        ScorerInput prompted = STANDARD.with("prefix", marks.defaultPrompt()).with("lower_case", marks.lowersCase());
+        // The separator of a pair would lose its case too, so an uncased tokenizer does the conversion alone.
+        ScorerInput prompted = STANDARD.with("prefix", marks.defaultPrompt())
+                .with("lower_case", marks.lowersCase() && !(followsLibraries() && marks.hasUncasedTokenizer()));
         if (scores) {
             return published(folder, config, marks, marks.isCrossEncoder() ? prompted : STANDARD).withSaved(config);
         }
@@ -91,7 +94,20 @@ public record ScorerReading(ScorerInput input, Optional<Pooling> pooling, Option
         ScorerInput embedded = isEncoder(config)
                 ? prompted
                 : prompted.with(FORMAT, Format.TEXT).with(END, Mark.TOKENIZER).with(SKIP, false);
-        return new ScorerReading(embedded).withUnpooledPrefix(base, config).withSaved(config);
+        ScorerReading bare = new ScorerReading(embedded).withUnpooledPrefix(base, config);
+        if (!followsLibraries() || !marks.readsMessages()) { return bare.withSaved(config); }
+        return framed(embedded, marks.rendered(ScorerInput.PROMPT + ScorerInput.ANSWER))
+                .orElseGet(() -> guessed(bare.input, folder, FRAME, "texts without its chat template, which it cannot apply",
+                        "TEXT"))
+                .withSaved(config);
+    }
+
+    private static boolean followsLibraries() { return TokenRules.current().followsScorerLibraries(); }
+
+    /** @param frame the result of a chat template, which includes the default prompt and all special tokens */
+    private static Optional<ScorerReading> framed(ScorerInput input, Optional<String> frame) {
+        return frame.filter(ScorerInput::isFrame).map(text -> new ScorerReading(
+                input.with(FRAME, text).with("prefix", "").with("token_types", false)));
     }
 
     private static ScorerReading unknown() {
@@ -116,22 +132,29 @@ public record ScorerReading(ScorerInput input, Optional<Pooling> pooling, Option
 
     private static boolean isEncoder(HubConfig config) { return Families.encoders().contains(config.modelType()); }
 
-    private static ScorerReading published(Path folder, HubConfig config, ScorerFolder marks, ScorerInput usual) {
+    private static ScorerReading published(Path folder, HubConfig config, ScorerFolder marks, ScorerInput given) {
         boolean template = marks.hasTemplate() || new ScorerFolder(folder).hasTemplate()
                 || config.flag("is_encoder_decoder", false);
         ScoreFormat library = ScoreFormat.of(config);
         if (library != ScoreFormat.TRANSFORMERS) { // these find the last token by the attention mask
-            ScorerInput input = usual.with(SKIP, false);
+            ScorerInput input = given.with(SKIP, false);
+            if (library == ScoreFormat.OPEN_RLHF && followsLibraries()) { input = input.with(END, Mark.OPENRLHF); }
             return new ScorerReading(library == ScoreFormat.SAFE_RLHF && !template
                     ? input.with("begin_token", Mark.TOKENIZER).with("system_prompts", false)
                     : input);
         }
+        boolean untyped = followsLibraries() && config.wholeNumber("type_vocab_size", 2) > 1 && isEncoder(config)
+                && !marks.writesTokenTypes();
+        ScorerInput usual = given.with("token_types", !untyped);
         int labels = ScoreConfig.labels(config);
         ScorerInput bare = isEncoder(config) ? usual : usual.with(END, Mark.TOKENIZER);
         if (marks.isCrossEncoder()) {
-            return template
-                    ? guessed(usual, folder, FORMAT, "prompt and answer in its chat template", "pair")
-                    : new ScorerReading(bare.with(FORMAT, Format.PAIR));
+            ScorerInput pair = bare.with(FORMAT, Format.PAIR);
+            if (!template || followsLibraries() && marks.readsBareTexts()) { return new ScorerReading(pair); }
+            return framed(pair, followsLibraries() && marks.readsMessages()
+                    ? marks.rendered(ScorerInput.PROMPT, ScorerInput.ANSWER)
+                    : Optional.empty())
+                    .orElseGet(() -> guessed(usual, folder, FORMAT, "prompt and answer in its chat template", "pair"));
         }
         if (template) { return new ScorerReading(labels > 1 ? bare : usual); } // TRL ends the texts of reward models
         if (isEncoder(config)) {
@@ -155,7 +178,7 @@ public record ScorerReading(ScorerInput input, Optional<Pooling> pooling, Option
     private ScorerReading withUnpooledPrefix(Path text, HubConfig config) {
         if (SentenceModules.poolsPrefix(config)) { return this; }
         int count = 0;
-        if (!input.prefix().isEmpty()) {
+        if (!input.prefix().isEmpty() && input.frame().isEmpty() && Tokenizer.file(text).isPresent()) {
             Tokenizer tokenizer = Tokenizer.load(text);
             int[] ids = tokenizer.encodeWithSpecialTokens(
                     input.lowerCase() ? input.prefix().toLowerCase(Locale.ROOT) : input.prefix());
@@ -197,20 +220,22 @@ public record ScorerReading(ScorerInput input, Optional<Pooling> pooling, Option
         changes.keySet().forEach(name -> checks.require(names.contains(name) || name.equals(POOLING), ScorerInput.KEY,
                 name, "one of the names " + String.join(", ", names) + ", " + POOLING));
         ScorerInput changed = input.with(changes, checks);
-        if (changed.endToken() == Mark.ALWAYS && changes.containsKey(END) && !changes.containsKey(SKIP)) {
+        if (changes.containsKey(FORMAT) && !changes.containsKey(FRAME)) { changed = changed.with(FRAME, ""); }
+        if (Set.of(Mark.ALWAYS, Mark.OPENRLHF).contains(changed.endToken()) && changes.containsKey(END) && !changes.containsKey(SKIP)) {
             changed = changed.with(SKIP, false); // the end token may also be the padding token
         }
         return new ScorerReading(changed,
                 new ScorerInput.Changes(changes, checks).choice(POOLING, List.of(Pooling.values())).or(() -> pooling),
-                guess.filter(assumed -> !changes.containsKey(assumed.key)));
+                guess.filter(assumed -> !changes.containsKey(assumed.key) && !changes.containsKey(FRAME)));
     }
 
-    private ScorerReading withTemplate() {
-        return new ScorerReading(input.with(FORMAT, Format.TEMPLATE), pooling, Optional.empty());
-    }
+    private ScorerReading withoutGuess() { return new ScorerReading(input, pooling, Optional.empty()); }
 
     /** For a classifier that Hone trains. Its {@link ClassifierSpec} joins the texts of a pair. */
-    public ScorerReading ofClassifier() { return withTemplate(); }
+    public ScorerReading ofClassifier() {
+        return new ScorerReading(input.with(FORMAT, Format.TEMPLATE), pooling,
+                guess.filter(assumed -> assumed.key.equals(FRAME)));
+    }
 
     /** Records the input in a configuration. The pooling has its own key. */
     static void write(ScorerInput input, ObjectNode config) {

@@ -95,6 +95,9 @@ class ScorerReadingTest {
             chat; prefix; p:; <s>system:s</s>user:p:Q</s>assistant:a</s>
             chat; lower_case; true; <s>system:s</s>user:q</s>assistant:a</s>
             chat; format; text; <s>sQa</s>
+            chat; frame; [{prompt}|{answer}]; [sQ|a]
+            chat; end_token; openrlhf; <s>system:s</s>user:Q</s>assistant:a</s>
+            cross_encoder_chat; format; text; sQa
             roberta_pair; format; pair; <s>sQ</s></s>a</s>
             roberta_pair; format; text; <s>sQa</s>""")
     void theSettingChangesTheTokens(String name, String key, String value, String withoutBlanks) {
@@ -147,10 +150,29 @@ class ScorerReadingTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"formt, pair, format", "format, pairs, 'template, pair, text'", "unpooled_tokens, -1, a number"})
+    @ValueSource(strings = {"open_rlhf_chat", "cross_encoder_chat", "cross_encoder_untyped"})
+    void aRunOfTheThirdRulesKeepsItsInput(String name) {
+        ScorerInput input = TokenRules.THIRD.during(() -> ScorerReading.of(Golden.path("scorers", name), "", Map.of())).input();
+        assertThat(input.values()).containsAllEntriesOf(Map.of("end_token", "auto", "frame", "", "token_types", true));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"formt, pair, format", "format, pairs, 'template, pair, text'", "unpooled_tokens, -1, a number",
+            "frame, {answer}{prompt}, and then", "begin_token, openrlhf, 'always, never'"})
     void refusesAnInvalidSetting(String key, String value, String expected) {
         assertThatThrownBy(() -> ScorerReading.of(Golden.path("scorers", "gpt2"), "", Map.of(key, value)))
                 .isInstanceOf(ConfigException.class).hasMessageContainingAll("scorer_input", expected);
+    }
+
+    @Test
+    void refusesAHeadForTokensByItsClass() throws IOException {
+        Path folder = copy(Golden.path("scorers", "cross_encoder"), temporary);
+        Path config = folder.resolve("config.json");
+        Files.writeString(config, Files.readString(config).replace("BertForSequence", "BertForToken"));
+        Path weights = folder.resolve("model.safetensors");
+        Files.writeString(weights, Files.readString(weights, StandardCharsets.ISO_8859_1).replace("pooler.", "absent."),
+                StandardCharsets.ISO_8859_1);
+        assertThatThrownBy(() -> load(folder)).hasMessageContainingAll("BertForTokenClassification", "not supported");
     }
 
     @ParameterizedTest

@@ -101,6 +101,22 @@ class SentenceModulesTest {
     }
 
     @Test
+    void anUncasedTokenizerKeepsTheSeparatorOfAPair() throws IOException {
+        Path folder = ScorerReadingTest.copy(Golden.path("sentence_models", "mean"), temporary);
+        Files.writeString(folder.resolve("sentence_bert_config.json"), "{\"do_lower_case\": true}");
+        Supplier<Boolean> converts = () -> ScorerReading.of(folder, "", Map.of()).input().lowerCase();
+        assertThat(converts.get()).isFalse();
+        assertThat(TokenRules.THIRD.during(converts)).isTrue();
+    }
+
+    @Test
+    void warnsOfAChatTemplateThatItCannotApply() throws IOException {
+        Path folder = ScorerReadingTest.copy(Golden.path("sentence_models", "decoder_chat"), temporary);
+        Files.writeString(folder.resolve("chat_template.jinja"), "{{ raise_exception('no') }}");
+        assertThat(ScorerReading.of(folder, "", Map.of()).ofClassifier().guess().orElseThrow().warning()).contains("frame=");
+    }
+
+    @Test
     void anEarlierRunContinuesWithoutModulesAndPrompt() {
         try (RewardModel model = TokenRules.SECOND
                 .during(() -> start(Golden.path("sentence_models", "all_poolings")))) {

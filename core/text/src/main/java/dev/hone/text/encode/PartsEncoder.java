@@ -39,6 +39,17 @@ record PartsEncoder(Tokenizer tokenizer, @Nullable ConversationRenderer renderer
                 plain.answer(plain.completion(text, ids, singleTurn(answer, Role.ASSISTANT))))).toList(), false);
     }
 
+    /** The tokens of a prompt and its answers in a {@link ScorerInput#frame}, without the tokenizer's special tokens. */
+    Parts framed(String frame, Passage prompt, List<Passage> answers) {
+        int place = frame.indexOf(ScorerInput.ANSWER);
+        String start = frame.substring(0, place).replace(ScorerInput.PROMPT, prompt.text());
+        String end = frame.substring(place + ScorerInput.ANSWER.length());
+        List<String> texts = answers.stream().map(answer -> start + answer.text() + end).toList();
+        return wholes(new Rendered(start, texts,
+                texts.stream().map(text -> List.of(new Span(start.length(), text.length()))).toList(), true),
+                tokenizer.encode(start));
+    }
+
     /** @throws DataException if the passage has an image that the model cannot see */
     void requireSupport(Passage passage) {
         if (passage instanceof Passage.Plain(String text)) { ImageTokenizer.requireSupport(tokenizer, text); }
@@ -162,6 +173,14 @@ record PartsEncoder(Tokenizer tokenizer, @Nullable ConversationRenderer renderer
             static Answer after(int tokens, Encoded text) {
                 return new Answer(Arrays.copyOfRange(text.ids(), tokens, text.length()),
                         Arrays.copyOfRange(text.weight(), tokens, text.length()));
+            }
+
+            /** This answer with another end, whose new tokens have weight 1. */
+            Answer endingAs(int[] changed) {
+                float[] weights = Arrays.copyOf(weight, changed.length);
+                int same = Arrays.mismatch(ids, changed);
+                if (same >= 0) { Arrays.fill(weights, same, weights.length, 1); }
+                return new Answer(changed, weights);
             }
 
             static Answer whole(int[] ids) {

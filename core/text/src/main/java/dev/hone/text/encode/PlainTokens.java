@@ -64,6 +64,17 @@ public final class PlainTokens {
         return trailing.length == 0 && (appendsEnd || ids.length == 0) ? withEnd(ids) : concat(ids, trailing);
     }
 
+    /** Ends a text as OpenRLHF does: without line breaks, and with a blank and the end token unless it has that token. */
+    int[] withLastEnd(int[] ids) {
+        int[] kept = ids;
+        while (kept.length > 0) {
+            String last = tokenizer.decode(new int[]{kept[kept.length - 1]});
+            if (!last.endsWith("\n")) { break; }
+            kept = concat(Arrays.copyOf(kept, kept.length - 1), tokenizer.encode(last.replaceFirst("\n+\\z", "")));
+        }
+        return withEnd(kept).length == kept.length ? kept : withEnd(concat(kept, completion("a", prompt("a"), " ")));
+    }
+
     /** Adds one end token. */
     int[] withEnd(int[] ids) {
         return eos.isEmpty() || ids.length > 0 && ids[ids.length - 1] == eos.getAsInt()

@@ -12,14 +12,20 @@ import dev.hone.config.Checks;
  * @param skipPadding whether the last token of a row is the last one that is not the padding token, as in transformers
  * @param wholeText whether a rendered dialogue is tokenized at once, even if a token joins prompt and answer
  * @param unpooledTokens the first tokens of a row, which the pooling of a sentence model leaves out
+ * @param frame a text with {@link #PROMPT} and {@link #ANSWER} that replaces the format; empty = none
+ * @param tokenTypes whether the second text of a pair has its own token type, if the model has one
  */
 public record ScorerInput(Format format, Mark beginToken, Mark endToken, String prefix, boolean lowerCase,
-        boolean systemPrompts, boolean skipPadding, boolean wholeText, int unpooledTokens) {
+        boolean systemPrompts, boolean skipPadding, boolean wholeText, int unpooledTokens, String frame,
+        boolean tokenTypes) {
     /** The name of the setting, and the key in {@code config.json}. */
     public static final String KEY = "scorer_input";
     /** Reads rows as a language model does. Hone trained all scorers like this before it recorded their input. */
     public static final ScorerInput PLAIN = new ScorerInput(Format.TEMPLATE, Mark.AUTO, Mark.AUTO, "", false, true,
-            false, false, 0);
+            false, false, 0, "", true);
+    /** The places of the texts in a frame. */
+    public static final String PROMPT = "{prompt}";
+    public static final String ANSWER = "{answer}";
 
     /** How prompt and answer become one row. */
     public enum Format {
@@ -38,7 +44,9 @@ public record ScorerInput(Format format, Mark beginToken, Mark endToken, String 
         /** If the tokenizer adds it to texts, or the template writes it. */
         TOKENIZER,
         ALWAYS,
-        NEVER
+        NEVER,
+        /** Only for the end: line breaks after it are removed, and a missing token is appended after a blank. */
+        OPENRLHF
     }
 
     /** The values by their names in the setting. */
@@ -53,6 +61,8 @@ public record ScorerInput(Format format, Mark beginToken, Mark endToken, String 
         values.put("skip_padding", skipPadding);
         values.put("whole_text", wholeText);
         values.put("unpooled_tokens", unpooledTokens);
+        values.put("frame", frame);
+        values.put("token_types", tokenTypes);
         return values;
     }
 
@@ -66,13 +76,27 @@ public record ScorerInput(Format format, Mark beginToken, Mark endToken, String 
     /** Replaces {@link #values}, and adds each invalid value to the checks. The caller handles other names. */
     public ScorerInput with(Map<String, String> changes, Checks checks) {
         Changes given = new Changes(changes, checks);
+        String framing = changes.getOrDefault("frame", frame);
+        checks.require(framing.isEmpty() || isFrame(framing), KEY, "frame=" + framing,
+                "a text with " + PROMPT + " and then " + ANSWER + ", once each");
         return new ScorerInput(given.choice("format", List.of(Format.values())).orElse(format),
-                given.choice("begin_token", List.of(Mark.values())).orElse(beginToken),
+                given.choice("begin_token", List.copyOf(EnumSet.range(Mark.AUTO, Mark.NEVER))).orElse(beginToken),
                 given.choice("end_token", List.of(Mark.values())).orElse(endToken),
                 changes.getOrDefault("prefix", prefix), given.flag("lower_case", lowerCase),
                 given.flag("system_prompts", systemPrompts), given.flag("skip_padding", skipPadding),
-                given.flag("whole_text", wholeText), given.count("unpooled_tokens", unpooledTokens));
+                given.flag("whole_text", wholeText), given.count("unpooled_tokens", unpooledTokens), framing,
+                given.flag("token_types", tokenTypes));
     }
+
+    /** Whether a text has the place of the prompt and then that of the answer, once each. */
+    public static boolean isFrame(String text) {
+        int prompt = text.indexOf(PROMPT);
+        int answer = text.indexOf(ANSWER);
+        return prompt >= 0 && prompt < answer && prompt == text.lastIndexOf(PROMPT) && answer == text.lastIndexOf(ANSWER);
+    }
+
+    /** The text that every row has in addition to its prompt and answer. */
+    public String fixedText() { return prefix + frame.replace(PROMPT, "").replace(ANSWER, ""); }
 
     /** Reads the values of the setting. */
     public record Changes(Map<String, String> values, Checks checks) {
@@ -103,15 +127,20 @@ public record ScorerInput(Format format, Mark beginToken, Mark endToken, String 
         parts.add(format == Format.PAIR
                 ? "a pair of texts"
                 : format == Format.TEMPLATE && hasTemplate ? "dialogues in the chat template" : "plain text");
+        if (!frame.isEmpty()) { parts.add("in the frame " + quoted(frame)); }
+        if (format == Format.PAIR && frame.isEmpty() && !tokenTypes) { parts.add("without token types"); }
         if (beginToken != Mark.AUTO) { parts.add(describe(beginToken, "begin")); }
         if (endToken != Mark.AUTO) { parts.add(describe(endToken, "end")); }
-        if (!prefix.isEmpty()) { parts.add("after the prefix \"" + prefix.replaceAll("\\R", "\\\\n") + "\""); }
+        if (!prefix.isEmpty()) { parts.add("after the prefix " + quoted(prefix)); }
         if (lowerCase) { parts.add("in lower case"); }
         if (!systemPrompts) { parts.add("without system prompts"); }
         return parts.toString();
     }
 
+    private static String quoted(String text) { return "\"" + text.replaceAll("\\R", "\\\\n") + "\""; }
+
     private static String describe(Mark mark, String side) {
+        if (mark == Mark.OPENRLHF) { return "with the end token last, as in OpenRLHF"; }
         return (mark == Mark.NEVER ? "without the " : "with the ") + side + " token"
                 + (mark == Mark.TOKENIZER ? " if the tokenizer adds one" : "");
     }

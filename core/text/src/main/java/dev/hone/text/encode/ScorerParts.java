@@ -77,10 +77,15 @@ record ScorerParts(ScorerInput input, PartsEncoder parts, Consumer<Sample> obser
 
     /** @param sample a result of {@link #texts} */
     Parts encode(Sample sample) {
-        Parts joined = input.format() == Format.PAIR && !sample.prompt().isBlank()
+        Parts joined = inFormat(sample);
+        return new Parts(begun(joined.prompt()), joined.answers().stream().map(this::ended).toList(), false);
+    }
+
+    private Parts inFormat(Sample sample) {
+        if (!input.frame().isEmpty()) { return parts.framed(input.frame(), sample.prompt(), sample.answers()); }
+        return input.format() == Format.PAIR && !sample.prompt().isBlank()
                 ? pair(sample)
                 : parts.encode(sample.prompt(), sample.answers(), input.wholeText());
-        return new Parts(begun(joined.prompt()), joined.answers().stream().map(this::ended).toList(), false);
     }
 
     private Parts pair(Sample sample) {
@@ -108,14 +113,12 @@ record ScorerParts(ScorerInput input, PartsEncoder parts, Consumer<Sample> obser
                     ? new Parts.Answer(Arrays.copyOf(ids, before), Arrays.copyOf(answer.weight(), before))
                     : answer;
         }
-        if (present) { return answer; }
-        float[] weight = Arrays.copyOf(answer.weight(), ids.length + mark.length);
-        Arrays.fill(weight, ids.length, weight.length, 1);
-        return new Parts.Answer(PlainTokens.concat(ids, mark), weight);
+        if (input.endToken() == Mark.OPENRLHF) { return answer.endingAs(parts.plain().withLastEnd(ids)); }
+        return present ? answer : answer.endingAs(PlainTokens.concat(ids, mark));
     }
 
-    private static int[] tokens(Mark mark, int[] added, OptionalInt named) {
-        if (mark == Mark.AUTO) { return new int[0]; }
+    private int[] tokens(Mark mark, int[] added, OptionalInt named) {
+        if (mark == Mark.AUTO || mark == Mark.TOKENIZER && !input.frame().isEmpty()) { return new int[0]; }
         return mark == Mark.TOKENIZER || added.length > 0 ? added : named.stream().toArray();
     }
 }

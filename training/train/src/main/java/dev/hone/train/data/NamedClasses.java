@@ -91,7 +91,7 @@ public record NamedClasses(ClassColumns columns, ClassNames classes, List<Sample
     /** How a model of these classes reads its texts. */
     public ClassifierSpec spec(Tokenizer tokenizer, int window) {
         return ClassifierSpec.of(classes.isMultiLabel(), columns, tokenizer, window)
-                .withPrefix(reading.input().prefix());
+                .withPrefix(reading.input().fixedText());
     }
 
     List<String> warnings(Tokenizer tokenizer, int window) {
