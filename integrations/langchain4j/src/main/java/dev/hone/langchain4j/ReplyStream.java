@@ -46,7 +46,8 @@ final class ReplyStream implements StreamingHandle {
             List<ToolExecutionRequest> calls = response.aiMessage().toolExecutionRequests();
             for (int i = 0; i < calls.size(); i++) {
                 ToolExecutionRequest call = calls.get(i);
-                events.accept(PartialToolCall.builder().index(i).id(call.id()).name(call.name()).partialArguments(call.arguments()).build());
+                events.accept(PartialToolCall.builder().index(i).id(call.id()).name(call.name())
+                        .partialArguments(call.arguments()).build());
                 events.accept(new CompleteToolCall(i, call));
             }
             events.accept(new CompleteResponse(response));

@@ -115,7 +115,8 @@ public final class ClassNames {
     /** A class has its first spelling. Numbers are sorted by value, also those behind names, so the outputs match the data. */
     private void replaceNames(List<String> found, Map<String, Long> numbers) {
         Map<String, String> spellings = new TreeMap<>(Comparator
-                .<String>comparingLong(key -> numbers.getOrDefault(key, WHOLE.matcher(key).matches() ? Long.parseLong(key) : Long.MAX_VALUE))
+                .<String>comparingLong(key -> numbers.getOrDefault(key,
+                        WHOLE.matcher(key).matches() ? Long.parseLong(key) : Long.MAX_VALUE))
                 .thenComparing(Comparator.naturalOrder()));
         found.forEach(name -> spellings.putIfAbsent(key(name), answers ? name : ClassSpelling.tidy(name)));
         names.clear();
