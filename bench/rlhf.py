@@ -37,8 +37,9 @@ class Job:
 
 
 def draw(source: Path, count: int, work: Path) -> Path:
-    rows = random.Random(1).sample(read_rows(source), count)
-    return write_rows(work / f"{source.parent.name}-{source.name}", rows)
+    file = work / f"{source.parent.name}-{source.name}"
+    write_rows(file, random.Random(1).sample(read_rows(source), count))
+    return file
 
 
 def jobs(data: Path, work: Path) -> dict[str, Job]:
@@ -121,7 +122,8 @@ def main() -> None:
         if name in facts:
             settings = flags(out=options.work / name, model=facts[name], hone=options.hone)
             resume = flags(resume=(options.work / name / "facts").exists())
-            subprocess.run([sys.executable, Path(__file__).with_name("outcomes.py"), "facts", *settings, *resume], check=True)
+            script = Path(__file__).with_name("outcomes.py")
+            subprocess.run([sys.executable, script, "facts", *settings, *resume], check=True)
         else:
             Bench(options.hone, options.data, options.work).run(name, known[name])
 

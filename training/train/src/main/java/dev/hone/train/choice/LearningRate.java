@@ -4,7 +4,7 @@ import module java.base;
 import dev.hone.config.io.Notice;
 
 /**
- * The rule for Adam's learning rate. Adam's steps have an absolute size, so the rate is proportional to the measured
+ * The rule for Adam's learning rate. Adam's steps have an absolute size, so the rate grows with the measured
  * {@linkplain dev.hone.model.hub.WeightScale size of the weights}. Other optimizers keep the method's default.
  */
 final class LearningRate {
@@ -14,6 +14,11 @@ final class LearningRate {
     /** The size with which transformers initialises weights. Most published models stay near it. */
     private static final double USUAL_SCALE = 0.02;
     private static final double MEASURED_WIDTH = 576;
+    /**
+     * Both factors of an adapter learn, so its change grows faster than the rate. This exponent gives the published 2e-4
+     * to 3e-4 for weights of the usual size.
+     */
+    private static final double LORA_EXPONENT = 0.8;
 
     private LearningRate() {}
 
@@ -24,7 +29,7 @@ final class LearningRate {
     static void choose(SettingRules run, double factor, double steps) {
         boolean adam = run.given.getOrDefault("optim", "adamw").toString().contains("adam");
         if (run.gives(SettingRules.RATE) || !adam || !run.mode().matches("full|q?lora")) { return; }
-        double rate = factor * onFacts(run, steps) * relativeScale(run);
+        double rate = factor * onFacts(run, steps) * Math.pow(relativeScale(run), run.isFull() ? 1 : LORA_EXPONENT);
         if (!run.isFull()) { // a larger scale of the adapter acts like a higher rate
             double rank = SettingRules.LORA_RANK;
             double scale = Boolean.TRUE.equals(run.given.get("use_rslora")) ? Math.sqrt(run.number("lora_r", rank)) : 1;

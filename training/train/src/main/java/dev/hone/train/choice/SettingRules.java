@@ -157,10 +157,10 @@ final class SettingRules {
 
     private boolean fitsSharded(double room) { return model.gpus() > 1 && model.frozenBytes() / model.gpus() <= room; }
 
-    /** After {@link #schedule}: about a quarter of a step's rows are rehearsed answers. */
+    /** After {@link #schedule}: one answer is rehearsed for every four rows of a step. */
     void rehearse() {
         double batch = number(BATCH, isOpen(BATCH, given.keySet()) ? (int) chosen.getOrDefault(BATCH, 8) : 8);
-        rehearse((int) Math.ceil(batch * number("gradient_accumulation_steps", 1) / 3));
+        rehearse((int) Math.ceil(batch * number("gradient_accumulation_steps", 1) / 4));
     }
 
     /** A specialist needs no general answers, and a toy model has none. */

@@ -10,7 +10,7 @@ public record RehearsalSettings(
         @Setting(value = "0", min = 0, doc = "Answers of the initial model to unrelated prompts that each step also"
                 + " trains on, so that the model keeps what it knew. 0 = no rehearsal.")
         int rehearsalRows,
-        @Setting(value = "1", above = 0, needs = "rehearsal_rows", doc = "Weight of their loss, which is in nats per"
+        @Setting(value = "0.3", above = 0, needs = "rehearsal_rows", doc = "Weight of their loss, which is in nats per"
                 + " trained token.")
         double rehearsalCoef,
         @Setting(names = Setting.Names.DATASET, needs = "rehearsal_rows", doc = "Files with the prompts to rehearse."

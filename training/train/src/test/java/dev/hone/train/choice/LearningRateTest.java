@@ -33,7 +33,13 @@ class LearningRateTest {
         return model;
     }
 
-    private record Learned(double rate, double first, double last) {}
+    private record Learned(double rate, double[] losses) {
+        /** The steps after which the loss has lost a third. */
+        double steps() {
+            return IntStream.range(0, losses.length).filter(step -> losses[step] < losses[0] * 2 / 3).findFirst()
+                    .orElseThrow();
+        }
+    }
 
     private Learned train(RecipeRuns runs, Path model, String out, Map<String, Object> more) {
         Map<String, Object> values = new HashMap<>(Map.of("model", model, "data", runs.data("gkd").toString(), "out",
@@ -42,9 +48,7 @@ class LearningRateTest {
         TrainingChoice choice = Launcher.choose(values, Launcher.Program.NONE, _ -> {});
         Launcher.of(choice, values, "")
                 .run(new TrainingJob.RunContext(List.of(), new PrintStream(runs.told(), true), () -> false));
-        double[] losses = runs.history(out).curve("loss").ys();
-        return new Learned((Double) choice.settings().get("learning_rate"), losses[0],
-                Arrays.stream(losses, losses.length - 3, losses.length).average().orElseThrow());
+        return new Learned((Double) choice.settings().get("learning_rate"), runs.history(out).curve("loss").ys());
     }
 
     @Test
@@ -55,13 +59,11 @@ class LearningRateTest {
                 withinPercentage(1e-6));
 
         for (String mode : List.of("full", "lora")) {
-            Learned usual = train(runs, RecipeRuns.POLICY, "usual-" + mode, Map.of("train_mode", mode));
-            Learned large = train(runs, larger, "large-" + mode, Map.of("train_mode", mode));
-            System.out.println(usual + " " + large);
+            Learned usual = train(runs, RecipeRuns.POLICY, "usual-" + mode, Map.of("train_mode", mode, "max_steps", 80));
+            Learned large = train(runs, larger, "large-" + mode, Map.of("train_mode", mode, "max_steps", 80));
 
-            assertThat(large.first()).isCloseTo(usual.first(), withinPercentage(0.1));
-            assertThat(usual.last()).isLessThan(0.7 * usual.first());
-            assertThat(large.first() - large.last()).isCloseTo(usual.first() - usual.last(), withinPercentage(30));
+            assertThat(large.losses()[0]).isCloseTo(usual.losses()[0], withinPercentage(0.1));
+            assertThat(large.steps() / usual.steps()).as(mode).isBetween(0.5, 2.0);
         }
     }
 

@@ -44,7 +44,7 @@ class SettingRulesTest {
     @Test
     void factsAreRepeatedAndNeverHeldOut() {
         assertThat(choose(SMALL, 400, AnswerForm.SHORT, Map.of())).containsEntry("num_train_epochs", 12)
-                .containsEntry("rehearsal_rows", 2).doesNotContainKeys("eval_split", "update_share");
+                .containsEntry("rehearsal_rows", 1).doesNotContainKeys("eval_split", "update_share");
         assertThat(choose(SMALL, 400, AnswerForm.LONG, Map.of())).containsEntry("num_train_epochs", 2)
                 .containsEntry("eval_split", 80);
     }
@@ -69,7 +69,7 @@ class SettingRulesTest {
         assertThat(choose(model(7e9, 4096, 200), 60_000, AnswerForm.LONG, Map.of())).doesNotContainKey("train_mode");
         assertThat(choose(model(7e9, 4096, 24), 60_000, AnswerForm.LONG, Map.of())).containsEntry("train_mode", "lora");
         assertThat(choose(model(7e9, 4096, 12), 60, AnswerForm.SHORT, Map.of())).containsEntry("train_mode", "qlora")
-                .containsEntry("merge_adapter", true).containsEntry("learning_rate", 1.6e-4);
+                .containsEntry("merge_adapter", true).containsEntry("learning_rate", 2.5e-4);
     }
 
     @Test
@@ -125,7 +125,7 @@ class SettingRulesTest {
         for (ModelProfile other : List.of(model(350e6, 1024, 24, OptionalDouble.of(0.019)),
                 model(8.2e9, 4096, 24, OptionalDouble.of(0.019)))) {
             assertThat((Double) SettingRules.choose(task, other, Map.of(), true).settings().get("learning_rate"))
-                    .isCloseTo(measured / 10, withinPercentage(3));
+                    .isCloseTo(measured / 6.3, withinPercentage(3));
         }
     }
 

@@ -54,7 +54,8 @@ class RehearsalTest {
 
         assertThat(run("sft", "plain", task, flags).verdict().findings()).contains("forgetting");
         RunVerdict rehearsed = run("sft", "rehearsed", task, flags + " --rehearsal_rows 8").verdict();
-        assertThat(rehearsed.verdict()).as("%s", rehearsed.lines()).isEqualTo(RunVerdict.Outcome.BETTER);
+        assertThat(rehearsed.findings()).isEmpty();
+        assertThat(rehearsed.headline()).contains("16 of the 16 trained facts");
         assertThat(runs.told().toString()).contains("rehearsal: the initial model answers 16 prompts");
     }
 
