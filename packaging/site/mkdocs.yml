@@ -67,6 +67,7 @@ nav:
       - Runs in the browser: board.md
       - Annotating answers: annotate.md
       - Thumbs, stars and votes: feedback.md
+      - Do users prefer the new model?: ratings.md
       - Evaluation: evaluation.md
   - From other tools:
       - OpenAI's fine-tuning service: from-openai.md

@@ -9,7 +9,7 @@ public final class Builders {
 
     /** The settings of {@code hone sft}. */
     public static final class Sft extends OfflineBuilder<Sft, Demonstration> implements
-            ObjectiveOptions.Sft<Sft>, MethodOptions.Questions<Sft> {
+            ObjectiveOptions.Sft<Sft>, MethodOptions.Rehearsal<Sft>, MethodOptions.Questions<Sft> {
         Sft() { super("sft"); }
     }
 
@@ -68,7 +68,8 @@ public final class Builders {
     /** The settings of {@code hone dpo}. */
     public static final class Dpo extends OfflineBuilder<Dpo, Preference> implements
             MethodOptions.Labelled<Dpo>, ObjectiveOptions.Dpo<Dpo>, MethodOptions.Imitation<Dpo>,
-            MethodOptions.Reference<Dpo>, ObjectiveOptions.ReferenceSync<Dpo>, MethodOptions.Questions<Dpo> {
+            MethodOptions.Reference<Dpo>, ObjectiveOptions.ReferenceSync<Dpo>, MethodOptions.Rehearsal<Dpo>,
+            MethodOptions.Questions<Dpo> {
         Dpo() { super("dpo"); }
         /** Peak learning rate. With train_mode lora or qlora, the default is ten times as high. A number between 0
             and 1000. Default: 1.0E-6. Key: {@code learning_rate}. */
@@ -78,7 +79,8 @@ public final class Builders {
     /** The settings of {@code hone cpo}. */
     public static final class Cpo extends OfflineBuilder<Cpo, Preference> implements
             MethodOptions.Labelled<Cpo>, ObjectiveOptions.Cpo<Cpo>, MethodOptions.Imitation<Cpo>,
-            MethodOptions.Reference<Cpo>, ObjectiveOptions.ReferenceSync<Cpo>, MethodOptions.Questions<Cpo> {
+            MethodOptions.Reference<Cpo>, ObjectiveOptions.ReferenceSync<Cpo>, MethodOptions.Rehearsal<Cpo>,
+            MethodOptions.Questions<Cpo> {
         Cpo() { super("cpo"); }
         /** Peak learning rate. With train_mode lora or qlora, the default is ten times as high. A number between 0
             and 1000. Default: 1.0E-6. Key: {@code learning_rate}. */
@@ -88,7 +90,8 @@ public final class Builders {
     /** The settings of {@code hone simpo}. */
     public static final class Simpo extends OfflineBuilder<Simpo, Preference> implements
             MethodOptions.Labelled<Simpo>, ObjectiveOptions.Simpo<Simpo>, MethodOptions.Imitation<Simpo>,
-            MethodOptions.Reference<Simpo>, ObjectiveOptions.ReferenceSync<Simpo>, MethodOptions.Questions<Simpo> {
+            MethodOptions.Reference<Simpo>, ObjectiveOptions.ReferenceSync<Simpo>, MethodOptions.Rehearsal<Simpo>,
+            MethodOptions.Questions<Simpo> {
         Simpo() { super("simpo"); }
         /** Peak learning rate. With train_mode lora or qlora, the default is ten times as high. A number between 0
             and 1000. Default: 1.0E-6. Key: {@code learning_rate}. */
@@ -99,7 +102,7 @@ public final class Builders {
     public static final class CpoSimpo extends OfflineBuilder<CpoSimpo, Preference> implements
             MethodOptions.Labelled<CpoSimpo>, ObjectiveOptions.CpoSimpo<CpoSimpo>, MethodOptions.Imitation<CpoSimpo>,
             MethodOptions.Reference<CpoSimpo>, ObjectiveOptions.ReferenceSync<CpoSimpo>,
-            MethodOptions.Questions<CpoSimpo> {
+            MethodOptions.Rehearsal<CpoSimpo>, MethodOptions.Questions<CpoSimpo> {
         CpoSimpo() { super("cpo-simpo"); }
         /** Peak learning rate. With train_mode lora or qlora, the default is ten times as high. A number between 0
             and 1000. Default: 1.0E-6. Key: {@code learning_rate}. */
@@ -109,7 +112,8 @@ public final class Builders {
     /** The settings of {@code hone orpo}. */
     public static final class Orpo extends OfflineBuilder<Orpo, Preference> implements
             MethodOptions.Labelled<Orpo>, ObjectiveOptions.Orpo<Orpo>, MethodOptions.Imitation<Orpo>,
-            MethodOptions.Reference<Orpo>, ObjectiveOptions.ReferenceSync<Orpo>, MethodOptions.Questions<Orpo> {
+            MethodOptions.Reference<Orpo>, ObjectiveOptions.ReferenceSync<Orpo>, MethodOptions.Rehearsal<Orpo>,
+            MethodOptions.Questions<Orpo> {
         Orpo() { super("orpo"); }
         /** Peak learning rate. With train_mode lora or qlora, the default is ten times as high. A number between 0
             and 1000. Default: 1.0E-6. Key: {@code learning_rate}. */
@@ -118,8 +122,8 @@ public final class Builders {
 
     /** The settings of {@code hone kto}. */
     public static final class Kto extends OfflineBuilder<Kto, LabelledAnswer> implements
-            MethodOptions.Labelled<Kto>, ObjectiveOptions.Kto<Kto>, MethodOptions.Reference<Kto>,
-            MethodOptions.Questions<Kto> {
+            MethodOptions.Labelled<Kto>, ObjectiveOptions.Kto<Kto>, MethodOptions.Imitation<Kto>,
+            MethodOptions.Reference<Kto>, MethodOptions.Rehearsal<Kto>, MethodOptions.Questions<Kto> {
         Kto() { super("kto"); }
         /** Peak learning rate. With train_mode lora or qlora, the default is ten times as high. A number between 0
             and 1000. Default: 1.0E-6. Key: {@code learning_rate}. */
@@ -128,8 +132,8 @@ public final class Builders {
 
     /** The settings of {@code hone bco}. */
     public static final class Bco extends OfflineBuilder<Bco, LabelledAnswer> implements
-            MethodOptions.Labelled<Bco>, ObjectiveOptions.Bco<Bco>, MethodOptions.Reference<Bco>,
-            MethodOptions.Questions<Bco> {
+            MethodOptions.Labelled<Bco>, ObjectiveOptions.Bco<Bco>, MethodOptions.Imitation<Bco>,
+            MethodOptions.Reference<Bco>, MethodOptions.Rehearsal<Bco>, MethodOptions.Questions<Bco> {
         Bco() { super("bco"); }
         /** Peak learning rate. With train_mode lora or qlora, the default is ten times as high. A number between 0
             and 1000. Default: 5.0E-7. Key: {@code learning_rate}. */
@@ -139,7 +143,7 @@ public final class Builders {
     /** The settings of {@code hone tpo}. */
     public static final class Tpo extends OfflineBuilder<Tpo, Record> implements MethodOptions.Labelled<Tpo>,
             ObjectiveOptions.Tpo<Tpo>, MethodOptions.Imitation<Tpo>, MethodOptions.Reference<Tpo>,
-            ObjectiveOptions.ReferenceSync<Tpo>, MethodOptions.Questions<Tpo> {
+            ObjectiveOptions.ReferenceSync<Tpo>, MethodOptions.Rehearsal<Tpo>, MethodOptions.Questions<Tpo> {
         Tpo() { super("tpo"); }
         /** Peak learning rate. With train_mode lora or qlora, the default is ten times as high. A number between 0
             and 1000. Default: 1.0E-6. Key: {@code learning_rate}. */
@@ -148,7 +152,8 @@ public final class Builders {
 
     /** The settings of {@code hone ilql}. */
     public static final class Ilql extends OfflineBuilder<Ilql, ScoredAnswer> implements
-            MethodOptions.Labelled<Ilql>, ObjectiveOptions.Ilql<Ilql>, MethodOptions.QHead<Ilql> {
+            MethodOptions.Labelled<Ilql>, ObjectiveOptions.Ilql<Ilql>, MethodOptions.Imitation<Ilql>,
+            MethodOptions.QHead<Ilql> {
         Ilql() { super("ilql"); }
     }
 
@@ -223,7 +228,8 @@ public final class Builders {
             ObjectiveOptions.Gae<Ppo<T>>, ObjectiveOptions.ValueBins<Ppo<T>>, ObjectiveOptions.RewardShaping<Ppo<T>>,
             MethodOptions.Protection<Ppo<T>>, MethodOptions.Sampler<Ppo<T>>, MethodOptions.FrozenReference<Ppo<T>>,
             MethodOptions.Ptx<Ppo<T>>, MethodOptions.Asynchronous<Ppo<T>>, MethodOptions.Kl<Ppo<T>>,
-            MethodOptions.KlMetric<Ppo<T>>, MethodOptions.Critic<Ppo<T>>, MethodOptions.Questions<Ppo<T>> {
+            MethodOptions.KlMetric<Ppo<T>>, MethodOptions.Critic<Ppo<T>>, MethodOptions.Rehearsal<Ppo<T>>,
+            MethodOptions.Questions<Ppo<T>> {
         Ppo() { super("ppo"); }
         /** Trains on a prompt for each object. Rewards that you add afterwards get the object. */
         public <U> Ppo<U> prompts(Collection<? extends U> rows, Function<? super U, String> prompt) {
@@ -270,7 +276,8 @@ public final class Builders {
             MethodOptions.Protection<PpoLag<T>>, MethodOptions.Sampler<PpoLag<T>>,
             MethodOptions.FrozenReference<PpoLag<T>>, MethodOptions.Ptx<PpoLag<T>>,
             MethodOptions.Asynchronous<PpoLag<T>>, MethodOptions.Kl<PpoLag<T>>, MethodOptions.KlMetric<PpoLag<T>>,
-            MethodOptions.Critic<PpoLag<T>>, MethodOptions.Cost<PpoLag<T>>, MethodOptions.Questions<PpoLag<T>> {
+            MethodOptions.Critic<PpoLag<T>>, MethodOptions.Cost<PpoLag<T>>, MethodOptions.Rehearsal<PpoLag<T>>,
+            MethodOptions.Questions<PpoLag<T>> {
         PpoLag() { super("ppo-lag"); }
         /** Trains on a prompt for each object. Rewards that you add afterwards get the object. */
         public <U> PpoLag<U> prompts(Collection<? extends U> rows, Function<? super U, String> prompt) {
@@ -321,7 +328,8 @@ public final class Builders {
             ObjectiveOptions.RewardShaping<Nlpo<T>>, ObjectiveOptions.TopMask<Nlpo<T>>,
             MethodOptions.Protection<Nlpo<T>>, MethodOptions.Sampler<Nlpo<T>>, MethodOptions.FrozenReference<Nlpo<T>>,
             MethodOptions.Ptx<Nlpo<T>>, MethodOptions.Asynchronous<Nlpo<T>>, MethodOptions.Kl<Nlpo<T>>,
-            MethodOptions.KlMetric<Nlpo<T>>, MethodOptions.Critic<Nlpo<T>>, MethodOptions.Questions<Nlpo<T>> {
+            MethodOptions.KlMetric<Nlpo<T>>, MethodOptions.Critic<Nlpo<T>>, MethodOptions.Rehearsal<Nlpo<T>>,
+            MethodOptions.Questions<Nlpo<T>> {
         Nlpo() { super("nlpo"); }
         /** Trains on a prompt for each object. Rewards that you add afterwards get the object. */
         public <U> Nlpo<U> prompts(Collection<? extends U> rows, Function<? super U, String> prompt) {
@@ -367,7 +375,7 @@ public final class Builders {
             ObjectiveOptions.MissingEosPenalty<Grpo<T>>, MethodOptions.Protection<Grpo<T>>,
             MethodOptions.Sampler<Grpo<T>>, MethodOptions.FrozenReference<Grpo<T>>, MethodOptions.Ptx<Grpo<T>>,
             MethodOptions.Asynchronous<Grpo<T>>, MethodOptions.KlBound<Grpo<T>>, MethodOptions.KlMetric<Grpo<T>>,
-            MethodOptions.Questions<Grpo<T>> {
+            MethodOptions.Rehearsal<Grpo<T>>, MethodOptions.Questions<Grpo<T>> {
         Grpo() { super("grpo"); }
         /** Trains on a prompt for each object. Rewards that you add afterwards get the object. */
         public <U> Grpo<U> prompts(Collection<? extends U> rows, Function<? super U, String> prompt) {
@@ -395,7 +403,7 @@ public final class Builders {
             ObjectiveOptions.SolutionHint<Sdpo<T>>, ObjectiveOptions.MissingEosPenalty<Sdpo<T>>,
             MethodOptions.Protection<Sdpo<T>>, MethodOptions.Sampler<Sdpo<T>>, MethodOptions.FrozenReference<Sdpo<T>>,
             MethodOptions.Ptx<Sdpo<T>>, MethodOptions.Asynchronous<Sdpo<T>>, MethodOptions.KlBound<Sdpo<T>>,
-            MethodOptions.KlMetric<Sdpo<T>>, MethodOptions.Questions<Sdpo<T>> {
+            MethodOptions.KlMetric<Sdpo<T>>, MethodOptions.Rehearsal<Sdpo<T>>, MethodOptions.Questions<Sdpo<T>> {
         Sdpo() { super("sdpo"); }
         /** Trains on a prompt for each object. Rewards that you add afterwards get the object. */
         public <U> Sdpo<U> prompts(Collection<? extends U> rows, Function<? super U, String> prompt) {
@@ -420,7 +428,8 @@ public final class Builders {
             ObjectiveOptions.MissingEosPenalty<TargetPo<T>>, MethodOptions.Protection<TargetPo<T>>,
             MethodOptions.Sampler<TargetPo<T>>, MethodOptions.FrozenReference<TargetPo<T>>,
             MethodOptions.Ptx<TargetPo<T>>, MethodOptions.Asynchronous<TargetPo<T>>, MethodOptions.KlBound<TargetPo<T>>,
-            MethodOptions.KlMetric<TargetPo<T>>, MethodOptions.Questions<TargetPo<T>> {
+            MethodOptions.KlMetric<TargetPo<T>>, MethodOptions.Rehearsal<TargetPo<T>>,
+            MethodOptions.Questions<TargetPo<T>> {
         TargetPo() { super("target-po"); }
         /** Trains on a prompt for each object. Rewards that you add afterwards get the object. */
         public <U> TargetPo<U> prompts(Collection<? extends U> rows, Function<? super U, String> prompt) {
@@ -448,7 +457,7 @@ public final class Builders {
             ObjectiveOptions.MissingEosPenalty<Flowrl<T>>, MethodOptions.Protection<Flowrl<T>>,
             MethodOptions.Sampler<Flowrl<T>>, MethodOptions.FrozenReference<Flowrl<T>>, MethodOptions.Ptx<Flowrl<T>>,
             MethodOptions.Asynchronous<Flowrl<T>>, MethodOptions.KlBound<Flowrl<T>>, MethodOptions.KlMetric<Flowrl<T>>,
-            MethodOptions.Critic<Flowrl<T>>, MethodOptions.Questions<Flowrl<T>> {
+            MethodOptions.Critic<Flowrl<T>>, MethodOptions.Rehearsal<Flowrl<T>>, MethodOptions.Questions<Flowrl<T>> {
         Flowrl() { super("flowrl"); }
         /** Trains on a prompt for each object. Rewards that you add afterwards get the object. */
         public <U> Flowrl<U> prompts(Collection<? extends U> rows, Function<? super U, String> prompt) {
@@ -488,7 +497,7 @@ public final class Builders {
             ObjectiveOptions.MissingEosPenalty<A2po<T>>, MethodOptions.Protection<A2po<T>>,
             MethodOptions.Sampler<A2po<T>>, MethodOptions.FrozenReference<A2po<T>>, MethodOptions.Ptx<A2po<T>>,
             MethodOptions.Asynchronous<A2po<T>>, MethodOptions.KlBound<A2po<T>>, MethodOptions.KlMetric<A2po<T>>,
-            MethodOptions.Questions<A2po<T>> {
+            MethodOptions.Rehearsal<A2po<T>>, MethodOptions.Questions<A2po<T>> {
         A2po() { super("a2po"); }
         /** Trains on a prompt for each object. Rewards that you add afterwards get the object. */
         public <U> A2po<U> prompts(Collection<? extends U> rows, Function<? super U, String> prompt) {
@@ -516,7 +525,7 @@ public final class Builders {
             ObjectiveOptions.MissingEosPenalty<Gmpo<T>>, MethodOptions.Protection<Gmpo<T>>,
             MethodOptions.Sampler<Gmpo<T>>, MethodOptions.FrozenReference<Gmpo<T>>, MethodOptions.Ptx<Gmpo<T>>,
             MethodOptions.Asynchronous<Gmpo<T>>, MethodOptions.KlBound<Gmpo<T>>, MethodOptions.KlMetric<Gmpo<T>>,
-            MethodOptions.Questions<Gmpo<T>> {
+            MethodOptions.Rehearsal<Gmpo<T>>, MethodOptions.Questions<Gmpo<T>> {
         Gmpo() { super("gmpo"); }
         /** Trains on a prompt for each object. Rewards that you add afterwards get the object. */
         public <U> Gmpo<U> prompts(Collection<? extends U> rows, Function<? super U, String> prompt) {
@@ -543,7 +552,8 @@ public final class Builders {
             ObjectiveOptions.Rloo<Rloo<T>>, ObjectiveOptions.LeaveOneOut<Rloo<T>>,
             ObjectiveOptions.RewardShaping<Rloo<T>>, MethodOptions.Protection<Rloo<T>>, MethodOptions.Sampler<Rloo<T>>,
             MethodOptions.FrozenReference<Rloo<T>>, MethodOptions.Ptx<Rloo<T>>, MethodOptions.Asynchronous<Rloo<T>>,
-            MethodOptions.Kl<Rloo<T>>, MethodOptions.KlMetric<Rloo<T>>, MethodOptions.Questions<Rloo<T>> {
+            MethodOptions.Kl<Rloo<T>>, MethodOptions.KlMetric<Rloo<T>>, MethodOptions.Rehearsal<Rloo<T>>,
+            MethodOptions.Questions<Rloo<T>> {
         Rloo() { super("rloo"); }
         /** Trains on a prompt for each object. Rewards that you add afterwards get the object. */
         public <U> Rloo<U> prompts(Collection<? extends U> rows, Function<? super U, String> prompt) {
@@ -571,7 +581,8 @@ public final class Builders {
             MethodOptions.Protection<Reinforce<T>>, MethodOptions.Sampler<Reinforce<T>>,
             MethodOptions.FrozenReference<Reinforce<T>>, MethodOptions.Ptx<Reinforce<T>>,
             MethodOptions.Asynchronous<Reinforce<T>>, MethodOptions.Kl<Reinforce<T>>,
-            MethodOptions.KlMetric<Reinforce<T>>, MethodOptions.Questions<Reinforce<T>> {
+            MethodOptions.KlMetric<Reinforce<T>>, MethodOptions.Rehearsal<Reinforce<T>>,
+            MethodOptions.Questions<Reinforce<T>> {
         Reinforce() { super("reinforce"); }
         /** Trains on a prompt for each object. Rewards that you add afterwards get the object. */
         public <U> Reinforce<U> prompts(Collection<? extends U> rows, Function<? super U, String> prompt) {
@@ -601,7 +612,7 @@ public final class Builders {
             MethodOptions.Sampler<ReinforcePlusPlus<T>>, MethodOptions.FrozenReference<ReinforcePlusPlus<T>>,
             MethodOptions.Ptx<ReinforcePlusPlus<T>>, MethodOptions.Asynchronous<ReinforcePlusPlus<T>>,
             MethodOptions.Kl<ReinforcePlusPlus<T>>, MethodOptions.KlMetric<ReinforcePlusPlus<T>>,
-            MethodOptions.Questions<ReinforcePlusPlus<T>> {
+            MethodOptions.Rehearsal<ReinforcePlusPlus<T>>, MethodOptions.Questions<ReinforcePlusPlus<T>> {
         ReinforcePlusPlus() { super("reinforce++"); }
         /** Trains on a prompt for each object. Rewards that you add afterwards get the object. */
         public <U> ReinforcePlusPlus<U> prompts(Collection<? extends U> rows, Function<? super U, String>
@@ -631,7 +642,8 @@ public final class Builders {
             ObjectiveOptions.Gae<A2c<T>>, ObjectiveOptions.ValueBins<A2c<T>>, ObjectiveOptions.RewardShaping<A2c<T>>,
             MethodOptions.Protection<A2c<T>>, MethodOptions.Sampler<A2c<T>>, MethodOptions.FrozenReference<A2c<T>>,
             MethodOptions.Ptx<A2c<T>>, MethodOptions.Asynchronous<A2c<T>>, MethodOptions.Kl<A2c<T>>,
-            MethodOptions.KlMetric<A2c<T>>, MethodOptions.Critic<A2c<T>>, MethodOptions.Questions<A2c<T>> {
+            MethodOptions.KlMetric<A2c<T>>, MethodOptions.Critic<A2c<T>>, MethodOptions.Rehearsal<A2c<T>>,
+            MethodOptions.Questions<A2c<T>> {
         A2c() { super("a2c"); }
         /** Trains on a prompt for each object. Rewards that you add afterwards get the object. */
         public <U> A2c<U> prompts(Collection<? extends U> rows, Function<? super U, String> prompt) {
@@ -671,7 +683,7 @@ public final class Builders {
             ObjectiveOptions.RewardShaping<Trpo<T>>, MethodOptions.Protection<Trpo<T>>, MethodOptions.Sampler<Trpo<T>>,
             MethodOptions.FrozenReference<Trpo<T>>, MethodOptions.Ptx<Trpo<T>>, MethodOptions.Asynchronous<Trpo<T>>,
             MethodOptions.Kl<Trpo<T>>, MethodOptions.KlMetric<Trpo<T>>, MethodOptions.Critic<Trpo<T>>,
-            MethodOptions.Questions<Trpo<T>> {
+            MethodOptions.Rehearsal<Trpo<T>>, MethodOptions.Questions<Trpo<T>> {
         Trpo() { super("trpo"); }
         /** Trains on a prompt for each object. Rewards that you add afterwards get the object. */
         public <U> Trpo<U> prompts(Collection<? extends U> rows, Function<? super U, String> prompt) {
@@ -713,7 +725,7 @@ public final class Builders {
             ObjectiveOptions.Sft<Raft<T>>, ObjectiveOptions.BestOfN<Raft<T>>,
             ObjectiveOptions.MissingEosPenalty<Raft<T>>, MethodOptions.Protection<Raft<T>>,
             MethodOptions.Sampler<Raft<T>>, MethodOptions.KlBound<Raft<T>>, MethodOptions.KlMetric<Raft<T>>,
-            MethodOptions.Questions<Raft<T>> {
+            MethodOptions.Rehearsal<Raft<T>>, MethodOptions.Questions<Raft<T>> {
         Raft() { super("raft"); }
         /** Trains on a prompt for each object. Rewards that you add afterwards get the object. */
         public <U> Raft<U> prompts(Collection<? extends U> rows, Function<? super U, String> prompt) {
@@ -733,7 +745,7 @@ public final class Builders {
     public static final class Rft<T> extends OnlineBuilder<Rft<T>, T> implements ObjectiveOptions.Sft<Rft<T>>,
             ObjectiveOptions.RisingQuantile<Rft<T>>, ObjectiveOptions.MissingEosPenalty<Rft<T>>,
             MethodOptions.Protection<Rft<T>>, MethodOptions.Sampler<Rft<T>>, MethodOptions.KlBound<Rft<T>>,
-            MethodOptions.KlMetric<Rft<T>>, MethodOptions.Questions<Rft<T>> {
+            MethodOptions.KlMetric<Rft<T>>, MethodOptions.Rehearsal<Rft<T>>, MethodOptions.Questions<Rft<T>> {
         Rft() { super("rft"); }
         /** Trains on a prompt for each object. Rewards that you add afterwards get the object. */
         public <U> Rft<U> prompts(Collection<? extends U> rows, Function<? super U, String> prompt) {
@@ -754,7 +766,8 @@ public final class Builders {
             ObjectiveOptions.Dpo<OnlineDpo<T>>, ObjectiveOptions.MissingEosPenalty<OnlineDpo<T>>,
             MethodOptions.Protection<OnlineDpo<T>>, MethodOptions.Sampler<OnlineDpo<T>>,
             MethodOptions.FrozenReference<OnlineDpo<T>>, MethodOptions.KlBound<OnlineDpo<T>>,
-            MethodOptions.KlMetric<OnlineDpo<T>>, MethodOptions.Questions<OnlineDpo<T>> {
+            MethodOptions.KlMetric<OnlineDpo<T>>, MethodOptions.Rehearsal<OnlineDpo<T>>,
+            MethodOptions.Questions<OnlineDpo<T>> {
         OnlineDpo() { super("online-dpo"); }
         /** Trains on a prompt for each object. Rewards that you add afterwards get the object. */
         public <U> OnlineDpo<U> prompts(Collection<? extends U> rows, Function<? super U, String> prompt) {
@@ -780,7 +793,7 @@ public final class Builders {
     public static final class Xpo<T> extends OnlineBuilder<Xpo<T>, T> implements ObjectiveOptions.Xpo<Xpo<T>>,
             ObjectiveOptions.MissingEosPenalty<Xpo<T>>, MethodOptions.Protection<Xpo<T>>, MethodOptions.Sampler<Xpo<T>>,
             MethodOptions.FrozenReference<Xpo<T>>, MethodOptions.KlBound<Xpo<T>>, MethodOptions.KlMetric<Xpo<T>>,
-            MethodOptions.Questions<Xpo<T>> {
+            MethodOptions.Rehearsal<Xpo<T>>, MethodOptions.Questions<Xpo<T>> {
         Xpo() { super("xpo"); }
         /** Trains on a prompt for each object. Rewards that you add afterwards get the object. */
         public <U> Xpo<U> prompts(Collection<? extends U> rows, Function<? super U, String> prompt) {
@@ -808,7 +821,7 @@ public final class Builders {
             ObjectiveOptions.MixturePolicy<NashMd<T>>, MethodOptions.Protection<NashMd<T>>,
             MethodOptions.Sampler<NashMd<T>>, MethodOptions.FrozenReference<NashMd<T>>, MethodOptions.Ptx<NashMd<T>>,
             MethodOptions.Asynchronous<NashMd<T>>, MethodOptions.KlBound<NashMd<T>>, MethodOptions.KlMetric<NashMd<T>>,
-            MethodOptions.Questions<NashMd<T>> {
+            MethodOptions.Rehearsal<NashMd<T>>, MethodOptions.Questions<NashMd<T>> {
         NashMd() { super("nash-md"); }
         /** Trains on a prompt for each object. Rewards that you add afterwards get the object. */
         public <U> NashMd<U> prompts(Collection<? extends U> rows, Function<? super U, String> prompt) {

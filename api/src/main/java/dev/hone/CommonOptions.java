@@ -481,18 +481,24 @@ public final class CommonOptions {
         /** Second judge for the verdict, in the form of reward, such as model(path=DIR). It takes no part in the
             training. Default: empty. Key: {@code verdict_judge}. */
         default B verdictJudge(String... value) { return with("verdict_judge", List.of(value)); }
-        /** A further model with the same tokenizer to compare with, in verdict-baseline.json. A pipeline gives its
-            first model to its last training. Also accepts a hub name (org/name). Optional. Key:
-            {@code verdict_baseline}. */
+        /** The model that this one is to replace. The verdict compares them. Default: the model that a recorder's
+            folder in the data names. Also accepts a hub name (org/name). Optional. Key: {@code verdict_baseline}. */
         default B verdictBaseline(Path value) { return with("verdict_baseline", value); }
-        /** A further model with the same tokenizer to compare with, in verdict-baseline.json. A pipeline gives its
-            first model to its last training. Also accepts a hub name (org/name). Optional. Key:
-            {@code verdict_baseline}. */
+        /** The model that this one is to replace. The verdict compares them. Default: the model that a recorder's
+            folder in the data names. Also accepts a hub name (org/name). Optional. Key: {@code verdict_baseline}. */
         default B verdictBaseline(String value) { return with("verdict_baseline", value); }
-        /** A further model with the same tokenizer to compare with, in verdict-baseline.json. A pipeline gives its
-            first model to its last training. Also accepts a hub name (org/name). Optional. Key:
-            {@code verdict_baseline}. */
+        /** The model that this one is to replace. The verdict compares them. Default: the model that a recorder's
+            folder in the data names. Also accepts a hub name (org/name). Optional. Key: {@code verdict_baseline}. */
         default B verdictBaseline(Trained value) { return with("verdict_baseline", value.model()); }
+        /** The first model of a chain of trainings, for a second verdict in verdict-baseline.json. A pipeline sets
+            it for its last training. Also accepts a hub name (org/name). Optional. Key: {@code verdict_first_model}. */
+        default B verdictFirstModel(Path value) { return with("verdict_first_model", value); }
+        /** The first model of a chain of trainings, for a second verdict in verdict-baseline.json. A pipeline sets
+            it for its last training. Also accepts a hub name (org/name). Optional. Key: {@code verdict_first_model}. */
+        default B verdictFirstModel(String value) { return with("verdict_first_model", value); }
+        /** The first model of a chain of trainings, for a second verdict in verdict-baseline.json. A pipeline sets
+            it for its last training. Also accepts a hub name (org/name). Optional. Key: {@code verdict_first_model}. */
+        default B verdictFirstModel(Trained value) { return with("verdict_first_model", value.model()); }
         /** Seconds that the verdict may plan to use, if that is more than a fifth of the run. More time checks more
             rows. A number above 0. Default: 30. Key: {@code verdict_time}. */
         default B verdictTime(double value) { return with("verdict_time", value); }

@@ -7,6 +7,22 @@ import module java.base;
 public final class MethodOptions {
     private MethodOptions() {}
 
+    /** The settings of {@link dev.hone.train.settings.RehearsalSettings}. */
+    public interface Rehearsal<B> extends Configurable<B> {
+        /** Answers of the initial model to unrelated prompts that each step also trains on, so that the model keeps
+            what it knew. 0 = no rehearsal. A whole number of at least 0. Default: 0. Key: {@code rehearsal_rows}. */
+        default B rehearsalRows(int value) { return with("rehearsal_rows", value); }
+        /** Weight of their loss, which is in nats per trained token. A number above 0. Default: 0.3. Key:
+            {@code rehearsal_coef}. */
+        default B rehearsalCoef(double value) { return with("rehearsal_coef", value); }
+        /** Files with the prompts to rehearse. Without them, Hone uses its own questions and everyday requests, in
+            English and Chinese. Also accepts a hub name (org/name). Default: empty. Key: {@code rehearsal_prompts}. */
+        default B rehearsalPrompts(Path... value) { return with("rehearsal_prompts", List.of(value)); }
+        /** Files with the prompts to rehearse. Without them, Hone uses its own questions and everyday requests, in
+            English and Chinese. Also accepts a hub name (org/name). Default: empty. Key: {@code rehearsal_prompts}. */
+        default B rehearsalPrompts(String... value) { return with("rehearsal_prompts", List.of(value)); }
+    }
+
     /** The settings of {@link dev.hone.train.settings.ComparisonSettings.Questions}. */
     public interface Questions<B> extends Configurable<B> {
         /** Questions with expected answers for each evaluation. metric_for_best_model can name their scores, such as
@@ -157,9 +173,10 @@ public final class MethodOptions {
 
     /** The settings of {@link dev.hone.train.settings.ImitationSettings}. */
     public interface Imitation<B> extends Configurable<B> {
-        /** Share of the steps that only imitate the chosen completions, from 0 to below 1. They have 2.5 times the
-            learning rate. The later steps add a quarter of the method's loss. auto = 0.75 if the model cannot write
-            such completions yet, otherwise 0. Default: 0. Key: {@code imitation_share}. */
+        /** Share of the steps that only imitate the chosen or good completions, from 0 to below 1. They have 2.5
+            times the learning rate. The later steps add the method's loss. auto = 0.75 for labels and ratings, and
+            for pairs whose chosen completions the model cannot write yet; otherwise 0. Default: 0. Key:
+            {@code imitation_share}. */
         default B imitationShare(String value) { return with("imitation_share", value); }
     }
 
@@ -223,6 +240,10 @@ public final class MethodOptions {
             system_prompts=false, pooling=mean or {"prefix": "query: "}. Default: as it was trained. Default: empty.
             Key: {@code scorer_input}. */
         default B scorerInput(Map<String, ?> value) { return with("scorer_input", new LinkedHashMap<>(value)); }
+        /** Rows with the same prompt follow each other in groups of up to this size. A step then computes their
+            prompt and their common answers once, but has fewer prompts. A whole number of at least 1. Default: 1.
+            Key: {@code rows_per_prompt}. */
+        default B rowsPerPrompt(int value) { return with("rows_per_prompt", value); }
     }
 
     /** The settings of {@link dev.hone.train.settings.RolloutSettings}. */
@@ -345,9 +366,10 @@ public final class MethodOptions {
 
     /** The settings of {@link dev.hone.train.settings.ProtectionSettings}. */
     public interface Protection<B> extends Configurable<B> {
-        /** Penalty for completions that are cut off, or much longer, shorter or more repetitive than usual, in
-            standard deviations of the first rewards. Usual are the answers that the reward model was trained on, or
-            else the first completions. 0 = none. A number of at least 0. Default: 0. Key: {@code outlier_penalty}. */
+        /** Penalty for completions that are cut off, copy their prompt, or are much longer, shorter or more
+            repetitive than usual, in standard deviations of the first rewards. Usual are the answers that the reward
+            model was trained on, or else the first completions. 0 = none. A number of at least 0. Default: 0. Key:
+            {@code outlier_penalty}. */
         default B outlierPenalty(double value) { return with("outlier_penalty", value); }
         /** End the run when its completions collapse, and save the last healthy weights as the model. Default:
             false. Key: {@code stop_on_collapse}. */

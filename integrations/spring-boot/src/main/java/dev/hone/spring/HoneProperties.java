@@ -18,7 +18,8 @@ record HoneProperties(@DefaultValue Map<String, Model> models, @DefaultValue Map
         int threads, @Nullable Recording recorder) {
     record Model(@DefaultValue("") String location, @DefaultValue("auto") String device,
             @DefaultValue("auto") ComputeDType dtype, @DefaultValue("auto") WeightFormat quantisation,
-            @DefaultValue("256") int maxWaiting, @DefaultValue("true") boolean drafts, @Nullable Boolean chatModel, @Nullable Integer maxTokens,
+            @DefaultValue("256") int maxWaiting, @DefaultValue("true") boolean drafts, @Nullable Boolean chatModel,
+            @Nullable Integer maxTokens,
             @Nullable Double temperature, @DefaultValue("") String version, @Nullable Candidate candidate) {}
 
     record Classifier(@DefaultValue("") String location, @DefaultValue("auto") String device,

@@ -8,7 +8,8 @@ import dev.hone.config.SettingGroup;
 /** Settings of an annotation task. */
 @SettingGroup("Annotation")
 public record AnnotationSettings(
-        @Setting(names = Setting.Names.DATASET, doc = "Files with prompts, with or without answers: all formats that training reads. Not needed to continue in a folder.")
+        @Setting(names = Setting.Names.DATASET, doc = "Files with prompts, with or without answers: all formats that"
+                + " training reads. Not needed to continue in a folder.")
         List<String> data,
         @Setting(value = AnnotationSettings.OUT, doc = "Folder for the annotations and the exported training rows. Use the same"
                 + " folder again to continue.")

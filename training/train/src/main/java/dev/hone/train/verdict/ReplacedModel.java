@@ -103,7 +103,8 @@ public record ReplacedModel(Path folder, String name) {
     }
 
     private static List<AnnotationFolder> recorders(List<String> inputs) {
-        return inputs.stream().flatMap(input -> DataFiles.find(List.of(input)).stream()).map(file -> new AnnotationFolder(RunFiles.folderOf(file)))
+        return inputs.stream().flatMap(input -> DataFiles.find(List.of(input)).stream())
+                .map(file -> new AnnotationFolder(RunFiles.folderOf(file)))
                 .filter(AnnotationFolder::isRecorded).distinct().toList();
     }
 
