@@ -34,13 +34,17 @@ public final class RatingsBench {
 
     private static double measure(Path work, int records) throws IOException, InterruptedException {
         write(new AnnotationFolder(work.resolve("feedback-" + records)), records);
-        Process process = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx512m",
+        Process process = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Xmx512m",
                 "-XX:+UseSerialGC", "-cp", System.getProperty("java.class.path"), RatingsBench.class.getName(),
                 work.toString(), String.valueOf(records)).redirectError(ProcessBuilder.Redirect.INHERIT).start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        if (process.waitFor() != 0) { throw new IllegalStateException("the summary of " + records + " records failed"); }
+        if (process.waitFor() != 0) {
+            throw new IllegalStateException("the summary of " + records + " records failed");
+        }
         double[] seconds = Stream.of(output.strip().split(" ")).mapToDouble(Double::parseDouble).toArray();
-        System.out.printf(Locale.ROOT, "%,d records: %.2f s, and %.2f s of processor time%n", records, seconds[0], seconds[1]);
+        System.out.printf(Locale.ROOT, "%,d records: %.2f s, and %.2f s of processor time%n", records, seconds[0],
+                seconds[1]);
         return seconds[0];
     }
 
@@ -48,7 +52,8 @@ public final class RatingsBench {
     private static String summarise(Path work, int records) {
         Duration used = processorTime();
         long start = System.nanoTime();
-        VersionRatings.Model model = VersionRatings.read(List.of(work.resolve("feedback-" + records))).models().getFirst();
+        VersionRatings.Model model = VersionRatings.read(List.of(work.resolve("feedback-" + records))).models()
+                .getFirst();
         if (model.versions().stream().mapToLong(version -> version.good() + version.bad()).sum() != records) {
             throw new IllegalStateException("the summary has lost ratings: " + model);
         }
@@ -71,18 +76,23 @@ public final class RatingsBench {
                 Item item = new Item(id, List.of(Message.user("Where is my order " + i + "?")),
                         List.of("Order " + i + " left our warehouse today, and should reach you within three days."),
                         "assistant", Set.of());
-                RecordedReply.Source source = new RecordedReply.Source("v" + caller % 2, "runs/" + caller % 2 + "/model", "",
+                RecordedReply.Source source = new RecordedReply.Source("v" + caller % 2,
+                        "runs/" + caller % 2 + "/model", "",
                         caller % 2 == 1, Integer.toHexString(caller));
                 line(records, new RecordedReply(item, source, time, false, false, false, false).json());
                 double good = random.nextDouble() < 0.6 + 0.1 * (caller % 2) ? 1 : 0;
                 line(feedback, judgement(id, "rating", time, "", List.of(good)));
-                if (i % 10 == 0) { line(feedback, judgement(id, "correction", time, "Order " + i + " is lost.", List.of())); }
+                if (i % 10 == 0) {
+                    line(feedback, judgement(id, "correction", time, "Order " + i + " is lost.", List.of()));
+                }
             }
         }
     }
 
-    private static Map<String, Object> judgement(String item, String annotator, Instant time, String text, List<Double> scores) {
-        return new Judgement(annotator + item, item, annotator, time, Judgement.State.DONE, List.of(), false, text, scores, 0)
+    private static Map<String, Object> judgement(String item, String annotator, Instant time, String text,
+            List<Double> scores) {
+        return new Judgement(annotator + item, item, annotator, time, Judgement.State.DONE, List.of(), false, text,
+                scores, 0)
                 .json(AnnotationFolder.RECORDED_TASK, "", List.of(0));
     }
 

@@ -96,7 +96,8 @@ public final class AnnotateCommand extends Command {
             terminal.note(annotation.done() + (annotated.isReview()
                     ? " reviews are stored. Each training on the recorder's folder now follows them"
                     : " annotations in " + annotated.out() + ". To train on them: "
-                            + Commands.typed(AnnotationRounds.words(annotation.task(), annotated.out(), settings.model()))));
+                            + Commands.typed(
+                                    AnnotationRounds.words(annotation.task(), annotated.out(), settings.model()))));
             return code;
         }
     }

@@ -128,7 +128,8 @@ class ClassifierCommandsTest {
         ModelVersion served = ModelVersion.of("router", folder.resolve("served/model"));
         for (String label : List.of("x", "y")) {
             try (Recorder recorder = Recorder.open(folder.resolve(label))) {
-                IntStream.range(10, 40).forEach(row -> recorder.correct(recorder.recordClass(served, text(3 * row), "z"), label));
+                IntStream.range(10, 40)
+                        .forEach(row -> recorder.correct(recorder.recordClass(served, text(3 * row), "z"), label));
             }
         }
         String[] gate = {"--overwrite", "true", "--require_verdict", "better"};

@@ -69,9 +69,11 @@ class FeedbackTest {
         Path feedback = folder.resolve("feedback");
         try (Recorder recorder = Recorder.open(feedback)) {
             for (int i = 0; i < 120; i++) {
-                recorder.rate(recorder.record("m", "Where is order " + i + "?", "Order " + i + " is on its way."), i % 2 == 0);
+                recorder.rate(recorder.record("m", "Where is order " + i + "?", "Order " + i + " is on its way."),
+                        i % 2 == 0);
             }
-            recorder.correct(recorder.record(ModelVersion.of("m", Cli.MODEL), "Is it free?", "No idea."), "From 50 euros.");
+            recorder.correct(recorder.record(ModelVersion.of("m", Cli.MODEL), "Is it free?", "No idea."),
+                    "From 50 euros.");
         }
         assertThat(Cli.run("data", feedback.toString()).out()).contains("examples with", "holds out 12 rows");
 

@@ -21,7 +21,8 @@ class RatingsCommandTest {
             }
             Cli run = Cli.run("ratings", folder.toString());
             assertThat(run.code()).isZero();
-            assertThat(run.out()).contains("model chat", "v2 is org/model1", "Better: v2 has 100.0 % good ratings of 12")
+            assertThat(run.out())
+                    .contains("model chat", "v2 is org/model1", "Better: v2 has 100.0 % good ratings of 12")
                     .containsPattern("v1 +12 +0 +0 +12 +0.0 % +0.0 to 37.1 %");
             assertThat(run.err()).contains("v2 and v1 did not serve at the same time");
         }

@@ -168,8 +168,10 @@ class RlhfFileTest {
         write("mixed/pairs.jsonl", 20, i -> i % 2 == 0
                 ? "{\"prompt\": \"Pair %d\", \"chosen\": \"good\", \"rejected\": \"bad\"}".formatted(i)
                 : "{\"prompt\": \"Pair %d\", \"response\": \"good\", \"thumbs\": \"up\"}".formatted(i));
-        write("mixed/stars.csv", 11, i -> i == 0 ? "prompt,response,stars" : "Star " + i + (i > 5 ? ",good,5" : ",bad,2"));
-        write("mixed/corrected.csv", 11, i -> i == 0 ? "prompt,response,rating,correction" : "Fix " + i + ",bad,dislike,good");
+        write("mixed/stars.csv", 11,
+                i -> i == 0 ? "prompt,response,stars" : "Star " + i + (i > 5 ? ",good,5" : ",bad,2"));
+        write("mixed/corrected.csv", 11,
+                i -> i == 0 ? "prompt,response,rating,correction" : "Fix " + i + ",bad,dislike,good");
         plan(mixed);
 
         assertThat(rows("pairs")).hasSize(10 + 10 + 10 + 5);
@@ -180,9 +182,11 @@ class RlhfFileTest {
 
     @Test
     void aGreetingDoesNotHoldOutItsDialogues() throws IOException {
-        Path dialogues = write("dialogues.jsonl", 100, i -> "{\"prompt\": \"Ask %d\", \"completion\": \"fine\", \"history\": %s}"
-                .formatted(i, "[[\"Say " + i % 2 + "\", \"Hello\"]]"));
-        plan(write("two.jsonl", 2, i -> "{\"prompt\": \"Say %d\", \"chosen\": \"a\", \"rejected\": \"b\"}".formatted(i)),
+        Path dialogues = write("dialogues.jsonl", 100,
+                i -> "{\"prompt\": \"Ask %d\", \"completion\": \"fine\", \"history\": %s}"
+                        .formatted(i, "[[\"Say " + i % 2 + "\", \"Hello\"]]"));
+        plan(write("two.jsonl", 2,
+                i -> "{\"prompt\": \"Say %d\", \"chosen\": \"a\", \"rejected\": \"b\"}".formatted(i)),
                 "--eval_split", "1", "--demonstrations", dialogues.toString(), "--chat_template", "chatml");
 
         assertThat(rows("pairs-held-out")).hasSize(1);

@@ -23,7 +23,8 @@ class SingleJudgementsTest {
     private Path ratings(String good, String bad) throws IOException {
         Stream<String> rows = IntStream.range(0, 300).mapToObj(i -> "Say %d:,\" %s.\",%s".formatted(i,
                 (i % 3 == 0 ? COLOURS : ANIMALS).get(new SplittableRandom(i).nextInt(3)), i % 3 == 0 ? good : bad));
-        return Files.write(folder.resolve("ratings.csv"), Stream.concat(Stream.of("prompt,response,rating"), rows).toList());
+        return Files.write(folder.resolve("ratings.csv"),
+                Stream.concat(Stream.of("prompt,response,rating"), rows).toList());
     }
 
     private Cli run(String out, String words) {
@@ -44,7 +45,8 @@ class SingleJudgementsTest {
                 + " --sft.max_steps 40 --sft.verdict false --reward.learning_rate 3e-3 --reward.max_steps 30"
                 + " --grpo.max_steps 2 --grpo.verdict false");
 
-        assertThat(cli.err()).contains("300 judgements read", "wins of spoiled answers", "passed: the required accuracy");
+        assertThat(cli.err()).contains("300 judgements read", "wins of spoiled answers",
+                "passed: the required accuracy");
         assertThat(RunVerdict.read(folder.resolve("rlhf/reward")).orElseThrow().lines()).anyMatch(
                 line -> line.contains("better")).anyMatch(line -> line.contains("spoiled"));
         assertThat(folder.resolve("rlhf/grpo/model")).exists();

@@ -186,7 +186,8 @@ record DataSelection(HubName name, Listing listing, boolean firstRules) {
         if (firstRules) { return splitIn(file); }
         int name = file.lastIndexOf('/') + 1;
         String stem = ENDING.matcher(file.substring(name)).replaceFirst("");
-        List<String> names = Stream.concat(List.of(file.substring(0, name).split("/")).reversed().stream(), Stream.of(stem))
+        List<String> names = Stream
+                .concat(List.of(file.substring(0, name).split("/")).reversed().stream(), Stream.of(stem))
                 .toList();
         return Stream.concat(names.stream().filter(each -> each.matches("[a-zA-Z]+")), names.stream())
                 .flatMap(each -> splitIn(each).stream()).findFirst();

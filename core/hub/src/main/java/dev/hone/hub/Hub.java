@@ -100,7 +100,8 @@ public final class Hub {
     @Internal
     public static Optional<Path> cached(String model) {
         return HubName.of(model).filter(name -> !name.isWord()).flatMap(name -> {
-            CachedRepository cached = CachedRepository.of(HubSettings.here(false), Setting.Names.MODEL, name.repository());
+            CachedRepository cached = CachedRepository.of(HubSettings.here(false), Setting.Names.MODEL,
+                    name.repository());
             return cached.kept(name.revision()).map(listing -> cached.snapshot(listing.commit()).resolve(name.part()));
         }).filter(Files::exists);
     }

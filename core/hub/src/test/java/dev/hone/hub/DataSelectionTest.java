@@ -108,7 +108,8 @@ class DataSelectionTest {
 
     @Test
     void textFilesOfSplitsPrecedeOtherFilesWithoutOne() {
-        assertThat(select("org/rows", "{}", List.of("labels.json", "test.txt", "train.txt"))).containsExactly("train.txt");
+        assertThat(select("org/rows", "{}", List.of("labels.json", "test.txt", "train.txt")))
+                .containsExactly("train.txt");
     }
 
     @ParameterizedTest

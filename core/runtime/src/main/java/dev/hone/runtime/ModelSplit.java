@@ -45,9 +45,11 @@ public final class ModelSplit<T> {
         ModelVersion current = sides.getFirst().version;
         if (!version.name().equals(current.name()) || version.version().equals(current.version())) {
             throw new IllegalArgumentException("the candidate is " + version + ", expected the name " + current.name()
-                    + " with another version than " + current.version() + ": choose another model, or name its version");
+                    + " with another version than " + current.version()
+                    + ": choose another model, or name its version");
         }
-        return new ModelSplit<>(List.of(sides.getFirst(), new Side<>(model, version.asCandidate())), requireShare(share));
+        return new ModelSplit<>(List.of(sides.getFirst(), new Side<>(model, version.asCandidate())),
+                requireShare(share));
     }
 
     @Internal

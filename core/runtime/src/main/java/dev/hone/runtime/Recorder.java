@@ -113,7 +113,8 @@ public final class Recorder implements AutoCloseable {
 
     /** The registered version of a model, or else the version "unknown". */
     public ModelVersion version(String model) {
-        return Optional.ofNullable(registered.get(model)).orElseGet(() -> ModelVersion.of(model, RecordedReply.UNKNOWN));
+        return Optional.ofNullable(registered.get(model))
+                .orElseGet(() -> ModelVersion.of(model, RecordedReply.UNKNOWN));
     }
 
     /** Like {@link #record(String, String, String)}, with the model's version. */
@@ -188,7 +189,8 @@ public final class Recorder implements AutoCloseable {
     private String storeClass(ModelVersion model, String text, String answer, Kind kind) {
         String id = newId();
         return store(id, model, answer, kind,
-                () -> new Item(id, List.of(Message.user(redactor.text(text))), List.of(answer), model.name(), Set.of()));
+                () -> new Item(id, List.of(Message.user(redactor.text(text))), List.of(answer), model.name(),
+                        Set.of()));
     }
 
     private String store(String wanted, ModelVersion model, String answer, Kind kind, Supplier<Item> redacted) {

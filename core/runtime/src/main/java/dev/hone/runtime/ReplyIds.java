@@ -51,7 +51,9 @@ final class ReplyIds {
     /** The slot of an entry, or the free slot for it. */
     private int slot(long entry) {
         int slot = (int) (entry >>> Integer.SIZE) & (slots.length - 1);
-        while (slots[slot] != 0 && (slots[slot] | VALUES) != (entry | VALUES)) { slot = (slot + 1) & (slots.length - 1); }
+        while (slots[slot] != 0 && (slots[slot] | VALUES) != (entry | VALUES)) {
+            slot = (slot + 1) & (slots.length - 1);
+        }
         return slot;
     }
 

@@ -121,7 +121,8 @@ final class Conversion {
     }
 
     private static Message.Call call(ToolExecutionRequest call) {
-        return Message.Call.of(Map.of("id", id(call.id()), "name", call.name(), "arguments", given(call.arguments()).orElse("")));
+        return Message.Call
+                .of(Map.of("id", id(call.id()), "name", call.name(), "arguments", given(call.arguments()).orElse("")));
     }
 
     private static String id(@Nullable String id) { return given(id).filter(text -> !text.isEmpty()).orElse(Message.Call.id(0)); }
@@ -153,8 +154,10 @@ final class Conversion {
 
     /** Submits a request. Converts Hone's exceptions to LangChain4j's. */
     static Replies ask(LocalModel model, dev.langchain4j.model.chat.request.ChatRequest request) {
-        if (ImageTokenizer.of(model.tokenizer()).isEmpty() && request.messages().stream().anyMatch(Conversion::hasImage)) {
-            throw new UnsupportedFeatureException("images are not supported by this model: choose one that sees (docs/vision.md)");
+        if (ImageTokenizer.of(model.tokenizer()).isEmpty()
+                && request.messages().stream().anyMatch(Conversion::hasImage)) {
+            throw new UnsupportedFeatureException(
+                    "images are not supported by this model: choose one that sees (docs/vision.md)");
         }
         try {
             return model.ask(request(request, model.adapters()));

@@ -32,7 +32,9 @@ public record HoneChatModel(LocalModel model, ChatRequestParameters defaultReque
     public Set<Capability> supportedCapabilities() { return Set.of(Capability.RESPONSE_FORMAT_JSON_SCHEMA); }
 
     /** This model, with listeners for its requests, responses and errors. */
-    public ChatModel withListeners(ChatModelListener... listeners) { return new Listened(this, List.of(listeners)); }
+    public ChatModel withListeners(ChatModelListener... listeners) {
+        return new Listened(this, List.of(listeners));
+    }
 
     @Override public ChatResponse doChat(ChatRequest request) {
         return Conversion.response(request, Conversion.ask(model, request).await(event -> {}).getFirst());
@@ -60,6 +62,7 @@ public record HoneChatModel(LocalModel model, ChatRequestParameters defaultReque
 
         @Override public ChatResponse doChat(ChatRequest request) { return model.doChat(request); }
 
-        @Override public CompletableFuture<ChatResponse> doChatAsync(ChatRequest request) { return model.doChatAsync(request); }
+        @Override
+        public CompletableFuture<ChatResponse> doChatAsync(ChatRequest request) { return model.doChatAsync(request); }
     }
 }

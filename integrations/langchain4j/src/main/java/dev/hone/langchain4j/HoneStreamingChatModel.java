@@ -35,7 +35,9 @@ public record HoneStreamingChatModel(LocalModel model,
     public Set<Capability> supportedCapabilities() { return Set.of(Capability.RESPONSE_FORMAT_JSON_SCHEMA); }
 
     /** This model, with listeners for its requests, responses and errors. A refused request then goes to {@code onError}. */
-    public StreamingChatModel withListeners(ChatModelListener... listeners) { return new Listened(this, List.of(listeners)); }
+    public StreamingChatModel withListeners(ChatModelListener... listeners) {
+        return new Listened(this, List.of(listeners));
+    }
 
     /** An exception of the handler goes to its {@code onError}, and the reply continues. */
     @Override public void doChat(ChatRequest request, StreamingChatResponseHandler handler) {
@@ -92,7 +94,8 @@ public record HoneStreamingChatModel(LocalModel model,
         }
     }
 
-    private record Listened(HoneStreamingChatModel model, List<ChatModelListener> listeners) implements StreamingChatModel {
+    private record Listened(HoneStreamingChatModel model,
+            List<ChatModelListener> listeners) implements StreamingChatModel {
         @Override public ChatRequestParameters defaultRequestParameters() { return model.defaultRequestParameters(); }
 
         @Override public Set<Capability> supportedCapabilities() { return model.supportedCapabilities(); }
@@ -101,6 +104,7 @@ public record HoneStreamingChatModel(LocalModel model,
             guarded(handler, () -> model.doChat(request, handler));
         }
 
-        @Override public Flow.Publisher<ChatModelStreamingEvent> doChat(ChatRequest request) { return model.doChat(request); }
+        @Override
+        public Flow.Publisher<ChatModelStreamingEvent> doChat(ChatRequest request) { return model.doChat(request); }
     }
 }

@@ -104,7 +104,8 @@ class HoneChatModelTest {
         assertThat(events.remove()).isSameAs(response);
         assertThatThrownBy(() -> chat.chat(UserMessage.from(ImageContent.from("AAAA", "image/png"))))
                 .isInstanceOf(UnsupportedFeatureException.class).isSameAs(events.remove());
-        AiServices.builder(Assistant.class).streamingChatModel(new HoneStreamingChatModel(model, limit).withListeners(listener))
+        AiServices.builder(Assistant.class)
+                .streamingChatModel(new HoneStreamingChatModel(model, limit).withListeners(listener))
                 .build().stream("Hi").onPartialResponse(_ -> {}).ignoreErrors().start();
         assertThat(events.take()).isInstanceOf(ChatResponse.class);
     }

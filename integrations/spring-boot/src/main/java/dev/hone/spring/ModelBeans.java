@@ -98,8 +98,10 @@ final class ModelBeans implements ImportBeanDefinitionRegistrar {
                 ReplyOptions defaults = defaults("hone.models." + name, properties);
                 ToolCallingManager tools = beans.getBeanProvider(ToolCallingManager.class)
                         .getIfUnique(() -> ToolCallingManager.builder().observationRegistry(observations).build());
-                ModelSplit<HoneChatModel> split = opened.get().map(side -> new HoneChatModel(side.model(), name, defaults,
-                        tools, observations, beans.getBeanProvider(ChatModelObservationConvention.class).getIfUnique()));
+                ModelSplit<HoneChatModel> split = opened.get()
+                        .map(side -> new HoneChatModel(side.model(), name, defaults,
+                                tools, observations,
+                                beans.getBeanProvider(ChatModelObservationConvention.class).getIfUnique()));
                 Recorder recorder = beans.getBeanProvider(Recorder.class).getIfUnique();
                 if (split.sides().size() > 1) { return new SplitChatModel(split, recorder); }
                 ModelSplit.Side<HoneChatModel> only = split.choose();

@@ -68,7 +68,8 @@ record ModelMeters(OpenModels open, Optional<Recorder> recorder) implements Mete
     }
 
     private static Counter corrections(ModelVersion model, MeterRegistry registry) {
-        return Counter.builder("hone.corrections").tags(tags(model)).description("Stored corrections").register(registry);
+        return Counter.builder("hone.corrections").tags(tags(model)).description("Stored corrections")
+                .register(registry);
     }
 
     private static Counter tokens(Tags tags, String part, MeterRegistry registry) {

@@ -115,7 +115,8 @@ final class OpenModels implements AutoCloseable {
     }
 
     List<ModelVersion> versions() {
-        return Stream.concat(sides(models).stream(), sides(classifiers).stream()).map(ModelSplit.Side::version).toList();
+        return Stream.concat(sides(models).stream(), sides(classifiers).stream()).map(ModelSplit.Side::version)
+                .toList();
     }
 
     /** Tells a recorder the version behind each name that has only one. */
@@ -133,9 +134,11 @@ final class OpenModels implements AutoCloseable {
     Map<String, Object> details() {
         Map<String, Object> details = new LinkedHashMap<>();
         models.forEach((name, split) -> describe("models." + name, split, details,
-                model -> Map.of("open", model.isOpen(), "waiting", model.load().waiting(), "running", model.load().running())));
+                model -> Map.of("open", model.isOpen(), "waiting", model.load().waiting(), "running",
+                        model.load().running())));
         classifiers.forEach(
-                (name, split) -> describe("classifiers." + name, split, details, model -> Map.of("open", model.isOpen())));
+                (name, split) -> describe("classifiers." + name, split, details,
+                        model -> Map.of("open", model.isOpen())));
         return details;
     }
 

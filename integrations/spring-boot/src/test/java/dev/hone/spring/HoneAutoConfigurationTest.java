@@ -213,7 +213,8 @@ class HoneAutoConfigurationTest {
     }
 
     private static List<JsonNode> records(Path feedback) throws IOException {
-        return Files.readAllLines(feedback.resolve("records.jsonl")).stream().map(JsonMapper.shared()::readTree).toList();
+        return Files.readAllLines(feedback.resolve("records.jsonl")).stream().map(JsonMapper.shared()::readTree)
+                .toList();
     }
 
     record Routers(ModelSplit<LocalClassifier> split) {}
@@ -221,7 +222,8 @@ class HoneAutoConfigurationTest {
     @Test
     void aCandidateGetsItsShareOfTheCallersAndItsOwnMeters(@TempDir Path feedback) {
         both.withPropertyValues("hone.recorder.folder=" + feedback, "hone.models.chat.version=old",
-                "hone.models.chat.candidate.location=" + folder.resolve("chat"), "hone.models.chat.candidate.version=new",
+                "hone.models.chat.candidate.location=" + folder.resolve("chat"),
+                "hone.models.chat.candidate.version=new",
                 "hone.models.chat.candidate.share=0.5", "hone.classifiers.router.candidate.share=1",
                 "hone.classifiers.router.candidate.location=" + folder.resolve("router"),
                 "hone.classifiers.router.candidate.version=next").withBean(Routers.class).run(context -> {
@@ -233,7 +235,9 @@ class HoneAutoConfigurationTest {
                         int caller = i / 2;
                         ChatClient.ChatClientRequestSpec request = client.prompt()
                                 .user(user -> user.text("Hi").metadata(HoneChatModel.CALLER, caller));
-                        recorder.rate((i % 2 == 0 ? request.call().chatResponse() : request.stream().chatResponse().blockLast())
+                        recorder.rate((i % 2 == 0
+                                ? request.call().chatResponse()
+                                : request.stream().chatResponse().blockLast())
                                 .getMetadata().getId(), true);
                     }
                     Map<String, List<String>> sides = records(feedback).stream()
@@ -243,8 +247,9 @@ class HoneAutoConfigurationTest {
                     long expected = 2L * Collections.frequency(sides.values(), List.of("new", "new"));
                     assertThat(meters.get("hone.ratings").tags("version", "new", "rating", "good").counter().count())
                             .isEqualTo(expected);
-                    await().until(() -> meters.get("hone.requests").tags("version", "new", "outcome", "answered").timer()
-                            .count() == expected);
+                    await().until(
+                            () -> meters.get("hone.requests").tags("version", "new", "outcome", "answered").timer()
+                                    .count() == expected);
 
                     ModelSplit.Side<LocalClassifier> side = context.getBean(Routers.class).split().choose();
                     assertThat(side.model()).isNotSameAs(context.getBean(LocalClassifier.class));
@@ -259,8 +264,9 @@ class HoneAutoConfigurationTest {
 
     @Test
     void aCandidateWithTheSameFilesNeedsAVersion() {
-        both.withPropertyValues("hone.classifiers.router.candidate.location=" + folder.resolve("router")).run(context -> assertThat(
-                context).getFailure().hasMessageContaining("hone.classifiers.router.candidate.version"));
+        both.withPropertyValues("hone.classifiers.router.candidate.location=" + folder.resolve("router"))
+                .run(context -> assertThat(
+                        context).getFailure().hasMessageContaining("hone.classifiers.router.candidate.version"));
     }
 
     @ParameterizedTest

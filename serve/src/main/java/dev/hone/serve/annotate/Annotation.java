@@ -127,7 +127,8 @@ public final class Annotation implements AutoCloseable {
         Stream.concat(settings.data().stream(), Stream.of(settings.out().toString()))
                 .filter(input -> TryParse.path(AnnotationFolder.withoutPart(input))
                         .filter(path -> !AnnotationFolder.below(path).isEmpty()).isPresent())
-                .findFirst().ifPresent(input -> notes.accept("the task " + task.text() + " does not show the corrections in "
+                .findFirst()
+                .ifPresent(input -> notes.accept("the task " + task.text() + " does not show the corrections in "
                         + input + ". To accept or reject them, or to choose a class, use --task review"));
     }
 

@@ -39,8 +39,10 @@ final class Corrections {
         List<String> inputs = settings.data().isEmpty() ? List.of(settings.out().toString()) : settings.data();
         Map<Path, Set<Boolean>> kinds = new LinkedHashMap<>();
         for (String input : inputs) {
-            for (AnnotationFolder folder : AnnotationFolder.require(List.of(Path.of(AnnotationFolder.withoutPart(input))))) {
-                Set<Boolean> wanted = kinds.computeIfAbsent(folder.path().toAbsolutePath().normalize(), _ -> new HashSet<>());
+            for (AnnotationFolder folder : AnnotationFolder
+                    .require(List.of(Path.of(AnnotationFolder.withoutPart(input))))) {
+                Set<Boolean> wanted = kinds.computeIfAbsent(folder.path().toAbsolutePath().normalize(),
+                        _ -> new HashSet<>());
                 Stream.of(true, false).filter(isClass -> AnnotationFolder.selects(input, isClass)).forEach(wanted::add);
             }
         }
@@ -49,12 +51,15 @@ final class Corrections {
                 "Reviews are stored in the recorder's folder, where training reads them.").done();
         kinds.forEach((path, wanted) -> {
             folders.add(new AnnotationFolder(path));
-            SyncedLog log = SyncedLog.open(folders.getLast().reviews(), "data", row -> former.add(Judgement.of(row)), notes);
+            SyncedLog log = SyncedLog.open(folders.getLast().reviews(), "data", row -> former.add(Judgement.of(row)),
+                    notes);
             opened.accept(log);
             read(folders.getLast(), wanted, log, notes);
         });
-        new Checks().require(!entries.isEmpty(), "data", inputs, "corrections, or classes that were declined or rated bad",
-                "To rate replies without feedback, use --task yes_no.").done();
+        new Checks()
+                .require(!entries.isEmpty(), "data", inputs, "corrections, or classes that were declined or rated bad",
+                        "To rate replies without feedback, use --task yes_no.")
+                .done();
     }
 
     private void read(AnnotationFolder folder, Set<Boolean> kinds, SyncedLog log, Consumer<String> notes) {
@@ -72,7 +77,8 @@ final class Corrections {
             corrections.forEach(each -> entries.put(Reviews.item(each), new Entry(reply, each.text(), log)));
             if (!reply.isClass()) { return; }
             if (reviewed.contains(Reviews.classItem(item.id()))
-                    || corrections.isEmpty() && (reply.declined() || done.stream().anyMatch(Corrections::isComplaint))) {
+                    || corrections.isEmpty()
+                            && (reply.declined() || done.stream().anyMatch(Corrections::isComplaint))) {
                 entries.put(Reviews.classItem(item.id()), new Entry(reply, "", log));
             }
             Map<String, Long> counts = classes.computeIfAbsent(item.model(), _ -> new HashMap<>());
@@ -84,7 +90,9 @@ final class Corrections {
         }).forEach(notes);
     }
 
-    private static boolean isComplaint(Judgement judgement) { return judgement.corrects() || judgement.rating(0, "") < 0.5; }
+    private static boolean isComplaint(Judgement judgement) {
+        return judgement.corrects() || judgement.rating(0, "") < 0.5;
+    }
 
     /** The classes of a model that is still on this machine. Some of them may not occur in the records. */
     private static List<String> classesOf(String location) {
@@ -121,8 +129,11 @@ final class Corrections {
     /** What the page shows beside the reply. */
     Map<String, Object> view(String item) {
         Entry entry = entry(item);
-        Map<String, Long> counts = entry.reply.isClass() ? classes.getOrDefault(entry.reply.item().model(), Map.of()) : Map.of();
-        return Json.object("correction", entry.correction, "proposal", entry.proposal(), "declined", entry.reply.declined(),
+        Map<String, Long> counts = entry.reply.isClass()
+                ? classes.getOrDefault(entry.reply.item().model(), Map.of())
+                : Map.of();
+        return Json.object("correction", entry.correction, "proposal", entry.proposal(), "declined",
+                entry.reply.declined(),
                 "classes", counts.entrySet().stream().sorted(Map.Entry.<String, Long>comparingByValue().reversed())
                         .limit(MOST_CLASSES).map(Map.Entry::getKey).sorted().toList());
     }

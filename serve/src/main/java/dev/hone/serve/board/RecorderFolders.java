@@ -38,7 +38,8 @@ public record RecorderFolders(List<Path> roots, Function<Path, Object> summary) 
         SortedMap<String, Path> folders = find();
         Optional<String> chosen = wanted.or(() -> folders.keySet().stream().findFirst());
         Optional<Object> ratings = chosen.map(name -> Optional.ofNullable(folders.get(name)).orElseThrow(
-                () -> ApiException.notFound("there is no recorder's folder '" + name + "': expected one of " + folders.keySet())))
+                () -> ApiException
+                        .notFound("there is no recorder's folder '" + name + "': expected one of " + folders.keySet())))
                 .map(summary);
         return Json.object("folders", folders.keySet(), "folder", Json.orNull(chosen), "ratings", Json.orNull(ratings));
     }

@@ -26,7 +26,8 @@ public final class Pages {
     /** The page of {@link dev.hone.serve.board.Board}, and a chat page for the trained models. */
     public static List<Route> board() {
         return pages(Map.of("/", "board.html", "/chat", "chat.html"),
-                Stream.concat(CHAT.stream(), Stream.of("board-page.js", "start.js", "columns.js", "ratings.js")).toList());
+                Stream.concat(CHAT.stream(), Stream.of("board-page.js", "start.js", "columns.js", "ratings.js"))
+                        .toList());
     }
 
     /** The page of {@link dev.hone.serve.annotate.Annotation}. */

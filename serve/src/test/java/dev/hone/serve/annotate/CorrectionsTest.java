@@ -27,10 +27,12 @@ class CorrectionsTest {
     }
 
     /** Reviews the next record, and returns what the page showed of it. */
-    private static JsonNode decide(AnnotationServer server, String reviewer, int accepted, String text) throws IOException {
+    private static JsonNode decide(AnnotationServer server, String reviewer, int accepted, String text)
+            throws IOException {
         JsonNode record = server.post("/annotate/next", Map.of("annotator", reviewer));
         assertThat(server.post("/annotate/judge", Json.object("id", Recorder.newId(), "annotator", reviewer, "item",
-                record.path("item").asString(), "state", "done", "scores", List.of(accepted), "text", text)).has("error"))
+                record.path("item").asString(), "state", "done", "scores", List.of(accepted), "text", text))
+                .has("error"))
                 .isFalse();
         return record.path("review");
     }
@@ -52,7 +54,8 @@ class CorrectionsTest {
 
     @Test
     void reviewersAcceptRejectAndChooseTheClass() throws IOException {
-        try (Recorder recorder = Recorder.open(folder.resolve("one")); Recorder other = Recorder.open(folder.resolve("two"))) {
+        try (Recorder recorder = Recorder.open(folder.resolve("one"));
+                Recorder other = Recorder.open(folder.resolve("two"))) {
             recorder.recordDeclined(ModelVersion.of("router", "v1"), "points", "ACCOUNT");
             recorder.correct(recorder.record("chat", "Hi", "Go away."), "Hello.");
             recorder.correct(recorder.recordClass("router", "paid", "SHIPPING"), "BILLING");
@@ -68,7 +71,8 @@ class CorrectionsTest {
                 decide(server, "a", 0, "SHIPPING");
                 assertThat(decide(server, "a", 0, "BILLING").path("declined").asBoolean()).isTrue();
                 assertThat(server.annotation().left()).isZero();
-                assertThat(trained()).containsExactly("points BILLING", "paid BILLING", "login ACCOUNT", "broken SHIPPING");
+                assertThat(trained()).containsExactly("points BILLING", "paid BILLING", "login ACCOUNT",
+                        "broken SHIPPING");
                 assertThat(VersionRatings.read(List.of(folder)).models().getLast().versions())
                         .filteredOn(version -> version.version().equals("unknown")).singleElement()
                         .returns(2L, VersionRatings.Version::bad);
@@ -78,7 +82,8 @@ class CorrectionsTest {
             recorder.correct(late, "ACCOUNT");
             assertThat(trained()).contains("late ACCOUNT");
             try (AnnotationServer server = review("", 1)) {
-                assertThat(server.annotation().left()).as("the reply, the new correction and the undone class").isEqualTo(3);
+                assertThat(server.annotation().left()).as("the reply, the new correction and the undone class")
+                        .isEqualTo(3);
             }
         }
     }

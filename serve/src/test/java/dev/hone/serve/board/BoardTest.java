@@ -71,9 +71,12 @@ class BoardTest {
     void aClassifierIsListedWithItsAccuracy() throws IOException {
         Path run = RunFixtures.run(folder.resolve("one"), 10, 0.1);
         Path manifest = run.resolve("manifest.json");
-        Files.writeString(manifest, "{\"schema\": \"text; classes in label\", " + Files.readString(manifest).substring(1));
-        Verdict.of(RunVerdict.Outcome.BETTER, "", List.of(new Verdict.Check("task", Optional.empty(), Verdict.Status.PASSED,
-                true, "", Optional.of(new RunVerdict.Change("accuracy", 36, 0.44, 0.944, 0.3, 0.7, 0)))), Advice.NONE)
+        Files.writeString(manifest,
+                "{\"schema\": \"text; classes in label\", " + Files.readString(manifest).substring(1));
+        Verdict.of(RunVerdict.Outcome.BETTER, "",
+                List.of(new Verdict.Check("task", Optional.empty(), Verdict.Status.PASSED,
+                        true, "", Optional.of(new RunVerdict.Change("accuracy", 36, 0.44, 0.944, 0.3, 0.7, 0)))),
+                Advice.NONE)
                 .write(run);
         JsonNode listed = get("/board/runs").at("/runs/0");
         assertThat(listed.path("kind").asString("")).isEqualTo("classifier");

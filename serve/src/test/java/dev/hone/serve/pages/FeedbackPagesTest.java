@@ -39,7 +39,8 @@ class FeedbackPagesTest {
 
     private void review(TestBrowser browser) throws IOException {
         Path feedback = folder.resolve("feedback");
-        try (AnnotationServer server = AnnotationServer.start(feedback, feedback, 0, Map.of("task", "review"), Optional.empty())) {
+        try (AnnotationServer server = AnnotationServer.start(feedback, feedback, 0, Map.of("task", "review"),
+                Optional.empty())) {
             Page page = browser.page(server.web(), 1100, ColorScheme.LIGHT);
             page.locator("#name").fill("Ada");
             page.keyboard().press("Enter");
@@ -61,7 +62,8 @@ class FeedbackPagesTest {
             page.keyboard().press("Control+Enter");
             assertThat(page.locator("#count")).hasText("3 of 3 done, 3 by you");
         }
-        assertThat(Files.readAllLines(feedback.resolve("reviews.jsonl"))).map(row -> row.replaceAll(".*\"text\":\"(.*?)\".*", "$1"))
+        assertThat(Files.readAllLines(feedback.resolve("reviews.jsonl")))
+                .map(row -> row.replaceAll(".*\"text\":\"(.*?)\".*", "$1"))
                 .containsExactly("SHIPPING", "", "From 50 euros. Otherwise 4 euros.");
     }
 
@@ -74,12 +76,14 @@ class FeedbackPagesTest {
             page.locator("#switch").click();
             assertThat(page.locator("#ratings h2")).hasText(new String[]{"chat", "router"});
             for (int i = 0; i < 120; i++) {
-                ModelVersion version = ModelVersion.of("chat", i % 2 == 0 ? "v1" : MARKUP).withLocation("runs/" + i % 2 + "/model");
+                ModelVersion version = ModelVersion.of("chat", i % 2 == 0 ? "v1" : MARKUP)
+                        .withLocation("runs/" + i % 2 + "/model");
                 recorder.rate(recorder.record(version, "Hi", "Hello"), i % 2 == 0 ? i % 8 == 0 : i % 10 != 1);
             }
             page.locator("#reread").click();
             assertThat(page.locator("#ratings .verdict.better")).containsText("Better: " + MARKUP + " has");
-            assertThat(page.locator("#ratings .warnings")).containsText("v1 and unknown did not serve at the same time");
+            assertThat(page.locator("#ratings .warnings"))
+                    .containsText("v1 and unknown did not serve at the same time");
             browser.requireFaultless(page);
             page.setViewportSize(390, 800);
             assertThat(page.locator("#board")).isHidden();

@@ -197,7 +197,7 @@ public final class Pipeline {
         Supplier<Stage.Outcome> work = () -> stage.kind().perform(config, context);
         return ResultCache.afterStages(
                 plan.stages().stream().limit(plan.stages().indexOf(stage)).map(PipelineStage::folder).toList(),
-                stage.kind() instanceof Gate 
+                stage.kind() instanceof Gate
                         ? () -> Activity.during("testing the reward model", () -> ResultCache.inMemory().during(work))
                         : work);
     }

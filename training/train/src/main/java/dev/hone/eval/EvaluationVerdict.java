@@ -59,7 +59,8 @@ final class EvaluationVerdict {
                 ? Status.PASSED
                 : outcome == RunVerdict.Outcome.WORSE ? Status.FAILED : Status.DOUBTFUL;
         return Verdict.of(outcome,
-                score.name() + " went from " + ScoreSummary.number(other.value()) + " (" + VerdictRules.OTHER_MODEL + ") to "
+                score.name() + " went from " + ScoreSummary.number(other.value()) + " (" + VerdictRules.OTHER_MODEL
+                        + ") to "
                         + ScoreSummary.number(score.value())
                         + (outcome == RunVerdict.Outcome.UNCHECKED
                                 ? "; " + other.questions() + " questions cannot tell whether that is chance"

@@ -40,7 +40,8 @@ final class RatedVersion {
         int rating() {
             if (declined || feedback.isEmpty()) { return 0; }
             return (int) Math.signum(Judgements.deciding(feedback).stream()
-                    .mapToDouble(each -> each.rating(0, Reading.SAME)).filter(Double::isFinite).average().orElse(NEUTRAL)
+                    .mapToDouble(each -> each.rating(0, Reading.SAME)).filter(Double::isFinite).average()
+                    .orElse(NEUTRAL)
                     - NEUTRAL);
         }
 
@@ -59,7 +60,8 @@ final class RatedVersion {
         Map<List<String>, RatedVersion> versions = new HashMap<>();
         folders.forEach(folder -> new Reading(versions).read(folder).forEach(warnings));
         return versions.values().stream()
-                .sorted(Comparator.<RatedVersion, Instant>comparing(each -> each.start).thenComparing(each -> each.version))
+                .sorted(Comparator.<RatedVersion, Instant>comparing(each -> each.start)
+                        .thenComparing(each -> each.version))
                 .toList();
     }
 
@@ -104,7 +106,8 @@ final class RatedVersion {
     private void addPeriod(Instant from, Instant to) {
         Instant beginning = servedAt(from) ? Objects.requireNonNull(periods.floorKey(from)) : from;
         Map<Instant, Instant> joined = periods.subMap(beginning, true, to, true);
-        Instant end = Stream.concat(Stream.of(to), joined.values().stream()).max(Comparator.naturalOrder()).orElseThrow();
+        Instant end = Stream.concat(Stream.of(to), joined.values().stream()).max(Comparator.naturalOrder())
+                .orElseThrow();
         joined.clear();
         periods.put(beginning, end);
     }
@@ -146,7 +149,9 @@ final class RatedVersion {
                 if (record.source().candidate()) { waiting.put(version.model, version); }
             }
             RatedVersion candidate = record.source().candidate() ? null : waiting.remove(version.model);
-            if (candidate != null && !candidate.start.isAfter(version.start)) { candidate.start = version.start.plusNanos(1); }
+            if (candidate != null && !candidate.start.isAfter(version.start)) {
+                candidate.start = version.start.plusNanos(1);
+            }
             if (period != null && record.first()) { version.addPeriod(period.getFirst(), period.getLast()); }
             List<Instant> times = period == null || record.first()
                     ? List.of(reply.time)

@@ -26,7 +26,8 @@ public record VersionRatings(List<Model> models, List<String> warnings) {
      * @param interval of the share of good ratings
      * @param cells the row of this version in a table, by column
      */
-    public record Version(String version, String location, Instant first, Instant last, long replies, long good, long bad,
+    public record Version(String version, String location, Instant first, Instant last, long replies, long good,
+            long bad,
             long corrected, long declined, Interval interval, Map<String, String> cells) {}
 
     /** How people rate the newer of two versions. */
@@ -55,7 +56,9 @@ public record VersionRatings(List<Model> models, List<String> warnings) {
 
     private static Model model(List<RatedVersion> versions) {
         List<Comparison> comparisons = new ArrayList<>();
-        for (int i = 1; i < versions.size(); i++) { comparisons.addAll(compare(versions.subList(0, i), versions.get(i))); }
+        for (int i = 1; i < versions.size(); i++) {
+            comparisons.addAll(compare(versions.subList(0, i), versions.get(i)));
+        }
         List<Version> rows = versions.stream().map(VersionRatings::version).toList();
         return new Model(versions.getFirst().model, rows, comparisons, notes(rows));
     }
@@ -78,9 +81,11 @@ public record VersionRatings(List<Model> models, List<String> warnings) {
         cells.put("corrected", text("%,d", corrected));
         cells.put("rated", text("%,d", good + bad));
         cells.put("good", good + bad == 0 ? "-" : text("%.1f %%", 100.0 * good / (good + bad)));
-        cells.put("95 % interval", good + bad == 0 ? "-" : text("%.1f to %.1f %%", 100 * interval.low(), 100 * interval.high()));
+        cells.put("95 % interval",
+                good + bad == 0 ? "-" : text("%.1f to %.1f %%", 100 * interval.low(), 100 * interval.high()));
         cells.put("served (UTC)", TIME.format(version.first()) + " to " + TIME.format(version.last()));
-        return new Version(version.version, version.location, version.first(), version.last(), replies.size(), good, bad,
+        return new Version(version.version, version.location, version.first(), version.last(), replies.size(), good,
+                bad,
                 corrected, declined, interval, cells);
     }
 
@@ -127,7 +132,9 @@ public record VersionRatings(List<Model> models, List<String> warnings) {
         ShareSequence before = RatedVersion.share(ofOlder);
         ShareSequence after = RatedVersion.share(ofNewer);
         Interval difference = after.minus(before);
-        Outcome outcome = !after.differsFrom(before) ? Outcome.UNDECIDED : difference.low() > 0 ? Outcome.BETTER : Outcome.WORSE;
+        Outcome outcome = !after.differsFrom(before)
+                ? Outcome.UNDECIDED
+                : difference.low() > 0 ? Outcome.BETTER : Outcome.WORSE;
         String headline = text("%s: %s has %s, and %s has %s%s.", switch (outcome) {
             case BETTER -> "Better";
             case WORSE -> "Worse";
@@ -140,7 +147,8 @@ public record VersionRatings(List<Model> models, List<String> warnings) {
         List<String> warnings = new ArrayList<>();
         if (!together) {
             warnings.add(text("%s and %s did not serve at the same time, so other requests or raters can explain a"
-                    + " difference. Serve both, for example with the Spring starter's candidate.location", newer, older));
+                    + " difference. Serve both, for example with the Spring starter's candidate.location", newer,
+                    older));
         }
         ShareSequence declinedBefore = new ShareSequence(count(ofOlder, reply -> reply.declined), ofOlder.size());
         ShareSequence declinedAfter = new ShareSequence(count(ofNewer, reply -> reply.declined), ofNewer.size());

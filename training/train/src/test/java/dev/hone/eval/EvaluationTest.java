@@ -147,7 +147,8 @@ class EvaluationTest {
         AtomicInteger asked = new AtomicInteger(); // the model of before answers first
         Evaluation.Result found = evaluation("out").with("before", Golden.path("runs", "init").toString())
                 .check("later", input -> Score.of(asked.incrementAndGet() > 5)).run(_ -> {});
-        assertThat(found.headline()).isEqualTo("The model became better: later rose from 0.000 (earlier model) to 1.000");
+        assertThat(found.headline())
+                .isEqualTo("The model became better: later rose from 0.000 (earlier model) to 1.000");
         assertThat(ModelTable.read(List.of(folder.resolve("out"))).rows()).extracting(row -> row.get("evaluation"))
                 .containsExactly("out", Golden.path("runs", "init") + " (before)");
     }

@@ -195,7 +195,8 @@ class PlantedRunsTest {
         expect(ahead, Outcome.BETTER);
         assertThat(ahead.verdict().headline()).contains("(replaced model)", "64 rows that neither has learned");
 
-        Files.writeString(learned.resolve("chat_template.jinja"), "{% for m in messages %}> {{ m.content }}{% endfor %}");
+        Files.writeString(learned.resolve("chat_template.jinja"),
+                "{% for m in messages %}> {{ m.content }}{% endfor %}");
         RunSummary behind = run("sft", rows, idle + "--verdict_baseline " + learned);
         assertThat(behind.verdict().headline()).startsWith("Worse: right answers fell from 100 % (replaced model)");
         assertThat(behind.verdict().advice()).startsWith("Keep the replaced model");

@@ -65,8 +65,10 @@ public record ScorerReading(ScorerInput input, Optional<Pooling> pooling, Option
         if (!chatTemplate.isEmpty()) { found = found.with(Map.of(FORMAT, Format.TEMPLATE.name())).withoutGuess(); }
         ScorerReading changed = found.with(changes);
         new Checks().require(chatTemplate.isEmpty() || chatTemplate.equals("none")
-                || changed.input.format() == Format.TEMPLATE && changed.input.frame().isEmpty(), ScorerInput.KEY, changes,
-                "no frame, and no other format than template, together with chat_template", "Remove one of them.").done();
+                || changed.input.format() == Format.TEMPLATE && changed.input.frame().isEmpty(), ScorerInput.KEY,
+                changes,
+                "no frame, and no other format than template, together with chat_template", "Remove one of them.")
+                .done();
         return changes.containsKey("prefix") && !changes.containsKey(UNPOOLED)
                 ? changed.withUnpooledPrefix(AdapterFolder.text(folder), config)
                 : changed;
@@ -97,7 +99,8 @@ public record ScorerReading(ScorerInput input, Optional<Pooling> pooling, Option
         ScorerReading bare = new ScorerReading(embedded).withUnpooledPrefix(base, config);
         if (!followsLibraries() || !marks.readsMessages()) { return bare.withSaved(config); }
         return framed(embedded, marks.rendered(ScorerInput.PROMPT + ScorerInput.ANSWER))
-                .orElseGet(() -> guessed(bare.input, folder, FRAME, "texts without its chat template, which it cannot apply",
+                .orElseGet(() -> guessed(bare.input, folder, FRAME,
+                        "texts without its chat template, which it cannot apply",
                         "TEXT"))
                 .withSaved(config);
     }
@@ -221,7 +224,8 @@ public record ScorerReading(ScorerInput input, Optional<Pooling> pooling, Option
                 name, "one of the names " + String.join(", ", names) + ", " + POOLING));
         ScorerInput changed = input.with(changes, checks);
         if (changes.containsKey(FORMAT) && !changes.containsKey(FRAME)) { changed = changed.with(FRAME, ""); }
-        if (Set.of(Mark.ALWAYS, Mark.OPENRLHF).contains(changed.endToken()) && changes.containsKey(END) && !changes.containsKey(SKIP)) {
+        if (Set.of(Mark.ALWAYS, Mark.OPENRLHF).contains(changed.endToken()) && changes.containsKey(END)
+                && !changes.containsKey(SKIP)) {
             changed = changed.with(SKIP, false); // the end token may also be the padding token
         }
         return new ScorerReading(changed,

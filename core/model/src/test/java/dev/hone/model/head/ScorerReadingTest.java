@@ -152,7 +152,8 @@ class ScorerReadingTest {
     @ParameterizedTest
     @ValueSource(strings = {"open_rlhf_chat", "cross_encoder_chat", "cross_encoder_untyped"})
     void aRunOfTheThirdRulesKeepsItsInput(String name) {
-        ScorerInput input = TokenRules.THIRD.during(() -> ScorerReading.of(Golden.path("scorers", name), "", Map.of())).input();
+        ScorerInput input = TokenRules.THIRD.during(() -> ScorerReading.of(Golden.path("scorers", name), "", Map.of()))
+                .input();
         assertThat(input.values()).containsAllEntriesOf(Map.of("end_token", "auto", "frame", "", "token_types", true));
     }
 

@@ -113,7 +113,8 @@ class SentenceModulesTest {
     void warnsOfAChatTemplateThatItCannotApply() throws IOException {
         Path folder = ScorerReadingTest.copy(Golden.path("sentence_models", "decoder_chat"), temporary);
         Files.writeString(folder.resolve("chat_template.jinja"), "{{ raise_exception('no') }}");
-        assertThat(ScorerReading.of(folder, "", Map.of()).ofClassifier().guess().orElseThrow().warning()).contains("frame=");
+        assertThat(ScorerReading.of(folder, "", Map.of()).ofClassifier().guess().orElseThrow().warning())
+                .contains("frame=");
     }
 
     @Test

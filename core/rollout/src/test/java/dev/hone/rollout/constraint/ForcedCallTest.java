@@ -24,7 +24,8 @@ class ForcedCallTest {
                 "<tool_call>\n{\"name\": \"{{ c.function.name }}\", \"arguments\": {{ c.function.arguments | tojson }}}"))));
         assertThat(call.begin()).isEqualTo("<tool_call>\n");
         Automaton automaton = new Automaton(call.grammar());
-        assertThat(automaton.matches("{\"name\": \"f\", \"arguments\": {\"x\": 3}}\n")).as("one token can end with the line").isTrue();
+        assertThat(automaton.matches("{\"name\": \"f\", \"arguments\": {\"x\": 3}}\n"))
+                .as("one token can end with the line").isTrue();
         assertThat(JsonSchemaTest.fits(automaton, "{\"name\": \"f\", \"arguments\": {\"x\": 3}}")).isTrue();
         assertThat(JsonSchemaTest.fits(automaton, "{\"name\": \"g\", \"arguments\": {\"x\": 3}}")).isFalse();
         assertThat(JsonSchemaTest.fits(automaton, "{\"name\": \"f\", \"arguments\": {}}")).isFalse();

@@ -28,7 +28,9 @@ public record AnnotationFolder(Path path) {
     public static String withoutPart(String input) { return input.substring(0, input.length() - part(input).length()); }
 
     /** Whether an input includes the classes, or the replies. */
-    public static boolean selects(String input, boolean classes) { return !input.endsWith(classes ? "#replies" : "#classes"); }
+    public static boolean selects(String input, boolean classes) {
+        return !input.endsWith(classes ? "#replies" : "#classes");
+    }
 
     /** A folder if a recorder writes it, or else the folders of the recorders below it, such as those of a service's instances. */
     public static List<AnnotationFolder> below(Path folder) { return below(folder, DEPTH).toList(); }

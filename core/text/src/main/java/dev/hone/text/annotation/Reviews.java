@@ -25,7 +25,9 @@ public final class Reviews {
     public static String classItem(String record) { return CLASS_OF + record; }
 
     /** A judgement with the text that its reviews have decided. A rejected correction has no text. */
-    Judgement apply(Judgement judgement) { return decision(item(judgement)).map(judgement::withText).orElse(judgement); }
+    Judgement apply(Judgement judgement) {
+        return decision(item(judgement)).map(judgement::withText).orElse(judgement);
+    }
 
     /** The classes that reviewers have chosen for records without a correction, as corrections. */
     Stream<Judgement> chosenClasses() {

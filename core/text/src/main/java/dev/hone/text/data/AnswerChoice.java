@@ -25,7 +25,8 @@ public final class AnswerChoice {
 
     /** Whether the scores of some rows are stars, of which fewer than {@link #GOOD_STARS} are bad. */
     public static boolean hasStars(List<Sample> rows) {
-        return rows.stream().flatMap(row -> row.numbers(Label.SCORE).stream()).allMatch(score -> score >= 1 && score <= 5);
+        return rows.stream().flatMap(row -> row.numbers(Label.SCORE).stream())
+                .allMatch(score -> score >= 1 && score <= 5);
     }
 
     /**

@@ -84,7 +84,8 @@ public final class ClassNames {
      * named question and answer. Yes and no, numbers and the letters of choices are classes.
      */
     private boolean areReplies(List<String> cells) {
-        boolean asked = !columns.isPair() && Part.QUESTION.isNamed(columns.text()) && Part.COMPLETION.isNamed(columns.label());
+        boolean asked = !columns.isPair() && Part.QUESTION.isNamed(columns.text())
+                && Part.COMPLETION.isNamed(columns.label());
         long replies = cells.stream()
                 .filter(cell -> BinaryLabel.of(StringNode.valueOf(cell)).isEmpty() && !CODE.matcher(cell).matches())
                 .filter(cell -> asked || SENTENCE.matcher(cell).matches()).count();
@@ -107,7 +108,9 @@ public final class ClassNames {
         Map<String, Long> numbers = new HashMap<>();
         for (Sample row : rows) {
             String stored = columns.rawCell(row);
-            if (!stored.equals(cell(row)) && stored.matches("\\d{1,9}")) { numbers.putIfAbsent(key(cell(row)), Long.valueOf(stored)); }
+            if (!stored.equals(cell(row)) && stored.matches("\\d{1,9}")) {
+                numbers.putIfAbsent(key(cell(row)), Long.valueOf(stored));
+            }
         }
         return numbers;
     }

@@ -364,7 +364,9 @@ final class DatasetReader {
                 .noneMatch(DatasetReader::isEmpty);
     }
 
-    private static boolean isEmpty(JsonNode cell) { return cell.isValueNode() ? cell.asString("").isBlank() : cell.isEmpty(); }
+    private static boolean isEmpty(JsonNode cell) {
+        return cell.isValueNode() ? cell.asString("").isBlank() : cell.isEmpty();
+    }
 
     /** The schema of a single rated answer among comparisons, or of a comparison among such answers. */
     private Schema other(Row row, Schema known) {
@@ -378,9 +380,7 @@ final class DatasetReader {
                 return known; // the reader reports the missing column
             }
         }
-        if (mixed.ratesAnswers() == known.ratesAnswers() || !isFilled(row, mixed)) {
-            return known;
-        }
+        if (mixed.ratesAnswers() == known.ratesAnswers() || !isFilled(row, mixed)) { return known; }
         schemas.putIfAbsent(mixed.parts(), row.origin().file().toString());
         ofMixed.addAll(mixed.texts());
         return mixed;

@@ -94,7 +94,8 @@ public record Schema(Shape shape, Map<String, String> fields, List<String> unuse
         if (column.isEmpty() || !ratesAnswers() || turnRating().isPresent()) { return this; }
         Map<String, String> parts = new LinkedHashMap<>(fields);
         parts.put(CORRECTION, column.get());
-        return new Schema(shape, parts, unused, dialogues, others, prompt, notes, warnings).using(List.of(column.get()));
+        return new Schema(shape, parts, unused, dialogues, others, prompt, notes, warnings)
+                .using(List.of(column.get()));
     }
 
     /** The field of a dialogue's turns that rates them. */

@@ -92,7 +92,8 @@ public record ScorerInput(Format format, Mark beginToken, Mark endToken, String 
     public static boolean isFrame(String text) {
         int prompt = text.indexOf(PROMPT);
         int answer = text.indexOf(ANSWER);
-        return prompt >= 0 && prompt < answer && prompt == text.lastIndexOf(PROMPT) && answer == text.lastIndexOf(ANSWER);
+        return prompt >= 0 && prompt < answer && prompt == text.lastIndexOf(PROMPT)
+                && answer == text.lastIndexOf(ANSWER);
     }
 
     /** The text that every row has in addition to its prompt and answer. */

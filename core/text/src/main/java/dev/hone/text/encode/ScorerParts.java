@@ -37,7 +37,9 @@ record ScorerParts(ScorerInput input, PartsEncoder parts, Consumer<Sample> obser
                     prompt.with(prompt.messages().stream().filter(turn -> turn.role() != Role.SYSTEM).toList()));
         }
         if (input.format() != Format.TEMPLATE) { sample = map(sample, each -> new Passage.Plain(each.text())); }
-        if (parts.renderer() == null && parts.plain().trailing().length > 0) { sample = map(sample, ScorerParts::joined); }
+        if (parts.renderer() == null && parts.plain().trailing().length > 0) {
+            sample = map(sample, ScorerParts::joined);
+        }
         if (!input.prefix().isEmpty()) {
             sample = sample.prompt().text().isEmpty()
                     ? sample.withAnswers(sample.answers().stream().map(this::prefixed).toList())

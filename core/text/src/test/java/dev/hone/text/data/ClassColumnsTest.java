@@ -91,8 +91,10 @@ class ClassColumnsTest {
 
     @Test
     void shortAnswersWithSeveralQuestionsAreAFaq() throws IOException {
-        assertThat(names("question,answer / a,Upstairs / b,Upstairs / c,Six euros / d,Six euros").areAnswers()).isTrue();
-        assertThat(names("input,output / a,At nine. / b,At nine. / c,It is free. / d,It is free.").areAnswers()).isTrue();
+        assertThat(names("question,answer / a,Upstairs / b,Upstairs / c,Six euros / d,Six euros").areAnswers())
+                .isTrue();
+        assertThat(names("input,output / a,At nine. / b,At nine. / c,It is free. / d,It is free.").areAnswers())
+                .isTrue();
         assertThat(names("question,answer / a,yes / b,yes / c,no / d,no").areAnswers()).isFalse();
         assertThat(names("question,answer / a,A / b,A / c,B / d,B").areAnswers()).isFalse();
         assertThat(names("prompt,completion / a,billing / b,billing / c,returns / d,returns").areAnswers()).isFalse();

@@ -47,7 +47,9 @@ record RlhfData(StageRows rows, int longestAnswer, boolean plain, Optional<Strin
         DataSettings judged = data(settings, settings.preferences(), Map.of());
         ModelText text = judged.text(AdapterFolder.text(settings.model()));
         LabelledSettings labelled = ConfigReader.record(LabelledSettings.class, Map.of("columns", settings.columns()));
-        Dataset read = earlier ? Preferences.readOneKind(judged, labelled, text) : Preferences.read(judged, labelled, text);
+        Dataset read = earlier
+                ? Preferences.readOneKind(judged, labelled, text)
+                : Preferences.read(judged, labelled, text);
         report("preferences", read, notes);
         Preferences preferences = Preferences.of(read);
         SingleAnswers singles = earlier ? SingleAnswers.NONE : preferences.singles();
@@ -94,7 +96,8 @@ record RlhfData(StageRows rows, int longestAnswer, boolean plain, Optional<Strin
         int count = pairs.size() + further;
         List<Sample> rows = further == 0 ? pairs : Preferences.both(pairs, singles.answers());
         double split = count == 0 ? 0 : settings.evalSplit().orElseGet(() -> {
-            boolean enough = count + further >= Task.LEAST_PROMPTS && reader.of(Supervision.PAIRS, rows).heldOutRows() > 0;
+            boolean enough = count + further >= Task.LEAST_PROMPTS
+                    && reader.of(Supervision.PAIRS, rows).heldOutRows() > 0;
             return enough ? (double) Task.heldOutOf(count) : 0;
         });
         return new HeldOutPrompts(rows, data(settings, settings.preferences(),
@@ -153,7 +156,8 @@ record RlhfData(StageRows rows, int longestAnswer, boolean plain, Optional<Strin
 
     /** Measures the chosen answers as the template writes them, with reasoning and tool calls. */
     private static int longest(Dataset pairs, ModelText text) {
-        ExampleEncoder encoder = ExampleEncoder.of(text.tokenizer(), text.template(), EncodeOptions.of(Integer.MAX_VALUE));
+        ExampleEncoder encoder = ExampleEncoder.of(text.tokenizer(), text.template(),
+                EncodeOptions.of(Integer.MAX_VALUE));
         Dataset measured = new Dataset(RowList.spaced(pairs.samples(), MEASURED), pairs.schema(), pairs.skipped());
         int[] lengths = CallArguments.fit(measured, text.template()).samples().stream()
                 .mapToInt(pair -> length(pair, encoder, text)).sorted().toArray();

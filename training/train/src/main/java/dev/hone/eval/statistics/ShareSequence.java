@@ -33,7 +33,8 @@ public record ShareSequence(double successes, double trials) {
         double factor = groups.stream().mapToDouble(group -> group.trials * group.trials).sum() / trials;
         if (trials / factor >= ENOUGH_GROUPS && share > 0 && share < 1) {
             double squares = groups.stream() // the divisor corrects for the group's own part in the share
-                    .mapToDouble(group -> Math.pow((group.successes - share * group.trials) / (1 - group.trials / trials), 2))
+                    .mapToDouble(group -> Math
+                            .pow((group.successes - share * group.trials) / (1 - group.trials / trials), 2))
                     .sum();
             factor = Math.clamp(squares / (trials * share * (1 - share)), 1, factor);
         }
@@ -41,7 +42,9 @@ public record ShareSequence(double successes, double trials) {
     }
 
     /** The observations of both sequences. */
-    public ShareSequence plus(ShareSequence other) { return new ShareSequence(successes + other.successes, trials + other.trials); }
+    public ShareSequence plus(ShareSequence other) {
+        return new ShareSequence(successes + other.successes, trials + other.trials);
+    }
 
     /** A half if there are no trials. */
     private double share() { return trials == 0 ? 0.5 : successes / trials; }
@@ -74,7 +77,8 @@ public record ShareSequence(double successes, double trials) {
     private double logEvidence(double share) {
         double failures = trials - successes;
         double inside = Math.clamp(share, Double.MIN_NORMAL, Math.nextDown(1.0));
-        return Beta.logBeta(successes + 1, failures + 1) - successes * Math.log(inside) - failures * Math.log1p(-inside);
+        return Beta.logBeta(successes + 1, failures + 1) - successes * Math.log(inside)
+                - failures * Math.log1p(-inside);
     }
 
     private double slope(double share) { return (trials - successes) / (1 - share) - successes / share; }

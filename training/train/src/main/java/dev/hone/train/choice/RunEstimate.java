@@ -81,7 +81,9 @@ public final class RunEstimate {
     }
 
     /** The same data with some other settings, which must not change the rows. */
-    RunEstimate with(Map<String, ?> changes) { return new RunEstimate(plan.with(changes), hardware, lengths, answer); }
+    RunEstimate with(Map<String, ?> changes) {
+        return new RunEstimate(plan.with(changes), hardware, lengths, answer);
+    }
 
     /** The mean tokens with a loss in a row of demonstrations. */
     double answerTokens() { return lengths.trained(); }
@@ -142,8 +144,9 @@ public final class RunEstimate {
     /** The seconds for rehearsal, and for the demonstrations of a policy if their length is known. */
     private double furtherRows(long steps) {
         double rehearsed = steps * RehearsalSettings.of(job).map(RehearsalSettings::rehearsalRows).orElse(0);
-        double imitated = steps * plan.online().flatMap(OnlinePlan::gradient).flatMap(PolicyGradientPlan::demonstrations)
-                .filter(_ -> answer > 0).map(PtxSettings::ptxBatchSize).orElse(0);
+        double imitated = steps
+                * plan.online().flatMap(OnlinePlan::gradient).flatMap(PolicyGradientPlan::demonstrations)
+                        .filter(_ -> answer > 0).map(PtxSettings::ptxBatchSize).orElse(0);
         double tokens = TRAINING_PASSES * (rehearsed * REHEARSED_TOKENS + imitated * (lengths.tokens() + answer))
                 + Math.min(REHEARSED_PROMPTS, rehearsed) * REHEARSED_TOKENS * CheckBudget.GENERATED;
         ForecastSpeed speed = hardware.speed().get();

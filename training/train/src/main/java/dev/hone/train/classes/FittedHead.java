@@ -59,7 +59,8 @@ public record FittedHead(float[] weight, float[] bias, Optional<ClassResults> va
             int[] kept = IntStream.of(rows).map(row -> folds[row]).toArray();
             if (IntStream.of(kept).distinct().count() < FOLDS) { return Optional.empty(); }
             int[] all = IntStream.concat(IntStream.of(rows), IntStream.range(folds.length, features.size())).toArray();
-            return of(new Rows(RowList.part(features, all), RowList.part(targets, all), kept, classes, spec, whitens), true)
+            return of(new Rows(RowList.part(features, all), RowList.part(targets, all), kept, classes, spec, whitens),
+                    true)
                     .validated();
         }
 

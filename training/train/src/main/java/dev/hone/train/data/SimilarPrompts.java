@@ -64,7 +64,8 @@ final class SimilarPrompts {
         first = from;
         block = List.copyOf(answers.subList(from, Math.min(answers.size(), from + BLOCK)));
         words = block.stream().map(Answer::prompt)
-                .map(prompt -> words(prompt.substring(Math.max(0, prompt.length() - CHARACTERS))).collect(Collectors.toSet()))
+                .map(prompt -> words(prompt.substring(Math.max(0, prompt.length() - CHARACTERS)))
+                        .collect(Collectors.toSet()))
                 .toList();
         rowsByWord.clear();
         for (int row = 0; row < block.size(); row++) {

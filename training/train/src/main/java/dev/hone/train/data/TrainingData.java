@@ -182,7 +182,8 @@ public record TrainingData(DataKind kind, ModelText modelText, EncodedDataset tr
     }
 
     private static Dataset instructed(Dataset rows, DataSettings data, Optional<ChatTemplate> template) {
-        return AnswerPrompt.changeBoth(rows, each -> CallArguments.fit(data.withInstructions(each, template), template));
+        return AnswerPrompt.changeBoth(rows,
+                each -> CallArguments.fit(data.withInstructions(each, template), template));
     }
 
     private static TrainingData streams(ModelText text, Path model, DataSettings data, SampleOrder.Reads reads) {

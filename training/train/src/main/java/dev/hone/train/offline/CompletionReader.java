@@ -80,7 +80,9 @@ public record CompletionReader(Decoder policy, ForwardOptions options, Optional<
             try (Scope scope = Scope.open()) {
                 Tape tape = Tape.inference();
                 TokenBatch all = sharing.input(sequences, policy);
-                DistinctTargets targets = sharing.isOn() ? DistinctTargets.of(sequences, all) : DistinctTargets.all(all);
+                DistinctTargets targets = sharing.isOn()
+                        ? DistinctTargets.of(sequences, all)
+                        : DistinctTargets.all(all);
                 Tensor hidden = policy.hidden(tape, all, options.reading(all.rowMap().predicting()));
                 Tensor logProbs = policy.head().readings(tape, hidden, targets.rows(),
                         new TokenHead.Reading(temperature, false).only(statistics)).logProbs();

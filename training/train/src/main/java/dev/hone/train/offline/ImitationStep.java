@@ -59,7 +59,8 @@ record ImitationStep(TrainStep imitation, TrainStep method, TrainStep later, lon
             PreferenceObjective objective, long steps) {
         WithLikelihood later = new WithLikelihood(inputs, objective);
         return new ImitationStep(imitation(policy, options), new SequenceStep<>(inputs, objective),
-                new SequenceStep<>(later, later), steps, new Stateful() {});
+                new SequenceStep<>(later, later), steps, new Stateful() {
+                });
     }
 
     static ImitationStep of(Decoder policy, ForwardOptions options, UnpairedInputBuilder inputs,
@@ -82,7 +83,9 @@ record ImitationStep(TrainStep imitation, TrainStep method, TrainStep later, lon
     }
 
     @Override public Result train(Batch batch, long seed, long step) {
-        if (step >= steps || batch.rows().stream().noneMatch(ImitationStep::isImitated)) { return later.train(batch, seed, step); }
+        if (step >= steps || batch.rows().stream().noneMatch(ImitationStep::isImitated)) {
+            return later.train(batch, seed, step);
+        }
         List<List<Example>> chosen = batch.microbatches().stream().map(rows -> rows.stream()
                 .filter(ImitationStep::isImitated).map(row -> new Example(row.keep(0).packed())).toList()).toList();
         return imitation.train(new Batch(chosen, batch.epoch(), batch.names(), batch.metrics(), batch.ranks(),
@@ -114,7 +117,8 @@ record ImitationStep(TrainStep imitation, TrainStep method, TrainStep later, lon
             this.method = method;
         }
 
-        @Override public Outputs outputs(Tape tape, List<Example> microbatch) { return builder.outputs(tape, microbatch); }
+        @Override
+        public Outputs outputs(Tape tape, List<Example> microbatch) { return builder.outputs(tape, microbatch); }
 
         @Override
         public PairInputs inputs(Outputs outputs, List<Example> rows, LossDivisors totals, RunningMeanStd history) {
@@ -124,7 +128,8 @@ record ImitationStep(TrainStep imitation, TrainStep method, TrainStep later, lon
 
         @Override public LossDivisors counts(Example row) { return builder.counts(row); }
 
-        @Override public Metrics metrics(Outputs outputs, List<Example> rows) { return builder.metrics(outputs, rows); }
+        @Override
+        public Metrics metrics(Outputs outputs, List<Example> rows) { return builder.metrics(outputs, rows); }
 
         @Override public Set<Need> needs() { return method.needs(); }
 

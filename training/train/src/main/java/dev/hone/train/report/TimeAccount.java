@@ -112,7 +112,9 @@ public final class TimeAccount implements Stateful {
         return row;
     }
 
-    private static String text(double seconds) { return Numbers.duration(Duration.ofMillis(Math.round(1e3 * seconds))); }
+    private static String text(double seconds) {
+        return Numbers.duration(Duration.ofMillis(Math.round(1e3 * seconds)));
+    }
 
     @Override public StateDict stateDict() { return StateDict.ofValues(seconds()); }
 

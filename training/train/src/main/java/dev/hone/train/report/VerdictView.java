@@ -28,7 +28,8 @@ public record VerdictView(List<Line> checks, String measure, List<ReportPage.Bar
                 .toList();
         String advice = verdict.next().text((key, value) -> key + " " + Advice.format(value), ", ");
         List<Alternative> others = verdict.alternatives();
-        Optional<Alternative> replaced = verdict.checks().stream().limit(1).filter(check -> check.kind().equals("replaced"))
+        Optional<Alternative> replaced = verdict.checks().stream().limit(1)
+                .filter(check -> check.kind().equals("replaced"))
                 .flatMap(check -> check.change().stream()).map(change -> change.against("replaced_model")).findFirst();
         if (replaced.isPresent()) { return withBars(lines, List.of(replaced.get()), advice); }
         boolean ofOneRun = others.stream().map(Alternative::name).distinct().count() == others.size();
@@ -42,9 +43,11 @@ public record VerdictView(List<Line> checks, String measure, List<ReportPage.Bar
 
     /** The model's result on its task, such as "accuracy 94 %"; empty if it was not measured. */
     public static Optional<String> figure(Verdict verdict) {
-        return verdict.checks().stream().filter(check -> List.of("task", "replaced").contains(check.kind()) && check.counts())
+        return verdict.checks().stream()
+                .filter(check -> List.of("task", "replaced").contains(check.kind()) && check.counts())
                 .flatMap(check -> check.change().stream()).findFirst()
-                .map(change -> Metric.of(change.metric()).label() + " " + Metric.of(change.metric()).number(change.after()));
+                .map(change -> Metric.of(change.metric()).label() + " "
+                        + Metric.of(change.metric()).number(change.after()));
     }
 
     /** A slow alternative may have answered only the first rows. Its bar then has their number. */

@@ -115,7 +115,8 @@ final class JobRun implements Run, AutoCloseable {
         // the ranks plan separately, but must repeat a step alike
         recomputesAll = ranks.sum(learner.frozenLayers() + memory.checkpointedLayers() < layers ? 1 : 0)[0] == 0;
         listener.message(memory.describe(layers));
-        steps = Optional.of(new StepPlan(new Microbatches(memory.microbatchTokens(), ranks), options(memory), resumption.step(),
+        steps = Optional.of(new StepPlan(new Microbatches(memory.microbatchTokens(), ranks), options(memory),
+                resumption.step(),
                 runIdentity.totalSteps(), weights, size.epochs().isPresent() ? runIdentity.start() : DataPosition.START,
                 runIdentity.sharesPrefixes().orElse(false)));
         return steps();

@@ -85,7 +85,8 @@ record Rehearsal(JobSettings settings, RehearsalSettings rehearsal, List<Passage
                 + " answers are empty or repeat themselves";
         if (rows.isEmpty() || rows.size() < LEAST_USABLE * asked.size()) {
             run.listener().notice(Notice.warning("rehearsal", "nothing is rehearsed: " + (asked.isEmpty()
-                    ? "no prompt leaves " + NEW_TOKENS + " tokens for its answer within max_length and the model's positions"
+                    ? "no prompt leaves " + NEW_TOKENS
+                            + " tokens for its answer within max_length and the model's positions"
                     : unusable) + ". Name other prompts with rehearsal_prompts, or set rehearsal_rows 0."));
             return training;
         }

@@ -42,8 +42,9 @@ record RunFinish(PreparedRun run, TrainedRun trained, RunHost host) {
 
         RunHistory history = RunHistory.read(folder.metrics());
         Verdict verdict = trained.saves()
-                ? measure(Part.CHECKS, "measuring the trained model", () -> run.check().end(history, trained.time(), host.context().stop(),
-                        task -> TrainingChoice.changes(run.settings(), task)))
+                ? measure(Part.CHECKS, "measuring the trained model",
+                        () -> run.check().end(history, trained.time(), host.context().stop(),
+                                task -> TrainingChoice.changes(run.settings(), task)))
                 : Verdict.unchecked("the run was stopped before it saved a model");
         return report(history, measured, verdict);
     }

@@ -43,10 +43,12 @@ record AdviceRules(Findings result, Evidence evidence, JobSettings settings, Run
                     + " review them, for a recorder with hone annotate, and train again.");
         }
         if (result.failed(CheckName.REPLACED)) {
-            return Advice.of("Keep the replaced model. Train again on its rows and the new ones, with its base and its settings.");
+            return Advice.of(
+                    "Keep the replaced model. Train again on its rows and the new ones, with its base and its settings.");
         }
         if (result.checks().anyMatch(each -> each.name() == CheckName.REPLACED && each.effect() == Effect.UNMEASURED)) {
-            return Advice.of("Compare both models on new rows: give them as --eval_data, or to hone evaluate --before.");
+            return Advice
+                    .of("Compare both models on new rows: give them as --eval_data, or to hone evaluate --before.");
         }
         if (result.failed(CheckName.EXPLOITABLE) && !result.failed(CheckName.CHANCE)) { return harder(); }
         if (result.failed(CheckName.COST)) {

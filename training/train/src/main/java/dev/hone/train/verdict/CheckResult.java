@@ -44,7 +44,8 @@ public record CheckResult(CheckName name, Status status, Effect effect, String c
 
     /** The same result, which neither gives a gain nor leaves one open. */
     CheckResult withoutGain() {
-        return new CheckResult(name, status, effect == Effect.GAIN ? Effect.NONE : effect, claim, difference, alternative,
+        return new CheckResult(name, status, effect == Effect.GAIN ? Effect.NONE : effect, claim, difference,
+                alternative,
                 Optional.empty());
     }
 

@@ -21,14 +21,16 @@ import dev.hone.train.verdict.Replacement.Pair;
  *
  * @param model the new classifier, which the run has saved
  */
-record ClassComparison(TextClassifier replaced, RewardModel model, Subject subject, JobSettings settings, Runnable guard) {
+record ClassComparison(TextClassifier replaced, RewardModel model, Subject subject, JobSettings settings,
+        Runnable guard) {
     private static final int MOST_OLDER = 2000;
     private static final int ROWS_TOGETHER = 64;
 
     /** The results of the replaced classifier on the rows and the examples of a measurement. */
     Measurement measureLike(Measurement after) {
         List<Sample> checked = switch (subject) {
-            case Subject.Validated folds -> RowList.part(folds.rows(), PromptGroups.independent(folds.rows(), List.of()));
+            case Subject.Validated folds ->
+                RowList.part(folds.rows(), PromptGroups.independent(folds.rows(), List.of()));
             default -> CheckRows.of(((Subject.Scorer) subject).data(), settings, model.backbone()).samples();
         };
         int[] shown = subject instanceof Subject.Validated
@@ -42,7 +44,8 @@ record ClassComparison(TextClassifier replaced, RewardModel model, Subject subje
     Pair older(List<Sample> training, Predicate<Sample> learned) {
         List<Sample> rows = RowList.spaced(RowList.part(training, places(training, learned)), MOST_OLDER);
         if (rows.isEmpty()) { return Pair.NONE; }
-        try (TextClassifier saved = new TextClassifier(settings.run().out().resolve("model"), settings.model().computed(),
+        try (TextClassifier saved = new TextClassifier(settings.run().out().resolve("model"),
+                settings.model().computed(),
                 model.backbone().device())) {
             return new Pair(measure(replaced, rows), measure(saved, rows));
         }
@@ -75,7 +78,9 @@ record ClassComparison(TextClassifier replaced, RewardModel model, Subject subje
         List<List<String>> answers = new ArrayList<>();
         for (int from = 0; from < rows.size(); from += ROWS_TOGETHER) {
             guard.run();
-            classifier.score(rows.subList(from, Math.min(rows.size(), from + ROWS_TOGETHER)).stream().map(this::plain).toList())
+            classifier
+                    .score(rows.subList(from, Math.min(rows.size(), from + ROWS_TOGETHER)).stream().map(this::plain)
+                            .toList())
                     .forEach(scored -> answers.add(scored.prediction().labels()));
         }
         return measured(rows, answers);
@@ -84,8 +89,10 @@ record ClassComparison(TextClassifier replaced, RewardModel model, Subject subje
     /** The first text of a pair ends with the new classifier's separator. */
     private Sample plain(Sample row) {
         String first = row.prompt().text();
-        return TextClassifier.row(first.substring(0, Math.max(0, first.length() - model.classifier().separator().length())),
-                ClassColumns.text(row)).at(row.origin());
+        return TextClassifier
+                .row(first.substring(0, Math.max(0, first.length() - model.classifier().separator().length())),
+                        ClassColumns.text(row))
+                .at(row.origin());
     }
 
     private Measurement measured(List<Sample> rows, List<List<String>> answers) {
@@ -101,7 +108,8 @@ record ClassComparison(TextClassifier replaced, RewardModel model, Subject subje
                     String.join(", ", found)));
             sources.add(new Measurement.Source(i, row.origin()));
         }
-        return new Measurement(Metric.ACCURACY, Map.of(Metric.ACCURACY, right), List.of(), List.of(), scored).from(sources);
+        return new Measurement(Metric.ACCURACY, Map.of(Metric.ACCURACY, right), List.of(), List.of(), scored)
+                .from(sources);
     }
 
     /** A class as the new classifier writes it. */

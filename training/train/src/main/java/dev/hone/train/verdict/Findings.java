@@ -44,9 +44,11 @@ record Findings(CheckResult task, List<CheckResult> others, RowKind rows) {
 
     /** Another comparison decides the task. Gains over the initial model then count no more, but its failures do. */
     Findings decidedBy(CheckResult comparison) {
-        return new Findings(comparison, checks().map(check -> check.name() == CheckName.TASK || check.effect() == Effect.GAIN
-                ? check.withoutGain()
-                : check).toList(), rows);
+        return new Findings(comparison,
+                checks().map(check -> check.name() == CheckName.TASK || check.effect() == Effect.GAIN
+                        ? check.withoutGain()
+                        : check).toList(),
+                rows);
     }
 
     Stream<CheckResult> checks() { return Stream.concat(Stream.of(task), others.stream()); }

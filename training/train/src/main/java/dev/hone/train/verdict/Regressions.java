@@ -41,7 +41,8 @@ final class Regressions {
 
     static RunVerdict.Answer classes(Measurement before, Measurement after, int row) {
         Measurement.Scored scored = after.scored().get(row);
-        return new RunVerdict.Answer(scored.text(), scored.expected(), before.scored().get(row).score(), scored.score());
+        return new RunVerdict.Answer(scored.text(), scored.expected(), before.scored().get(row).score(),
+                scored.score());
     }
 
     static RunVerdict.Answer replies(Measurement.Reply before, Measurement.Reply after) {

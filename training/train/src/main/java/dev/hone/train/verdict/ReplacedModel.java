@@ -59,7 +59,8 @@ public record ReplacedModel(Path folder, String name) {
     }
 
     static Optional<ReplacedModel> of(JobSettings settings, Kind kind, Consumer<Notice> notices) {
-        return settings.run().verdictBaseline().map(folder -> new ReplacedModel(folder, Hub.withNames(folder.toString())))
+        return settings.run().verdictBaseline()
+                .map(folder -> new ReplacedModel(folder, Hub.withNames(folder.toString())))
                 .or(() -> served(Stream.concat(settings.data().parts().stream(), settings.data().evalParts().stream())
                         .filter(part -> !part.isStream()).map(DataPart::input).toList(), kind, notices));
     }
@@ -84,9 +85,11 @@ public record ReplacedModel(Path folder, String name) {
                         + ", which has served as " + served.name() + " " + served.version()));
             }
         }
-        missing.stream().limit(1).forEach(location -> notices.accept(Notice.warning("result", "the recorder names the model "
-                + location + ", which is missing here or has changed. So the verdict cannot compare the new model with it:"
-                + " give a copy as --verdict_baseline")));
+        missing.stream().limit(1)
+                .forEach(location -> notices.accept(Notice.warning("result", "the recorder names the model "
+                        + location
+                        + ", which is missing here or has changed. So the verdict cannot compare the new model with it:"
+                        + " give a copy as --verdict_baseline")));
         return Optional.empty();
     }
 
@@ -130,7 +133,8 @@ public record ReplacedModel(Path folder, String name) {
     }
 
     /** The parts of a run's check. */
-    record Check(Model policy, Subject subject, TaskProbe probe, CheckBudget budget, JobSettings settings, Runnable guard) {}
+    record Check(Model policy, Subject subject, TaskProbe probe, CheckBudget budget, JobSettings settings,
+            Runnable guard) {}
 
     /**
      * Opens this model, and measures it on the rows of a check.
@@ -175,7 +179,8 @@ public record ReplacedModel(Path folder, String name) {
         ModelText own = ModelText.open(check.settings.run().out().resolve("model"), "");
         boolean sameTokens = other.vocabulary() == check.policy.backbone().vocabulary()
                 && encodeAlike(theirs.tokenizer(), own.tokenizer());
-        Function<ModelText, int[]> prompt = text -> new ReplyWriter(other, text, check.guard).encode(Passage.user(SAMPLE));
+        Function<ModelText, int[]> prompt = text -> new ReplyWriter(other, text, check.guard)
+                .encode(Passage.user(SAMPLE));
         Optional<Measurement> replies = sameTokens && Arrays.equals(prompt.apply(theirs), prompt.apply(own))
                 ? Optional.empty()
                 : check.probe.measureOther(other, theirs);
@@ -209,7 +214,8 @@ public record ReplacedModel(Path folder, String name) {
                 .filter(row -> places.contains(row.origin()) && learned.has().test(row))
                 .map(Sample::origin).collect(Collectors.toSet());
         Pair unseen = only(checked, origin -> !older.contains(origin));
-        Optional<ClassComparison> needed = classes.filter(_ -> !heldOut || unseen.change(checked.after().task()).isEmpty());
+        Optional<ClassComparison> needed = classes
+                .filter(_ -> !heldOut || unseen.change(checked.after().task()).isEmpty());
         String source = name + (learned.guessed()
                 ? "; its run has no list of its rows, so the rows of recorders, of new files and of eval_data count as new"
                 : "");

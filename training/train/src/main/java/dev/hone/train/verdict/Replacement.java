@@ -101,8 +101,9 @@ record Replacement(String source, Measurement replaced, Pair unseen, boolean hel
     private Optional<CheckResult> keptWhenValidated() {
         return validated.flatMap(each -> {
             double[] gains = each.rows.gains(Metric.ACCURACY);
-            return Optional.of(result(true, "the new rows contradict the older ones: with them, the cross-validation loses "
-                    + lost(gains) + " of the " + gains.length + " rows of the " + REFERENCE))
+            return Optional
+                    .of(result(true, "the new rows contradict the older ones: with them, the cross-validation loses "
+                            + lost(gains) + " of the " + gains.length + " rows of the " + REFERENCE))
                     .filter(_ -> loses(gains, VALIDATION_NOISE) || each.overturned > OVERTURNED * gains.length);
         });
     }

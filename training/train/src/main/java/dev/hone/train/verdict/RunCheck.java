@@ -75,7 +75,8 @@ public final class RunCheck {
      * @param generalTokens budget of the general questions
      */
     private record Start(Subject subject, TaskProbe probe, CheckBudget budget, Optional<ReplyWriter> writer,
-            Optional<GeneralQuestions> general, double generalTokens, Measurement measured, Map<Alternative, Measurement> alternatives) {}
+            Optional<GeneralQuestions> general, double generalTokens, Measurement measured,
+            Map<Alternative, Measurement> alternatives) {}
 
     private record Asked(GeneralQuestions questions, double[] before) {}
 
@@ -325,7 +326,8 @@ public final class RunCheck {
         }
         try {
             return Optional.of(other.compare(new ReplacedModel.Check(policy, begin.subject(), begin.probe(),
-                    begin.budget(), settings, this::guard), isRounded() ? Optional.empty() : Optional.of(begin.measured()),
+                    begin.budget(), settings, this::guard),
+                    isRounded() ? Optional.empty() : Optional.of(begin.measured()),
                     after));
         } catch (NoVerdictException obstacle) {
             known.add(CheckResult.doubtful(CheckName.REPLACED,
@@ -388,7 +390,8 @@ public final class RunCheck {
             try (Decoder other = Models.decoder(folder, settings.model().computed(), device)) {
                 if (other.vocabulary() == policy.backbone().vocabulary()) {
                     Measurement before = measure(begin.probe(), begin.general(), other);
-                    return Optional.of(evidence(begin, before, after, alternatives(begin.probe(), other, before), reference));
+                    return Optional
+                            .of(evidence(begin, before, after, alternatives(begin.probe(), other, before), reference));
                 }
                 cause = "it has another vocabulary";
             }
@@ -431,6 +434,7 @@ public final class RunCheck {
         return Stream.concat(
                 IntStream.range(0, Math.min(settings.run().samples(), after.replies().size()))
                         .mapToObj(i -> Regressions.replies(before.replies().get(i), after.replies().get(i))),
-                IntStream.range(0, after.scored().size()).mapToObj(i -> Regressions.classes(before, after, i))).toList();
+                IntStream.range(0, after.scored().size()).mapToObj(i -> Regressions.classes(before, after, i)))
+                .toList();
     }
 }

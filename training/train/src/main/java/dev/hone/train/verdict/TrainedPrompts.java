@@ -26,7 +26,8 @@ record TrainedPrompts(Predicate<Sample> has, boolean guessed) {
     static void write(Path run, List<Sample> rows, Path initial) {
         Path file = new RunFolder(run).trainedPrompts();
         if (rows.size() > MOST_ROWS) { return; }
-        long[] digests = LongStream.concat(rows.stream().mapToLong(TrainedPrompts::digest), LongStream.of(stored(initial)))
+        long[] digests = LongStream
+                .concat(rows.stream().mapToLong(TrainedPrompts::digest), LongStream.of(stored(initial)))
                 .sorted().toArray();
         ByteBuffer bytes = ByteBuffer.allocate(Long.BYTES * digests.length);
         bytes.asLongBuffer().put(digests);
@@ -36,7 +37,9 @@ record TrainedPrompts(Predicate<Sample> has, boolean guessed) {
     /** @param training the rows of the new run */
     static TrainedPrompts of(Path model, List<Sample> training) {
         long[] stored = stored(model);
-        if (stored.length > 0) { return new TrainedPrompts(row -> Arrays.binarySearch(stored, digest(row)) >= 0, false); }
+        if (stored.length > 0) {
+            return new TrainedPrompts(row -> Arrays.binarySearch(stored, digest(row)) >= 0, false);
+        }
         if (!TrainingRecord.isIn(model) && TextClassifier.classes(model).isEmpty()) { // a published language model
             return new TrainedPrompts(_ -> false, false);
         }
@@ -62,7 +65,8 @@ record TrainedPrompts(Predicate<Sample> has, boolean guessed) {
     private static long[] stored(Path model) {
         return runs(model).map(run -> new RunFolder(run).trainedPrompts()).filter(Files::isReadable)
                 .map(file -> ByteBuffer.wrap(RunFiles.read(file)).asLongBuffer())
-                .flatMapToLong(digests -> IntStream.range(0, digests.limit()).mapToLong(digests::get)).sorted().toArray();
+                .flatMapToLong(digests -> IntStream.range(0, digests.limit()).mapToLong(digests::get)).sorted()
+                .toArray();
     }
 
     /** Ignores the system prompt, which a service records and a table lacks. */

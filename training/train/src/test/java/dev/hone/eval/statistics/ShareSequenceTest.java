@@ -45,7 +45,8 @@ class ShareSequenceTest {
 
     @Test
     void tenPointsAreFound() {
-        assertThat(ever(0.6, 0.7, 0.5, REPLAYS, (newer, older) -> newer.differsFrom(older) && newer.minus(older).low() > 0))
+        assertThat(ever(0.6, 0.7, 0.5, REPLAYS,
+                (newer, older) -> newer.differsFrom(older) && newer.minus(older).low() > 0))
                 .isGreaterThanOrEqualTo(0.8);
     }
 

@@ -54,11 +54,12 @@ class ResultCacheTest {
     /** The number of requests that the cache did not have. A completion repeats its prompt. */
     private static int generated(ResultCache cache, Decoder model, Request... requests) {
         AtomicInteger count = new AtomicInteger();
-        List<Rollout> found = cache.during(() -> ResultCache.completions(model, VOCABULARY, List.of(requests), missing -> {
-            count.addAndGet(missing.size());
-            return missing.stream().map(each -> new Rollout(each.key().prompt(), 0, each.ids(), each.ids(),
-                    new float[2], new float[2], List.of(), StopReason.LENGTH, Optional.empty())).toList();
-        }));
+        List<Rollout> found = cache
+                .during(() -> ResultCache.completions(model, VOCABULARY, List.of(requests), missing -> {
+                    count.addAndGet(missing.size());
+                    return missing.stream().map(each -> new Rollout(each.key().prompt(), 0, each.ids(), each.ids(),
+                            new float[2], new float[2], List.of(), StopReason.LENGTH, Optional.empty())).toList();
+                }));
         for (int i = 0; i < requests.length; i++) {
             assertThat(found.get(i).completionIds()).isEqualTo(requests[i].ids());
             assertThat(found.get(i).prompt()).isEqualTo(requests[i].key().prompt());

@@ -59,7 +59,8 @@ class LearningRateTest {
                 withinPercentage(1e-6));
 
         for (String mode : List.of("full", "lora")) {
-            Learned usual = train(runs, RecipeRuns.POLICY, "usual-" + mode, Map.of("train_mode", mode, "max_steps", 80));
+            Learned usual = train(runs, RecipeRuns.POLICY, "usual-" + mode,
+                    Map.of("train_mode", mode, "max_steps", 80));
             Learned large = train(runs, larger, "large-" + mode, Map.of("train_mode", mode, "max_steps", 80));
 
             assertThat(large.losses()[0]).isCloseTo(usual.losses()[0], withinPercentage(0.1));

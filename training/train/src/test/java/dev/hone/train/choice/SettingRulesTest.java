@@ -158,7 +158,9 @@ class SettingRulesTest {
     @Test
     void weightsAreNotRoundedOnlyBecauseTheHostCannotMergeThem() {
         SettingRules.Chosen chosen = SettingRules.choose(task(Supervision.DEMONSTRATIONS, 200, AnswerForm.LONG),
-                new ModelProfile((long) 8e9, 4096, false, 16e9, 80e9, 1, 1, false, false, 1, List.of(), OptionalDouble.of(0.02)), Map.of(),
+                new ModelProfile((long) 8e9, 4096, false, 16e9, 80e9, 1, 1, false, false, 1, List.of(),
+                        OptionalDouble.of(0.02)),
+                Map.of(),
                 true);
         assertThat(chosen.settings()).containsEntry("train_mode", "lora").doesNotContainKey("merge_adapter");
         assertThat(chosen.notices().getFirst().text()).contains("hone merge");
@@ -166,7 +168,8 @@ class SettingRulesTest {
 
     @Test
     void severalGpusShareTheWeightsAndEqualPartsOfAStep() {
-        ModelProfile three = new ModelProfile((long) 14e9, 5120, false, 28e9, 24e9, 3, 3, false, true, 1, List.of(), OptionalDouble.of(0.02));
+        ModelProfile three = new ModelProfile((long) 14e9, 5120, false, 28e9, 24e9, 3, 3, false, true, 1, List.of(),
+                OptionalDouble.of(0.02));
         assertThat(choose(three, 200, AnswerForm.LONG, Map.of())).containsEntry("train_mode", "lora")
                 .containsEntry("sharding", "zero3").containsEntry("per_device_train_batch_size", 9)
                 .containsEntry("rehearsal_rows", 3);
@@ -185,7 +188,9 @@ class SettingRulesTest {
                 rows, rows, List.of(),
                 Optional.of(new ClassNames(columns, samples)));
         Map<String, Object> chosen = SettingRules
-                .choose(task, new ModelProfile((long) 22e6, 384, true, 9e7, 8e9, 0, 1, false, true, 1, List.of(), OptionalDouble.of(0.02)),
+                .choose(task,
+                        new ModelProfile((long) 22e6, 384, true, 9e7, 8e9, 0, 1, false, true, 1, List.of(),
+                                OptionalDouble.of(0.02)),
                         given.isEmpty() ? Map.of() : Map.of(given, 1), true)
                 .settings();
         assertThat(chosen).containsEntry("head_fit", headFit);

@@ -39,7 +39,8 @@ class EpochBatchesTest {
 
     private static int computed(List<Batch> batches) {
         return batches.stream().flatMap(batch -> batch.microbatches().stream()).mapToInt(
-                rows -> PrefixTree.of(Packer.join(rows.stream().map(Example::packed).toList())).packed().tokens()).sum();
+                rows -> PrefixTree.of(Packer.join(rows.stream().map(Example::packed).toList())).packed().tokens())
+                .sum();
     }
 
     @Test

@@ -125,7 +125,8 @@ class SpoiledAnswersTest {
                         .formatted(fact.formatted(i), (i < copies ? fact : "it has %d arches.").formatted(i)))
                 .toList());
         TrainingData data = rules.during(() -> TrainingData.load(DataKind.PREFERENCES, RecipeRuns.POLICY,
-                ConfigReader.record(DataSettings.class, Map.of("data", List.of(file.toString()), "chat_template", "none")),
+                ConfigReader.record(DataSettings.class,
+                        Map.of("data", List.of(file.toString()), "chat_template", "none")),
                 ConfigReader.record(LabelledSettings.class, Map.of("spoiled_pairs", 1, "similar_prompt_pairs", 1)),
                 SampleOrder.Reads.ALL));
 

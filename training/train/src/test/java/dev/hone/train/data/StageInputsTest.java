@@ -36,7 +36,8 @@ class StageInputsTest {
     /** The tokenizer of an encoder that knows four words. */
     private Path encoder() throws IOException {
         Path model = Files.createDirectory(folder.resolve("encoder"));
-        Files.write(model.resolve("vocab.txt"), List.of("[PAD]", "[UNK]", "[CLS]", "[SEP]", "[MASK]", "shop", "where", "here", "no"));
+        Files.write(model.resolve("vocab.txt"),
+                List.of("[PAD]", "[UNK]", "[CLS]", "[SEP]", "[MASK]", "shop", "where", "here", "no"));
         Files.writeString(model.resolve("tokenizer_config.json"), """
                 {"tokenizer_class": "BertTokenizer", "unk_token": "[UNK]"}""");
         return model;
@@ -59,17 +60,21 @@ class StageInputsTest {
     @Test
     void anEncoderReadsTheTurnsAsOneTextAndWarnsOfUnknownTokens() throws IOException {
         Path encoder = encoder();
-        TrainingData known = pairs(encoder, data(Map.of(), "{'system': 'shop', 'prompt': 'where ', 'chosen': 'here', 'rejected': 'no'}"));
+        TrainingData known = pairs(encoder,
+                data(Map.of(), "{'system': 'shop', 'prompt': 'where ', 'chosen': 'here', 'rejected': 'no'}"));
         assertThat(known.training().examples().getFirst().sequence(0).ids()).containsExactly(2, 5, 6, 7, 3);
         assertThat(known.report().warnings()).noneMatch(warning -> warning.contains("unknown"));
 
-        assertThat(pairs(encoder, data(Map.of(), "{'prompt': '怎么退 ', 'chosen': 'here', 'rejected': 'no'}")).report().warnings())
-                .anyMatch(warning -> warning.contains("75 % of the tokens are unknown") && warning.contains("multilingual"));
+        assertThat(pairs(encoder, data(Map.of(), "{'prompt': '怎么退 ', 'chosen': 'here', 'rejected': 'no'}")).report()
+                .warnings())
+                .anyMatch(warning -> warning.contains("75 % of the tokens are unknown")
+                        && warning.contains("multilingual"));
     }
 
     @Test
     void aDemonstrationKeepsItsPromptIfTheTokenizerEndsTexts() throws IOException {
-        TrainingData read = TrainingData.demonstrations(encoder(), data(Map.of(), "{'prompt': 'where ', 'completion': 'here'}"),
+        TrainingData read = TrainingData.demonstrations(encoder(),
+                data(Map.of(), "{'prompt': 'where ', 'completion': 'here'}"),
                 SampleOrder.Reads.ALL);
         assertThat(read.training().examples().getFirst().sequence(0).ids()).containsExactly(2, 6, 7, 3);
     }

@@ -240,7 +240,8 @@ class RolloutLawsTest {
     @CsvSource({"grpo beta 0.1 entropy_coef 0.1, NONE", "ppo, SHARED_LAYERS", "ppo, SEPARATE"})
     void equalCompletionsAreComputedOnceWithTheSameLossAndGradients(String line, Kind kind) {
         List<Example> rows = repeating(kind != Kind.NONE);
-        Taken.of(line, kind, rows, 10_000).equalTo(Taken.of(line, kind, List.of(rows.getFirst().shared(false)), 10_000));
+        Taken.of(line, kind, rows, 10_000)
+                .equalTo(Taken.of(line, kind, List.of(rows.getFirst().shared(false)), 10_000));
         try (ActorCritic model = model(kind); Scope scope = Scope.open()) {
             Packed sequences = rows.getFirst().packed();
             TokenBatch computed = PrefixSharing.ofCompletions(sequences, model.policy()).input(sequences,

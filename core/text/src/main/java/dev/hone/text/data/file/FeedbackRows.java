@@ -45,7 +45,8 @@ final class FeedbackRows extends RowReader {
 
     /** Whether a file, with or without a part, means the folder of a recorder. */
     static boolean isNamed(Path found) {
-        return folder(found).records().toString().equals(AnnotationFolder.withoutPart(found.toString())) && folder(found).isRecorded();
+        return folder(found).records().toString().equals(AnnotationFolder.withoutPart(found.toString()))
+                && folder(found).isRecorded();
     }
 
     /** Whether a file is another one in the folder of a recorder, such as an export or a run, within a root folder. */

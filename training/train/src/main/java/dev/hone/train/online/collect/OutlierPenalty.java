@@ -87,7 +87,8 @@ public record OutlierPenalty(AnswerRange usual) implements BatchReward {
     @Override public List<Score> scoreAll(List<RewardInput> inputs) {
         return inputs.stream()
                 .<Score>map(
-                        input -> Score.of((input.stop() == StopReason.LENGTH ? -1 : 0) - usual.excess(input.prompt(), input.answer())))
+                        input -> Score.of((input.stop() == StopReason.LENGTH ? -1 : 0)
+                                - usual.excess(input.prompt(), input.answer())))
                 .toList();
     }
 }

@@ -25,8 +25,8 @@ import dev.hone.train.loop.TrainStep;
  * @param demonstrations batches for {@code imitation}
  * @param imitation trains on demonstrations; its loss includes the weight of the mix
  */
-public record MixedStep(TrainStep method, BatchSource demonstrations, TrainStep imitation, Mix mix)
-        implements TrainStep {
+public record MixedStep(TrainStep method, BatchSource demonstrations, TrainStep imitation,
+        Mix mix) implements TrainStep {
     /** The source of the demonstrations. */
     public enum Kind {
         /** The user's demonstrations (PPO-ptx). Their loss is a part of the step's loss. */
