@@ -45,7 +45,21 @@ public record DecisionRule(boolean multiLabel, double threshold, double slope) {
     public double[] probabilities(double[] scores) {
         if (multiLabel || scores.length == 1) { return Arrays.stream(scores).map(DecisionRule::sigmoid).toArray(); }
         if (slope == 0) { return softmax(scores, 1); }
-        return softmax(scores, temperature(scores, slope * lead(scores)));
+        return withConfidence(softmax(scores, temperature(scores, slope * lead(scores))), scores);
+    }
+
+    /**
+     * If two classes almost tie, even the lowest temperature leaves the best one below its confidence. Its share would then
+     * depend on the rounding of the scores, so it gets the rest from the other classes. Exact ties stay equal.
+     */
+    private double[] withConfidence(double[] shares, double[] scores) {
+        int best = best(scores);
+        double confidence = confidence(scores);
+        if (shares[best] >= confidence || Arrays.stream(scores).filter(score -> score == scores[best]).count() > 1) {
+            return shares;
+        }
+        double others = (1 - confidence) / (1 - shares[best]);
+        return IntStream.range(0, shares.length).mapToDouble(k -> k == best ? confidence : shares[k] * others).toArray();
     }
 
     /** Finds the temperature with a lead by Newton's method. The lead is a rising, concave function of its inverse. */

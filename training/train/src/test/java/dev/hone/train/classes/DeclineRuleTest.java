@@ -60,6 +60,20 @@ class DeclineRuleTest {
     }
 
     @Test
+    void roundingDoesNotChangeTheProbabilitiesOfANearTie() {
+        ClassifierSpec spec = ClassifierSpec.NONE.withSlope(3);
+        double[] scores = new double[100];
+        scores[0] = 20.0002;
+        scores[1] = 20;
+        double[] first = spec.probabilities(scores);
+        scores[0] += 1e-5;
+
+        assertThat(spec.probabilities(scores)).containsExactly(first, within(1e-5));
+        assertThat(first[0]).isCloseTo(spec.confidence(scores), within(1e-5));
+        assertThat(Arrays.stream(first).sum()).isCloseTo(1, within(1e-9));
+    }
+
+    @Test
     void aTextThatResemblesNoClassIsUnsureAlthoughOneClassLeads() {
         double[] known = new double[100];
         double[] outOfDomain = new double[100];
