@@ -6,11 +6,17 @@ import tools.jackson.databind.JsonNode;
 /**
  * Selects the files of one split of a data set. The {@code configs} of its card decide, as in the library datasets.
  * Without them, and for a part that names a folder, the names of the files decide.
- *
- * @param firstRules for runs that began with them: no text files, all formats unless one is Parquet, and no priority of
- *     folders
  */
-record DataSelection(HubName name, Listing listing, boolean firstRules) {
+record DataSelection(HubName name, Listing listing, Rules rules) {
+    /** The versions of the rules. A resumed run keeps the version that it began with. */
+    enum Rules {
+        /** No text files, all formats unless one is Parquet, and no priority of folders. */
+        FIRST,
+        /** Any other format hides text files, and a file that is named like a split overrules its folder. */
+        SECOND,
+        THIRD
+    }
+
     private static final String TRAIN = "train";
     private static final Pattern TRAINING = word("train|training");
     /** Limits the list of parts in a message, since some data sets have thousands. */
@@ -33,13 +39,13 @@ record DataSelection(HubName name, Listing listing, boolean firstRules) {
         return Pattern.compile("(?i)(?:.*[^a-z])?(?:" + words + ")(?:[^a-z].*)?");
     }
 
-    DataSelection(HubName name, Listing listing) { this(name, listing, false); }
+    DataSelection(HubName name, Listing listing) { this(name, listing, Rules.THIRD); }
 
     /** @throws HubException with the available parts, if the name selects none or several */
     List<String> files() {
         if (listing.files().contains(name.part())) { return List.of(name.part()); }
         List<String> data = listing.files().stream().filter(Pattern.compile(DATA).asMatchPredicate())
-                .filter(file -> firstRules ? !format(file).equals("txt") : !NOTES.matcher(file).matches()).toList();
+                .filter(file -> rules == Rules.FIRST ? !format(file).equals("txt") : !NOTES.matcher(file).matches()).toList();
         String wanted = name.part().isEmpty() ? TRAIN : name.part();
         List<JsonNode> configs = listing.card().path("configs").valueStream().filter(JsonNode::isObject).toList();
         if (data.isEmpty()) {
@@ -112,7 +118,7 @@ record DataSelection(HubName name, Listing listing, boolean firstRules) {
             Glob glob = new Glob(folder + pattern.asString("").replaceFirst("^\\.?/", ""));
             data.stream().filter(glob::matches).forEach(found::add);
         }
-        return firstRules ? List.copyOf(found) : oneFormat(List.copyOf(found));
+        return rules == Rules.FIRST ? List.copyOf(found) : oneFormat(List.copyOf(found));
     }
 
     private List<String> byNames(List<String> files, String wanted, Collection<String> offered) {
@@ -133,7 +139,7 @@ record DataSelection(HubName name, Listing listing, boolean firstRules) {
      */
     private List<String> structured(List<String> files) {
         List<String> others = files.stream().filter(file -> !format(file).equals("txt")).toList();
-        boolean onlyTextsSplit = others.stream().noneMatch(file -> split(file).isPresent())
+        boolean onlyTextsSplit = rules == Rules.THIRD && others.stream().noneMatch(file -> split(file).isPresent())
                 && files.stream().anyMatch(file -> file.matches("(?i)(.*/)?train\\.txt(\\.\\w+)?"));
         return others.isEmpty() || onlyTextsSplit ? files : others;
     }
@@ -144,7 +150,7 @@ record DataSelection(HubName name, Listing listing, boolean firstRules) {
      */
     private List<String> oneFormat(List<String> files) {
         Map<String, List<String>> formats = files.stream().collect(Collectors.groupingBy(DataSelection::format));
-        if (firstRules) { return formats.getOrDefault("parquet", files); }
+        if (rules == Rules.FIRST) { return formats.getOrDefault("parquet", files); }
         List<String> most = FORMATS.stream().flatMap(format -> Stream.ofNullable(formats.get(format)))
                 .reduce((best, next) -> next.size() > best.size() ? next : best).orElse(files);
         Set<String> names = new HashSet<>();
@@ -183,13 +189,14 @@ record DataSelection(HubName name, Listing listing, boolean firstRules) {
     private Optional<String> split(String file) {
         Matcher shard = SHARD.matcher(file);
         if (shard.matches()) { return Optional.of(shard.group(1)); }
-        if (firstRules) { return splitIn(file); }
+        if (rules == Rules.FIRST) { return splitIn(file); }
         int name = file.lastIndexOf('/') + 1;
         String stem = ENDING.matcher(file.substring(name)).replaceFirst("");
+        if (rules == Rules.SECOND && stem.matches("[a-zA-Z]+") && splitIn(stem).isPresent()) { return splitIn(stem); }
         List<String> names = Stream
                 .concat(List.of(file.substring(0, name).split("/")).reversed().stream(), Stream.of(stem))
                 .toList();
-        return Stream.concat(names.stream().filter(each -> each.matches("[a-zA-Z]+")), names.stream())
+        return Stream.concat(names.stream().filter(each -> rules == Rules.THIRD && each.matches("[a-zA-Z]+")), names.stream())
                 .flatMap(each -> splitIn(each).stream()).findFirst();
     }
 

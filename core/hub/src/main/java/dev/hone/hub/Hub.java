@@ -72,7 +72,7 @@ public final class Hub {
     @Internal
     public Hub withFirstDataRules() {
         return new Hub(settings, pause, lines, usable, opened,
-                (name, listing) -> new DataSelection(name, listing, true).files());
+                (name, listing) -> new DataSelection(name, listing, DataSelection.Rules.FIRST).files());
     }
 
     /**

@@ -2,10 +2,11 @@ package dev.hone.hub;
 
 import module java.base;
 import dev.hone.config.Described;
+import dev.hone.hub.DataSelection.Rules;
 
 /**
  * Keeps the data files of a resumed run. Its manifest lists the files, but not the name that selected them. So a name
- * is resolved by both versions of {@link DataSelection}, and the manifest shows which one the run used.
+ * is resolved by all versions of {@link DataSelection}, and the manifest shows which one the run used.
  *
  * @param settings from the manifest, with files as {@code org/name@commit:file}; empty for a new run
  */
@@ -16,8 +17,9 @@ record ResumedData(Map<String, Object> settings) {
     List<String> files(HubName name, Listing listing) {
         DataSelection current = new DataSelection(name, listing);
         if (settings.isEmpty()) { return current.files(); }
-        List<String> first = stored(new DataSelection(name, listing, true));
-        return first.size() > stored(current).size() ? first : current.files();
+        List<String> earlier = Stream.of(Rules.SECOND, Rules.FIRST).map(rules -> stored(new DataSelection(name, listing, rules)))
+                .max(Comparator.comparingInt(List::size)).orElseThrow();
+        return earlier.size() > stored(current).size() ? earlier : current.files();
     }
 
     /** The selected files if one setting has all of them; otherwise empty. */
