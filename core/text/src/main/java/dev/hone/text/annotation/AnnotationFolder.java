@@ -91,11 +91,14 @@ public record AnnotationFolder(Path path) {
     public List<String> readFeedback(BiConsumer<Judgement, Boolean> feedback) {
         Reviews reviews = new Reviews();
         List<String> notes = new ArrayList<>(LogReader.read(reviews(), (row, _) -> reviews.add(Judgement.of(row))));
+        Map<String, Judgement> chosen = new TreeMap<>();
+        reviews.chosenClasses().forEach(each -> chosen.put(each.item(), each));
         notes.addAll(readUnreviewed((given, redacted) -> {
             Judgement reviewed = reviews.apply(given);
+            if (reviewed.corrects()) { chosen.remove(reviewed.item()); } // the correction came after the review
             feedback.accept(reviewed, redacted && reviewed.text().equals(given.text()));
         }));
-        reviews.chosenClasses().forEach(chosen -> feedback.accept(chosen, false));
+        chosen.values().forEach(each -> feedback.accept(each, false));
         return notes;
     }
 

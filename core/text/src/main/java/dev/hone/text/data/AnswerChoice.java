@@ -161,16 +161,20 @@ public final class AnswerChoice {
         return IntStream.range(0, numbers.size()).boxed().sorted(Comparator.comparingDouble(numbers::get)).toList();
     }
 
-    /** If even the chosen answer is bad or unsafe, both are marked as undesirable, so that no method imitates it. */
     private void addPair(Sample list, int chosen, int rejected, OptionalDouble margin) {
         Sample pair = Sample.pair(list.prompt(), list.answers().get(chosen), list.answers().get(rejected), margin,
                 Optional.empty());
-        Map<Label, List<Double>> numbers = new EnumMap<>(pair.numbers());
         boolean bad = list.numbers(Label.SCORE).isEmpty()
                 ? !list.numbers(Label.SAFE).isEmpty() && !list.is(Label.SAFE, chosen)
                 : stars && list.numbers(Label.SCORE).get(chosen) < GOOD_STARS;
-        if (bad && marksBad) { numbers.put(Label.DESIRABLE, List.of(0.0, 0.0)); }
-        add(list, new Sample(pair.prompt(), pair.answers(), numbers));
+        add(list, bad && marksBad ? notImitated(pair) : pair);
+    }
+
+    /** Marks both answers of a pair as undesirable, so that the steps of imitation leave out the chosen one. */
+    static Sample notImitated(Sample pair) {
+        Map<Label, List<Double>> numbers = new EnumMap<>(pair.numbers());
+        numbers.put(Label.DESIRABLE, List.of(0.0, 0.0));
+        return new Sample(pair.prompt(), pair.answers(), numbers, pair.fields(), pair.origin());
     }
 
     private void add(Sample source, Sample sample) { samples.add(sample.at(source.origin(), source.fields())); }

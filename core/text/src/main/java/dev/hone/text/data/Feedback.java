@@ -1,6 +1,7 @@
 package dev.hone.text.data;
 
 import module java.base;
+import dev.hone.text.TokenRules;
 import dev.hone.config.io.RowList;
 import dev.hone.text.DataException;
 import dev.hone.text.Message;
@@ -112,7 +113,10 @@ public final class Feedback {
             }
         }
         for (List<Integer> group : byPrompt(singles)) {
-            pairs(singles, group, place -> ofSingles.get(place).used = true).forEach(rows);
+            int best = extreme(singles, group, 1).getFirst();
+            boolean bad = TokenRules.current().usesAllJudgements() && value(singles.get(best)) < middle(ofSingles.get(best));
+            pairs(singles, group, place -> ofSingles.get(place).used = true)
+                    .forEach(pair -> rows.accept(bad ? AnswerChoice.notImitated(pair) : pair));
         }
     }
 

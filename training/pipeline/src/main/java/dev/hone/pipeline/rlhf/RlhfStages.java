@@ -38,7 +38,8 @@ record RlhfStages(RlhfSettings named, RlhfSettings local, RlhfData data, StageDr
         Model base = new Model(named.model().toString(), local.model());
         List<StageDraft> stages = new ArrayList<>(sft(base));
         if (data.obstacle().isEmpty()) { stages.addAll(afterSft(base.trainedIn(SFT))); }
-        stages.getLast().compareWithServed(
+        // Each possible result must meet the model in service.
+        StageDraft.compareWithServed(stages.stream().filter(stage -> results().contains(stage.name())).toList(),
                 Stream.of(local.preferences(), local.demonstrations(), local.prompts()).flatMap(List::stream).toList());
         return stages;
     }

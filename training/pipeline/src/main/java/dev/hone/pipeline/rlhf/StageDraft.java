@@ -65,6 +65,8 @@ final class StageDraft {
         return new ChosenSettings(stages.stream().collect(Collectors.toMap(each -> each.name, each -> each.chosen)));
     }
 
+    String name() { return name; }
+
     Map<String, Object> section() { return section; }
 
     StageDraft model(Model model) { return input("model", model.name(), model.standIn()); }
@@ -80,10 +82,12 @@ final class StageDraft {
     void verdictAnswers(String rows) { if (isChecked()) { rows("verdict_answers", rows); } }
 
     /** The stage reads derived files, so it cannot find the model that has served a recorder's requests. */
-    void compareWithServed(List<String> inputs) {
-        if (!isChecked() || given.keys().contains(BASELINE)) { return; }
-        ReplacedModel.served(inputs, ReplacedModel.Kind.LANGUAGE_MODEL, notice -> notice.sendTo(common.notes()))
-                .ifPresent(served -> set(BASELINE, served.folder().toString()));
+    static void compareWithServed(List<StageDraft> stages, List<String> inputs) {
+        List<StageDraft> open = stages.stream().filter(each -> each.isChecked() && !each.given.keys().contains(BASELINE))
+                .toList();
+        if (open.isEmpty()) { return; }
+        ReplacedModel.served(inputs, ReplacedModel.Kind.LANGUAGE_MODEL, notice -> notice.sendTo(open.getFirst().common.notes()))
+                .ifPresent(served -> open.forEach(each -> each.set(BASELINE, served.folder().toString())));
     }
 
     private boolean isChecked() {

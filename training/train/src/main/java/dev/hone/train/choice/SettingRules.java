@@ -5,6 +5,7 @@ import dev.hone.config.io.Notice;
 import dev.hone.objective.registry.Objectives;
 import dev.hone.objective.registry.Supervision;
 import dev.hone.train.task.Task;
+import dev.hone.train.verdict.RunCheck;
 
 /**
  * Chooses the settings that the user has left open. This class has the rules for all data: the trained weights, the
@@ -49,8 +50,6 @@ final class SettingRules {
     /** An adapter has too little capacity for a smaller model, or for more demonstrations. */
     static final double TINY_PARAMETERS = 5e7;
     private static final int FULL_TRAINING_ROWS = 50_000;
-    /** A smaller model has no general knowledge to lose. */
-    private static final double KNOWING_PARAMETERS = 5e6;
     /** Bytes of a weight with its gradient, Adam's moments and a reference model, in float32. */
     private static final double FULL_BYTES = 20;
 
@@ -166,7 +165,7 @@ final class SettingRules {
     /** A specialist needs no general answers, and a toy model has none. */
     void rehearse(int rowsPerStep) {
         if (mode().matches("full|q?lora") && !task.answers().isSpecialist()
-                && model.parameters() >= KNOWING_PARAMETERS && !gives("model_placement|optim_fused_backward")) {
+                && model.parameters() >= RunCheck.KNOWING_PARAMETERS && !gives("model_placement|optim_fused_backward")) {
             chosen.put(REHEARSAL, shared(rowsPerStep));
         }
     }

@@ -49,7 +49,7 @@ public final class RunCheck {
     /** Fixed costs do not shrink with a smaller plan. */
     private static final int LEAST_SECONDS = 15;
     /** A smaller model has no general knowledge to lose. */
-    private static final double KNOWING_PARAMETERS = 5e6;
+    public static final double KNOWING_PARAMETERS = 5e6;
     /** The share of the free memory that a second model may take. */
     private static final double MEMORY_SHARE = 0.6;
 
@@ -300,7 +300,7 @@ public final class RunCheck {
                 withTuning(after, asked -> asked.questions().score((Decoder) policy.backbone())),
                 begin.alternatives(), hasNewHead() ? "untrained" : Evidence.INITIAL));
         Verdict verdict = verdict(evidence, replacement, history, changes);
-        if (first.isEmpty() && replacement.isPresent()) { verdict.writeOfBaseline(settings.run().out()); }
+        if (settings.run().verdictFirstModel().isEmpty() && replacement.isPresent()) { verdict.writeOfBaseline(settings.run().out()); }
         return verdict;
     }
 
@@ -321,7 +321,8 @@ public final class RunCheck {
         Kind kind = Kind.of(other.folder());
         if (kind != kind()) { // a pipeline gives the setting to its reward model too
             known.add(CheckResult.doubtful(CheckName.REPLACED,
-                    "not compared with " + other.name() + ", which is no " + kind()));
+                    "not compared with " + other.name() + ", which is no " + kind())
+                    .withIf(kind() != Kind.REWARD_MODEL, CheckResult.Effect.UNMEASURED));
             return Optional.empty();
         }
         try {
