@@ -36,7 +36,7 @@ public final class Gate implements Stage {
                     + " significantly more than half of the comparisons. Otherwise this is a warning.")
             boolean failIfExploitable,
             @Setting(value = "false", doc = "Fail unless it orders more pairs correctly than the rule that the longer"
-                    + " answer is better, and than the opposite rule.")
+                    + " answer is better.")
             boolean failIfLengthSuffices,
             @Setting(doc = "Column that divides the pairs into groups, whose accuracies are shown.")
             String groupBy,

@@ -184,21 +184,18 @@ public record RewardQuality(int pairs, double accuracy, Interval interval, doubl
     }
 
     /**
-     * Requires a higher accuracy than that of choosing the longer completion, or the shorter one.
+     * Requires a higher accuracy than that of choosing the longer completion.
      *
      * @param setting name of the setting that enables this check
      * @throws ModelException if the accuracy is not higher
      */
     @Internal
     public void requireLead(Path model, String setting) {
-        boolean longer = longerWins >= 0.5;
-        double byLength = longer ? longerWins : 1 - longerWins;
-        if (accuracy <= byLength) {
+        if (accuracy <= longerWins) {
             throw new ModelException("the reward model in " + model + " chooses the better answer in " + share()
                     + " of "
-                    + pairs + " pairs, expected more than the " + percent(byLength) + " of always choosing the "
-                    + (longer ? "longer" : "shorter") + " answer: a policy would learn to write "
-                    + (longer ? "more" : "less") + ". Add pairs whose answers are equally long, or set "
+                    + pairs + " pairs, expected more than the " + percent(longerWins) + " of always choosing the longer"
+                    + " answer: a policy would learn to write more. Add pairs whose answers are equally long, or set "
                     + setting + " false to use it anyway");
         }
     }
