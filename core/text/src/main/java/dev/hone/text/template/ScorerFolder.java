@@ -76,7 +76,7 @@ public record ScorerFolder(Path folder) {
         for (int i = 0; i < texts.length; i++) { messages.add(Map.of("role", roles.get(i), "content", texts[i])); }
         JsonNode given = file(TRANSFORMER_CONFIG).at("/processing_kwargs/chat_template");
         Map<String, Object> variables = new LinkedHashMap<>();
-        given.forEachEntry((name, value) -> variables.put(name, JsonMapper.shared().treeToValue(value, Object.class)));
+        given.forEachEntry((name, value) -> variables.put(name, JsonMapper.shared().convertValue(value, Object.class)));
         try {
             return ChatTemplate.ofModelFolder(folder).map(template -> template
                     .renderMaps(messages, new ChatTemplate.Options(false, false, List.of(), variables)).text());
