@@ -57,6 +57,9 @@ public enum TokenRules {
     /** Whether made-up pairs spare general answers and copies of the prompt. */
     public boolean limitsMadeUpPairs() { return compareTo(FOURTH) >= 0; }
 
+    /** Whether equal rows of a micro-batch are computed once. */
+    public boolean joinsEqualRows() { return compareTo(FOURTH) >= 0; }
+
     /** Whether rows get the class names of Parquet files, and the current reading of labels and ratings. */
     public boolean interpretsLabels() { return compareTo(THIRD) >= 0; }
 }

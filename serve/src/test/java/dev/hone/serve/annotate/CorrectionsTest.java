@@ -89,6 +89,19 @@ class CorrectionsTest {
     }
 
     @Test
+    void aLaterCorrectionReplacesTheClassOfAReview() throws IOException {
+        try (Recorder recorder = Recorder.open(folder)) {
+            String id = recorder.recordDeclined(ModelVersion.of("router", "v1"), "points", "ACCOUNT");
+            recorder.rate(recorder.recordClass("router", "paid", "BILLING"), true);
+            try (AnnotationServer server = review("", 1)) {
+                decide(server, "a", 0, "BILLING");
+            }
+            recorder.correct(id, "SHIPPING");
+            assertThat(trained()).containsExactly("points SHIPPING", "paid BILLING");
+        }
+    }
+
+    @Test
     void theMajorityDecidesAndATieRejects() throws IOException {
         try (Recorder recorder = Recorder.open(folder)) {
             recorder.rate(recorder.recordClass("router", "login", "ACCOUNT"), true);

@@ -57,7 +57,7 @@ public record PrefixSharing(int repeatsPerToken) {
     }
 
     /** A run that began with older rules computes equal rows separately, so that its sums keep their rounding. */
-    static boolean joinsEqualRows() { return TokenRules.current().compareTo(TokenRules.THIRD) > 0; }
+    static boolean joinsEqualRows() { return TokenRules.current().joinsEqualRows(); }
 
     public boolean isOn() { return repeatsPerToken > 1; }
 

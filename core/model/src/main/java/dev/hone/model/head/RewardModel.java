@@ -23,7 +23,6 @@ import dev.hone.model.layer.Quantisation;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.Tensor;
-import dev.hone.tensor.Tensors;
 import dev.hone.tensor.autograd.Ops;
 import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.autograd.Tape;
@@ -396,12 +395,7 @@ public final class RewardModel implements Model {
         Tensor scores = head.scores(tape, sentence.map(each -> each.ofTokens(tape, hidden)).orElse(hidden));
         int[] ofTokens = rows.rowMap().ofTokens();
         if (ofTokens.length == rows.starts()[rows.given()]) { return scores; }
-        Tensor index = TokenBatch.index(ofTokens, scores.device());
-        return tape.record(scores.indexSelect(0, index), scores, gradient -> {
-            Tensor sum = Tensors.zerosLike(scores);
-            sum.indexAddInPlace(0, index, gradient);
-            tape.addGradient(scores, sum);
-        });
+        return DistinctTargets.repeated(tape, scores, TokenBatch.index(ofTokens, scores.device()));
     }
 
     private Tensor hidden(Tape tape, TokenBatch rows, ForwardOptions options) {

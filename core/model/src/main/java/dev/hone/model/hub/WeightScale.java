@@ -3,6 +3,7 @@ package dev.hone.model.hub;
 import module java.base;
 import dev.hone.config.HoneException;
 import dev.hone.model.AdapterFolder;
+import dev.hone.model.family.StoredNames;
 import dev.hone.model.layer.StoredTensors;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Scope;
@@ -15,11 +16,14 @@ public final class WeightScale {
     /** The number of matrices that are read, and of the values from each. */
     private static final int MATRICES = 49;
     private static final int VALUES = 1 << 15;
+    /** A quantised matrix is unpacked whole, so larger ones are skipped. */
+    private static final long LARGEST = 1 << 26;
 
     private WeightScale() {}
 
     /**
-     * The median root mean square of the matrices in the layers, to two digits. For an adapter, it is that of the base.
+     * The median root mean square of the matrices in the layers, to two digits. A vision tower does not count. For an
+     * adapter, it is that of the base.
      *
      * @return empty if the weights cannot be read
      */
@@ -39,7 +43,8 @@ public final class WeightScale {
     }
 
     private static boolean isMatrix(String name, TensorInfo info) {
-        return IN_LAYER.matcher(name).matches() && !name.endsWith("bias") && info.dtype().floating()
+        return IN_LAYER.matcher(name).matches() && !StoredNames.isOtherPart(name) && !name.endsWith("bias")
+                && info.dtype().floating() && LongStream.of(info.shape()).reduce(1, Math::multiplyExact) <= LARGEST
                 && LongStream.of(info.shape()).filter(size -> size > 1).count() > 1;
     }
 

@@ -7,6 +7,7 @@ import dev.hone.model.head.RewardModel;
 import dev.hone.model.head.RewardScorer;
 import dev.hone.model.head.ScoreCache;
 import dev.hone.rollout.GenerationConfig;
+import dev.hone.rollout.GenerationDefaults;
 import dev.hone.rollout.Request;
 import dev.hone.rollout.Rollout;
 import dev.hone.rollout.sampling.LogitsProcessor;
@@ -32,6 +33,8 @@ public final class ResultCache extends ScoreCache {
     private final Map<String, Entry> known = new HashMap<>();
     private final Map<Vocabulary, String> vocabularies = new IdentityHashMap<>();
     private final int limit;
+    /** The digests of the models, while no weights change. */
+    private Optional<Map<Model, Optional<String>>> fixed = Optional.empty();
 
     private ResultCache(Optional<ResultFile> file, FolderDigests folders) {
         this.file = file;
@@ -58,6 +61,16 @@ public final class ResultCache extends ScoreCache {
         ResultCache cache = new ResultCache(Optional.of(new ResultFile(run.results())), folders);
         cache.weights.train(trained, asStored);
         return cache;
+    }
+
+    /** Like {@link #during}, for work that changes no weights of a reward model. It reads them only once. */
+    public <T> T duringEvaluation(Supplier<T> work) {
+        fixed = Optional.of(new IdentityHashMap<>());
+        try {
+            return during(work);
+        } finally {
+            fixed = Optional.empty();
+        }
     }
 
     /** Lets later stages use the results of a model for the folder in which it was saved without loss. */
@@ -95,7 +108,8 @@ public final class ResultCache extends ScoreCache {
         if (!plain || !(current().orElse(null) instanceof ResultCache cache)) { return generate.apply(requests); }
         Optional<String> digest = cache.digest(model);
         if (digest.isEmpty()) { return generate.apply(requests); }
-        String form = digest.get() + cache.vocabularies.computeIfAbsent(vocabulary, ResultCache::digest);
+        String form = digest.get() + cache.vocabularies.computeIfAbsent(vocabulary, ResultCache::digest)
+                + Arrays.toString(GenerationDefaults.suppressed(model).ids());
         List<Entry> found = cache.results(requests, request -> key(form + settings(request), request.ids()), generate,
                 Completion::new);
         return IntStream.range(0, requests.size())
@@ -126,7 +140,7 @@ public final class ResultCache extends ScoreCache {
     }
 
     private Optional<String> digest(Model model) {
-        return weights.of(model)
+        return fixed.filter(_ -> model instanceof RewardModel).map(digests -> digests.computeIfAbsent(model, weights::of)).orElseGet(() -> weights.of(model))
                 .map(digest -> known.get(digest) instanceof SavedWeights saved ? saved.trained() : digest);
     }
 

@@ -19,6 +19,7 @@ import dev.hone.text.data.Sample;
 import dev.hone.text.data.file.DataFolder;
 import dev.hone.text.encode.Example;
 import dev.hone.text.encode.PromptEncoder;
+import dev.hone.train.checkpoint.FileDigest;
 import dev.hone.train.data.Microbatches;
 import dev.hone.train.data.Repetition;
 import dev.hone.train.data.SampleOrder;
@@ -67,6 +68,12 @@ record Rehearsal(JobSettings settings, RehearsalSettings rehearsal, List<Passage
     private static List<Passage> read(DataSettings data) {
         return Dataset.read(DataFolder.forEvaluation(data.inputs()), data.promptOptions()).samples().stream()
                 .map(Sample::prompt).toList();
+    }
+
+    /** Identifies the user's prompts for a resumed run. */
+    static String digest(DataSettings data) {
+        return FileDigest.sha256(read(data).stream().map(Passage::text).collect(Collectors.joining("\0"))
+                .getBytes(StandardCharsets.UTF_8));
     }
 
     /** Generates the answers. Call it on all ranks, while the policy has its initial weights. */

@@ -18,6 +18,7 @@ import dev.hone.train.loop.TrainingRows;
 import dev.hone.train.settings.FrozenReference;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.ReferenceSettings;
+import dev.hone.train.settings.RehearsalSettings;
 import dev.hone.train.settings.TeacherSettings;
 import org.jspecify.annotations.Nullable;
 
@@ -86,6 +87,8 @@ record RunIdentity(Map<String, Object> settings, Map<String, Object> data, Map<S
                 .ifPresent(folder -> content.put("weights of ref_model", digest(folder, weights)));
         run.find(TeacherSettings.class).flatMap(TeacherSettings::teacherModel)
                 .ifPresent(folder -> content.put("weights of teacher_model", digest(folder, weights)));
+        RehearsalSettings.of(run).map(RehearsalSettings::rehearsalPrompts).filter(files -> !files.isEmpty())
+                .ifPresent(files -> content.put("rehearsal_prompts", Rehearsal.digest(run.data().demonstrations(files))));
         return content;
     }
 

@@ -77,7 +77,7 @@ record TrainedRun(RunLoop.End end, long done, long kept, Duration time, List<Str
         return new ModelEvaluation() {
             @Override public Result evaluate() {
                 boolean last = host.isFirst() && run.trainer().stepsDone() == run.total();
-                return last ? run.results().during(heldOut::evaluate) : heldOut.evaluate();
+                return last ? run.results().duringEvaluation(heldOut::evaluate) : heldOut.evaluate();
             }
 
             @Override public String data() { return heldOut.data(); }

@@ -77,6 +77,16 @@ class RehearsalTest {
     }
 
     @Test
+    void aRunDoesNotResumeWithOtherPrompts() {
+        String[] flags = {"--max_steps", "2", "--save_steps", "1", "--resume", "true", "--rehearsal_rows", "1",
+                "--rehearsal_prompts", runs.write("prompts", List.of(row("After red", " dog"))).toString()};
+        runs.run("sft", "edited", base, facts, flags);
+        runs.write("prompts", List.of(row("After blue", " bird")));
+
+        assertThatThrownBy(() -> runs.run("sft", "edited", base, facts, flags)).hasMessageContaining("rehearsal_prompts");
+    }
+
+    @Test
     void aModelThatRepeatsItselfRehearsesNothingAndSaysSo() {
         runs.run("sft", "loops", RecipeRuns.POLICY, runs.data("gkd"), "--max_steps", "2", "--rehearsal_rows", "4");
 
