@@ -81,7 +81,8 @@ class FeedbackTest {
                 folder.resolve("rlhf").toString(), "--chat_template", "chatml", "--write_only");
         assertThat(rlhf.err()).contains("122 judgements read", "single rated answers give", "stage grpo");
         assertThat(folder.resolve("rlhf/pipeline.yaml")).content()
-                .containsPattern("(?s)command: sft.*verdict_baseline.*command: reward.*command: grpo.*verdict_baseline");
+                .containsPattern(
+                        "(?s)command: sft.*verdict_baseline.*command: reward.*command: grpo.*verdict_baseline");
     }
 
     @Test

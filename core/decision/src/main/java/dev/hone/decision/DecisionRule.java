@@ -59,7 +59,8 @@ public record DecisionRule(boolean multiLabel, double threshold, double slope) {
             return shares;
         }
         double others = (1 - confidence) / (1 - shares[best]);
-        return IntStream.range(0, shares.length).mapToDouble(k -> k == best ? confidence : shares[k] * others).toArray();
+        return IntStream.range(0, shares.length).mapToDouble(k -> k == best ? confidence : shares[k] * others)
+                .toArray();
     }
 
     /** Finds the temperature with a lead by Newton's method. The lead is a rising, concave function of its inverse. */

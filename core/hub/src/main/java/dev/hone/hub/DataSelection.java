@@ -45,7 +45,8 @@ record DataSelection(HubName name, Listing listing, Rules rules) {
     List<String> files() {
         if (listing.files().contains(name.part())) { return List.of(name.part()); }
         List<String> data = listing.files().stream().filter(Pattern.compile(DATA).asMatchPredicate())
-                .filter(file -> rules == Rules.FIRST ? !format(file).equals("txt") : !NOTES.matcher(file).matches()).toList();
+                .filter(file -> rules == Rules.FIRST ? !format(file).equals("txt") : !NOTES.matcher(file).matches())
+                .toList();
         String wanted = name.part().isEmpty() ? TRAIN : name.part();
         List<JsonNode> configs = listing.card().path("configs").valueStream().filter(JsonNode::isObject).toList();
         if (data.isEmpty()) {
@@ -196,7 +197,9 @@ record DataSelection(HubName name, Listing listing, Rules rules) {
         List<String> names = Stream
                 .concat(List.of(file.substring(0, name).split("/")).reversed().stream(), Stream.of(stem))
                 .toList();
-        return Stream.concat(names.stream().filter(each -> rules == Rules.THIRD && each.matches("[a-zA-Z]+")), names.stream())
+        return Stream
+                .concat(names.stream().filter(each -> rules == Rules.THIRD && each.matches("[a-zA-Z]+")),
+                        names.stream())
                 .flatMap(each -> splitIn(each).stream()).findFirst();
     }
 

@@ -17,7 +17,8 @@ record ResumedData(Map<String, Object> settings) {
     List<String> files(HubName name, Listing listing) {
         DataSelection current = new DataSelection(name, listing);
         if (settings.isEmpty()) { return current.files(); }
-        List<String> earlier = Stream.of(Rules.SECOND, Rules.FIRST).map(rules -> stored(new DataSelection(name, listing, rules)))
+        List<String> earlier = Stream.of(Rules.SECOND, Rules.FIRST)
+                .map(rules -> stored(new DataSelection(name, listing, rules)))
                 .max(Comparator.comparingInt(List::size)).orElseThrow();
         return earlier.size() > stored(current).size() ? earlier : current.files();
     }

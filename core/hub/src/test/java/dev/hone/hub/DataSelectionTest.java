@@ -114,7 +114,8 @@ class DataSelectionTest {
         List<String> former = new DataSelection(name, listing, DataSelection.Rules.SECOND).files();
 
         assertThat(new DataSelection(name, listing).files()).isNotEqualTo(former);
-        assertThat(new ResumedData(Map.of("data", former.stream().map("org/rows@c0:"::concat).toList())).files(name, listing))
+        assertThat(new ResumedData(Map.of("data", former.stream().map("org/rows@c0:"::concat).toList())).files(name,
+                listing))
                 .isEqualTo(former);
     }
 

@@ -114,7 +114,8 @@ public final class Feedback {
         }
         for (List<Integer> group : byPrompt(singles)) {
             int best = extreme(singles, group, 1).getFirst();
-            boolean bad = TokenRules.current().usesAllJudgements() && value(singles.get(best)) < middle(ofSingles.get(best));
+            boolean bad = TokenRules.current().usesAllJudgements()
+                    && value(singles.get(best)) < middle(ofSingles.get(best));
             pairs(singles, group, place -> ofSingles.get(place).used = true)
                     .forEach(pair -> rows.accept(bad ? AnswerChoice.notImitated(pair) : pair));
         }

@@ -40,7 +40,8 @@ class RatingsTest {
     @Test
     void theBetterOfTwoBadAnswersIsNotImitated() throws IOException {
         write("prompt;response;stars", "q;x;2", "q;y;1", "r;x;5", "r;y;1");
-        assertThat(AnswerChoice.pairs(read(DataKind.PREFERENCES), new PairOptions(PairOptions.Choice.MAX_MIN, 42, 0, 1)).samples())
+        assertThat(AnswerChoice.pairs(read(DataKind.PREFERENCES), new PairOptions(PairOptions.Choice.MAX_MIN, 42, 0, 1))
+                .samples())
                 .extracting(row -> row.numbers().containsKey(Label.DESIRABLE)).containsExactly(true, false);
     }
 

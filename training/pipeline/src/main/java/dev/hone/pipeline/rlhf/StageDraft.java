@@ -83,10 +83,13 @@ final class StageDraft {
 
     /** The stage reads derived files, so it cannot find the model that has served a recorder's requests. */
     static void compareWithServed(List<StageDraft> stages, List<String> inputs) {
-        List<StageDraft> open = stages.stream().filter(each -> each.isChecked() && !each.given.keys().contains(BASELINE))
+        List<StageDraft> open = stages.stream()
+                .filter(each -> each.isChecked() && !each.given.keys().contains(BASELINE))
                 .toList();
         if (open.isEmpty()) { return; }
-        ReplacedModel.served(inputs, ReplacedModel.Kind.LANGUAGE_MODEL, notice -> notice.sendTo(open.getFirst().common.notes()))
+        ReplacedModel
+                .served(inputs, ReplacedModel.Kind.LANGUAGE_MODEL,
+                        notice -> notice.sendTo(open.getFirst().common.notes()))
                 .ifPresent(served -> open.forEach(each -> each.set(BASELINE, served.folder().toString())));
     }
 

@@ -140,7 +140,8 @@ public final class ResultCache extends ScoreCache {
     }
 
     private Optional<String> digest(Model model) {
-        return fixed.filter(_ -> model instanceof RewardModel).map(digests -> digests.computeIfAbsent(model, weights::of)).orElseGet(() -> weights.of(model))
+        return fixed.filter(_ -> model instanceof RewardModel)
+                .map(digests -> digests.computeIfAbsent(model, weights::of)).orElseGet(() -> weights.of(model))
                 .map(digest -> known.get(digest) instanceof SavedWeights saved ? saved.trained() : digest);
     }
 

@@ -165,7 +165,8 @@ final class SettingRules {
     /** A specialist needs no general answers, and a toy model has none. */
     void rehearse(int rowsPerStep) {
         if (mode().matches("full|q?lora") && !task.answers().isSpecialist()
-                && model.parameters() >= RunCheck.KNOWING_PARAMETERS && !gives("model_placement|optim_fused_backward")) {
+                && model.parameters() >= RunCheck.KNOWING_PARAMETERS
+                && !gives("model_placement|optim_fused_backward")) {
             chosen.put(REHEARSAL, shared(rowsPerStep));
         }
     }

@@ -88,7 +88,8 @@ record RunIdentity(Map<String, Object> settings, Map<String, Object> data, Map<S
         run.find(TeacherSettings.class).flatMap(TeacherSettings::teacherModel)
                 .ifPresent(folder -> content.put("weights of teacher_model", digest(folder, weights)));
         RehearsalSettings.of(run).map(RehearsalSettings::rehearsalPrompts).filter(files -> !files.isEmpty())
-                .ifPresent(files -> content.put("rehearsal_prompts", Rehearsal.digest(run.data().demonstrations(files))));
+                .ifPresent(
+                        files -> content.put("rehearsal_prompts", Rehearsal.digest(run.data().demonstrations(files))));
         return content;
     }
 

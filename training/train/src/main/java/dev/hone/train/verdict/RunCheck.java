@@ -300,7 +300,9 @@ public final class RunCheck {
                 withTuning(after, asked -> asked.questions().score((Decoder) policy.backbone())),
                 begin.alternatives(), hasNewHead() ? "untrained" : Evidence.INITIAL));
         Verdict verdict = verdict(evidence, replacement, history, changes);
-        if (settings.run().verdictFirstModel().isEmpty() && replacement.isPresent()) { verdict.writeOfBaseline(settings.run().out()); }
+        if (settings.run().verdictFirstModel().isEmpty() && replacement.isPresent()) {
+            verdict.writeOfBaseline(settings.run().out());
+        }
         return verdict;
     }
 

@@ -71,7 +71,8 @@ record TrainedPrompts(Predicate<Sample> has, boolean guessed) {
 
     /** Ignores the system prompt, which a service records and a table lacks. */
     private static long digest(Sample row) {
-        Passage prompt = PromptGroups.key(row).orElseGet(() -> row.answers().isEmpty() ? row.prompt() : row.answers().getFirst());
+        Passage prompt = PromptGroups.key(row)
+                .orElseGet(() -> row.answers().isEmpty() ? row.prompt() : row.answers().getFirst());
         return PromptGroups.digest(prompt instanceof Passage.Dialogue dialogue
                 ? dialogue.with(dialogue.messages().stream().filter(turn -> turn.role() != Role.SYSTEM).toList())
                 : prompt).getMostSignificantBits();

@@ -83,7 +83,8 @@ class RehearsalTest {
         runs.run("sft", "edited", base, facts, flags);
         runs.write("prompts", List.of(row("After blue", " bird")));
 
-        assertThatThrownBy(() -> runs.run("sft", "edited", base, facts, flags)).hasMessageContaining("rehearsal_prompts");
+        assertThatThrownBy(() -> runs.run("sft", "edited", base, facts, flags))
+                .hasMessageContaining("rehearsal_prompts");
     }
 
     @Test
