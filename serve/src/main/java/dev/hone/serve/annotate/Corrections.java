@@ -126,7 +126,7 @@ final class Corrections {
         return review.scores().equals(List.of(1.0)) ? review.withText(entry(review.item()).proposal().strip()) : review;
     }
 
-    /** What the page shows beside the reply. */
+    /** The fields that the page shows next to the reply. */
     Map<String, Object> view(String item) {
         Entry entry = entry(item);
         Map<String, Long> counts = entry.reply.isClass()

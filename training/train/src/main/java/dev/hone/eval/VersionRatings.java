@@ -110,7 +110,7 @@ public record VersionRatings(List<Model> models, List<String> warnings) {
         return notes;
     }
 
-    /** Compares a version with those that have served beside it, or else with the one that has served last. */
+    /** Compares a version with the versions that served at the same time, or else with the last one. */
     private static List<Comparison> compare(List<RatedVersion> earlier, RatedVersion newer) {
         List<Comparison> comparisons = new ArrayList<>();
         for (RatedVersion older : earlier) {

@@ -312,7 +312,7 @@ public final class RunCheck {
                 : scorer.meaning().classes().isEmpty() ? Kind.REWARD_MODEL : Kind.CLASSIFIER;
     }
 
-    /** Whether a scorer has begun with a random head, so that its first result says nothing about any model. */
+    /** Whether a scorer has begun with a random head, so that its first result is a guess. */
     private boolean hasNewHead() {
         return policy instanceof RewardModel scorer && (Kind.of(initial()) == Kind.LANGUAGE_MODEL
                 || !TextClassifier.classes(initial()).equals(scorer.meaning().classes()));
