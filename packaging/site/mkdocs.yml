@@ -23,73 +23,74 @@ nav:
       - Install: install.md
       - Should you train?: guide-start.md
       - Glossary: glossary.md
-      - Java: java.md
-      - Spring Boot: spring.md
-      - Teach facts or a format: guide-facts.md
-      - Classify texts: classifiers.md
-      - Learn from preferences: guide-preferences.md
-      - RLHF with one command: rlhf.md
-      - Learn from a reward: guide-rewards.md
-      - Ship the result: guide-shipping.md
+      - Troubleshooting: troubleshooting.md
+      - 快速上手: zh-CN/first-steps.md
+  - Guides:
+      - RLHF: rlhf.md
+      - Preferences: guide-preferences.md
+      - A reward: guide-rewards.md
+      - A format or facts: guide-facts.md
+      - Classifiers: classifiers.md
+      - Shipping: guide-shipping.md
       - Recipes: recipes.md
-      - Choose a method: choosing.md
-      - Data: data.md
-      - Data files: data-files.md
-      - Chat templates: chat-templates.md
-      - Reasoning and tool calls: replies.md
-  - Train:
-      - A run: training.md
-      - The verdict: verdict.md
+  - Java:
+      - The API: java.md
+      - Spring Boot: spring.md
+      - Integrations: integrations.md
+      - ONNX for Java 17: onnx.md
+  - Data:
+      - Columns: data.md
+      - Files: data-files.md
+      - Chat templates and replies: chat-templates.md
+      - Images: vision.md
+  - Feedback:
+      - Annotating: annotate.md
+      - Thumbs, stars and votes: feedback.md
+      - Ratings of two versions: ratings.md
+  - Methods:
+      - Choosing: choosing.md
       - Preferences and reward models: preferences.md
       - Reinforcement learning: reinforcement-learning.md
       - Rewards: rewards.md
       - Tools and environments: agents.md
       - Distillation: distillation.md
+      - Formulas: objectives/README.md
+  - Runs:
+      - Training: training.md
       - Adapters: adapters.md
-      - Models that see: vision.md
+      - Optimizers: optimizers.md
       - Memory: memory.md
-      - Optimizers and schedules: optimizers.md
-      - Checkpoints: checkpoints.md
-      - Model folders: model-folders.md
-      - Pipelines: pipeline.md
-      - Compare settings: sweep.md
-      - Several devices: cluster.md
+      - Checkpoints and model folders: checkpoints.md
+      - Pipelines and sweeps: pipeline.md
+      - The board: board.md
       - GPUs: gpu.md
-      - Spark: spark.md
-  - Use:
-      - Models: models.md
+      - Clusters: cluster.md
+  - Quality:
+      - The verdict: verdict.md
+      - Evaluation: evaluation.md
+  - Models:
+      - Families: models.md
       - Published scorers: scorers.md
       - Hub: hub.md
-      - GGUF, llama.cpp, Ollama: gguf.md
-      - ONNX, Java 17: onnx.md
+      - GGUF: gguf.md
       - Generate and chat: generate.md
-      - HTTP server: serve.md
-      - Runs in the browser: board.md
-      - Annotating answers: annotate.md
-      - Thumbs, stars and votes: feedback.md
-      - Do users prefer the new model?: ratings.md
-      - Evaluation: evaluation.md
-  - From other tools:
-      - OpenAI's fine-tuning service: from-openai.md
+      - Server: serve.md
+  - Other tools:
       - TRL: from-trl.md
-      - LLaMA-Factory: from-llama-factory.md
-      - axolotl: from-axolotl.md
-      - OpenRLHF: from-openrlhf.md
-      - Other systems: from-others.md
-  - 中文:
-      - 快速上手: zh-CN/first-steps.md
+      - OpenAI: from-openai.md
+      - LLaMA-Factory, axolotl and others: from-others.md
   - Reference:
       - Settings of training: settings.md
       - Settings of evaluate: settings-evaluate.md
       - Settings of benchmark: settings-benchmark.md
       - Settings of serve: settings-serve.md
       - Routes: routes.md
-      - Objectives: objectives/README.md
-      - Troubleshooting: troubleshooting.md
+  - Measurements:
       - Results: results.md
       - Performance: performance.md
-      - Kernels: kernels.md
+  - The code:
       - Architecture: architecture.md
+      - Kernels: kernels.md
       - Contributing: contributing.md
       - Java API: api/index.html
 not_in_nav: |

@@ -114,7 +114,7 @@ class SparkClusterTest {
         String program = Files.readString(Path.of("src/test/java/dev/hone/spark/SupportExample.java"));
         String body = program.substring(program.indexOf("shared) {\n") + 10, program.indexOf("\n    }\n}"))
                 .stripIndent();
-        assertThat(Files.readString(Clone.path("docs/spark.md"))).contains("```java\n" + body + "\n```");
+        assertThat(Files.readString(Clone.path("docs/integrations.md"))).contains("```java\n" + body + "\n```");
 
         Files.createSymbolicLink(folder.resolve("base"), Path.of(MODEL));
         spark.range(0, 40, 1, 2).selectExpr("id", "concat('Where is ', id, '?') as question",

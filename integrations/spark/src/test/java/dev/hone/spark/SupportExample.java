@@ -5,7 +5,7 @@ import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
 
-/** The program of docs/spark.md. */
+/** The program of docs/integrations.md. */
 final class SupportExample {
     private SupportExample() {}
 

@@ -90,11 +90,16 @@ class PagesTest {
     private static PrintStream silent() { return new PrintStream(OutputStream.nullOutputStream()); }
 
     @Test
-    void theIndexAndTheSiteListEveryPage() {
-        String index = Project.read(Project.root().resolve("docs/contents.md")) + "(contents.md)";
-        String site = Project.read(Project.root().resolve("packaging/site/mkdocs.yml"));
-        assertThat(pages().filter(page -> page.getParent().endsWith("docs")).map(Path::getFileName))
-                .allMatch(name -> index.contains("(" + name + ")") && site.contains(" " + name));
+    void theIndexAndTheSiteListEveryPageInOneOrder() {
+        String table = Project.read(Project.root().resolve("docs/contents.md")).split("\n## ")[0];
+        List<String> index = LINK.matcher(table).results()
+                .map(link -> link.group(1).replace("../CONTRIBUTING", "contributing")).toList();
+        List<String> site = Pattern.compile("(?m)^ {6}- .*: (\\S+\\.md)$")
+                .matcher(Project.read(Project.root().resolve("packaging/site/mkdocs.yml"))).results()
+                .map(entry -> entry.group(1)).toList();
+        assertThat(index).isEqualTo(site);
+        assertThat(pages().filter(page -> page.getParent().endsWith("docs")).map(page -> page.getFileName().toString()))
+                .allMatch(name -> name.equals("contents.md") || index.contains(name));
     }
 
     @Test

@@ -23,7 +23,7 @@ class SnippetsTest {
     @TempDir
     Path folder;
 
-    static Stream<String> snippets() { return snippetsOf("(?!spark).*"); } // the module spark runs its page
+    static Stream<String> snippets() { return snippetsOf("(?!integrations).*"); } // SparkClusterTest runs its snippet
 
     static Stream<String> guideSnippets() { return snippetsOf("guide-.*").distinct(); } // ReadmeTest runs the README
 
