@@ -90,7 +90,7 @@ public final class RecipeCommand extends Command {
         terminal.result(format.formatted("recipe", "laptop time", "memory", "paper", "stages"));
         RecipeFile.ALL.forEach(recipe -> terminal.result(format.formatted(recipe.name(),
                 recipe.time().orElse("not measured"), recipe.memory(), recipe.gpus(), recipe.summary())));
-        terminal.result("\nWithout a time, the memory is an estimate. docs/recipes.md has the measurements."
+        terminal.result("\nWithout a time, the memory is an estimate. docs/results.md shows what they learn."
                 + "\nStart one with hone recipe NAME, or hone recipe NAME --size paper.");
         return 0;
     }

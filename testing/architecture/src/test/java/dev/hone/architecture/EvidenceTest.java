@@ -14,7 +14,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Help and manual mark a method as experimental if it has neither a learning result nor a test of its optimum. */
 class EvidenceTest {
     private static final String REMEDY = "; correct the entry under methods in manuals.yaml";
-    private static final Pattern STAGE = Pattern.compile("(?m)^[ -]*command: (\\S+)");
     private static final Pattern CODE = Pattern.compile("`(?:hone )?([^` ]+)`");
     private static final Map<String, Set<String>> RESULTS = results();
     /** The texts of the test. A command line begins with the name of its method. */
@@ -23,21 +22,16 @@ class EvidenceTest {
 
     static Stream<String> methods() { return Objectives.commands().stream().map(Objectives.Entry::name); }
 
-    /** The commands of each section with results: the stages of its recipe, or else the names in its text. */
+    /** The names in each section that has a table of results. */
     private static Map<String, Set<String>> results() {
         Map<String, Set<String>> results = new TreeMap<>();
-        for (String page : List.of("results.md", "recipes.md")) {
-            for (String section : Project.read(Clone.path("docs/" + page)).split("\n## ")) {
-                if (!section.contains("\n|---")) { continue; }
-                String anchor = section.lines().findFirst().orElseThrow().toLowerCase(Locale.ROOT).replace(' ', '-');
-                Path recipe = Clone.path("cli/src/main/resources/dev/hone/cli/recipes/" + anchor + ".yaml");
-                Matcher names = Files.exists(recipe) ? STAGE.matcher(Project.read(recipe)) : CODE.matcher(section);
-                results.put(page + "#" + anchor,
-                        names.results().map(name -> name.group(1)).collect(Collectors.toSet()));
-            }
+        for (String section : Project.read(Clone.path("docs/results.md")).split("\n## ")) {
+            if (!section.contains("\n|---")) { continue; }
+            String anchor = section.lines().findFirst().orElseThrow().toLowerCase(Locale.ROOT).replace(' ', '-');
+            results.put("results.md#" + anchor,
+                    CODE.matcher(section).results().map(name -> name.group(1)).collect(Collectors.toSet()));
         }
-        // These sections describe the method without naming its command.
-        results.get("results.md#quickstart").add("reward");
+        // This section describes the method without naming its command.
         results.get("results.md#classifiers").add("reward-bins");
         return results;
     }

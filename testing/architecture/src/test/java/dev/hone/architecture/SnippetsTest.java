@@ -42,8 +42,6 @@ class SnippetsTest {
                 .list(Project.root().resolve("cli/src/main/resources/dev/hone/cli/quickstart/base"))) {
             for (Path file : files.toList()) { Files.copy(file, model.resolve(file.getFileName())); }
         }
-        Files.writeString(Files.createDirectory(folder.resolve("examples")).resolve("faq.csv"),
-                "Question,Answer\nWhen?,At nine.\nWhere?,Here.\n");
         Files.write(folder.resolve("questions.jsonl"),
                 IntStream.range(0, 8).mapToObj("{\"prompt\": \"Sort 3 %d 5\"}"::formatted).toList());
         compiles(snippet.replace("HuggingFaceTB/SmolLM2-135M-Instruct", model.toString())

@@ -42,29 +42,37 @@ class FamilyTableTest {
     private static final Map<String, String> WRAPPERS = Map.of("llama", "llava", "mistral", "llava", "qwen2",
             "qwen2_5_vl", "qwen3", "qwen3_vl", "ministral3", "mistral3");
 
+    private record Features(String family, boolean images, boolean gguf, boolean parallel) {}
+
     @TempDir
     Path folder;
 
     @Test
     void isNotStale() throws IOException {
-        StringBuilder table = new StringBuilder("""
-                | family | LoRA | QLoRA | images | GGUF | parallelism | published weights tried |
-                |---|---|---|---|---|---|---|
-                """);
+        List<Features> families = new ArrayList<>();
         for (String family : Families.decoders()) {
             Path model = tiny(family);
-            table.append(row(family, codes -> Decoder.load(model, DType.FLOAT32, Device.CPU, codes)));
+            families.add(features(family, codes -> Decoder.load(model, DType.FLOAT32, Device.CPU, codes)));
         }
         for (String family : new TreeSet<>(Families.encoders())) {
             Path model = Golden.path("models", family.replace("xlm-", "") + "_seqcls");
             JsonNode labels = HubConfig.read(model).json().path("id2label");
             HeadOptions head = new HeadOptions(labels.isEmpty() ? 2 : labels.size(), Optional.empty(),
                     OptionalInt.empty(), Optional.empty(), 1);
-            table.append(row(family, codes -> RewardModel.start(model, head, DType.FLOAT32, Device.CPU, codes)));
+            families.add(features(family, codes -> RewardModel.start(model, head, DType.FLOAT32, Device.CPU, codes)));
         }
+        String table = """
+                | feature | families |
+                |---|---|
+                | images | %s |
+                | GGUF | %s |
+                | parallelism | all except %s |
+                | published weights tried | %s |
+                """.formatted(names(families, Features::images), names(families, Features::gguf),
+                names(families, each -> !each.parallel()), names(families, each -> PUBLISHED.contains(each.family())));
         Path page = Clone.path("docs/models.md");
         String text = Files.readString(page).replace("\r", "");
-        int start = text.indexOf("| family | LoRA |");
+        int start = text.indexOf("| feature | families |");
         String expected = text.substring(0, start) + table + text.substring(text.indexOf("\n\n", start) + 1);
         if ("write".equals(System.getProperty("hone.docs"))) { Files.writeString(page, expected); }
         assertThat(Files.readString(page))
@@ -85,15 +93,20 @@ class FamilyTableTest {
         return folder.resolve(family);
     }
 
-    private static String row(String family, Function<Quantisation, Model> open) {
+    private static String names(List<Features> families, Predicate<Features> has) {
+        return families.stream().filter(has).map(each -> "`" + each.family() + "`").collect(Collectors.joining(" "));
+    }
+
+    /** Also checks the page's claim that every family supports LoRA and QLoRA. */
+    private static Features features(String family, Function<Quantisation, Model> open) {
         HubConfig wrapped = HubConfig.parse("""
                 {"model_type": "%s", "text_config": {"model_type": "%s"}, "vision_config": {"hidden_size": 8}}"""
                 .formatted(WRAPPERS.getOrDefault(family, family.replace("_text", "")), family));
         try (Model dense = open.apply(Quantisation.NONE); Model quantised = open.apply(Quantisation.NF4)) {
-            return Stream.of(adapts(dense), !quantised.quantised().isEmpty() && adapts(quantised),
-                    VisionFamilies.sees(wrapped),
-                    GgufArchitecture.exports(family), dense.backbone().tensorRanks() > 1, PUBLISHED.contains(family))
-                    .map(has -> has ? "yes" : "no").collect(Collectors.joining(" | ", "| `" + family + "` | ", " |\n"));
+            assertThat(adapts(dense)).as("LoRA for %s", family).isTrue();
+            assertThat(!quantised.quantised().isEmpty() && adapts(quantised)).as("QLoRA for %s", family).isTrue();
+            return new Features(family, VisionFamilies.sees(wrapped), GgufArchitecture.exports(family),
+                    dense.backbone().tensorRanks() > 1);
         }
     }
 

@@ -100,10 +100,10 @@ public record ForecastScaling(ForecastSettings settings, ForecastSpeed speed, Li
         return sizes.stream().map(size -> {
             Map<String, String> row = new LinkedHashMap<>();
             row.put("devices", String.valueOf(size.devices()));
-            row.put("spread", size.sharding().name().toLowerCase(Locale.ROOT));
-            if (joint()) { row.put("writing together", String.valueOf(size.parallel())); }
+            row.put("sharding", size.sharding().name().toLowerCase(Locale.ROOT));
+            if (joint()) { row.put("tensor_parallel_size", String.valueOf(size.parallel())); }
             if (apart()) {
-                row.put("models", size.placed().isEmpty()
+                row.put("model_placement", size.placed().isEmpty()
                         ? "together"
                         : String.join(",", ModelRole.text(size.placed())));
             }
@@ -112,7 +112,7 @@ public record ForecastScaling(ForecastSettings settings, ForecastSpeed speed, Li
             size.seconds().forEach((phase, seconds) -> row.put(phase + " s", number(seconds)));
             row.put("step s", number(size.step()));
             row.put("rows/s", number(settings.rows() / size.step()));
-            row.put("each", number(settings.rows() / size.step() / size.devices()));
+            row.put("rows/s each", number(settings.rows() / size.step() / size.devices()));
             return row;
         }).toList();
     }
@@ -147,7 +147,7 @@ public record ForecastScaling(ForecastSettings settings, ForecastSpeed speed, Li
                 + "); communication does not overlap with computation, and sharded weights (zero3) are gathered for"
                 + " every pass and once for each step's generation");
         if (joint()) {
-            lines.put("writing together",
+            lines.put("tensor_parallel_size",
                     String.format(Locale.ROOT, "two all-reduces per layer and token, each at least %.0f µs with NCCL"
                             + " (8 bytes took 37 µs on eight RTX 4090, NVIDIA/nccl issue 1530, and 10 on two A100,"
                             + " NVIDIA/nccl-tests issue 331); with Gloo they take milliseconds",

@@ -39,7 +39,7 @@ class ForecastScalingTest {
         ForecastScaling slow = scaling(1e12, "8", "8", 1e-3);
         ForecastScaling.Size apart = slow.sizes().getFirst();
         assertThat(apart.placed()).isNotEmpty();
-        assertThat(slow.table(1e12).getFirst().get("models")).startsWith("policy").contains(",critic");
+        assertThat(slow.table(1e12).getFirst().get("model_placement")).startsWith("policy").contains(",critic");
         Forecast together = forecast(slow.settings().on(8, apart.sharding(), 1, List.of()));
         assertThat(apart.seconds().get("exchange")).isLessThan(together.seconds().get("exchange"));
         assertThat(apart.seconds().get("optimisation")).isCloseTo(together.seconds().get("optimisation"),
@@ -92,8 +92,8 @@ class ForecastScalingTest {
         ForecastScaling scaling = ForecastScaling.of(settings, SPEED, 80e9,
                 Forecast.of(settings, SPEED, path -> large)::on);
         assertThat(scaling.sizes()).allMatch(size -> size.memory() <= 80e9 && size.parallel() > 1);
-        assertThat(scaling.table(80e9).getFirst()).containsKey("writing together");
-        assertThat(scaling.assumptions().get("writing together")).contains("40 µs");
+        assertThat(scaling.table(80e9).getFirst()).containsKey("tensor_parallel_size");
+        assertThat(scaling.assumptions().get("tensor_parallel_size")).contains("40 µs");
     }
 
     @Test
