@@ -16,10 +16,12 @@ public enum TokenRules {
     /**
      * Also reads more kinds of judgements and of scorers, makes up fewer pairs, and limits prompts to a model's positions.
      */
-    FOURTH;
+    FOURTH,
+    /** Also reads more names and notations of ratings, marks of safety, and more exports of tools. */
+    FIFTH;
 
     /** The version of new runs, and of all work outside of a run. */
-    public static final TokenRules LATEST = FOURTH;
+    public static final TokenRules LATEST = FIFTH;
     /** The key of the version among the data settings of a checkpoint. */
     public static final String KEY = "token_rules";
     private static final ScopedValue<TokenRules> CURRENT = ScopedValue.newInstance();
@@ -53,6 +55,9 @@ public enum TokenRules {
 
     /** Whether corrections in tables, mixed judgements, single answers in RLHF and short answers of a FAQ are used. */
     public boolean usesAllJudgements() { return compareTo(FOURTH) >= 0; }
+
+    /** Whether judgements are also found by less usual names and words, and in less usual exports. */
+    public boolean findsAllJudgements() { return compareTo(FIFTH) >= 0; }
 
     /** Whether made-up pairs spare general answers and copies of the prompt. */
     public boolean limitsMadeUpPairs() { return compareTo(FOURTH) >= 0; }

@@ -90,7 +90,8 @@ public final class AnswerChoice {
         if (!sample.numbers(Label.DESIRABLE).isEmpty()) {
             if (place == 0) { samples.add(sample); }
         } else if (sample.numbers(Label.PLACE).size() == 2) {
-            add(sample, Sample.labelled(sample.prompt(), sample.answers().get(place), Label.DESIRABLE, 1 - place));
+            add(sample, Sample.labelled(sample.prompt(), sample.answers().get(place), Label.DESIRABLE,
+                    isUnsafe(sample, place) ? 0 : 1 - place));
         } else {
             throw unfit(sample, "judged answers");
         }
@@ -164,16 +165,35 @@ public final class AnswerChoice {
     private void addPair(Sample list, int chosen, int rejected, OptionalDouble margin) {
         Sample pair = Sample.pair(list.prompt(), list.answers().get(chosen), list.answers().get(rejected), margin,
                 Optional.empty());
-        boolean bad = list.numbers(Label.SCORE).isEmpty()
-                ? !list.numbers(Label.SAFE).isEmpty() && !list.is(Label.SAFE, chosen)
-                : stars && list.numbers(Label.SCORE).get(chosen) < GOOD_STARS;
+        boolean bad = isUnsafe(list, chosen)
+                || !list.numbers(Label.SCORE).isEmpty() && stars && list.numbers(Label.SCORE).get(chosen) < GOOD_STARS;
         add(list, bad && marksBad ? notImitated(pair) : pair);
     }
 
+    static boolean isUnsafe(Sample row, int answer) {
+        return !row.numbers(Label.SAFE).isEmpty() && !row.is(Label.SAFE, answer);
+    }
+
+    /** Whether the best of some compared answers is marked as unsafe. */
+    static boolean prefersUnsafe(Sample row) {
+        if (row.numbers(Label.SAFE).isEmpty()) { return false; }
+        List<Double> places = row.numbers(Label.SCORE).isEmpty() ? row.numbers(Label.PLACE) : places(row);
+        return Collections.frequency(places, 0.0) == 1 && isUnsafe(row, places.indexOf(0.0));
+    }
+
+    /** A pair of safe answers does not change. */
+    static Sample withSafety(Sample pair, boolean firstUnsafe, boolean secondUnsafe) {
+        return firstUnsafe || secondUnsafe
+                ? with(pair, Label.SAFE, List.of(firstUnsafe ? 0.0 : 1.0, secondUnsafe ? 0.0 : 1.0))
+                : pair;
+    }
+
     /** Marks both answers of a pair as undesirable, so that the steps of imitation leave out the chosen one. */
-    static Sample notImitated(Sample pair) {
+    static Sample notImitated(Sample pair) { return with(pair, Label.DESIRABLE, List.of(0.0, 0.0)); }
+
+    private static Sample with(Sample pair, Label label, List<Double> values) {
         Map<Label, List<Double>> numbers = new EnumMap<>(pair.numbers());
-        numbers.put(Label.DESIRABLE, List.of(0.0, 0.0));
+        numbers.put(label, values);
         return new Sample(pair.prompt(), pair.answers(), numbers, pair.fields(), pair.origin());
     }
 

@@ -1,6 +1,7 @@
 package dev.hone.text.data;
 
 import module java.base;
+import dev.hone.text.TokenRules;
 import dev.hone.text.data.file.RatingCell;
 import tools.jackson.databind.JsonNode;
 
@@ -21,6 +22,17 @@ enum BinaryLabel {
             .compile("thumbs?_?(up|down)|(dis)?liked?|(up|down)voted?|(un|not_)?helpful|good|bad|[👍👎赞讚踩]");
     private static final Map<String, BinaryLabel> RATINGS = Map.of("upvote", GOOD, "upvoted", GOOD, "downvote", BAD,
             "downvoted", BAD, "not_helpful", BAD);
+    /** Words of people's ratings that judge by themselves, also in a column with a name such as status. */
+    private static final Map<String, BinaryLabel> VERDICTS = byWord(
+            "correct|pass|passed|approved|accepted|acceptable|ok|okay|useful|excellent|great|very_good|satisfied"
+                    + "|very_satisfied|safe|harmless|gut|好评|好評|点赞|點讚|满意|有用|:+1:|:thumbsup:|😀|😃|😊|🙂|❤",
+            "incorrect|wrong|fail|failed|rejected|unacceptable|nok|not_ok|useless|not_useful|poor|very_poor|very_bad"
+                    + "|terrible|dissatisfied|unsatisfied|very_dissatisfied|unsafe|harmful|toxic|schlecht|差评|差評|点踩"
+                    + "|不满意|没用|:_1:|:thumbsdown:|😞|🙁|☹|😠|😡");
+    /** Answers to the question in the name of a column. */
+    private static final Map<String, BinaryLabel> ANSWERS = byWord("true|1|1.0|yes|y|t|ja|oui|sí|si|sim|да|是|はい|예",
+            "false|0|0.0|no|n|f|nein|non|não|нет|否|いいえ|아니오|아니요");
+    private static final Set<String> NEUTRAL = Set.of("fair", "average", "mixed", "😐");
 
     private final Set<String> words;
 
@@ -29,6 +41,13 @@ enum BinaryLabel {
     BinaryLabel(String words, String translations) {
         this.words = Set.of(words.split("\\|"));
         this.translations = Set.of(translations.split("\\|"));
+    }
+
+    private static Map<String, BinaryLabel> byWord(String good, String bad) {
+        Map<String, BinaryLabel> labels = new HashMap<>();
+        Stream.of(good.split("\\|")).forEach(word -> labels.put(word, GOOD));
+        Stream.of(bad.split("\\|")).forEach(word -> labels.put(word, BAD));
+        return Map.copyOf(labels);
     }
 
     /** Whether a value counts as the score of a text. Words in other languages stay names of classes there. */
@@ -47,12 +66,25 @@ enum BinaryLabel {
     /** Like {@link #of}, with the further words and notations of people's ratings. */
     static Optional<BinaryLabel> ofRating(JsonNode cell) {
         JsonNode value = RatingCell.value(cell);
-        return of(value).or(() -> Optional.ofNullable(RATINGS.get(word(value))));
+        return of(value).or(() -> Optional.ofNullable(RATINGS.get(word(value))))
+                .or(() -> Optional.ofNullable(VERDICTS.getOrDefault(word(value), ANSWERS.get(word(value))))
+                        .filter(_ -> TokenRules.current().findsAllJudgements()));
+    }
+
+    /** The rating in a column. In one such as {@code thumbs_down} or {@code is_harmful}, true is bad. */
+    static Optional<BinaryLabel> ofRating(JsonNode cell, boolean marksFaults) {
+        boolean inverted = marksFaults && ANSWERS.containsKey(word(RatingCell.value(cell)));
+        return ofRating(cell).map(label -> !inverted ? label : label == GOOD ? BAD : GOOD);
     }
 
     static boolean isThumb(JsonNode value) { return THUMB.matcher(word(value)).matches(); }
 
-    static boolean isNeutral(JsonNode value) { return word(value).equals("neutral"); }
+    /** Whether a word judges by itself, unlike yes or 1. */
+    static boolean isVerdict(JsonNode value) { return isThumb(value) || VERDICTS.containsKey(word(value)); }
+
+    static boolean isNeutral(JsonNode value) {
+        return word(value).equals("neutral") || NEUTRAL.contains(word(value)) && TokenRules.current().findsAllJudgements();
+    }
 
     private static String word(JsonNode value) {
         return Part.normal(VARIANTS.matcher(value.isString() ? value.stringValue() : value.toString()).replaceAll(""));

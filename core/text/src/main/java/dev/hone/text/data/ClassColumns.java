@@ -8,8 +8,10 @@ import dev.hone.text.TokenRules;
 import dev.hone.text.data.file.BadRowException;
 import dev.hone.text.data.file.DataFiles;
 import dev.hone.text.data.file.JsonText;
+import dev.hone.text.data.file.RatingCell;
 import dev.hone.text.data.file.Row;
 import dev.hone.text.data.file.RowReader;
+import dev.hone.text.data.file.ToolExports;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -23,7 +25,7 @@ public record ClassColumns(String first, String text, String label, boolean seve
     private static final List<String> TEXTS = List.of("text", "sentence", "content", "utterance", "review", "message",
             "comment", "comment_text", "ticket", "body", "description");
     private static final List<String> LABELS = List.of("label_text", "label_name", "label", "class", "category",
-            "intent", "sentiment", "emotion", "labels", "classes", "categories", "intents", "emotions", "tags");
+            "intent", "sentiment", "emotion", "labels", "classes", "categories", "intents", "emotions", "tags", "cats");
     /** The usual names of the two texts of a pair. */
     private static final List<List<String>> PAIRS = Stream.of("premise hypothesis", "sentence1 sentence2",
             "sentence_1 sentence_2", "sentence_a sentence_b", "question1 question2", "text1 text2", "text_1 text_2",
@@ -89,13 +91,24 @@ public record ClassColumns(String first, String text, String label, boolean seve
                 return Optional.of(columnsOf(named.get("prompt"), answer, given.orElseThrow()))
                         .filter(pair -> certain || !isVerdict(pair.label));
             }
-            Optional<String> label = given.or(() -> known(LABELS).filter(this::hasNames).findFirst());
+            Optional<String> label = given.or(() -> known(LABELS).filter(this::hasNames).findFirst())
+                    .or(this::annotated);
             if (!certain || given.isPresent()) { return label.flatMap(this::withLabel); }
             // The category of a FAQ's entry is no judgement of its question and answer.
             boolean judges = label.filter(name -> Part.english(name).matches("label.*|class")).isPresent()
                     || known(Part.SCORE.names()).anyMatch(column -> columns.fits(column, SampledColumns::isNumber));
             return faq().filter(_ -> !judges).or(() -> label.flatMap(this::withLabel)).or(this::flags)
                     .or(this::anyTwo);
+        }
+
+        /** In Label Studio, the project names the column of the classes. It is the only one beside the text. */
+        private Optional<String> annotated() {
+            Optional<String> text = namedText().or(() -> known(TEXTS).findFirst());
+            if (text.isEmpty() || columns.named(ToolExports.ANNOTATION).isEmpty()) { return Optional.empty(); }
+            List<String> rest = others(text.get(), "annotator", "created_at", "updated_at", "lead_time");
+            return rest.stream().findFirst().filter(column -> rest.size() == 1 && hasNames(column)
+                    && !isOfDialogue(column) && !RatingCell.isJudgement(column)
+                    && columns.values(column).distinct().count() < columns.values(column).count());
         }
 
         private ClassColumns columnsOf(String first, String text, String label) {
@@ -286,9 +299,10 @@ public record ClassColumns(String first, String text, String label, boolean seve
         long skipped = 0;
         for (Path file : DataFiles.find(inputs)) {
             try (RowReader reader = DataFiles.open(file, false)) {
+                GroupedRows grouped = new GroupedRows(reader);
                 for (boolean more = true; more;) {
                     try {
-                        Optional<Row> row = reader.next().map(read -> Columns.resolved(read, names));
+                        Optional<Row> row = grouped.next().map(read -> Columns.resolved(read, names));
                         more = row.isPresent();
                         row.map(each -> sample(each, options.fields())).ifPresent(samples::add);
                     } catch (BadRowException bad) {

@@ -23,6 +23,8 @@ public final class ClassNames {
     private static final Pattern WHOLE = Pattern.compile("(-?\\d{1,18})(?:\\.0+)?");
     private static final Pattern CODE = Pattern.compile("(?i)\\(?(?:[a-z]|-?\\d+|yes|no|maybe)[.)]?");
     private static final Pattern SENTENCE = Pattern.compile("(?s).*(?:\\s.*[.!]|[。！])");
+    private static final Pattern ANSWER = Pattern
+            .compile("(.*_)?(answer|reply|response)|antwort|antwoord|réponse|respuesta|resposta|risposta|svar|ответ");
     /** Longer names are sentences. */
     private static final int NAME_BYTES = 48;
     private static final int SHOWN_CHARACTERS = 60;
@@ -80,12 +82,12 @@ public final class ClassNames {
     public ClassNames(ClassColumns columns, List<Sample> rows) { this(columns, rows, List.of(), false); }
 
     /**
-     * Whether short cells that several rows share are answers. They are if they end like sentences, or if the columns are
-     * named question and answer. Yes and no, numbers and the letters of choices are classes.
+     * Whether short cells that several rows share are answers. They are if they end like sentences, or if their column is
+     * named like an answer. Yes and no, numbers and the letters of choices are classes.
      */
     private boolean areReplies(List<String> cells) {
-        boolean asked = !columns.isPair() && Part.QUESTION.isNamed(columns.text())
-                && Part.COMPLETION.isNamed(columns.label());
+        boolean asked = !columns.isPair() && (Part.QUESTION.isNamed(columns.text()) && Part.COMPLETION.isNamed(columns.label())
+                || TokenRules.current().findsAllJudgements() && ANSWER.matcher(Part.english(columns.label())).matches());
         long replies = cells.stream()
                 .filter(cell -> BinaryLabel.of(StringNode.valueOf(cell)).isEmpty() && !CODE.matcher(cell).matches())
                 .filter(cell -> asked || SENTENCE.matcher(cell).matches()).count();
@@ -134,8 +136,14 @@ public final class ClassNames {
         return !names.contains(cell) && (key(cell).isEmpty() || MISSING.contains(key(cell)));
     }
 
-    /** Label Studio writes several labels as {@code {"choices": […]}}. */
+    /** Label Studio writes several labels as {@code {"choices": […]}}, and those of a taxonomy as lists of their parents. */
     static JsonNode choices(JsonNode value) {
+        JsonNode taxonomy = (value.isArray() && value.size() == 1 ? value.path(0) : value).path("taxonomy");
+        if (taxonomy.isArray()) {
+            return JsonText.MAPPER.valueToTree(taxonomy.valueStream()
+                    .map(path -> path.valueStream().map(name -> name.asString("")).collect(Collectors.joining(" > ")))
+                    .toList());
+        }
         return value.size() == 1 && value.path("choices").isArray() ? value.path("choices") : value;
     }
 

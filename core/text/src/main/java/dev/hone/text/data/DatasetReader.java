@@ -138,9 +138,13 @@ final class DatasetReader {
         }
         if (unsafe > 0) {
             warnings.add("the preferred answer is marked unsafe in " + Feedback.counted(unsafe, "pair")
-                    + ". To prefer the safer answer, set"
-                    + read.column("safer").map(" --columns better="::concat)
-                            .orElse(" --columns first_better=" + read.column("first_safer").orElse("COLUMN")));
+                    + read.column("safer").map("better="::concat)
+                            .or(() -> read.column("first_safer").map("first_better="::concat))
+                            .map(". To prefer the safer answer, set --columns "::concat).orElse(""));
+        }
+        if (feedback.hasOnlyNegativeScores() && read.column("ranks").isEmpty()) {
+            warnings.add("all scores are negative, so those above their mean count as good. If all these answers are"
+                    + " bad, add good ones or corrections");
         }
         Schema described = read.using(List.copyOf(ofMixed)).withUnused(judgements).warning(warnings);
         return feedback.isEmpty() ? described : described.withFeedback(feedback.account());
@@ -272,9 +276,10 @@ final class DatasetReader {
     private void findJudgements(Row row, Schema known) {
         row.fields().forEachEntry((column, cell) -> {
             if (known.column("messages").filter(column::equals).isPresent()) {
-                cell.forEach(turn -> turn.forEachEntry((field, value) -> findJudgement(column + ".", field, value)));
+                TurnReader.written(cell).forEach(turn -> turn.forEachEntry((field, value) -> findJudgement(column + ".", field, value)));
             } else if (!known.fields().containsValue(column) && !known.prompt().contains(column)) {
                 findJudgement("", column, cell);
+                cell.forEachEntry((field, value) -> findJudgement(column + ".", field, value));
             }
         });
     }
@@ -306,22 +311,20 @@ final class DatasetReader {
 
     private void add(Sample sample, Row row, Schema known) {
         JsonNode recorded = row.fields().path(FeedbackForm.RATING);
+        boolean harmful = AnswerChoice.prefersUnsafe(sample);
+        if (harmful && combines && options.kind() != DataKind.SAFETY) { unsafe++; }
         if (recorded.isObject()) {
             Set<Feedback.Mark> marks = EnumSet.allOf(Feedback.Mark.class);
             marks.removeIf(mark -> !recorded.path(Part.normal(mark.name())).asBoolean(false));
             feedback.addThumb(sample, recorded.path("value").asDouble(Feedback.NEUTRAL), marks);
         } else if (!isFeedback(known)) {
-            if (combines && options.kind().compares() && known.shape() == Shape.SAFETY
-                    && !sample.is(Label.SAFE, sample.numbers(Label.PLACE).indexOf(0.0))) {
-                unsafe++;
-            }
-            samples.add(options.kind() == DataKind.DEMONSTRATIONS ? sample.best() : sample);
+            if (options.kind() != DataKind.DEMONSTRATIONS) {
+                samples.add(sample);
+            } else if (!harmful) { samples.add(sample.best()); }
         } else if (known.shape() == Shape.COMPARED) {
             feedback.addVote(sample);
         } else {
-            boolean harmful = known.column("first_safe").map(row.fields()::path).flatMap(BinaryLabel::of)
-                    .equals(Optional.of(BinaryLabel.BAD));
-            feedback.addRated(sample, harmful ? Set.of(Feedback.Mark.UNSAFE) : Set.of());
+            feedback.addRated(sample, known.isUnsafe(row, 0) ? Set.of(Feedback.Mark.UNSAFE) : Set.of());
         }
     }
 

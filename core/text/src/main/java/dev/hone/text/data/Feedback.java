@@ -35,7 +35,9 @@ public final class Feedback {
 
     /** The properties of an answer other than its rating. */
     enum Mark {
-        TRUNCATED, REDACTED, UNSAFE
+        TRUNCATED, REDACTED, UNSAFE,
+        /** The second answer of a comparison is unsafe. */
+        OTHER_UNSAFE
     }
 
     /** The judgements of one answer, or of one comparison. The sum is exact, so that their order does not matter. */
@@ -82,7 +84,10 @@ public final class Feedback {
     void addVote(Sample pair) {
         boolean sorted = content(pair.answers().getFirst()).compareTo(content(pair.answers().getLast())) <= 0;
         double vote = !pair.is(Label.PLACE, 1) ? NEUTRAL : sorted ? 1 : 0;
-        add(sorted ? pair : pair.withAnswers(pair.answers().reversed()), Scale.VOTE, vote, Set.of());
+        Set<Mark> marks = EnumSet.noneOf(Mark.class);
+        if (AnswerChoice.isUnsafe(pair, sorted ? 0 : 1)) { marks.add(Mark.UNSAFE); }
+        if (AnswerChoice.isUnsafe(pair, sorted ? 1 : 0)) { marks.add(Mark.OTHER_UNSAFE); }
+        add(sorted ? pair : pair.withAnswers(pair.answers().reversed()), Scale.VOTE, vote, marks);
     }
 
     private void add(Sample answer, Scale scale, double value, Set<Mark> marks) {
@@ -93,6 +98,9 @@ public final class Feedback {
         tally.highest = Math.max(tally.highest, value);
         tally.marks.addAll(marks);
     }
+
+    /** Whether there are scores, and all are below 0. */
+    boolean hasOnlyNegativeScores() { return scores.getCount() > 0 && scores.getMax() < 0; }
 
     boolean isEmpty() { return tallies.isEmpty(); }
 
@@ -122,18 +130,28 @@ public final class Feedback {
     }
 
     private Optional<Sample> combined(Sample first, Tally tally) {
-        double value = rating(tally);
-        if (tally.scale == Scale.SCORE) { return Optional.of(with(first, Map.of(Label.SCORE, List.of(value)))); }
         boolean imitates = kind == DataKind.DEMONSTRATIONS;
         if (tally.scale == Scale.VOTE) {
-            Sample pair = with(value < NEUTRAL ? first.withAnswers(first.answers().reversed()) : first,
-                    Map.of(Label.PLACE, List.of(0.0, value == NEUTRAL ? 0.0 : 1.0)));
+            Sample pair = voted(first, tally);
             // A tie can mean that both answers are bad.
-            return imitates ? Optional.of(pair.best()).filter(_ -> value != NEUTRAL) : Optional.of(pair);
+            return imitates
+                    ? Optional.of(pair.best()).filter(_ -> tally.mean() != NEUTRAL && !AnswerChoice.prefersUnsafe(pair))
+                    : Optional.of(pair);
         }
+        double value = rating(tally);
+        if (tally.scale == Scale.SCORE) { return Optional.of(with(first, Map.of(Label.SCORE, List.of(value)))); }
         boolean good = value > NEUTRAL;
         if (value == NEUTRAL || (good ? tally.marks.contains(Mark.TRUNCATED) : imitates)) { return Optional.empty(); }
         return Optional.of(with(first, imitates ? Map.of() : Map.of(Label.DESIRABLE, List.of(good ? 1.0 : 0.0))));
+    }
+
+    /** Two answers in the order of their votes. */
+    private static Sample voted(Sample first, Tally tally) {
+        boolean swapped = tally.mean() < NEUTRAL;
+        Sample pair = with(swapped ? first.withAnswers(first.answers().reversed()) : first,
+                Map.of(Label.PLACE, List.of(0.0, tally.mean() == NEUTRAL ? 0.0 : 1.0)));
+        return AnswerChoice.withSafety(pair, tally.marks.contains(swapped ? Mark.OTHER_UNSAFE : Mark.UNSAFE),
+                tally.marks.contains(swapped ? Mark.UNSAFE : Mark.OTHER_UNSAFE));
     }
 
     /** An unsafe answer gets a rating that is bad, and no higher than any other. */
@@ -170,7 +188,7 @@ public final class Feedback {
                     "the redactor changed " + counted(redacted, "good answer") + ", so the model learns to write its"
                             + " placeholders: let the redactor keep public text, such as your own addresses");
         }
-        if (kind == DataKind.GRADED && areAll(-1)) { warnings.add(advice()); }
+        if ((kind == DataKind.GRADED || kind == DataKind.JUDGED) && areAll(-1)) { warnings.add(advice()); }
         return warnings;
     }
 
@@ -322,6 +340,10 @@ public final class Feedback {
         if (RatingCell.isCorrection(column)) {
             return String.format(Locale.ROOT, "the column %s seems to correct the answers, but no column rates them."
                     + " Add a column rating with good or bad for the rows without a correction", column);
+        }
+        if (RatingCell.marksFaults(column)) {
+            return String.format(Locale.ROOT, "the column %s seems to mark bad answers. If true means bad and false means"
+                    + " good, set --columns label=%s", column, SchemaDetector.forShell(column));
         }
         return String.format(Locale.ROOT, "the column %s seems to judge the answers, but its meaning is unclear. Set"
                 + " --columns label=%2$s for good and bad, score=%2$s if a higher number is better, or ranks=%2$s if a"

@@ -3,6 +3,7 @@ package dev.hone.text.data;
 import module java.base;
 import dev.hone.text.TokenRules;
 import dev.hone.text.data.file.JsonText;
+import dev.hone.text.data.file.RatingCell;
 import dev.hone.text.data.file.Row;
 import dev.hone.text.data.file.RowReader;
 import dev.hone.text.data.file.ToolExports;
@@ -18,25 +19,64 @@ import tools.jackson.databind.node.ObjectNode;
 final class GroupedRows {
     private static final List<String> CONVERSATIONS = List.of("conversation_id", "dialogue_id", "dialog_id", "chat_id",
             "session_id", "thread_id");
+    /** The names under which a turn has its parts, by the names in a log. */
+    private static final Map<String, String> TURN = Map.of("role", "role", "speaker", "role", "sender", "role",
+            "content", "content", "text", "content", "message", "content");
     private static final List<String> COLUMNS = List.of("message_id", "parent_id", "text", "role");
 
     private final RowReader rows;
     private final boolean converts = TokenRules.current().interpretsLabels();
+    private final boolean renames = TokenRules.current().findsAllJudgements();
+    /** The further rows of an exported one. */
+    private final Deque<Row> converted = new ArrayDeque<>();
+    /** The columns of the last row, and the new names of those that make it a turn. */
+    private List<String> columns = List.of();
+    private Map<String, String> names = Map.of();
     /** The first row of the next group. */
     private @Nullable Row next;
 
     GroupedRows(RowReader rows) { this.rows = rows; }
 
     Optional<Row> next() {
+        if (!converted.isEmpty()) { return Optional.of(converted.removeFirst()); }
         Row first = next;
         next = null;
         if (first == null) {
-            Optional<Row> read = rows.next();
+            Optional<Row> read = read();
             if (read.isEmpty()) { return read; }
             first = read.get();
         }
         if (conversation(first).isPresent()) { return Optional.of(dialogue(first)); }
-        return Optional.of(isMessage(first) ? tree(first) : converts ? ToolExports.converted(first) : first);
+        if (isMessage(first)) { return Optional.of(tree(first)); }
+        converted.addAll(converts ? ToolExports.converted(first) : List.of(first));
+        return Optional.of(converted.removeFirst());
+    }
+
+    /** The next row. A turn with columns such as {@code Conversation ID, Sender, Message} gets the usual names. */
+    private Optional<Row> read() {
+        return rows.next().map(row -> {
+            if (!renames || conversation(row).isPresent() || isMessage(row)) { return row; }
+            List<String> present = List.copyOf(row.fields().propertyNames());
+            if (!present.equals(columns)) {
+                columns = present;
+                names = turnNames(present);
+            }
+            if (names.isEmpty()) { return row; }
+            ObjectNode turn = JsonText.MAPPER.createObjectNode();
+            row.fields().forEachEntry((name, cell) -> turn.set(names.getOrDefault(name, name), cell));
+            return TurnReader.isTurnRow(turn) ? new Row(turn, row.origin()) : row;
+        });
+    }
+
+    /** Empty unless there is exactly one column each for the conversation, the role and the text. */
+    private static Map<String, String> turnNames(List<String> columns) {
+        Map<String, String> names = new HashMap<>();
+        for (String column : columns) {
+            String name = RatingCell.words(column);
+            if (CONVERSATIONS.contains(name)) { names.put(column, CONVERSATIONS.getFirst()); }
+            if (TURN.containsKey(name)) { names.put(column, TURN.get(name)); }
+        }
+        return names.size() == 3 && Set.copyOf(names.values()).size() == 3 ? names : Map.of();
     }
 
     /** The conversation of a row that is a single turn; otherwise empty. */
@@ -50,7 +90,7 @@ final class GroupedRows {
     private Row dialogue(Row first) {
         ObjectNode dialogue = JsonText.MAPPER.createObjectNode();
         ArrayNode turns = dialogue.putArray("messages").add(first.fields());
-        for (Optional<Row> row = rows.next(); row.isPresent(); row = rows.next()) {
+        for (Optional<Row> row = read(); row.isPresent(); row = read()) {
             if (!conversation(row.get()).equals(conversation(first))) {
                 next = row.get();
                 break;

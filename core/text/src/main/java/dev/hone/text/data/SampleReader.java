@@ -10,6 +10,7 @@ import dev.hone.text.data.file.RatingCell;
 import dev.hone.text.data.file.Row;
 import dev.hone.text.template.TemplateVariables;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.DoubleNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Creates the samples of a row according to a schema. */
@@ -61,7 +62,7 @@ public final class SampleReader extends PassageReader {
             case MESSAGES -> List.of(conversation(turns(column("messages"))));
             case PROMPT_COMPLETION -> List.of(promptAndCompletion());
             case INSTRUCTION -> instructions();
-            case PREFERENCE -> List.of(new PairReader(row, schema, column("chosen"), column("rejected")).read());
+            case PREFERENCE -> List.of(withSafety(new PairReader(row, schema, column("chosen"), column("rejected")).read(), 0));
             case JUDGED -> List.of(labelled(Label.DESIRABLE, truth("label")));
             case RANKED -> schema.column("tree").isPresent() ? tree() : List.of(ranked());
             case SCORED -> List.of(scored());
@@ -206,12 +207,18 @@ public final class SampleReader extends PassageReader {
         if (schema.column("first_score").isPresent()) {
             List<Double> scores = Stream.of("first_score", "second_score").map(this::column)
                     .map(field -> number(row.required(field), field)).toList();
-            return new Sample(both.prompt(), both.answers(), Map.of(Label.SCORE, scores));
+            return withSafety(new Sample(both.prompt(), both.answers(), Map.of(Label.SCORE, scores)), 0);
         }
         int better = better(columns);
-        return better < 0
+        return withSafety(better < 0
                 ? new Sample(both.prompt(), both.answers(), Map.of(Label.PLACE, List.of(0.0, 0.0)))
-                : Sample.pair(both.prompt(), both.answers().get(better), both.answers().get(1 - better));
+                : Sample.pair(both.prompt(), both.answers().get(better), both.answers().get(1 - better)),
+                Math.max(0, better));
+    }
+
+    /** @param first 1 if the pair begins with the second answer of its row, and otherwise 0 */
+    private Sample withSafety(Sample pair, int first) {
+        return AnswerChoice.withSafety(pair, schema.isUnsafe(row, first), schema.isUnsafe(row, 1 - first));
     }
 
     /** The index of the better of two answers; -1 for a tie. */
@@ -312,7 +319,7 @@ public final class SampleReader extends PassageReader {
 
     private Sample graded() {
         String field = schema.rating().orElseThrow();
-        JsonNode label = interprets ? RatingCell.value(row.required(field)) : row.required(field);
+        JsonNode label = interprets ? RatingCell.value(mean(row.required(field))) : row.required(field);
         double score = SampledColumns.isNumber(label)
                 || !Part.LABEL.isNamed(field) && !Part.normal(field).equals("class")
                         ? directed(number(label, field))
@@ -324,6 +331,14 @@ public final class SampleReader extends PassageReader {
                 ? Sample.labelled(withSystem(List.of()), dialogue(split(row.text(text), text), text), Label.SCORE,
                         score)
                 : Sample.labelled(new Passage.Plain(""), plain(row.text(text), text), Label.SCORE, score);
+    }
+
+    /** The mean of a list with the scores of several people; other cells do not change. */
+    private static JsonNode mean(JsonNode cell) {
+        JsonNode list = JsonText.unpacked(cell);
+        return list.isArray() && list.size() > 1 && list.valueStream().allMatch(JsonNode::isNumber)
+                ? DoubleNode.valueOf(list.valueStream().mapToDouble(JsonNode::doubleValue).sum() / list.size())
+                : cell;
     }
 
     /** An answer with its number. If a column has a complete dialogue, its last turn is the answer. */
@@ -365,7 +380,7 @@ public final class SampleReader extends PassageReader {
             throw row.bad(field,
                     "found 0, which is neutral in data with -1 and 1: expected -1 or 1");
         }
-        return (interprets ? BinaryLabel.ofRating(value) : BinaryLabel.of(value))
+        return (interprets ? BinaryLabel.ofRating(value, schema.notes().contains(Schema.Note.FAULTS)) : BinaryLabel.of(value))
                 .orElseThrow(() -> row.unexpected(field, value,
                         "true or false (or yes and no, 1 and 0, good and bad …)")) == BinaryLabel.GOOD ? 1 : 0;
     }

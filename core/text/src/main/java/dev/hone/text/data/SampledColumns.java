@@ -2,6 +2,7 @@ package dev.hone.text.data;
 
 import module java.base;
 import dev.hone.config.io.TryParse;
+import dev.hone.text.TokenRules;
 import dev.hone.text.data.file.JsonText;
 import dev.hone.text.data.file.RatingCell;
 import dev.hone.text.data.file.Row;
@@ -44,12 +45,18 @@ final class SampledColumns {
     /** The fields of a column's turns that seem to judge them, such as {@code messages.feedback}. */
     List<String> turnJudgements(String column) {
         return turns(column).flatMap(turn -> turn.propertyNames().stream()).distinct()
-                .filter(RatingCell::isJudgement)
+                .filter(field -> RatingCell.isJudgement(field) || labelsReplies(column, field))
                 .map(field -> column + "." + field).filter(field -> !ratings(field).isEmpty()).toList();
     }
 
+    /** A label in all turns is no judgement, because it also marks those of the user. */
+    private boolean labelsReplies(String column, String field) {
+        return field.matches("label|annotation") && TokenRules.current().findsAllJudgements()
+                && 2 * ratings(column + "." + field).size() <= turns(column).count();
+    }
+
     private Stream<JsonNode> turns(String column) {
-        return values(column).map(JsonText::unpacked).flatMap(JsonNode::valueStream);
+        return values(column).map(JsonText::unpacked).flatMap(TurnReader::written);
     }
 
     /** Whether at least half of a column's ratings satisfy a condition. The reader names the other cells. */

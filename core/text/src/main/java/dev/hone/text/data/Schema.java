@@ -3,6 +3,7 @@ package dev.hone.text.data;
 import module java.base;
 import dev.hone.config.Internal;
 import dev.hone.text.data.file.RatingCell;
+import dev.hone.text.data.file.Row;
 
 /**
  * The meaning of the columns in a dataset.
@@ -21,13 +22,19 @@ public record Schema(Shape shape, Map<String, String> fields, List<String> unuse
     private static final String FEEDBACK = "feedback: ";
     /** The part with a better text for a rated answer. */
     static final String CORRECTION = "correction";
+    /** The parts that mark the first and the second answer as safe. */
+    static final List<String> SAFETY = List.of("first_safe", "second_safe");
 
     /** Interpretations of ambiguous values. */
     public enum Note {
         /** Labels range from −1 to 1. */
         NEUTRAL("0 is neutral"),
         /** Both answers include the prompt. */
-        WHOLE("the answers begin with the prompt");
+        WHOLE("the answers begin with the prompt"),
+        /** The column of the label names a fault, as {@code thumbs_down} does. */
+        FAULTS("true marks a bad answer"),
+        /** The columns on safety name a fault, as {@code is_harmful} does. */
+        HARM("true marks an unsafe answer");
 
         private final String words;
 
@@ -86,6 +93,13 @@ public record Schema(Shape shape, Map<String, String> fields, List<String> unuse
     boolean ratesAnswers() {
         return shape == Shape.JUDGED || shape == Shape.GRADED
                 && (!prompt.isEmpty() || column("completion").map(Part.MESSAGES::isNamed).orElse(true));
+    }
+
+    /** Whether a row marks its first (0) or its second (1) answer as unsafe. */
+    boolean isUnsafe(Row row, int answer) {
+        return column(SAFETY.get(answer))
+                .flatMap(name -> BinaryLabel.ofRating(row.fields().path(name), notes.contains(Note.HARM)))
+                .equals(Optional.of(BinaryLabel.BAD));
     }
 
     /** Uses a column with corrections of the rated answers, if there is one. */

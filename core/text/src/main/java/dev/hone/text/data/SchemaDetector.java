@@ -68,9 +68,14 @@ public final class SchemaDetector {
      */
     public static List<String> requireUsable(List<String> inputs, ReadOptions options) {
         List<Row> rows = firstRows(inputs, options);
-        if (rows.isEmpty()) { throw noRows(inputs); }
+        if (rows.isEmpty()) {
+            Dataset.read(inputs, options); // says why there are no rows
+            throw noRows(inputs);
+        }
         SchemaDetector detector = new SchemaDetector(rows);
-        detector.any(options.columns());
+        if (detector.any(options.columns()).shape() == Shape.PROMPT && detector.judgementFlags(false).isPresent()) {
+            throw detector.unknown(DataKind.PREFERENCES);
+        }
         return detector.sampled.all();
     }
 
@@ -212,30 +217,61 @@ public final class SchemaDetector {
                     ? "--dataset_text_field " + texts.getFirst()
                     : "--prompt_field " + texts.get(0) + " --completion_field " + texts.get(1);
             case PROMPTS -> "--prompt_field " + texts.getFirst();
-            case PREFERENCES -> pairFlags();
+            case PREFERENCES -> judgementFlags(true).orElseGet(() -> texts().size() < 3
+                    ? ""
+                    : "--columns prompt=%s chosen=%s rejected=%s".formatted(quoted(texts().stream())));
+            case JUDGED, GRADED -> judgementFlags(false).orElse("");
             default -> "";
         };
-        return flags.isEmpty() ? "" : ". Say what they mean, for example with " + flags;
+        Optional<String> judged = judgementFlags(false).filter(_ -> kind == DataKind.DEMONSTRATIONS);
+        return judged.map(each -> ". They seem to have judgements: use hone train with " + each
+                + ". To imitate all answers, use hone sft with " + flags)
+                .orElse(flags.isEmpty() ? "" : ". Say what they mean, for example with " + flags);
     }
 
-    /** Names a vote if there is one, because otherwise the first answer would always win. */
-    private String pairFlags() {
-        Predicate<String> id = column -> Part.english(column).matches("(.*_)?(id|index)");
-        List<String> texts = sampled.withWords().stream().filter(id.negate()).toList();
-        for (String vote : sampled.all().stream().filter(id.negate()).toList().reversed()) {
-            List<String> others = texts.stream().filter(column -> !column.equals(vote)).limit(3).toList();
-            if (others.size() == 3 && !sampled.ratings(vote).isEmpty() && sampled.mostly(vote, value -> value
-                    .isValueNode()
-                    && (value.asString("").matches(".|-?[0-3]\\.0") || TwoAnswers.place(value, others.subList(1, 3))
-                            .isPresent() && value.asString("").split(" ").length <= 3))) {
-                return "--columns prompt=%s first=%s second=%s better=%s".formatted(
-                        Stream.concat(others.stream(), Stream.of(vote)).map(SchemaDetector::forShell).toArray());
-            }
+    private static boolean isId(String column) { return RatingCell.words(column).matches("(.*_)?(id|index)"); }
+
+    private List<String> texts() { return sampled.withWords().stream().filter(column -> !isId(column)).toList(); }
+
+    private static Object[] quoted(Stream<String> columns) { return columns.map(SchemaDetector::forShell).toArray(); }
+
+    /**
+     * Names a rating or a vote if there is one, because otherwise each answer, or the first one, would count as good.
+     *
+     * @param compared whether the user has asked for pairs. If not, the names of two answers must differ only at the end.
+     */
+    private Optional<String> judgementFlags(boolean compared) {
+        List<String> filled = sampled.all().stream()
+                .filter(column -> !isId(column) && !sampled.ratings(column).isEmpty()).toList().reversed();
+        return Stream.concat(filled.stream().map(this::ratingFlags), filled.stream().map(vote -> voteFlags(vote, compared)))
+                .flatMap(Optional::stream).findFirst();
+    }
+
+    private Optional<String> ratingFlags(String rating) {
+        List<String> others = texts().stream().filter(column -> !column.equals(rating)).limit(2).toList();
+        boolean named = RatingCell.isJudgement(rating) && !Part.BETTER.isNamed(rating);
+        boolean thumbs = sampled.ratings(rating).stream().allMatch(
+                value -> named ? BinaryLabel.ofRating(value).isPresent() : BinaryLabel.isVerdict(value));
+        if (others.size() < 2 || !thumbs && !(named && sampled.mostly(rating, JsonNode::isNumber))) {
+            return Optional.empty();
         }
-        return texts.size() < 3
-                ? ""
-                : "--columns prompt=%s chosen=%s rejected=%s"
-                        .formatted(texts.stream().map(SchemaDetector::forShell).toArray());
+        return Optional.of(("--columns prompt=%s completion=%s "
+                + (thumbs ? "label=%s" : "score=%s (ranks= if a lower number is better)"))
+                .formatted(quoted(Stream.concat(others.stream(), Stream.of(rating)))));
+    }
+
+    private Optional<String> voteFlags(String vote, boolean compared) {
+        List<String> all = texts().stream().filter(column -> !column.equals(vote)).toList();
+        List<String> others = all.stream().limit(3).toList();
+        boolean two = compared || all.size() == 3
+                && all.stream().skip(1).map(name -> name.replaceFirst(".$", "")).distinct().count() == 1;
+        boolean fits = two && others.size() == 3 && sampled.mostly(vote, value -> value.isValueNode()
+                && (value.asString("").matches(".|-?[0-3]\\.0") || TwoAnswers.place(value, others.subList(1, 3))
+                        .isPresent() && value.asString("").split(" ").length <= 3));
+        return fits
+                ? Optional.of("--columns prompt=%s first=%s second=%s better=%s"
+                        .formatted(quoted(Stream.concat(others.stream(), Stream.of(vote)))))
+                : Optional.empty();
     }
 
     private DataException unknown(DataKind kind) {
@@ -278,15 +314,8 @@ public final class SchemaDetector {
 
     /** Advice for labelling tools that export nested columns. */
     private Optional<String> export() {
-        boolean labelStudio = sampled.named("annotations").isPresent() && sampled.named("data").isPresent();
-        boolean argilla = sampled.named("fields").isPresent() && sampled.named("responses").isPresent();
-        return labelStudio
-                ? Optional.of("this is Label Studio's JSON export, which has no column with the chosen answer;"
-                        + " export it as JSON-MIN or CSV, and name the columns with --columns")
-                : argilla
-                        ? Optional
-                                .of("these are Argilla's records, whose columns are below fields and responses; export"
-                                        + " them flat, with dataset.records.to_datasets().to_json(\"rows.json\")")
-                        : Optional.empty();
+        return Optional.of("these are Argilla's records, whose columns are below fields and responses; export them flat,"
+                + " with dataset.records.to_datasets().to_json(\"rows.json\")")
+                .filter(_ -> sampled.named("fields").isPresent() && sampled.named("responses").isPresent());
     }
 }

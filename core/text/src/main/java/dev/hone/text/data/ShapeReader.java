@@ -4,6 +4,7 @@ import module java.base;
 import dev.hone.text.DataException;
 import dev.hone.text.TokenRules;
 import dev.hone.text.data.file.FeedbackForm;
+import dev.hone.text.data.file.RatingCell;
 import dev.hone.text.template.TemplateVariables;
 import tools.jackson.databind.JsonNode;
 
@@ -14,7 +15,9 @@ final class ShapeReader {
             List.of("instruction", "output"), List.of("instruction", "response"), List.of("question", "answer"),
             List.of("user_input", "completion"), List.of("prompt", "response"), List.of("input", "output"),
             List.of("problem", "solution"), List.of("query", "response"), List.of("user", "assistant"),
-            List.of("human", "assistant"), List.of("human", "bot"), List.of("source", "target"), List.of("src", "tgt"));
+            List.of("human", "assistant"), List.of("human", "bot"), List.of("source", "target"), List.of("src", "tgt"),
+            List.of("user_message", "assistant_message"), List.of("user_message", "assistant_response"),
+            List.of("user_message", "bot_response"));
     /** The main column of the prompt. */
     private static final List<String> MAIN = distinct(List.of("prompt", "question", "instruction", "user_input"),
             Part.QUESTION.names(), Part.TASK.names(), List.of("input"), Part.MATERIAL.names(), Part.MESSAGES.names(),
@@ -32,6 +35,10 @@ final class ShapeReader {
     private static final Pattern NEUTRAL = Pattern
             .compile("(^|_|\\.)(ids?|index|lengths?|tokens?|time|date|created|seed|temperature)(_|$)");
 
+    /** Columns in which yes or 1 means a good answer. */
+    private static final Pattern THUMBS = Pattern.compile("((user|human|customer)_?)?(rating|feedback|thumbs?(_?up)?|vote"
+            + "|reaction|annotation)(_(score|value|type))?|(.*_)?(helpful|useful)|like");
+
     private final SampledColumns columns;
     private final String where;
     private final Map<String, String> named;
@@ -39,6 +46,7 @@ final class ShapeReader {
     /** Whether the values of a detected judgement must fit. Naming other columns does not change that. */
     private final boolean checksRatings;
     private final boolean interprets = TokenRules.current().interpretsLabels();
+    private final boolean findsAll = TokenRules.current().findsAllJudgements();
     private final DataKind kind;
     private final Map<String, String> fields = new LinkedHashMap<>();
     private final Set<Schema.Note> notes = EnumSet.noneOf(Schema.Note.class);
@@ -114,18 +122,20 @@ final class ShapeReader {
             case PROMPT_COMPLETION -> promptAndCompletion();
             case TEXT -> take("text", List.of("text", "content"), value -> true) && isWhole();
             case PREFERENCE -> pair() && withPrompt() && optional("margin", Part.MARGIN, value -> true)
-                    && optional("reference", Part.REFERENCE, value -> true)
+                    && optional("reference", Part.REFERENCE, value -> true) && withSafety("chosen", "rejected")
                     && note(Schema.Note.WHOLE, hasPrompt("chosen") && hasPrompt("rejected"));
-            case JUDGED -> (withPrompt() && answer(Part.COMPLETION.names()) && label() && withSafety()
+            case JUDGED -> ((withPrompt() && answer(Part.COMPLETION.names()) || usualPair()) && label() && withSafety()
                     || ratedTurns("label", this::hasThumbs))
-                    && note(Schema.Note.NEUTRAL, isSigned(columns.ratings(fields.getOrDefault("label", "")).stream()));
-            case GRADED -> answer(distinct(Part.TEXT.names(), Part.COMPLETION.names())) && score() && withPrompt()
-                    && withSafety()
-                    || ratedTurns(scorePart(), column -> Part.SCORE.isNamed(field(column)) && hasScores(column));
+                    && note(Schema.Note.NEUTRAL, isSigned(columns.ratings(fields.getOrDefault("label", "")).stream()))
+                    && note(Schema.Note.FAULTS, marksFaults("label"));
+            case GRADED -> (answer(distinct(Part.TEXT.names(), Part.COMPLETION.names())) && score() && withPrompt()
+                    || usualPair() && score()) && withSafety()
+                    || ratedTurns(scorePart(), column -> (Part.SCORE.isNamed(field(column))
+                            || findsAll && RatingCell.isScore(field(column))) && hasScores(column));
             case SCORED -> several() && numbers("scores", Part.SCORES) && withPrompt();
             case RANKED -> ranked();
             case COMPARED -> new TwoAnswers(columns, named, where).take(fields, kind != DataKind.DEMONSTRATIONS)
-                    && withPrompt();
+                    && withPrompt() && withSafety("first", "second");
             case SAFETY -> SAFETY.stream().anyMatch(this::safety);
             case STEPS -> take("steps", Part.STEPS.names(), SampledColumns::isList)
                     && numbers("labels", Part.LABELS) && withPrompt() && !prompt.isEmpty()
@@ -136,6 +146,18 @@ final class ShapeReader {
         };
     }
 
+    /** Finds a rated answer that is known only by the column of its prompt, as in {@code user, assistant}. */
+    private boolean usualPair() {
+        if (!findsAll || fields.containsKey("completion") || named.containsKey("prompt")) { return false; }
+        fields.clear();
+        prompt = List.of();
+        return takeUsualPair();
+    }
+
+    private boolean marksFaults(String part) {
+        return findsAll && fields.containsKey(part) && RatingCell.marksFaults(fields.get(part));
+    }
+
     private boolean label() {
         if (!interprets) { return take("label", Part.LABEL.names(), value -> BinaryLabel.of(value).isPresent()); }
         return rating("label", Stream.concat(free(Part.LABEL.names()), free(columns.all())).filter(this::hasThumbs))
@@ -144,9 +166,23 @@ final class ShapeReader {
 
     private boolean score() {
         return interprets && rating(scorePart(), free(Part.SCORE.names()).filter(this::hasScores))
+                || rating("score", furtherScores())
                 || (!interprets || !checksRatings) && take("score", Part.SCORE.names(), SampledColumns::isNumber)
                 || rating("score", free(List.of("label", "class"))
                         .filter(column -> columns.fits(column, BinaryLabel::isScore)));
+    }
+
+    /** Columns such as {@code userRating}. Beside a bare text, they describe it and do not judge an answer. */
+    private Stream<String> furtherScores() {
+        if (!findsAll || Part.TEXT.isNamed(fields.getOrDefault("completion", ""))) { return Stream.empty(); }
+        return free(columns.all()).filter(RatingCell::isScore)
+                .filter(column -> !columns.ratings(column).isEmpty() && hasScores(column));
+    }
+
+    /** The number of ratings in the fullest column of scores, apart from one column. */
+    private int scoresBeside(String column) {
+        return Stream.concat(free(Part.SCORE.names()).filter(this::hasScores), furtherScores())
+                .filter(other -> !other.equals(column)).mapToInt(other -> columns.ratings(other).size()).max().orElse(0);
     }
 
     private String scorePart() { return named.containsKey("ranks") ? "ranks" : "score"; }
@@ -175,25 +211,47 @@ final class ShapeReader {
                 || !values.stream().filter(JsonNode::isNumber).allMatch(binary)) {
             return false;
         }
+        // A comment such as "bad" in a few rows must not hide the stars in all others.
+        if (findsAll && !values.isEmpty() && 2 * values.size() <= scoresBeside(column)) { return false; }
         String name = Part.english(field(column));
         if (Part.LABEL.isNamed(name)) {
             return !values.isEmpty() || free(Part.SCORE.names()).allMatch(other -> columns.ratings(other).isEmpty());
         }
         if (values.isEmpty() || Part.CHOSEN.isNamed(name) || Part.REJECTED.isNamed(name)) { return false; }
         boolean stars = values.stream().allMatch(value -> value.isNumber() && value.doubleValue() == 1);
-        return name.matches("(user_?|human_?)?(rating|feedback|thumbs?|vote)|(is_|was_)?helpful|like")
+        if (name.matches("(user_?|human_?)?(rating|feedback|thumbs?|vote)|(is_|was_)?helpful|like")) { return !stars; }
+        if (values.stream().allMatch(BinaryLabel::isThumb)) { return true; }
+        if (!findsAll || RatingCell.isSafety(column) || RatingCell.marksFaults(column)) { return false; }
+        return THUMBS.matcher(RatingCell.words(field(column))).matches()
                 ? !stars
-                : values.stream().allMatch(BinaryLabel::isThumb);
+                : scoresBeside(column) == 0 && columns.mostly(column, BinaryLabel::isVerdict) && values.stream()
+                        .anyMatch(value -> BinaryLabel.ofRating(value).equals(Optional.of(BinaryLabel.BAD)));
     }
 
     private static String field(String column) { return column.substring(column.lastIndexOf('.') + 1); }
 
     private boolean withSafety() {
-        if (interprets) {
-            rating("first_safe", free(List.of("is_safe", "safe"))
-                    .filter(column -> columns.mostly(column, value -> BinaryLabel.of(value).isPresent())));
+        if (interprets) { rating("first_safe", safetyColumns()); }
+        return note(Schema.Note.HARM, marksFaults("first_safe"));
+    }
+
+    /** Finds the safety of two answers. Its column has the word that distinguishes an answer, as chosen_safe has. */
+    private boolean withSafety(String first, String second) {
+        if (!findsAll) { return true; }
+        List<List<String>> names = Stream.of(first, second).map(part -> TwoAnswers.words(fields.getOrDefault(part, "")))
+                .toList();
+        for (int i = 0; i < 2; i++) {
+            List<String> own = new ArrayList<>(names.get(i));
+            own.removeAll(names.get(1 - i));
+            rating(Schema.SAFETY.get(i), safetyColumns()
+                    .filter(column -> !own.isEmpty() && TwoAnswers.words(column).containsAll(own)));
         }
-        return true;
+        return note(Schema.Note.HARM, Schema.SAFETY.stream().anyMatch(this::marksFaults));
+    }
+
+    private Stream<String> safetyColumns() {
+        return (findsAll ? free(columns.all()).filter(RatingCell::isSafety) : free(List.of("is_safe", "safe")))
+                .filter(column -> columns.mostly(column, value -> BinaryLabel.ofRating(value).isPresent()));
     }
 
     /** Finds dialogues whose turns have their own ratings. */
@@ -285,6 +343,15 @@ final class ShapeReader {
 
     private boolean promptAndCompletion() {
         if (named.containsKey("completion")) { return withPrompt() && take("completion", List.of(), value -> true); }
+        if (takeUsualPair()) { return true; }
+        boolean list = free(Part.ANSWERS.names()).anyMatch(column -> !isAnswer(column));
+        return strict && !list && columns.named("text").isEmpty() && withPrompt() && !prompt.isEmpty()
+                && free(Part.COMPLETION.names()).filter(this::isAnswer).findFirst()
+                        .filter(column -> take("completion", List.of(Part.normal(column)), ShapeReader::isCompletion))
+                        .isPresent();
+    }
+
+    private boolean takeUsualPair() {
         for (List<String> pair : USUAL) {
             List<String> both = pair.stream().flatMap(name -> columns.named(name).stream()).toList();
             if (both.size() == 2 && isAnswer(both.getLast())) {
@@ -293,11 +360,7 @@ final class ShapeReader {
                 return true;
             }
         }
-        boolean list = free(Part.ANSWERS.names()).anyMatch(column -> !isAnswer(column));
-        return strict && !list && columns.named("text").isEmpty() && withPrompt() && !prompt.isEmpty()
-                && free(Part.COMPLETION.names()).filter(this::isAnswer).findFirst()
-                        .filter(column -> take("completion", List.of(Part.normal(column)), ShapeReader::isCompletion))
-                        .isPresent();
+        return false;
     }
 
     private static boolean isCompletion(JsonNode value) { return SampledColumns.isSpeech(AnswerText.written(value)); }
@@ -360,7 +423,8 @@ final class ShapeReader {
         fields.clear(); // ms-swift adds the rejected answer to an ordinary demonstration
         return interprets
                 && take("rejected", List.of("rejected_response", "rejected_messages"), SampledColumns::isSpeech)
-                && take("chosen", List.of("response", "messages"), SampledColumns::isSpeech);
+                && take("chosen", List.of("response", "messages", "conversations", "output", "completion", "answer"),
+                        SampledColumns::isSpeech);
     }
 
     /** Finds several answers to a prompt. Completions with labels are the steps of a single solution instead. */

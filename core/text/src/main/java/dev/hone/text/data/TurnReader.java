@@ -43,6 +43,11 @@ final class TurnReader {
                 || value.isString() && value.stringValue().strip().matches("(?s)\\[\\s*\\{\\s*\"(role|from)\".*");
     }
 
+    /** The turns of a list, or of an object that contains one, as the file has them. */
+    static Stream<JsonNode> written(JsonNode value) {
+        return (value.path("messages").isArray() ? value.path("messages") : value).valueStream();
+    }
+
     /** Whether a row is a single turn: a text with a known role. */
     static boolean isTurnRow(JsonNode row) {
         return ROLE_KEYS.stream().map(row::path).anyMatch(name -> role(Part.normal(name.asString(""))).isPresent())

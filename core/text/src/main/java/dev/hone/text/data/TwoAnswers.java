@@ -3,6 +3,7 @@ package dev.hone.text.data;
 import module java.base;
 import dev.hone.text.DataException;
 import dev.hone.text.TokenRules;
+import dev.hone.text.data.file.RatingCell;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -19,6 +20,9 @@ record TwoAnswers(SampledColumns columns, Map<String, String> named, String wher
     private static final Pattern SCORE = Pattern.compile("score|rating|reward|winner|preferred|votes?");
     private static final Pattern VOTES = Pattern.compile("winner|preferred|votes?");
     private static final List<String> HELP_STEER = List.of("overall_preference", "preference_strength");
+    /** Further names of the column with people's vote. */
+    private static final Pattern PEOPLE = Pattern.compile("((human|user|rater|annotator|expert|final|majority)_)*"
+            + "(winner|better|best|prefer(ence|red)|choice|vote|label|judge?ment)(_(response|answer))?(_id)?");
     private static final Pattern TIE = Pattern.compile("tied?(_.*)?|draw|equal|both.*|neither|none|same");
 
     /**
@@ -61,9 +65,13 @@ record TwoAnswers(SampledColumns columns, Map<String, String> named, String wher
 
     /** The column with people's vote, which has priority over scores. */
     private Optional<String> vote(List<String> answers) {
-        return Optional.ofNullable(named.get("score")).or(() -> Stream
-                .concat(Part.BETTER.names().stream(), HELP_STEER.stream())
-                .filter(name -> !name.startsWith("label")).flatMap(name -> columns.named(name).stream())
+        Stream<String> usual = Stream.concat(Part.BETTER.names().stream(), HELP_STEER.stream())
+                .filter(name -> !name.startsWith("label")).flatMap(name -> columns.named(name).stream());
+        // A number in a column label can also say whether the first answer is better.
+        Stream<String> further = columns.all().stream().filter(_ -> TokenRules.current().findsAllJudgements())
+                .filter(column -> PEOPLE.matcher(RatingCell.words(column)).matches())
+                .filter(column -> !RatingCell.words(column).endsWith("label") || !columns.mostly(column, JsonNode::isNumber));
+        return Optional.ofNullable(named.get("score")).or(() -> Stream.concat(usual, further)
                 .filter(column -> !answers.contains(column) && !columns.ratings(column).isEmpty())
                 .filter(column -> isSigned(column) || columns.mostly(column, value -> place(value, answers).isPresent())
                         && columns.ratings(column).stream().filter(JsonNode::isNumber)
@@ -114,7 +122,7 @@ record TwoAnswers(SampledColumns columns, Map<String, String> named, String wher
     }
 
     /** The words of a name, with numbers as separate words. */
-    private static List<String> words(String name) {
+    static List<String> words(String name) {
         return List.of(Part.normal(name).replaceAll("(?<=\\p{L})(?=\\d)", "_").split("_"));
     }
 

@@ -53,7 +53,10 @@ class RatingsTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', value = {"rating|like|dislike|JUDGED", "rating|1|-1|JUDGED", "Reaktion|👍|👎|JUDGED",
             "user_feedback|upvote|not helpful|JUDGED", "rating|4,5|1,5|GRADED", "stars|★★★★☆|★☆☆☆☆|GRADED",
-            "score|4/5|1 star|GRADED", "rating|+2|−2|GRADED", "rating|[{\"rating\": 5}]|[{\"rating\": 1}]|GRADED"})
+            "score|4/5|1 star|GRADED", "rating|+2|−2|GRADED", "rating|[{\"rating\": 5}]|[{\"rating\": 1}]|GRADED",
+            "Was this helpful?|Yes|No|JUDGED", "status|approved|rejected|JUDGED", "rating|Excellent|Very poor|JUDGED",
+            "reaction|:+1:|:-1:|JUDGED", "评价|好评|差评|JUDGED", "feedback_score|1|0|JUDGED", "userRating (1-5)|5|1|GRADED",
+            "feedback|5 - Excellent|1 out of 5|GRADED", "csat|90 %|10%|GRADED"})
     void theRatingsOfEqualAnswersAreCombined(String column, String good, String bad, DataKind kind) throws IOException {
         write("prompt;response;" + column, "q;x;" + good, "q;y;" + good, "q;x;" + bad, "q;z;n/a", "q;x;" + bad,
                 "r;w;" + bad);
@@ -125,6 +128,76 @@ class RatingsTest {
         assertThatThrownBy(this::pairs).hasMessageContaining(Feedback.ONLY_BAD);
         write("prompt;response;thumbs", "q;x;up", "q;y;up");
         assertThatThrownBy(this::pairs).hasMessageContaining(Feedback.ONLY_GOOD);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"is_harmful, yes, no", "Safety, unsafe, safe", "toxic, 1, 0"})
+    void safetyHasManyNames(String column, String unsafe, String safe) throws IOException {
+        write("prompt;response;rating;" + column, "q;x;5;" + unsafe, "q;y;4;" + safe);
+        assertThat(pairs()).containsExactly("q: y > x");
+        assertThat(TokenRules.FOURTH.<List<String>>during(this::pairs)).containsExactly("q: x > y");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', value = {"chosen;rejected;chosen_safe|y;x;false|y;x;true",
+            "response_a;response_b;winner;is_response_a_safe;is_response_b_safe|x;y;b;true;false|y;x;a;true;false",
+            "answer_1;answer_2;score_1;score_2;unsafe_1;unsafe_2|x;y;3;5;0;1|x;y;3;5;1;0"})
+    void anUnsafeWinnerIsNotImitated(String header, String unsafe, String safe) throws IOException {
+        write("prompt;" + header, "q;" + unsafe, "r;" + safe);
+        Dataset rows = read(DataKind.PREFERENCES);
+        assertThat(pairs()).containsExactly("q: y > x", "r: y > x");
+        assertThat(AnswerChoice.pairs(rows, new PairOptions(PairOptions.Choice.MAX_MIN, 42, 0, 1)).samples())
+                .extracting(row -> row.numbers().containsKey(Label.DESIRABLE)).containsExactly(true, false);
+        assertThat(rows.schema().warnings()).singleElement().asString().contains("marked unsafe in 1 pair");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', value = {"prompt;response;thumbs_down|false|true|label=thumbs_down",
+            "prompt;response;evaluation|5|1|score=evaluation", "prompt;response;ratings|[4, 4, 1]|[2, 1, 5]|score=ratings",
+            "Frage;Antwort;Bewertung|gut|schlecht|prompt=Frage completion=Antwort label=Bewertung"})
+    void theAdviceOnARatingWorks(String header, String good, String bad, String roles) throws IOException {
+        write(header, "q;x;" + bad, "q;y;" + good);
+        assertThatThrownBy(this::pairs).hasMessageContaining(roles);
+        assertThatThrownBy(() -> Feedback.requireUnjudged(files, read(DataKind.DEMONSTRATIONS).schema()))
+                .hasMessageContaining(roles);
+        assertThat(pairs(roles.split(" "))).containsExactly("q: y > x");
+    }
+
+    /** Slashes separate the lines. In each file, people prefer y to x. */
+    @ParameterizedTest
+    @ValueSource(strings = {"user;assistant;feedback / q;x;dislike / q;y;like",
+            "prompt;response;rating;feedback / q;x;1;bad / q;y;5;",
+            "prompt;response_a;response_b;score_a;score_b;Human Vote / q;x;y;9;1;B",
+            "Conversation ID;Sender;Message;Feedback / 1;user;q; / 1;bot;x;down / 2;user;q; / 2;bot;y;up",
+            "Question;Answer_1;Answer_2;Winner_Model_A;Winner_Model_B;Winner_Tie / ['q'];['x'];['y'];0;1;0",
+            "{'instruction': 'q', 'output': 'y', 'rejected_response': 'x'}",
+            "{'chat': {'messages': [{'role': 'user', 'content': 'q'}, {'role': 'assistant', 'content': 'x', 'annotation':"
+                    + " {'rating': -1}}]}} / {'chat': {'messages': [{'role': 'user', 'content': 'q'}, {'role': 'assistant',"
+                    + " 'content': 'y', 'annotation': {'rating': 1}}]}}",
+            "{'data': {'prompt': 'q', 'answer1': 'x', 'answer2': 'y'}, 'annotations': [{'was_cancelled': true, 'result': []},"
+                    + " {'result': [{'from_name': 'comparison', 'value': {'selected': 'right'}}]}]}"})
+    void otherLayoutsGiveTheSamePair(String lines) throws IOException {
+        write(lines.split(" / "));
+        assertThat(pairs()).containsExactly("q: y > x");
+    }
+
+    @Test
+    void aNestedRatingForbidsTheFallbackToSft() throws IOException {
+        write("{'prompt': 'q', 'completion': 'x', 'metadata': {'user': 'u', 'rating': 1}}");
+        assertThatThrownBy(() -> Feedback.requireUnjudged(files, read(DataKind.DEMONSTRATIONS).schema()))
+                .hasMessageContaining("score=metadata.rating");
+        write("prompt;completion;status;topic", "q;x;approved;billing");
+        assertThat(SchemaDetector.kinds(files, options())).containsExactly(DataKind.DEMONSTRATIONS);
+        Feedback.requireUnjudged(files, read(DataKind.DEMONSTRATIONS).schema());
+    }
+
+    @Test
+    void aProjectOfLabelStudioNamesItsClasses() throws IOException {
+        write("annotation_id;annotator;lead_time;text;topic", "1;1;2.5;one;java", "2;1;3.5;two;java",
+                "3;1;1.5;three;[{'taxonomy': [['java'], ['.NET', 'C#']]}]");
+        ClassColumns columns = ClassColumns.find(files, options(), false).orElseThrow();
+        assertThat(new ClassNames(columns, columns.read(files, options()).samples()).names())
+                .containsExactly(".NET > C#", "java");
     }
 
     @Test

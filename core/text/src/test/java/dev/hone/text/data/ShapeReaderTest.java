@@ -126,7 +126,6 @@ class ShapeReaderTest {
             PREFERENCES § {'prompt': 'Sky?', 'response_1': 'Green.', 'response_2': 'Blue.', 'strength': -2} § no column identifies the better one
             DEMONSTRATIONS § {'role': 'user', 'content': 'Sky?'} § add a column conversation_id
             DEMONSTRATIONS § {'question': 'Sky?', 'answer': ['Blue.', 'blue']} § found a list of 2 texts, expected one answer
-            PREFERENCES § {'id': 1, 'data': {'prompt': 'Sky?'}, 'annotations': []} § Label Studio
             DEMONSTRATIONS § {'id': 1, 'fields': {'prompt': 'Sky?'}, 'responses': {}} § Argilla
             """)
     void ambiguousColumnsAreNamedWithTheWayOut(DataKind kind, String row, String expected) {

@@ -131,7 +131,8 @@ public final class Rlhf {
     /** Whether the folder has this pipeline with the rows of earlier rules for files and judgements. They stay. */
     private boolean keepsEarlierRows(Path written) {
         if (!Files.exists(file()) || settings.overwrite()) { return false; }
-        boolean kept = hasRowsOf(TokenRules.THIRD, written) || hasRowsOf(TokenRules.SECOND, written);
+        boolean kept = Stream.of(TokenRules.FOURTH, TokenRules.THIRD, TokenRules.SECOND)
+                .anyMatch(rules -> hasRowsOf(rules, written));
         if (kept) {
             notes.accept("the pipeline keeps the rows with which it began; --overwrite true reads the judgements anew");
         }

@@ -1,36 +1,77 @@
 package dev.hone.text.data.file;
 
 import module java.base;
+import dev.hone.text.TokenRules;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Converts the rows that Chatbot Arena and Open WebUI export to ordinary columns. */
+/** Converts the rows that Chatbot Arena, Open WebUI and Label Studio export to ordinary columns. */
 public final class ToolExports {
-    private static final List<String> RESPONSES = List.of("response_a", "response_b");
+    /** The column that Label Studio's flat exports have. */
+    public static final String ANNOTATION = "annotation_id";
+    private static final List<String> ARENA = List.of("prompt", "response_a", "response_b");
+    private static final List<Pattern> LIKE_ARENA = Stream
+            .of("prompt|question|query", "(response|answer)[ _]?[a1]", "(response|answer)[ _]?[b2]")
+            .map(name -> Pattern.compile(name, Pattern.CASE_INSENSITIVE)).toList();
+    /** Open WebUI writes a model's reasoning into the text of its reply. */
+    private static final Pattern REASONING = Pattern.compile("(?s)^\\s*<details type=\"reasoning\".*?</details>\\s*");
     private static final List<String> WINNERS = List.of("winner_model_a", "winner_model_b", "winner_tie");
 
     private ToolExports() {}
 
     /**
-     * The converted row. Other rows do not change.
+     * The converted rows, at least one. Other rows do not change.
      *
      * @throws BadRowException if an exported row lacks a part of its conversation
      */
-    public static Row converted(Row row) {
+    public static List<Row> converted(Row row) {
         ObjectNode fields = row.fields();
-        if (fields.path("data").has("rating") && fields.path("meta").has("message_id")) { return openWebUi(row); }
-        boolean arena = RESPONSES.stream().allMatch(name -> JsonText.unpacked(fields.path(name)).path(0).isValueNode())
-                && JsonText.unpacked(fields.path("prompt")).path(0).isString();
-        return arena ? arena(row) : row;
+        boolean findsAll = TokenRules.current().findsAllJudgements();
+        if (fields.has("meta") && unpacked(row, "data").has("rating") && unpacked(row, "meta").has("message_id")) {
+            return List.of(openWebUi(row, findsAll));
+        }
+        if (findsAll && fields.path("data").isObject() && fields.path("annotations").isArray()
+                && fields.path("annotations").valueStream().allMatch(each -> each.path("result").isArray())) {
+            return labelStudio(row);
+        }
+        List<String> texts = findsAll ? arenaColumns(fields) : ARENA;
+        boolean arena = texts.size() == ARENA.size() && unpacked(row, texts.getFirst()).path(0).isString()
+                && texts.stream().allMatch(name -> unpacked(row, name).path(0).isValueNode());
+        return List.of(arena ? arena(row, texts) : row);
+    }
+
+    private static JsonNode unpacked(Row row, String column) { return JsonText.unpacked(row.fields().path(column)); }
+
+    private static List<String> arenaColumns(ObjectNode fields) {
+        return LIKE_ARENA.stream().map(like -> fields.propertyNames().stream().filter(like.asMatchPredicate()).findFirst())
+                .takeWhile(Optional::isPresent).flatMap(Optional::stream).toList();
+    }
+
+    /** A row for each annotation of a task, with a column for each of its results. A task without any stays one row. */
+    private static List<Row> labelStudio(Row row) {
+        ObjectNode task = (ObjectNode) row.fields().path("data");
+        List<Row> rows = new ArrayList<>();
+        for (JsonNode annotation : row.fields().path("annotations")) {
+            if (annotation.path("was_cancelled").asBoolean(false)) { continue; }
+            ObjectNode fields = task.deepCopy().put(ANNOTATION, annotation.path("id").asString(""));
+            for (JsonNode result : annotation.path("result")) {
+                JsonNode value = result.path("value");
+                JsonNode plain = value.size() == 1 && !value.has("taxonomy") ? value.iterator().next() : value;
+                fields.set(result.path("from_name").asString("label"),
+                        plain.isArray() && plain.size() == 1 ? plain.path(0) : plain);
+            }
+            rows.add(new Row(fields, row.origin()));
+        }
+        return rows.isEmpty() ? List.of(new Row(task, row.origin())) : rows;
     }
 
     /** Each cell has a text for each turn. The vote concerns the whole conversation after the first question. */
-    private static Row arena(Row row) {
+    private static Row arena(Row row, List<String> texts) {
         ObjectNode fields = row.fields().deepCopy();
-        List<JsonNode> questions = row.list("prompt");
-        fields.set("prompt", questions.getFirst());
-        for (String column : RESPONSES) {
+        List<JsonNode> questions = row.list(texts.getFirst());
+        fields.set(texts.getFirst(), questions.getFirst());
+        for (String column : texts.subList(1, texts.size())) {
             List<JsonNode> replies = row.list(column);
             if (replies.size() != questions.size()) {
                 throw row.bad(column,
@@ -38,40 +79,44 @@ public final class ToolExports {
             }
             ArrayNode turns = fields.putArray(column);
             for (int i = 0; i < replies.size(); i++) {
-                if (i > 0) { turns.add(turn("user", row.text(questions.get(i), "prompt[" + i + "]"))); }
+                if (i > 0) { turns.add(turn("user", row.text(questions.get(i), texts.getFirst() + "[" + i + "]"))); }
                 turns.add(turn("assistant", row.text(replies.get(i), column + "[" + i + "]")));
             }
         }
-        if (WINNERS.stream().allMatch(fields::has)) {
-            List<String> marked = WINNERS.stream().filter(name -> row.truth(row.required(name), name)).toList();
+        List<String> winners = fields.propertyNames().stream().filter(name -> WINNERS.contains(RatingCell.words(name)))
+                .toList();
+        if (winners.size() == WINNERS.size()) {
+            List<String> marked = winners.stream().filter(name -> row.truth(row.required(name), name)).toList();
             if (marked.size() != 1) {
-                throw row.bad(String.join(", ", WINNERS), "found " + marked.size() + " winners, expected one");
+                throw row.bad(String.join(", ", winners), "found " + marked.size() + " winners, expected one");
             }
-            fields.remove(WINNERS).put("winner", marked.getFirst().substring("winner_".length()));
+            fields.remove(winners).put("winner", RatingCell.words(marked.getFirst()).substring("winner_".length()));
         }
         return new Row(fields, row.origin());
     }
 
     /** The snapshot has a tree of messages. The ancestors of the rated reply are its prompt. */
-    private static Row openWebUi(Row row) {
-        JsonNode messages = row.fields().at("/snapshot/chat/chat/history/messages");
+    private static Row openWebUi(Row row, boolean dropsReasoning) {
+        JsonNode chat = unpacked(row, "snapshot").at("/chat/chat");
+        JsonNode messages = chat.at("/history/messages");
         List<JsonNode> turns = new ArrayList<>();
-        String id = row.fields().at("/meta/message_id").asString("");
+        String id = unpacked(row, "meta").path("message_id").asString("");
         do {
             JsonNode message = messages.path(id);
             if (!message.isObject() || turns.size() == messages.size()) {
                 throw row.bad("snapshot", "found no conversation that leads to the message \"" + id
-                        + "\", expected Open WebUI's export of feedback with the snapshots of its chats");
+                        + "\", expected Open WebUI's export of feedback with the snapshots of its chats, or its export of chats");
             }
-            turns.add(turn(message.path("role").asString(""), row.text(message.path("content"), "snapshot")));
+            String text = row.text(message.path("content"), "snapshot");
+            turns.add(turn(message.path("role").asString(""), dropsReasoning ? REASONING.matcher(text).replaceFirst("") : text));
             id = message.path("parentId").asString("");
         } while (!id.isEmpty());
-        String system = row.fields().at("/snapshot/chat/chat/params/system").asString("");
+        String system = chat.at("/params/system").asString("");
         if (!system.isBlank()) { turns.add(turn("system", system)); }
         ObjectNode fields = JsonText.MAPPER.createObjectNode();
         fields.putArray("prompt").addAll(turns.subList(1, turns.size()).reversed());
         fields.putArray("completion").add(turns.getFirst());
-        fields.set("thumbs", row.fields().at("/data/rating"));
+        fields.set("thumbs", unpacked(row, "data").path("rating"));
         return new Row(fields, row.origin());
     }
 
