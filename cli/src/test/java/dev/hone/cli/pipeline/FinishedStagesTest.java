@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
 import dev.hone.cli.main.Cli;
+import dev.hone.runtime.Recorder;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -63,6 +64,19 @@ class FinishedStagesTest {
         }
         assertThat(run(stages).err()).contains("gkd: runs again, because teacher_model changed",
                 "ppo-lag: runs again, because cost_model, ptx_data, reward changed", "sft: runs again");
+    }
+
+    @Test
+    void aStageRunsAgainIfThePartOfARecorderHasANewCorrection() throws IOException {
+        String stages = "- {command: sft, chat_template: chatml, data: 'DIR/feedback#replies'}";
+        try (Recorder recorder = Recorder.open(folder.resolve("feedback"))) {
+            String id = recorder.record("m", "Who?", "Nobody.");
+            recorder.correct(id, "Ada.");
+            run(stages);
+            assertThat(run(stages).out()).doesNotContain(" ran ");
+            recorder.correct(id, "Grace.");
+        }
+        assertThat(run(stages).err()).contains("sft: runs again, because feedback changed");
     }
 
     @Test

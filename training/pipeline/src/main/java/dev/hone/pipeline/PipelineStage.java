@@ -8,8 +8,10 @@ import dev.hone.hub.Hub;
 import dev.hone.model.StoredManifest;
 import dev.hone.pipeline.stage.Stage;
 import dev.hone.text.DataException;
+import dev.hone.text.annotation.AnnotationFolder;
 import dev.hone.text.data.file.DataFiles;
 import dev.hone.train.checkpoint.FileDigest;
+import dev.hone.train.checkpoint.RunFiles;
 import dev.hone.train.plan.RewardPlan;
 import dev.hone.train.settings.RewardSettings;
 
@@ -100,7 +102,16 @@ public record PipelineStage(String name, Stage kind, Section section, Section sh
                     : texts.stream().filter(text -> new File(text).exists()));
             if (!found.isEmpty()) { digests.put(key, sha256(found)); }
         });
+        List<String> feedback = fingerprints(values(List.copyOf(new TreeSet<>(data))).flatMap(PipelineStage::recorderLogs));
+        if (!feedback.isEmpty()) { digests.put("feedback", sha256(feedback)); }
         return digests;
+    }
+
+    /** The logs of the recorders in a data set. A name such as {@code feedback#classes} is no file, and stands for all. */
+    private static Stream<String> recorderLogs(String data) {
+        return dataFiles(data).map(file -> new AnnotationFolder(RunFiles.folderOf(Path.of(file))))
+                .filter(AnnotationFolder::isRecorded).distinct()
+                .flatMap(folder -> Stream.of(folder.records(), folder.judgements(), folder.reviews())).map(Path::toString);
     }
 
     private static Stream<String> dataFiles(String data) {

@@ -125,7 +125,10 @@ record RunFinish(PreparedRun run, TrainedRun trained, RunHost host) {
             worse.write(folder.root());
             run.check().writeHeldOut(folder.root());
         }
-        if (trained.saves()) { verdict.write(folder.root()); }
+        if (trained.saves()) {
+            run.check().writeTrained(folder.root(), run.training().subject());
+            verdict.write(folder.root());
+        }
         Map<String, Double> seconds = writeManifest();
         TimeAccount.line(seconds).ifPresent(host.notices());
         if (checked) { verdict.lines().forEach(host.notices()); }

@@ -343,11 +343,12 @@ public final class RunCheck {
     /** The answers that {@link #end} has found to be worse than before. */
     public WorseAnswers worseAnswers() { return worse; }
 
-    /** Stores the held-out prompts for {@link ExportCheck}, and the trained ones for a model that replaces this one. */
-    public void writeHeldOut(Path run) {
-        heldOut.write(run);
-        start.filter(_ -> !settings.data().hasStreams())
-                .ifPresent(each -> TrainedPrompts.write(run, ReplacedModel.training(each.subject()), initial()));
+    /** Stores the held-out prompts for {@link ExportCheck}. */
+    public void writeHeldOut(Path run) { heldOut.write(run); }
+
+    /** Stores the trained prompts for a model that replaces this one. It needs them even if this run has no verdict. */
+    public void writeTrained(Path run, Subject subject) {
+        if (!settings.data().hasStreams()) { TrainedPrompts.write(run, ReplacedModel.training(subject), initial()); }
     }
 
     private Path initial() { return settings.formerAdapter().orElse(settings.model().model()); }
