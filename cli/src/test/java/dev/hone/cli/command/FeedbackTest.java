@@ -13,6 +13,8 @@ import dev.hone.text.Message;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Dataset;
 import dev.hone.text.data.ReadOptions;
+import dev.hone.train.choice.TrainingChoice;
+import dev.hone.train.run.Launcher;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -57,11 +59,29 @@ class FeedbackTest {
                 assertThat(run.out() + run.err())
                         .contains((command.equals("train") ? "plan: " : "") + "6 judgements read");
             }
-            assertThat(folder.resolve("train/manifest.json")).content().contains("\"sft\"");
+            assertThat(folder.resolve("train/manifest.json")).content().contains("\"kto\"", "imitation_share");
+            assertThat(folder.resolve("train/trained-prompts.bin")).as("also without a verdict").isNotEmptyFile();
             assertThat(Stream.of(DataKind.DEMONSTRATIONS, DataKind.PREFERENCES, DataKind.JUDGED).map(
                     kind -> Dataset.read(List.of(feedback.toString()), ReadOptions.defaults().withKind(kind)).size()))
                     .containsExactly(3, 2, 6);
         }
+    }
+
+    @Test
+    void badRepliesCountUnlessARowOrASettingIsForSft() throws IOException {
+        Path feedback = folder.resolve("feedback");
+        Path table = Files.writeString(folder.resolve("faq.csv"), "question,answer\nWhen?,Today.");
+        Function<String, String> method = words -> Launcher.choose(
+                List.of(("--model " + Cli.MODEL + " --chat_template chatml --out " + folder.resolve("run") + " --data "
+                        + feedback + words).split(" ")), List.of(), TrainingChoice.Site.local(1, _ -> {})).method();
+        try (Recorder recorder = Recorder.open(feedback)) {
+            recorder.correct(recorder.record("m", "Who?", "Nobody."), "Ada.");
+            assertThat(method.apply("")).isEqualTo("sft");
+            recorder.rate(recorder.record("m", "Where?", "Nowhere."), false);
+        }
+        assertThat(Stream.of("", "#replies").map(method)).containsOnly("kto");
+        assertThat(Stream.of(" " + table, " --eval_data " + table, " --packing true", " --label_smoothing 0.1 --loss_type nll")
+                .map(method)).containsOnly("sft");
     }
 
     @Test

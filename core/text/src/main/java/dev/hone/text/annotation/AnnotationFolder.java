@@ -102,6 +102,14 @@ public record AnnotationFolder(Path path) {
         return notes;
     }
 
+    /** Whether somebody has rated an answer as bad, and nobody has corrected it. */
+    public boolean hasBadRating() {
+        Judgements all = new Judgements();
+        readFeedback((judgement, _) -> all.add(judgement));
+        return all.items().stream().flatMap(item -> Judgements.deciding(all.all(item)).stream())
+                .anyMatch(each -> !each.corrects() && each.scores().stream().anyMatch(score -> score < 0.5));
+    }
+
     /** Like {@link #readFeedback}, with the corrections as their users gave them. */
     public List<String> readUnreviewed(BiConsumer<Judgement, Boolean> feedback) {
         List<String> notes = new ArrayList<>();

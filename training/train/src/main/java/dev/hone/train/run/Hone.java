@@ -1,6 +1,7 @@
 package dev.hone.train.run;
 
 import module java.base;
+import dev.hone.config.Config;
 import dev.hone.environment.EnvironmentFactory;
 import dev.hone.objective.registry.Supervision;
 import dev.hone.reward.NamedReward;
@@ -103,10 +104,13 @@ public record Hone(Map<String, Object> settings, List<NamedReward> rewards, List
      * @throws dev.hone.config.ConfigException if it is missing or ambiguous
      */
     public Supervision supervision() {
-        return MethodChoice.of(Launcher.common(settings, System.err::println), isRewarded());
+        Config common = Launcher.common(settings, System.err::println);
+        return MethodChoice.ofRun(common, program(), MethodChoice.reader(common), reader -> reader.bind(settings, ""));
     }
 
-    private boolean isRewarded() { return !rewards.isEmpty() || environments.isPresent(); }
+    private Launcher.Program program() {
+        return rewards.isEmpty() && environments.isEmpty() ? Launcher.Program.NONE : Launcher.Program.REWARDS;
+    }
 
     /**
      * Trains the model and prints the progress to standard error.
@@ -114,8 +118,7 @@ public record Hone(Map<String, Object> settings, List<NamedReward> rewards, List
      * @throws dev.hone.config.ConfigException for invalid keys or values, or if the method is ambiguous
      */
     public RunSummary run() {
-        TrainingChoice choice = Launcher.choose(settings,
-                isRewarded() ? Launcher.Program.REWARDS : Launcher.Program.NONE, System.err::println);
+        TrainingChoice choice = Launcher.choose(settings, program(), System.err::println);
         TrainingJob.RunContext context = TrainingJob.RunContext.program();
         for (RunListener listener : listeners) { context = context.with(listener); }
         context.out().println("learning from " + choice.supervision().title() + ", by the method " + choice.method());

@@ -3,15 +3,19 @@ package dev.hone.train.run;
 import module java.base;
 import dev.hone.config.Config;
 import dev.hone.config.ConfigException;
+import dev.hone.config.ConfigReader;
 import dev.hone.config.Problem;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
 import dev.hone.model.AdapterFolder;
+import dev.hone.objective.registry.Objectives;
 import dev.hone.objective.registry.Supervision;
+import dev.hone.text.data.DataKind;
 import dev.hone.text.data.SchemaDetector;
 import dev.hone.train.plan.SharedVocabulary;
 import dev.hone.train.settings.DataSettings;
 import dev.hone.train.settings.LabelledSettings;
+import dev.hone.train.settings.Methods;
 import dev.hone.train.settings.ModelSettings;
 import dev.hone.train.settings.RunSettings;
 import dev.hone.train.task.TaskReader;
@@ -78,6 +82,25 @@ public final class MethodChoice {
                         ? "Give a reward for the model's completions (reward, reward_model), or a teacher_model; if"
                                 + " a column has the completions, name it with prompt_field and completion_field. "
                         : "") + "Or call the method by its name: " + names + "."));
+    }
+
+    /**
+     * Like {@link #of}, but a recorder's thumbs count like those of a table, unless a setting fits only SFT.
+     *
+     * @param read reads the user's settings
+     */
+    static Supervision ofRun(Config given, Launcher.Program program, TaskReader rows, Function<ConfigReader, Config> read) {
+        Supervision found = of(given, program == Launcher.Program.REWARDS, rows);
+        if (found != Supervision.DEMONSTRATIONS || program == Launcher.Program.CHATS || !rows.hasBadReplies()) {
+            return found;
+        }
+        try {
+            Config judged = read.apply(Methods.reader(Objectives.find(Supervision.VERDICTS.method()).orElseThrow()));
+            judged.get(LabelledSettings.class).requireFor(DataKind.JUDGED, judged.get(DataSettings.class));
+            return Supervision.VERDICTS;
+        } catch (ConfigException ofSft) {
+            return found;
+        }
     }
 
     private static List<Supervision> configuredSignals(Config config, boolean rewarded) {

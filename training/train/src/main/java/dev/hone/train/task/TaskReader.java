@@ -8,6 +8,7 @@ import dev.hone.model.HubConfig;
 import dev.hone.model.head.SentenceModules;
 import dev.hone.objective.registry.MethodKind;
 import dev.hone.objective.registry.Supervision;
+import dev.hone.text.annotation.AnnotationFolder;
 import dev.hone.text.data.ClassColumns;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Dataset;
@@ -15,7 +16,9 @@ import dev.hone.text.data.Feedback;
 import dev.hone.text.data.ReadOptions;
 import dev.hone.text.data.Sample;
 import dev.hone.text.data.SchemaDetector;
+import dev.hone.text.data.file.DataFiles;
 import dev.hone.text.data.file.DataFolder;
+import dev.hone.train.checkpoint.RunFiles;
 import dev.hone.train.data.Mixture;
 import dev.hone.train.settings.DataSettings;
 import dev.hone.train.settings.LabelledSettings;
@@ -92,6 +95,21 @@ public final class TaskReader {
         if (found.contains(DataKind.JUDGED)) { return Optional.of(Supervision.VERDICTS); }
         if (found.contains(DataKind.GRADED)) { return Optional.of(Supervision.SCORES); }
         return Optional.of(Supervision.DEMONSTRATIONS).filter(_ -> onlyData && found.contains(DataKind.DEMONSTRATIONS));
+    }
+
+    /**
+     * Whether all rows come from recorders, and have good replies and replies that were rated bad. A corrected reply does
+     * not count, because its correction shows what to write.
+     */
+    public boolean hasBadReplies() {
+        if (data.hasStreams()) { return false; }
+        List<AnnotationFolder> folders = DataFiles.find(Stream.concat(data.inputs().stream(), data.evalInputs().stream()).toList())
+                .stream().map(file -> new AnnotationFolder(RunFiles.folderOf(file))).distinct().toList();
+        if (!folders.stream().allMatch(AnnotationFolder::isRecorded) || folders.stream().noneMatch(AnnotationFolder::hasBadRating)) {
+            return false;
+        }
+        return Dataset.read(data.inputs(), options(Supervision.VERDICTS)).samples().stream().map(Feedback::value).distinct()
+                .count() == 2;
     }
 
     /** The kinds of labelled data that the columns fit, whether or not they also fit demonstrations. */
