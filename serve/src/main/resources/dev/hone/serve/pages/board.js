@@ -262,11 +262,12 @@ export class Board {
       make('div', {}, make('button', { onclick: () => this.pick(run.id, false) }, make('span', { className: 'name', textContent: name }),
         make('span', { className: 'line' }, make('span', { className: 'state ' + state, textContent: state.replaceAll('_', ' ') }),
           run.verdict ? make('b', { className: 'outcome ' + run.verdict, textContent: run.verdict }) : '',
-          ...[run.kind ?? run.method, run.step ? `step ${run.step.toLocaleString('en')}` : '', live ? '' : ago(run.changed)].filter(Boolean)
+          ...[run.kind ?? run.method, run.step && !run.figure ? `step ${run.step.toLocaleString('en')}` : ''].filter(Boolean)
             .map(textContent => make('span', { textContent }))),
         make('span', { className: 'line' }, run.figure ? make('span', { textContent: run.figure }) : '',
           ...Object.entries(run.values).slice(0, run.figure ? 0 : 1).map(([metric, value]) =>
           make('span', { textContent: `${metric.replace(/^.*\//, '')} ${short(value)}` })),
+        live ? '' : make('span', { textContent: ago(run.changed) }),
         ...(run.memory ? [make('span', { textContent: `${gigabytes(run.memory.now)}, at most ${gigabytes(run.memory.peak)}`,
           title: 'Memory of the process, without the memory of a GPU' })] : []))),
       live && run.share >= 0 ? make('progress', { value: run.share, 'aria-label': 'Progress' }) : ''));
