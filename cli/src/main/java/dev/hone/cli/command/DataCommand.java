@@ -21,6 +21,7 @@ import dev.hone.text.data.ReadOptions;
 import dev.hone.text.data.Sample;
 import dev.hone.text.data.Schema;
 import dev.hone.text.data.file.DataFolder;
+import dev.hone.text.data.file.RatingCell;
 import dev.hone.text.encode.Example;
 import dev.hone.text.tokenizer.Tokenizer;
 import dev.hone.train.data.ClassWarnings;
@@ -171,7 +172,9 @@ public final class DataCommand extends Command {
                                     .map(passage -> excerpt(passage.text()))
                                     .filter(text -> !text.isEmpty()).collect(Collectors.joining(" → "))));
         }
-        rows.schema().warnings().forEach(warning -> terminal.result(Notice.warning("data", warning).line()));
+        Stream.concat(rows.schema().warnings().stream(), rows.schema().unusedColumns()
+                .filter(_ -> rows.schema().unused().stream().anyMatch(RatingCell::isJudgement)).stream())
+                .forEach(warning -> terminal.result(Notice.warning("data", warning).line()));
         showSkipped(rows, terminal);
         terminal.note("add --model DIR to see lengths, trained tokens and the effect of the other settings");
     }

@@ -58,7 +58,7 @@ class StoredRlhfTest {
         Cli cli = resume();
 
         assertThat(manifest).contains("verdict_baseline");
-        assertThat(cli.out()).contains("grpo: continues");
+        assertThat(cli.err()).contains("grpo: continues");
         assertThat(stage.resolve("model/model.safetensors")).hasBinaryContent(unbroken);
         assertThat(stage.resolve("verdict-baseline.json")).content().contains("first model").doesNotContain("replaced");
     }

@@ -16,6 +16,7 @@ import dev.hone.pipeline.stage.Stage.Makes;
 import dev.hone.pipeline.stage.Stage;
 import dev.hone.pipeline.stage.TrainingStage;
 import dev.hone.text.DataException;
+import dev.hone.text.annotation.AnnotationFolder;
 import dev.hone.text.data.file.DataFiles;
 import dev.hone.train.checkpoint.ReadFiles;
 import dev.hone.train.task.DataCheck;
@@ -330,6 +331,7 @@ public final class PipelinePlan {
                     .texts(key).stream().map(PipelineStage::withoutOptions)
                     .filter(text -> !PipelineStage.GLOB.matcher(text).find()
                             && !Files.exists(DataFiles.onDisk(Path.of(text)))
+                            && !Files.exists(Path.of(AnnotationFolder.withoutPart(text)))
                             && !there.contains(Path.of(text)) && !Hub.isName(text))
                     .forEach(
                             text -> stageProblems.add(in.problem(key, "existing files", "There is no " + text + "."))));

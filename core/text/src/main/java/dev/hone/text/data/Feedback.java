@@ -188,7 +188,7 @@ public final class Feedback {
                     "the redactor changed " + counted(redacted, "good answer") + ", so the model learns to write its"
                             + " placeholders: let the redactor keep public text, such as your own addresses");
         }
-        if ((kind == DataKind.GRADED || kind == DataKind.JUDGED) && areAll(-1)) { warnings.add(advice()); }
+        if (kind == DataKind.GRADED && areAll(-1)) { warnings.add(advice()); }
         return warnings;
     }
 
@@ -333,6 +333,20 @@ public final class Feedback {
         if (column.isEmpty() || schema.shape() == Shape.TEXT) { return; }
         throw new DataException(String.join(", ", files) + ": "
                 + unclear(column.get()) + ". To train on all answers, also on bad ones, use hone sft");
+    }
+
+    /**
+     * Checks that some answer may be imitated, if Hone has chosen a method for people's scores.
+     *
+     * @throws DataException if all answers are bad
+     */
+    public static void requireGood(List<String> files, Dataset scored) {
+        if (scored.schema().feedback().isEmpty()) { return; }
+        DoubleSummaryStatistics scores = scored.samples().stream().mapToDouble(Feedback::value).summaryStatistics();
+        if (scores.getMax() < middle(scores)) {
+            throw new DataException(String.format(Locale.ROOT, "%s: all scores are below %s, the middle of their scale. %s",
+                    String.join(", ", files), middle(scores), ONLY_BAD) + ". To learn from the differences, use hone ilql");
+        }
     }
 
     /** Names the flags that give a column its meaning. */

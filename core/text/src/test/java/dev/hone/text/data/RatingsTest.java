@@ -124,6 +124,9 @@ class RatingsTest {
         Feedback.Choice choice = Feedback.choose(read(DataKind.GRADED).samples());
         assertThat(choice.preferred()).map(RatingsTest::text).containsExactly("q: y");
         assertThat(choice.unused().cardinality()).isOne();
+        Feedback.requireGood(files, read(DataKind.GRADED));
+        write("prompt;response;stars", "q;x;1", "r;y;2");
+        assertThatThrownBy(() -> Feedback.requireGood(files, read(DataKind.GRADED))).hasMessageContaining(Feedback.ONLY_BAD);
         write("prompt;response;thumbs", "q;x;down", "q;y;down");
         assertThatThrownBy(this::pairs).hasMessageContaining(Feedback.ONLY_BAD);
         write("prompt;response;thumbs", "q;x;up", "q;y;up");

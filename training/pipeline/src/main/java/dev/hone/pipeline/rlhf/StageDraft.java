@@ -120,6 +120,14 @@ final class StageDraft {
         return this;
     }
 
+    /** Leaves the user's gate_accuracy to the stage gate, unless this one tests the reward model again. */
+    StageDraft afterGate() {
+        if (!given.keys().contains("gate_data")) {
+            given = common.overrides().values(name, kind.reader(), List.of("gate_accuracy"));
+        }
+        return this;
+    }
+
     /** Adds the user's values for a stage that this one replaces. */
     StageDraft inPlaceOf(String stage) {
         Section other = common.overrides().values(stage, kind.reader(), List.of());

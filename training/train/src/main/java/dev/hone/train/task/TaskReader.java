@@ -155,6 +155,7 @@ public final class TaskReader {
         Optional<ClassColumns> columns = supervision == Supervision.CLASSES ? classes() : Optional.empty();
         Dataset rows = columns.map(each -> each.read(files, reading)).orElseGet(() -> Dataset.read(files, reading));
         if (detected && supervision == Supervision.DEMONSTRATIONS) { Feedback.requireUnjudged(files, rows.schema()); }
+        if (detected && supervision == Supervision.SCORES) { Feedback.requireGood(files, rows); }
         List<Sample> samples = rows.samples();
         return Task.of(supervision, columns, samples, Mixture.heldOut(data.parts(), samples), data, run.taskKind(),
                 run.answerSchema().map(AnswerSchema::read));
