@@ -1,6 +1,7 @@
 package dev.hone.cli.quickstart;
 
 import module java.base;
+import dev.hone.config.ConfigWriter;
 import dev.hone.model.HubConfig;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.hub.ModelFolder;
@@ -112,7 +113,8 @@ record QuickstartFiles(Path root, QuickstartCommand.Amounts amounts) {
     void write(long seed, DoubleSupplier size, boolean anew) {
         String stages = text("quickstart.yaml").replace("{out}", root.toString())
                 .replace("{judge}", JUDGE).replace("{seed}", Long.toString(seed)).replace("{amounts}", amounts.words())
-                .replace("{passes}", amounts.epochs().map(passes -> "num_train_epochs: " + passes)
+                .replace("{passes}", amounts.epochs()
+                        .map(passes -> ConfigWriter.yaml(Map.of("num_train_epochs", passes)).strip())
                         .orElse("max_steps: {65 steps}"))
                 .replace("{reward steps}", amounts.rewardSteps().map(String::valueOf).orElse("{30 steps}"));
         String head = stages.substring(0, stages.indexOf('\n') + 1); // includes the seed

@@ -76,7 +76,7 @@ class QuickstartCommandTest {
         assertThat(Files.readAllLines(folder.resolve("data/demonstrations.jsonl"))).hasSize(30);
         assertThat(Files.readAllLines(folder.resolve("data/preferences.jsonl"))).hasSize(40);
         assertThat(files.stages()).content().contains("--seed 7 --instructions 30 --epochs 2.0 --pairs 40"
-                + " --reward_steps 9 does", "num_train_epochs: 2.0", "max_steps: 9", "max_steps: 60")
+                + " --reward_steps 9 does", "num_train_epochs: 2\n", "max_steps: 9", "max_steps: 60")
                 .doesNotContain("steps}", "{passes}");
         assertThat(amounts.ofStart()).isFalse();
         assertThat(ConfigReader.record(QuickstartCommand.Amounts.class, Map.of("width", 64)).ofStart()).isTrue();

@@ -44,6 +44,13 @@ class ConfigWriterTest {
         }
     }
 
+    @Test
+    void numbersAreWrittenAsPeopleWriteThem() {
+        List<Double> numbers = List.of(1.0, 0.0, -0.0, -2.0, 0.25, 3e-4, 1.5e-7, 1e7, 1e20);
+        assertThat(ConfigWriter.yaml(Map.of("n", numbers)).lines().skip(1)).containsExactly("- 1", "- 0", "- -0.0",
+                "- -2", "- 0.25", "- 3.0e-4", "- 1.5e-7", "- 10000000", "- 1.0e+20");
+    }
+
     private static void same(Config config, TrainingRun run, Smoothing smoothing) {
         assertThat(config.get(TrainingRun.class)).isEqualTo(run);
         assertThat(config.get(Smoothing.class)).isEqualTo(smoothing);
