@@ -10,7 +10,6 @@ import dev.hone.objective.registry.Supervision;
 import dev.hone.train.choice.TrainingChoice;
 import dev.hone.train.run.Launcher;
 import dev.hone.train.run.MethodChoice;
-import dev.hone.train.settings.Methods;
 
 /** {@code hone train}: runs the command that fits the data, and chooses the settings that are open. */
 public final class InferredCommand extends Command {
@@ -19,7 +18,7 @@ public final class InferredCommand extends Command {
     @Override protected List<String> choosableKeys() { return TrainingChoice.choosableKeys(); }
 
     @Override public Command meant(List<String> words, Commands commands, String caller, Consumer<String> notes) {
-        Config given = Methods.reader(MethodChoice.SETTINGS).pick(reader().given(words, bare(words)));
+        Config given = Launcher.common(reader().given(words, bare(words)));
         Supervision found = MethodChoice.of(Models.names(notes).resolve(given), false);
         return announce(found, caller, new Invocation(commands.require(found.method()), words, List.of()), notes)
                 .command();

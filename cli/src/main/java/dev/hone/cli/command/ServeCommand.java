@@ -10,6 +10,7 @@ import dev.hone.hub.Hub;
 import dev.hone.model.GgufFolder;
 import dev.hone.model.head.RewardModel;
 import dev.hone.model.head.ScorerReading;
+import dev.hone.model.hub.Models;
 import dev.hone.model.hub.WeightFormat;
 import dev.hone.pipeline.io.LoadedModel;
 import dev.hone.pipeline.io.WeightSettings;
@@ -109,7 +110,7 @@ public final class ServeCommand extends Command {
         Map<String, String> images = call.get(WeightSettings.class).imageProcessor();
         Map<String, String> input = call.get(Settings.class).scorerInput();
         Supplier<Stream<Path>> folders = () -> Stream.concat(Stream.of(call.get(ModelSettings.class).model()),
-                call.get(Settings.class).models().values().stream().map(place -> GgufFolder.of(Hub.model(place))));
+                call.get(Settings.class).models().values().stream().map(place -> Models.folder(Hub.model(place))));
         ScorerReading.check(input, new Checks())
                 .require(images.isEmpty() || folders.get().anyMatch(ServeCommand::sees), "image_processor", images,
                         "no value, because each model reads only text", "Remove it, or serve a model that sees.")
@@ -171,7 +172,7 @@ public final class ServeCommand extends Command {
             String name = settings.servedModelName().orElseGet(() -> usualName(files.model()));
             add(models, name, files.model(), call, terminal);
             for (Map<String, String> more : List.of(settings.models(), settings.adapters())) {
-                more.forEach((other, place) -> add(models, other, GgufFolder.of(Hub.model(place)), call, terminal));
+                more.forEach((other, place) -> add(models, other, Models.folder(Hub.model(place)), call, terminal));
             }
             List<Route> routes = new ArrayList<>(OpenAiRoutes.of(models, metrics));
             routes.addAll(Pages.routes());

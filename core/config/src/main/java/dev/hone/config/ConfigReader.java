@@ -162,6 +162,12 @@ public final class ConfigReader {
         return bind(new YamlFile.Section(List.of(), given.place()), given);
     }
 
+    /** The mistakes for those keys that this reader does not know. */
+    @Internal
+    public List<Problem> unknown(YamlFile.Section given) {
+        return mistakes(given.raws().stream().filter(raw -> !knows(raw.name())).toList());
+    }
+
     /** Translates values from the words of another tool. */
     Dialect.Translation translate(List<Raw> raws) { return dialect.interpret(raws, keys, Map.of()); }
 

@@ -50,12 +50,23 @@ public final class HubConfig {
         if (!Files.isRegularFile(file) && AdapterFolder.isAdapter(folder)) {
             return read(AdapterFolder.baseFolder(folder));
         }
+        requireFolder(folder);
         if (!Files.isRegularFile(file)) {
-            throw new ModelException("no config.json in " + folder + ": expected a model folder in Hugging Face format"
-                    + (Files.isDirectory(folder) ? "" : "; the folder itself does not exist") + ". Give the folder that"
-                    + " holds config.json, the weights (*.safetensors) and tokenizer.json");
+            throw new ModelException("no config.json in " + folder + ": expected a model folder in Hugging Face format."
+                    + " Give the folder that holds config.json, the weights (*.safetensors) and tokenizer.json");
         }
         return readFile(file);
+    }
+
+    /** @throws ModelException if the path of a model is no folder */
+    @Internal
+    public static void requireFolder(Path folder) {
+        if (!Files.isDirectory(folder)) {
+            throw new ModelException((Files.exists(folder) ? folder + " is a file" : "there is no folder " + folder)
+                    + ", expected a model folder in Hugging Face format (config.json, *.safetensors, tokenizer.json), a"
+                    + " GGUF file, or a name on the hub. Such names have the form OWNER/NAME, as in"
+                    + " HuggingFaceTB/SmolLM2-135M-Instruct");
+        }
     }
 
     /** Reads another configuration file, such as {@code generation_config.json}. */

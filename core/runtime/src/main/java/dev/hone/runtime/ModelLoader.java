@@ -5,6 +5,7 @@ import dev.hone.config.Checks;
 import dev.hone.config.Internal;
 import dev.hone.config.LibraryCheck;
 import dev.hone.config.io.Log;
+import dev.hone.model.HubConfig;
 import dev.hone.model.ModelException;
 import dev.hone.model.hub.DTypeChoice;
 import dev.hone.model.hub.Models;
@@ -41,12 +42,16 @@ public final class ModelLoader {
         this.folder = folder;
     }
 
-    /** @param model a model or adapter folder, a GGUF file, or a name on the hub */
+    /** @param model the folder of a model, an adapter or a run, a GGUF file, or a name on the hub */
     public static ModelLoader of(String model) {
-        return new ModelLoader(() -> Models.names(Log.NOTICES).folder(model));
+        return new ModelLoader(() -> {
+            Path folder = Models.names(Log.NOTICES).folder(model);
+            HubConfig.requireFolder(folder);
+            return folder;
+        });
     }
 
-    /** @param model a model or adapter folder, or a GGUF file */
+    /** @param model the folder of a model, an adapter or a run, or a GGUF file */
     public static ModelLoader of(Path model) { return of(model.toString()); }
 
     /** @param name a model that Hone's Maven plugin has added to the resources of this program */

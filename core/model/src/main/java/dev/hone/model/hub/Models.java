@@ -43,14 +43,25 @@ public final class Models {
     private Models() {}
 
     /**
-     * The hub for settings that name a model. It rejects unsupported model families and accepts GGUF files as well as
-     * folders.
+     * The hub for settings that name a model. It rejects unsupported model families, and accepts every
+     * {@linkplain #folder path of a model}.
      */
     public static Hub names(Consumer<String> lines) {
         return Hub.here(lines).looking(folder -> {
             Families.requireKnown(folder);
             QuantisedFormat.of(folder); // refuses an unknown format before the weights are downloaded
-        }).opening(GgufFolder::of);
+        }).opening(Models::folder);
+    }
+
+    /** The folder of the model that a path means: that of a GGUF file, the model of a run, or else the path itself. */
+    @Internal
+    public static Path folder(Path path) {
+        Path ofRun = path.resolve("model");
+        return !holdsModel(path) && holdsModel(ofRun) ? ofRun : GgufFolder.of(path);
+    }
+
+    private static boolean holdsModel(Path folder) {
+        return Files.isRegularFile(folder.resolve("config.json")) || AdapterFolder.isAdapter(folder);
     }
 
     /**

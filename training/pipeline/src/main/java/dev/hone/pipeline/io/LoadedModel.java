@@ -27,13 +27,7 @@ import dev.hone.train.settings.ModelSettings;
 /** A model with its tokenizer and, if there is one, its chat template. */
 public record LoadedModel<M extends Model>(M model, ModelText text) implements AutoCloseable {
     /** @throws ModelException if the folder does not exist */
-    public static void requireFolder(Path folder) {
-        if (!Files.isDirectory(folder)) {
-            throw new ModelException((Files.exists(folder) ? folder + " is a file" : "there is no folder " + folder)
-                    + ", expected a model folder in Hugging Face format (config.json, *.safetensors, tokenizer.json), a GGUF file, or"
-                    + " the name of a model on the hub, such as HuggingFaceTB/SmolLM2-135M-Instruct");
-        }
-    }
+    public static void requireFolder(Path folder) { HubConfig.requireFolder(folder); }
 
     /**
      * Checks everything that is fast before it reads the weights. The template is a built-in name, a file, {@code

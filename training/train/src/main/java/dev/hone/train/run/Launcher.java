@@ -2,7 +2,9 @@ package dev.hone.train.run;
 
 import module java.base;
 import dev.hone.config.Config;
+import dev.hone.config.ConfigException;
 import dev.hone.config.ConfigReader;
+import dev.hone.config.YamlFile.Section;
 import dev.hone.environment.EnvironmentFactory;
 import dev.hone.environment.EpisodeLimits;
 import dev.hone.environment.EpisodePlayer;
@@ -70,7 +72,7 @@ public final class Launcher {
 
     /** @param bare keys that words without a flag fill */
     public static TrainingChoice choose(List<String> words, List<String> bare, TrainingChoice.Site site) {
-        Config common = Methods.reader(MethodChoice.SETTINGS).pick(commonReader().given(words, bare));
+        Config common = common(commonReader().given(words, bare));
         return choose(site.files().apply(common), Program.NONE, reader -> reader.parse(words, bare), site);
     }
 
@@ -84,7 +86,23 @@ public final class Launcher {
         ConfigReader plain = ConfigReader.of(MethodChoice.SETTINGS); // without the keys of other tools
         Map<String, Object> known = new LinkedHashMap<>(values);
         known.keySet().removeIf(key -> !plain.knows(key));
-        return DataCheck.resolve(Methods.reader(MethodChoice.SETTINGS).bind(known, ""), Models.names(notes));
+        return DataCheck.resolve(common(reader -> reader.bind(known, ""), () -> Section.of(values, "")),
+                Models.names(notes));
+    }
+
+    /** Reads the settings that determine the method, and ignores the others. */
+    public static Config common(Section given) { return common(reader -> reader.pick(given), () -> given); }
+
+    /** A misspelt key often causes the mistake, so the message also has the keys that no method knows. */
+    private static Config common(Function<ConfigReader, Config> read, Supplier<Section> all) {
+        try {
+            return read.apply(Methods.reader(MethodChoice.SETTINGS));
+        } catch (ConfigException wrong) {
+            List<ConfigReader> methods = Objectives.commands().stream().map(Methods::reader).toList();
+            throw new ConfigException(Stream.concat(commonReader().unknown(all.get()).stream()
+                    .filter(unknown -> methods.stream().noneMatch(method -> method.knows(unknown.key()))),
+                    wrong.problems().stream()).distinct().toList());
+        }
     }
 
     /** A resumed run keeps its method and its columns, because today's rules may choose others. */
@@ -101,7 +119,7 @@ public final class Launcher {
         return TimeAccount.planning(() -> earlier.during(() -> RunRules.of(earlier).during(() -> {
             TaskReader rows = MethodChoice.reader(common.with(columns));
             Supervision signal = stored.flatMap(Launcher::supervision)
-                    .orElseGet(() -> MethodChoice.of(common, program == Program.REWARDS, rows));
+                    .orElseGet(() -> MethodChoice.ofRun(common, program, rows, read));
             SettingChoice settings = new SettingChoice(stored.or(() -> Objectives.find(signal.method())).orElseThrow(),
                     read, site, fetched);
             boolean chats = program == Program.CHATS && signal == Supervision.DEMONSTRATIONS;
