@@ -25,8 +25,7 @@ public record Evaluated(Evaluation.Result details) {
 
     @Override public String toString() {
         List<String> lines = new ArrayList<>(List.of(details.headline()));
-        details.scores().forEach(score -> lines.addAll(score.lines()));
-        lines.addAll(details.fieldLines());
+        lines.addAll(details.lines());
         return String.join("\n", lines);
     }
 }

@@ -96,5 +96,5 @@ public record Evaluate(Map<String, Object> settings, List<NamedReward> checks) {
     public Evaluator evaluator() { return evaluator(System.err::println); }
 
     /** @param notes receives warnings about the questions */
-    Evaluator evaluator(Consumer<String> notes) { return evaluation(notes).evaluator(notes); }
+    Evaluator evaluator(Consumer<String> notes) { return evaluation(notes).withScore().evaluator(notes); }
 }

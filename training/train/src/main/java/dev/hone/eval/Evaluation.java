@@ -21,8 +21,6 @@ import dev.hone.reward.metric.Diversity;
 import dev.hone.reward.metric.SetMetric;
 import dev.hone.reward.registry.RewardRules;
 import dev.hone.reward.rule.AnswerRules;
-import dev.hone.reward.rule.FieldMatch;
-import dev.hone.runtime.classify.TextClassifier;
 import dev.hone.tensor.Engine;
 import dev.hone.text.data.Columns;
 import dev.hone.text.data.ExpectedAnswer;
@@ -30,21 +28,21 @@ import dev.hone.train.data.PromptText;
 import dev.hone.train.loop.Evaluator;
 import dev.hone.train.loop.ModelEvaluation;
 import dev.hone.train.offline.RewardQuality.Interval;
+import dev.hone.train.report.Metric;
 import dev.hone.train.report.RunVerdict;
 import dev.hone.train.report.WarningLog;
 import dev.hone.train.settings.ComparisonSettings;
 import dev.hone.train.settings.DataSettings;
 import dev.hone.train.settings.ModelSettings;
 import dev.hone.train.settings.RewardSettings;
-import dev.hone.train.verdict.VerdictRules;
 
 /**
  * Evaluates a model: generates answers to questions and scores them with rules, text metrics, reward models, services
  * or Java checks. Optionally compares the scores with another model or an earlier evaluation.
  */
 public final class Evaluation {
+    static final String REWARD_MODEL = "model";
     private static final String TOTAL = "reward";
-    private static final String REWARD_MODEL = "model";
     private static final String JUDGE = "judge";
 
     private final ModelSettings model;
@@ -64,6 +62,10 @@ public final class Evaluation {
     private final Set<String> unweighted = new HashSet<>();
     /** The name of the judge's win rate, which differs from that of the reward {@code judge}. */
     private final String judgeScore;
+    /** The meaning of the checks' sum in the verdict. */
+    private final Metric task;
+    /** Whether {@link #withScore} must still choose a score. */
+    private final boolean unscored;
 
     /**
      * @param given checks in Java
@@ -71,6 +73,13 @@ public final class Evaluation {
      */
     public Evaluation(ModelSettings model, DataSettings data, RewardSettings rewards, ComparisonSettings comparison,
             EvaluationSettings settings, JudgeSettings judge, List<NamedReward> given) {
+        this(model, data, rewards, comparison, settings, judge, given, given.isEmpty() && rewards.chosen().isEmpty()
+                ? DefaultScore.ofClassifier(model.model())
+                : Optional.empty());
+    }
+
+    private Evaluation(ModelSettings model, DataSettings data, RewardSettings rewards, ComparisonSettings comparison,
+            EvaluationSettings settings, JudgeSettings judge, List<NamedReward> checks, Optional<DefaultScore> usual) {
         this.model = model;
         boolean named = !settings.answerField().equals(ExpectedAnswer.FACT) && !settings.answerField().isEmpty();
         this.data = named ? data.withCompletionField(settings.answerField()) : data;
@@ -80,14 +89,14 @@ public final class Evaluation {
         this.judge = judge;
         this.chosen = rewards.chosen();
         this.costs = RewardSettings.chosen(settings.costModel(), settings.cost());
-        if (chosen.isEmpty() && given.isEmpty() && !TextClassifier.classes(model.model()).isEmpty()) {
-            given = List.of(NamedReward.of("accuracy", new FieldMatch(ExpectedAnswer.FACT, true)));
-        }
-        this.given = List.copyOf(given);
+        this.given = usual.map(score -> List.of(score.check())).orElse(List.copyOf(checks));
+        this.task = usual.map(DefaultScore::metric).orElse(Metric.REWARD);
         settings.format(); // refuses an unusable schema before a model opens
         this.decodings = Decoding.parse(settings.decodings());
         boolean judged = judge.judge().isPresent() || !judge.judgeUrl().isEmpty();
-        if (settings.allMetrics().isEmpty() && !judged) { rewards.require(given); }
+        boolean onlyChecks = settings.allMetrics().isEmpty() && !judged;
+        this.unscored = onlyChecks && chosen.isEmpty() && given.isEmpty();
+        if (onlyChecks && !unscored) { rewards.require(given); }
         Set<String> names = new TreeSet<>();
         chosen.forEach(each -> names.add(each.name()));
         given.forEach(each -> names.add(each.name()));
@@ -126,9 +135,18 @@ public final class Evaluation {
                         "fail_if_worse needs another model or an earlier evaluation to compare with.")
                 .require(compares || !judged, JUDGE, judge.label(), "before or earlier",
                         "A judge compares the answers of two models.")
-                .require(names.containsAll(settings.limits().keySet()), "min_score", settings.minScore(),
+                .require(unscored || names.containsAll(settings.limits().keySet()), "min_score", settings.minScore(),
                         "scores of this evaluation: " + String.join(", ", names))
                 .done();
+    }
+
+    /** If the settings name no score, this reads the questions and chooses one. */
+    @Internal
+    public Evaluation withScore() {
+        return unscored
+                ? new Evaluation(model, data, rewards, comparison, settings, judge, List.of(),
+                        Optional.of(DefaultScore.ofAnswers(model.model(), data)))
+                : this;
     }
 
     /**
@@ -167,6 +185,12 @@ public final class Evaluation {
                     before, wins, decodings);
         }
 
+        private Result withTotal(UnaryOperator<ScoreSummary> change) {
+            return new Result(answers, expected, others,
+                    scores.stream().map(score -> score.equals(total()) ? change.apply(score) : score).toList(),
+                    findings, after, before, wins, decodings);
+        }
+
         /** The sum of all checks, or the first score if there are fewer than two checks. */
         ScoreSummary total() {
             return scores.stream().filter(score -> score.name().equals(TOTAL)).findFirst().orElse(scores.getFirst());
@@ -176,25 +200,11 @@ public final class Evaluation {
         public Optional<Arena> arena() { return Arena.of(answers, others); }
 
         /** The verdict in one sentence, or the main score if there is nothing to compare with. */
-        public String headline() {
-            if (scores.isEmpty()) { return "No scores"; }
-            ScoreSummary score = total();
-            String name = score.name().equals(REWARD_MODEL) ? "the reward model's score" : score.name();
-            String value = ScoreSummary.number(score.value());
-            return score.other().map(other -> {
-                String change = " from " + ScoreSummary.number(other.value()) + " (" + VerdictRules.OTHER_MODEL
-                        + ") to " + value;
-                String moved = name + (other.difference() > 0 ? " rose" : " fell") + change;
-                return switch (other.verdict()) {
-                    case BETTER -> "The model became better: " + moved;
-                    case WORSE -> "The model became worse: " + moved;
-                    case NO_DIFFERENCE -> other.isUndirected()
-                            ? "Neither better nor worse: " + moved + ", but its weight is 0"
-                            : "No difference found: " + name + " is " + value + " and was "
-                                    + ScoreSummary.number(other.value());
-                };
-            }).orElse(score.judged() == 0 ? "No question has a score" : "Result: " + name + " is " + value);
-        }
+        public String headline() { return EvaluationText.headline(this); }
+
+        /** Whether a classifier has answered rows with known classes. */
+        @Internal
+        public boolean isOfClassifier() { return after.containsKey("calibration_error"); }
 
         /** The accuracy of each field of the answers, with the confusions. Questions without an expected answer are left out. */
         public FieldAccuracy fields() {
@@ -203,20 +213,9 @@ public final class Evaluation {
                     IntStream.of(known).mapToObj(i -> answers.get(i).finalAnswer()).toList());
         }
 
-        /** The lines of {@link #fields}, if the answers are classes or are scored by their fields. */
+        /** The scores for a terminal, and the {@link #fields} if the answers are classes or are scored by them. */
         @Internal
-        public List<String> fieldLines() {
-            Double error = after.get("calibration_error");
-            if (error == null && scores.stream().noneMatch(score -> score.name().matches("accuracy|field_match"))) {
-                return List.of();
-            }
-            List<String> lines = new ArrayList<>(fields().lines());
-            for (String name : List.of("answered_accuracy", "answered_share", "micro_f1", "calibration_error")) {
-                Optional.ofNullable(after.get(name))
-                        .ifPresent(value -> lines.addFirst(name.replace('_', ' ') + " " + ScoreSummary.number(value)));
-            }
-            return lines;
-        }
+        public List<String> lines() { return EvaluationText.lines(this); }
 
         /** Returns the score of a check or text metric. */
         public ScoreSummary score(String name) {
@@ -243,7 +242,9 @@ public final class Evaluation {
      * @param notes receives progress messages
      * @throws GateException if a score is below its limit, after the results are written
      */
-    public Result run(Consumer<String> notes) { return WarningLog.during(comparison.out(), notes, this::evaluate); }
+    public Result run(Consumer<String> notes) {
+        return WarningLog.during(comparison.out(), notes, withScore()::evaluate);
+    }
 
     private Result evaluate(Consumer<String> notes) {
         if (model.threads() > 0) { Engine.threads(model.threads()); }
@@ -256,12 +257,14 @@ public final class Evaluation {
             Responder.Decoded now = responder.answered(model.model(), decodings, notes);
             List<Question> questions = now.main().questions();
             Result compared = result(now, before, earlier.map(stored -> responder.rescored(stored, now.main())));
-            Result result = grouped(judged(compared, questions), questions);
+            Result scored = grouped(judged(compared, questions), questions);
+            EvaluationVerdict verdict = EvaluationVerdict.of(scored, questions, judgeScore, task);
+            Result result = scored.withTotal(verdict.total());
             warn(result.findings(), notes);
             Optional<String> other = comparison.before().or(settings::earlier).map(path -> Hub.named(path.toString()));
             EvaluationFiles.write(comparison.out(), result, now.main(), Hub.named(model.model().toString()), other);
             if (other.isPresent() || RunVerdict.read(comparison.out()).isPresent()) {
-                EvaluationVerdict.of(result, questions, judgeScore).write(comparison.out());
+                verdict.verdict().write(comparison.out());
             }
             EvaluationReport.page(result, name(model.model()),
                     comparison.before().or(settings::earlier).map(Evaluation::name))

@@ -15,10 +15,11 @@ final class EvaluationReport {
     private EvaluationReport() {}
 
     static ReportPage page(Evaluation.Result result, String model, Optional<String> other) {
+        String rows = EvaluationText.rows(result);
         ReportPage page = new ReportPage("Evaluation", result.headline()).subtitle(
                 model + other.map(name -> " compared with " + name).orElse("") + " · " + result.answers().size()
-                        + " questions");
-        page.table("Scores", result.scores().stream().map(EvaluationReport::scoreRow).toList());
+                        + " " + rows);
+        page.table("Scores", result.scores().stream().map(score -> scoreRow(score, rows)).toList());
         for (ScoreSummary score : result.scores()) {
             if (score.value() >= 0 && score.value() <= 1 && score.other().isPresent()) {
                 ScoreSummary.Other before = score.other().get();
@@ -26,18 +27,18 @@ final class EvaluationReport {
                         new ReportPage.Bar("now", score.value(), number(score.value()))));
             }
         }
-        if (!result.fieldLines().isEmpty()) {
+        if (!EvaluationText.fieldLines(result).isEmpty()) {
             FieldAccuracy accuracy = result.fields();
             page.table("Fields", accuracy.fields().stream().map(field -> row("field", field.name(), "accuracy",
-                    number(field.accuracy()), "questions", Integer.toString(field.rows()))).toList());
+                    number(field.accuracy()), rows, Integer.toString(field.rows()))).toList());
             page.table("Most frequent confusions", accuracy.confusions().stream().limit(MAX_LISTED)
                     .map(each -> row("field", each.field(), "expected", each.expected(), "found", each.found(),
-                            "questions", Integer.toString(each.count())))
+                            rows, Integer.toString(each.count())))
                     .toList());
         }
         result.arena().ifPresent(arena -> page.table("Reward and cost", arena.counts().entrySet().stream()
-                .map(count -> row("answers", count.getKey(), "questions", count.getValue().toString())).toList()));
-        page.table("Questions to check", result.findings().stream().map(finding -> row("questions",
+                .map(count -> row("answers", count.getKey(), rows, count.getValue().toString())).toList()));
+        page.table("Questions to check", result.findings().stream().map(finding -> row(rows,
                 Integer.toString(finding.count()), "problem", finding.what(), "where",
                 String.join(", ", finding.places()) + (finding.count() > finding.places().size() ? ", …" : "")))
                 .toList());
@@ -52,17 +53,17 @@ final class EvaluationReport {
         return page.folded().answers(other.isPresent() ? "Other answers" : "Answers", answers(result, rest));
     }
 
-    private static Map<String, String> scoreRow(ScoreSummary score) {
+    private static Map<String, String> scoreRow(ScoreSummary score, String rows) {
         Map<String, String> row = row("score", score.name(), "value", number(score.value()), "95 % interval",
                 score.interval().map(each -> number(each.low()) + " to " + number(each.high())).orElse(""),
-                "questions", score.judged() + " of " + score.questions());
+                rows, score.judged() + " of " + score.questions());
         score.other().ifPresent(other -> {
             row.put("before", number(other.value()));
             row.put("difference", (other.difference() > 0 ? "+" : "") + number(other.difference()) + " ("
                     + number(other.interval().low()) + " to " + number(other.interval().high()) + ")");
             row.put("result",
                     other.conclusion() + (other.verdict() == Verdict.NO_DIFFERENCE && other.needed().isPresent()
-                            ? String.format(Locale.ROOT, "; %,d questions needed", other.needed().getAsLong())
+                            ? String.format(Locale.ROOT, "; %,d %s could tell", other.needed().getAsLong(), rows)
                             : ""));
         });
         if (!score.settings().isEmpty()) { row.put("settings", score.settings()); }

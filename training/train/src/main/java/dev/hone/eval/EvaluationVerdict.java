@@ -17,31 +17,45 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** The verdict of an evaluation with two models. A judge decides, or else the checks, or else the first text metric. */
-final class EvaluationVerdict {
+/**
+ * The verdict of an evaluation with two models. A judge decides, or else the checks, or else the first text metric.
+ *
+ * @param total gives the deciding score the verdict's estimate of the needed rows, so that there is only one
+ */
+record EvaluationVerdict(Verdict verdict, UnaryOperator<ScoreSummary> total) {
     /** A text metric is the same if its interval is within this share of its value. */
     private static final double MARGIN = 0.05;
 
-    private EvaluationVerdict() {}
+    private EvaluationVerdict(Verdict verdict) { this(verdict, UnaryOperator.identity()); }
 
-    /** @param judge name of the judge's score */
-    static Verdict of(Evaluation.Result result, List<Question> questions, String judge) {
+    /**
+     * @param judge name of the judge's score
+     * @param task the meaning of the checks' sum
+     */
+    static EvaluationVerdict of(Evaluation.Result result, List<Question> questions, String judge, Metric task) {
         int[] paired = IntStream.range(0, questions.size()).filter(i -> result.others().get(i).isPresent()).toArray();
-        if (paired.length == 0) { return Verdict.unchecked("there are no answers of another model to compare with"); }
+        if (paired.length == 0) {
+            return new EvaluationVerdict(Verdict.unchecked("there are no answers of another model to compare with"));
+        }
         List<Question> asked = IntStream.of(paired).mapToObj(questions::get).toList();
         List<Answer> now = IntStream.of(paired).mapToObj(result.answers()::get).toList();
         List<Answer> before = IntStream.of(paired).mapToObj(i -> result.others().get(i).orElseThrow()).toList();
-        if (now.getFirst().scores().isEmpty()) { return ofTextMetric(result.total()); }
+        if (now.getFirst().scores().isEmpty()) { return new EvaluationVerdict(ofTextMetric(result.total())); }
         if (now.getFirst().scores().containsKey(judge)) {
-            return VerdictRules.ofEvaluation(measured(Metric.WINS, asked, before, _ -> Score.of(0.5)),
-                    measured(Metric.WINS, asked, now, answer -> answer.score(judge)),
-                    List.of(CheckResult.of(CheckName.GAMING, Status.REMARK, result.score(judge).settings())));
+            return new EvaluationVerdict(
+                    VerdictRules.ofEvaluation(measured(Metric.WINS, asked, before, _ -> Score.of(0.5)),
+                            measured(Metric.WINS, asked, now, answer -> answer.score(judge)),
+                            List.of(CheckResult.of(CheckName.GAMING, Status.REMARK, result.score(judge).settings()))));
         }
-        return VerdictRules.ofEvaluation(measured(Metric.REWARD, asked, before, Answer::total),
-                measured(Metric.REWARD, asked, now, Answer::total), List.of());
+        Measurement old = measured(task, asked, before, Answer::total);
+        Measurement answered = measured(task, asked, now, Answer::total);
+        Measurement after = result.isOfClassifier() ? answered.ofClassifier() : answered;
+        return new EvaluationVerdict(VerdictRules.ofEvaluation(old, after, List.of()),
+                score -> score.needing(VerdictRules.rowsNeeded(old, after)));
     }
 
     private static Verdict ofTextMetric(ScoreSummary score) {

@@ -179,6 +179,13 @@ public record ScoreSummary(String name, double value, Optional<Interval> interva
                 }, each.questions(), each.needed(), each.visible())), settings);
     }
 
+    /** Returns a copy with another estimate of the questions that would show a difference. */
+    ScoreSummary needing(OptionalLong needed) {
+        return new ScoreSummary(name, value, interval, questions, missing, other.map(each -> new Other(each.value(),
+                each.difference(), each.interval(), each.verdict(), each.questions(), needed, each.visible())),
+                settings);
+    }
+
     /** Returns a copy with these settings. */
     ScoreSummary with(String text) {
         return new ScoreSummary(name, value, interval, questions, missing, other, text);
@@ -191,18 +198,24 @@ public record ScoreSummary(String name, double value, Optional<Interval> interva
     public double atLeast() { return questions == 0 || judged() == 0 ? 0 : value * judged() / questions; }
 
     /** Returns the lines for the terminal. */
-    public List<String> lines() {
+    public List<String> lines() { return lines("questions", true); }
+
+    /**
+     * @param rows the name for the questions
+     * @param estimates whether a comparison without a result says how many are needed
+     */
+    List<String> lines(String rows, boolean estimates) {
         List<String> lines = new ArrayList<>();
         lines.add(judged() == 0
                 ? name + " has no value"
-                : String.format(Locale.ROOT, "%s %s%s, %d questions%s", name, number(value),
+                : String.format(Locale.ROOT, "%s %s%s, %d %s%s", name, number(value),
                         interval.map(
                                 each -> " (95 % interval " + number(each.low()) + " to " + number(each.high()) + ")")
                                 .orElse(""),
-                        judged(), settings.isEmpty() ? "" : " [" + settings + "]"));
+                        judged(), rows, settings.isEmpty() ? "" : " [" + settings + "]"));
         missing.forEach((reason, count) -> lines
-                .add("  " + count + " of " + questions + " questions have no score: " + reason));
-        other.ifPresent(each -> lines.add("  " + sentence(each)));
+                .add("  " + count + " of " + questions + " " + rows + " have no score: " + reason));
+        other.ifPresent(each -> lines.add("  " + sentence(each, estimates)));
         return lines;
     }
 
@@ -222,16 +235,14 @@ public record ScoreSummary(String name, double value, Optional<Interval> interva
         });
     }
 
-    private static String sentence(Other other) {
-        String difference = String.format(Locale.ROOT, "%s before, difference %s (%s to %s): %s", number(other.value()),
-                signed(other.difference()), signed(other.interval().low()), signed(other.interval().high()),
-                other.conclusion());
-        if (other.verdict() != Verdict.NO_DIFFERENCE) { return difference; }
-        return difference
+    private static String sentence(Other other, boolean estimates) {
+        String difference = String.format(Locale.ROOT, "%s before, difference %s (%s to %s)", number(other.value()),
+                signed(other.difference()), signed(other.interval().low()), signed(other.interval().high()));
+        if (other.verdict() != Verdict.NO_DIFFERENCE) { return difference + ": " + other.conclusion(); }
+        if (!estimates) { return difference; }
+        return difference + ": " + other.conclusion()
                 + (other.needed().isPresent()
-                        ? String.format(Locale.ROOT, "; about %,d questions are needed to detect a difference of this"
-                                + " size",
-                                other.needed().getAsLong())
+                        ? String.format(Locale.ROOT, "; about %,d questions could tell", other.needed().getAsLong())
                         : "")
                 + (other.visible() > 0
                         ? "; " + other.questions() + " questions can detect a difference of " + number(other.visible())

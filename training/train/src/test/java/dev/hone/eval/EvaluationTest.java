@@ -80,6 +80,25 @@ class EvaluationTest {
     }
 
     @Test
+    void withoutAScoreTheExpectedAnswersChooseOne() throws IOException {
+        String row = "{\"question\": \"Say %d.\", \"answer\": \"%s\"}\n";
+        Map<String, String> scores = Map.of("right_answers", "the harbour", "word_overlap",
+                "Your order is on its way, and it will arrive within three working days.");
+        for (Map.Entry<String, String> each : scores.entrySet()) {
+            Files.write(questions,
+                    IntStream.range(0, 6).mapToObj(i -> row.formatted(i, each.getValue() + i).strip()).toList());
+            Evaluation.Result found = evaluation(each.getKey()).with("before", Golden.path("runs", "init").toString())
+                    .with("min_score", Map.of(each.getKey(), "0")).run();
+            assertThat(found.scores()).extracting(ScoreSummary::name).containsExactly(each.getKey());
+            assertThat(found.score(each.getKey()).judged()).isEqualTo(6);
+            assertThat(folder.resolve(each.getKey()).resolve("verdict.json")).content()
+                    .contains(each.getKey().replace('_', ' ')).doesNotContain("mean reward");
+        }
+        Files.writeString(questions, "{\"question\": \"Why?\"}");
+        assertThatThrownBy(() -> evaluation("none").run()).hasMessageContaining("no row has an expected answer");
+    }
+
+    @Test
     void aCheckThatThrowsOnTheOtherModelIsReported() {
         Set<String> seen = Collections.synchronizedSet(new HashSet<>());
         Evaluation.Result found = evaluation("out").with("before", Golden.path("runs", "init").toString())
@@ -320,7 +339,7 @@ class EvaluationTest {
                 .hasMessageContaining("before or earlier");
         assertThatThrownBy(() -> evaluation("out").with("judge", Golden.path("runs", "init").toString()).run())
                 .isInstanceOf(ConfigException.class).hasMessageContaining("before or earlier");
-        assertThatThrownBy(() -> evaluation("out").run()).isInstanceOf(ConfigException.class)
-                .hasMessageContaining("reward");
+        assertThatThrownBy(() -> evaluation("out").with("min_score", Map.of("wrong", "0.9")).run())
+                .isInstanceOf(ConfigException.class).hasMessageContaining("scores of this evaluation: reward,");
     }
 }

@@ -28,6 +28,7 @@ public final class EvaluationStage implements Stage {
         DataSettings data = config.get(DataSettings.class);
         PromptText.require(data);
         PromptText.load(config.get(ModelSettings.class).model(), data.with(DataFolder.forEvaluation(data.inputs())));
+        evaluation(config).withScore();
     }
 
     @Override public Outcome perform(Config config, TrainingJob.RunContext context) {
@@ -56,8 +57,7 @@ public final class EvaluationStage implements Stage {
     private static void report(Evaluation.Result result, Config config, Consumer<String> out) {
         out.accept(result.headline());
         out.accept("");
-        result.scores().forEach(score -> score.lines().forEach(out));
-        result.fieldLines().forEach(out);
+        result.lines().forEach(out);
         result.arena().ifPresent(arena -> arena.counts().forEach((what, count) -> out.accept(what + ": " + count)));
         result.after().forEach((name, value) -> {
             if (!name.startsWith("diversity/")) { return; }
@@ -66,7 +66,7 @@ public final class EvaluationStage implements Stage {
                     ? String.format(Locale.ROOT, "%s: %.4f", name, value)
                     : String.format(Locale.ROOT, "%s: %.4f before, %.4f after", name, before, value));
         });
-        result.wins().ifPresent(wins -> out.accept(String.format(Locale.ROOT,
+        result.wins().filter(_ -> !result.isOfClassifier()).ifPresent(wins -> out.accept(String.format(Locale.ROOT,
                 "win rate by %s: %.1f %% of %d prompts (95 %% interval %.1f to %.1f %%), ties %.1f %%", wins.by(),
                 100 * wins.rate(), wins.pairs(), 100 * wins.interval().low(), 100 * wins.interval().high(),
                 100 * wins.ties())));

@@ -38,7 +38,7 @@ public enum AnswerForm {
     public boolean isSpecialist() { return this == LABELS || this == STRUCTURED; }
 
     /** Reads the first answer of each row. Rows with the same prompt and answer count once. */
-    static AnswerForm of(List<Sample> rows) {
+    public static AnswerForm of(List<Sample> rows) {
         List<List<Passage>> distinct = rows.stream()
                 .map(row -> Stream.concat(Stream.of(row.prompt()), row.answers().stream().limit(1)).toList()).distinct()
                 .toList();

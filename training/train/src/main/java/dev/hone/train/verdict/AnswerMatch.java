@@ -9,11 +9,13 @@ import dev.hone.reward.metric.Rouge;
 import dev.hone.reward.metric.Scripts;
 import dev.hone.reward.rule.AnswerRules;
 import dev.hone.text.Message;
+import dev.hone.text.data.Passage;
 import dev.hone.text.data.Sample;
 import dev.hone.text.data.file.JsonText;
 import dev.hone.text.template.ReplyFormat;
 import dev.hone.text.template.ReplyParts;
 import dev.hone.train.checkpoint.CheckpointJson;
+import dev.hone.train.report.Metric;
 import dev.hone.train.task.AnswerForm;
 import dev.hone.train.task.Task;
 import tools.jackson.databind.JsonNode;
@@ -33,18 +35,37 @@ public record AnswerMatch(AnswerForm form, List<String> labels) {
     private static final Pattern NUMBER = Pattern.compile("[-+]?\\d[\\d.,]*");
     private static final AnswerGrader GRADER = new AnswerGrader(0, 0);
 
-    static AnswerMatch of(Task task) {
-        return new AnswerMatch(task.answers(), task.answers() != AnswerForm.LABELS
+    static AnswerMatch of(Task task) { return of(task.answers(), task.sample()); }
+
+    public static AnswerMatch of(List<Sample> rows) { return of(AnswerForm.of(rows), rows); }
+
+    private static AnswerMatch of(AnswerForm form, List<Sample> rows) {
+        return new AnswerMatch(form, form != AnswerForm.LABELS
                 ? List.of()
-                : task.sample().stream().flatMap(row -> row.answers().stream().limit(1))
-                        .map(answer -> plain(answer.text()))
-                        .distinct().toList());
+                : answers(rows).map(AnswerMatch::plain).distinct().toList());
+    }
+
+    private static Stream<String> answers(List<Sample> rows) {
+        return rows.stream().flatMap(row -> row.answers().stream().limit(1)).map(Passage::text);
+    }
+
+    /** {@link Metric#EXACT} if replies to these rows are right or wrong, otherwise {@link Metric#OVERLAP}. */
+    public Metric metric(List<Sample> rows) {
+        boolean counted = form.isSpecialist() || form == AnswerForm.SHORT && !areFree(rows)
+                || answers(rows).map(ReplyFormat.DEFAULT::read).allMatch(AnswerMatch::hasResult);
+        return counted ? Metric.EXACT : Metric.OVERLAP;
+    }
+
+    /** The value of a reply in one of these two metrics; NaN without an accepted answer. */
+    public double grade(Metric metric, ReplyParts reply, List<ReplyParts> accepted) {
+        if (accepted.isEmpty()) { return Double.NaN; }
+        if (metric == Metric.OVERLAP) { return overlap(reply, accepted); }
+        return accepted.stream().anyMatch(answer -> isRight(reply, answer)) ? 1 : 0;
     }
 
     /** Whether the answers of some rows are sentences, which have many right wordings. */
     static boolean areFree(List<Sample> rows) {
-        List<String> answers = rows.stream().flatMap(row -> row.answers().stream().limit(1))
-                .map(answer -> ReplyFormat.DEFAULT.read(answer.text()).answer()).distinct().toList();
+        List<String> answers = answers(rows).map(text -> ReplyFormat.DEFAULT.read(text).answer()).distinct().toList();
         String all = String.join(" ", answers);
         return all.getBytes(StandardCharsets.UTF_8).length > SENTENCE_BYTES * answers.size()
                 && Scripts.words(all).size() >= SENTENCE_WORDS * answers.size();

@@ -70,6 +70,12 @@ public record Measurement(Metric task, Map<Metric, double[]> values, List<Reply>
         return new Measurement(task, values, replies, samples, examples, general, sources);
     }
 
+    /** The same measurement, if its replies are the classes of a classifier. */
+    public Measurement ofClassifier() {
+        return showing(replies.stream().map(reply -> new Scored(reply.prompt(), reply.expected(), reply.text())).toList())
+                .from(replies.stream().map(reply -> new Source(reply.row(), reply.origin())).toList());
+    }
+
     /** The places of all measured rows. */
     Set<Origin> origins() {
         return Stream.concat(replies.stream().map(Reply::origin), sources.stream().map(Source::origin))

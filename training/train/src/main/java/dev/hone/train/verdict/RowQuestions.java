@@ -172,15 +172,9 @@ final class RowQuestions {
         Map<Metric, double[]> values = new EnumMap<>(Metric.class);
         for (Metric metric : metrics) {
             values.put(metric, IntStream.range(0, answers.size())
-                    .mapToDouble(i -> value(metric, answers.get(i), questions.get(i).answers())).toArray());
+                    .mapToDouble(i -> match.grade(metric, answers.get(i), questions.get(i).answers())).toArray());
         }
         return values;
-    }
-
-    private double value(Metric metric, ReplyParts reply, List<ReplyParts> accepted) {
-        if (accepted.isEmpty()) { return Double.NaN; }
-        if (metric == Metric.OVERLAP) { return AnswerMatch.overlap(reply, accepted); }
-        return accepted.stream().anyMatch(answer -> match.isRight(reply, answer)) ? 1 : 0;
     }
 
     /** The values of the commonest training answer and of the nearest training row, for the first rows. */

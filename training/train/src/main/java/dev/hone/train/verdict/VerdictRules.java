@@ -58,13 +58,22 @@ public final class VerdictRules {
 
     /** @param remarks further results of the evaluation */
     public static Verdict ofEvaluation(Measurement before, Measurement after, List<CheckResult> remarks) {
-        return of(new Evidence(before, after, RowKind.HELD_OUT, Map.of(), false, remarks, OTHER_MODEL))
-                .written(Advice.NONE);
+        Evidence evidence = new Evidence(before, after, RowKind.HELD_OUT, Map.of(), false, remarks, OTHER_MODEL);
+        return of(evidence, after.scored().isEmpty() ? "questions" : "rows").written(Advice.NONE);
+    }
+
+    /** Estimates the number of rows that would decide the task; empty if these rows do, or if they are too few. */
+    public static OptionalLong rowsNeeded(Measurement before, Measurement after) {
+        return Difference.of(after.task(), before, after).stream()
+                .filter(change -> change.decision() == Decision.UNDECIDED).mapToLong(Difference::rowsNeeded)
+                .findFirst();
     }
 
     /** The checks that need no settings. */
-    static Findings of(Evidence evidence) {
-        return new VerdictRules(evidence, "questions").all(List.of(), Optional.empty(), List.of());
+    static Findings of(Evidence evidence) { return of(evidence, "questions"); }
+
+    private static Findings of(Evidence evidence, String rows) {
+        return new VerdictRules(evidence, rows).all(List.of(), Optional.empty(), List.of());
     }
 
     /** @param scorers the folders of the reward and cost models */
