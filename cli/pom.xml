@@ -18,6 +18,7 @@
     <dependency><groupId>dev.hone</groupId><artifactId>hone-pipeline</artifactId></dependency>
     <dependency><groupId>dev.hone</groupId><artifactId>hone-tracker</artifactId></dependency>
     <dependency><groupId>dev.hone</groupId><artifactId>hone-serve</artifactId></dependency>
+    <dependency><groupId>com.ibm.icu</groupId><artifactId>icu4j</artifactId></dependency>
     <!-- For environments of MCP servers; hone-environment has it only as an optional dependency. -->
     <dependency><groupId>io.modelcontextprotocol.sdk</groupId><artifactId>mcp</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>dev.hone</groupId><artifactId>hone-testkit</artifactId><scope>test</scope></dependency>

@@ -2,80 +2,87 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import module java.base;
+import dev.hone.cli.Terminal;
 import dev.hone.cli.main.Main;
 import dev.hone.hub.Hub;
 import dev.hone.testkit.ChildJvm;
 import dev.hone.testkit.Clone;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 
-/** The README's examples give the answers that it shows, with the published model. Without that model, it is skipped. */
+/**
+ * Each block of the README with the language {@code text} is the output of the block before it. Running them needs the
+ * published encoder in the cache of the hub, because tests use no network.
+ */
 @Tag("slow")
 class ReadmeTest {
     private static final String MODEL = "sentence-transformers/all-MiniLM-L6-v2";
+    private static final Pattern BLOCK = Pattern.compile("(?ms)^```(\\w*)\\n(.*?)^```");
+    private static final Pattern TIME = Pattern.compile("\\d[\\d.]* (s|min|h)\\b( \\d+ (s|min)\\b)?");
 
     @TempDir
-    static Path folder;
+    Path folder;
 
-    static final class Fetch {
-        static void main() { Hub.model(MODEL); }
-    }
+    private record Example(boolean java, String code, String output) {}
 
-    @BeforeAll
-    static void fetch() throws Exception {
-        Files.createSymbolicLink(folder.resolve("examples"), Clone.path("examples").toAbsolutePath());
-        assumeTrue(run(Fetch.class, List.of()).exitCode() == 0, MODEL + " cannot be fetched");
-    }
-
-    /** The other tests are offline. */
-    private static ChildJvm.Result run(Class<?> program, List<String> arguments) throws Exception {
-        ProcessBuilder builder = new ProcessBuilder(ChildJvm.command(program)).directory(folder.toFile());
-        builder.environment().remove("HF_HUB_OFFLINE");
-        return ChildJvm.run(builder, arguments.toArray(String[]::new));
-    }
-
-    /** The parts of a page that are the same in both languages: code blocks, and rows of the FAQ's table. */
-    private static List<String> parts(String regex) throws IOException {
-        List<List<String>> found = new ArrayList<>();
-        for (String page : List.of("README.md", "README.zh-CN.md")) {
-            found.add(Pattern.compile(regex).matcher(Files.readString(Clone.path(page))).results()
-                    .map(match -> match.group(1)).toList());
+    /** The command {@code hone} on a terminal of 100 columns. */
+    static final class OnScreen {
+        static void main(String[] words) {
+            System.exit(Main.run(List.of(words), new Terminal(new BufferedReader(Reader.nullReader()),
+                    new PrintStream(System.out, true, StandardCharsets.UTF_8),
+                    new PrintStream(System.err, true, StandardCharsets.UTF_8), false, true, false, () -> 100)));
         }
-        assertThat(found.getFirst()).isNotEmpty().isEqualTo(found.getLast());
-        return found.getFirst();
+    }
+
+    private static List<Example> examples(String page) throws IOException {
+        List<MatchResult> blocks = BLOCK.matcher(Files.readString(Clone.path(page))).results().toList();
+        return IntStream.range(1, blocks.size()).filter(i -> blocks.get(i).group(1).equals("text"))
+                .mapToObj(i -> new Example(blocks.get(i - 1).group(1).equals("java"), blocks.get(i - 1).group(2),
+                        blocks.get(i).group(2)))
+                .toList();
     }
 
     @Test
-    void theClassifierInJavaPrintsTheShownLines() throws Exception {
-        assertThat(Files.readString(Clone.path("examples/Tickets.java")))
-                .containsIgnoringWhitespaces(parts("(?s)```java\\n(.*?)```").toArray(String[]::new));
-        ChildJvm.Result result = run(Class.forName("Tickets"), List.of());
+    void bothLanguagesShowTheSameExamples() throws IOException {
+        List<Example> examples = examples("README.md");
+        assertThat(examples).isEqualTo(examples("README.zh-CN.md")).anyMatch(each -> each.code.contains("hone score"));
+        assertThat(Files.readString(Clone.path("examples/Tickets.java"))).containsIgnoringWhitespaces(
+                examples.stream().filter(Example::java).map(Example::code).toArray(String[]::new));
+    }
+
+    @Test
+    void theExamplesPrintTheShownOutput() throws Exception {
+        assumeTrue(Hub.cached(MODEL).isPresent(), MODEL + " is not in the cache");
+        Files.createSymbolicLink(folder.resolve("examples"), Clone.path("examples").toAbsolutePath());
+        for (Example example : examples("README.md")) {
+            String printed = example.java ? run(Class.forName("Tickets")) : commands(example.code);
+            assertThat(stable(printed)).as(example.code).isEqualTo(stable(example.output));
+        }
+    }
+
+    /** Leaves out times, and the accuracy of the random head, which can differ between processors. */
+    private static String stable(String text) {
+        return TIME.matcher(text).replaceAll("TIME").replaceAll("from \\d+ % \\(untrained\\)", "");
+    }
+
+    /** The output of the last command. The README shows fp32, which is not the default on every processor. */
+    private String commands(String block) throws IOException {
+        String output = "";
+        for (String line : block.replace("\\\n", "").lines().toList()) {
+            assertThat(line).startsWith("./hone ");
+            output = run(OnScreen.class, (line.replaceAll("^\\./hone | +#.*", "") + " --dtype fp32").split(" +"));
+        }
+        return output;
+    }
+
+    /** The results of a program, or its messages if it prints no results. */
+    private String run(Class<?> program, String... arguments) throws IOException {
+        ProcessBuilder builder = new ProcessBuilder(ChildJvm.command(program)).directory(folder.toFile());
+        builder.environment().put("HF_HUB_OFFLINE", "1");
+        ChildJvm.Result result = ChildJvm.run(builder, arguments);
         assertThat(result.exitCode()).as(result.errors()).isZero();
         assertThat(result.errors()).doesNotContain("SLF4J", "WARNING");
-        // The accuracy of the random head before the training can differ between processors.
-        UnaryOperator<String> stable = text -> text.replaceFirst("from \\d+ %", "");
-        assertThat(stable.apply(result.output())).isEqualTo(stable.apply(parts("(?s)```text\\n(.*?)```").getFirst()));
-    }
-
-    @Test
-    void theFaqGivesTheShownAnswers() throws Exception {
-        String output = "";
-        for (String line : parts("(?m)^\\./hone ((?:train|score) (?:.*\\\\\\n)*.*)")) {
-            ChildJvm.Result result = run(Main.class, List.of(line.split("[\\s\\\\]+")));
-            assertThat(result.exitCode()).as(result.errors()).isZero();
-            output = result.output();
-        }
-        List<String> questions = Files.readAllLines(Clone.path("examples/questions.csv"));
-        List<String> rows = new ArrayList<>();
-        for (String line : output.lines().toList()) {
-            JsonNode row = JsonMapper.shared().readTree(line);
-            rows.add(String.join(" | ", questions.get(rows.size() + 1), row.path("label").asString(),
-                    row.path("declined").asString()));
-        }
-        assertThat(rows).isEqualTo(parts("(?m)^\\| (.* \\| (?:true|false)) \\|$"));
+        return result.output().isEmpty() ? result.errors() : result.output();
     }
 }

@@ -35,7 +35,7 @@ public final class Failure {
     public int report(PrintStream err, Map<String, String> environment) {
         boolean traces = "1".equals(environment.get("HONE_DEBUG"));
         if (isMistake()) {
-            String message = String.valueOf(cause.getMessage());
+            String message = Terminal.withoutControls(String.valueOf(cause.getMessage()));
             // Errors of files and downloads need the real path, so that the user can repair the cache.
             boolean aboutFiles = cause instanceof HubException || cause instanceof UncheckedIOException;
             err.println("hone: " + (aboutFiles ? message : Hub.withNames(message)));

@@ -59,8 +59,8 @@ public final class Heartbeat implements AutoCloseable {
             }
         });
         // Results that go to a file or a pipe are not seen by the user.
-        return new Terminal(in, plain.interactive() ? new Watched(this, plain.out()) : plain.out(),
-                new Watched(this, plain.err()), plain.interactive(), plain.colours(), plain.width());
+        return new Terminal(in, plain.onScreen() ? new Watched(this, plain.out()) : plain.out(),
+                new Watched(this, plain.err()), plain.interactive(), plain.onScreen(), plain.colours(), plain.width());
     }
 
     /** Runs work during which other processes print to the same streams. It does not count as silence. */

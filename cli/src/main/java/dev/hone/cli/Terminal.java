@@ -6,18 +6,37 @@ import module java.base;
 import dev.hone.train.report.Interrupts;
 import dev.hone.train.report.ProgressLine;
 
-/** The streams of a command: results go to {@code out}, all other messages to {@code err}, both in UTF-8. */
-public record Terminal(BufferedReader in, PrintStream out, PrintStream err, boolean interactive, boolean colours,
-        int width) {
+/**
+ * The streams of a command: results go to {@code out}, all other messages to {@code err}, both in UTF-8.
+ *
+ * @param interactive whether standard input and standard output are a terminal
+ * @param onScreen whether standard output is a terminal
+ * @param width of a line; few commands need it, and finding it can start a process
+ */
+public record Terminal(BufferedReader in, PrintStream out, PrintStream err, boolean interactive, boolean onScreen,
+        boolean colours, IntSupplier width) {
     private static final int WIDTH = 100;
+    private static final Pattern CONTROLS = Pattern.compile("(?!\\r\\n)[\\p{Cc}&&[^\\n\\t]]");
 
     public static Terminal standard() {
         restoreStandardError();
         Console console = System.console();
         boolean interactive = console != null && console.isTerminal();
         boolean plain = System.getenv("NO_COLOR") != null || "dumb".equals(System.getenv("TERM"));
+        boolean onScreen = interactive || writesToTerminal();
         return new Terminal(reader(new FileInputStream(FileDescriptor.in)), stream(new Output()),
-                stream(new FileOutputStream(FileDescriptor.err)), interactive, interactive && !plain, columns());
+                stream(new FileOutputStream(FileDescriptor.err)), interactive, onScreen, interactive && !plain,
+                () -> columns(onScreen));
+    }
+
+    /** The JVM has no console if only standard input is redirected. */
+    private static boolean writesToTerminal() {
+        try {
+            String device = Files.readSymbolicLink(Path.of("/proc/self/fd/1")).toString();
+            return device.startsWith("/dev/pts/") || device.startsWith("/dev/tty");
+        } catch (IOException unknown) {
+            return false;
+        }
     }
 
     /**
@@ -40,7 +59,7 @@ public record Terminal(BufferedReader in, PrintStream out, PrintStream err, bool
 
     /** Other streams, which are not interactive. */
     public static Terminal of(InputStream in, PrintStream out, PrintStream err) {
-        return new Terminal(reader(in), out, err, false, false, WIDTH);
+        return new Terminal(reader(in), out, err, false, false, false, () -> WIDTH);
     }
 
     private static BufferedReader reader(InputStream in) {
@@ -51,9 +70,19 @@ public record Terminal(BufferedReader in, PrintStream out, PrintStream err, bool
         return new PrintStream(new BufferedOutputStream(out), true, StandardCharsets.UTF_8);
     }
 
-    private static int columns() {
-        String columns = System.getenv("COLUMNS");
-        return columns != null && columns.matches("[1-9]\\d{0,3}") ? Integer.parseInt(columns) : WIDTH;
+    /** Most shells do not export {@code COLUMNS}. */
+    private static int columns(boolean onScreen) {
+        return Optional.ofNullable(System.getenv("COLUMNS")).or(() -> onScreen ? sttyColumns() : Optional.empty())
+                .filter(columns -> columns.matches("[1-9]\\d{0,3}")).map(Integer::parseInt).orElse(WIDTH);
+    }
+
+    private static Optional<String> sttyColumns() {
+        try (BufferedReader size = new ProcessBuilder("stty", "size").redirectInput(new File("/dev/tty"))
+                .redirectError(ProcessBuilder.Redirect.DISCARD).start().inputReader(StandardCharsets.UTF_8)) {
+            return Optional.ofNullable(size.readLine()).map(line -> line.substring(line.indexOf(' ') + 1));
+        } catch (IOException unknown) {
+            return Optional.empty();
+        }
     }
 
     public Optional<String> readLine() {
@@ -64,7 +93,11 @@ public record Terminal(BufferedReader in, PrintStream out, PrintStream err, bool
         }
     }
 
-    public void note(String line) { err.println(line); }
+    /** Messages quote the user's data, so their control characters are removed. */
+    public void note(String line) { err.println(withoutControls(line)); }
+
+    /** Keeps line breaks and tabs. */
+    static String withoutControls(String text) { return CONTROLS.matcher(text).replaceAll(""); }
 
     /** Handles Ctrl-C from now on: a training run ends after its current step. */
     public Interrupts listen() {
@@ -74,25 +107,22 @@ public record Terminal(BufferedReader in, PrintStream out, PrintStream err, bool
 
     /** Prints a piece of a model's text without buffering. Control characters are removed on a terminal. */
     public void show(String piece) {
-        out.print(interactive ? piece.replaceAll("[\\p{Cntrl}&&[^\\n\\t]]", "") : piece);
+        out.print(onScreen ? withoutControls(piece) : piece);
         out.flush();
     }
 
-    public void result(String line) { out.println(line); }
+    public void result(String line) { out.println(onScreen ? withoutControls(line) : line); }
 
     /** A table of results, whose columns are the keys of the first row. */
     public void table(List<Map<String, String>> rows) { table(rows, false); }
 
     public void table(List<Map<String, String>> rows, boolean leftAligned) {
-        List<String> columns = rows.stream().limit(1).flatMap(row -> row.keySet().stream()).toList();
-        Map<String, Integer> widths = new HashMap<>();
-        columns.forEach(column -> widths.put(column, Math.max(Math.max(1, column.length()),
-                rows.stream().mapToInt(row -> row.getOrDefault(column, "").length()).max().orElse(0))));
-        Function<Function<String, String>, String> line = cells -> columns.stream()
-                .map(column -> ((leftAligned ? "%-" : "%") + widths.get(column) + "s").formatted(cells.apply(column)))
-                .collect(Collectors.joining("  ")).stripTrailing();
-        result(line.apply(column -> column));
-        rows.forEach(row -> result(line.apply(column -> row.getOrDefault(column, ""))));
+        TextTable.lines(rows, _ -> leftAligned, Integer.MAX_VALUE).forEach(this::result);
+    }
+
+    /** A table whose columns of texts are cut to fit the width of a line. */
+    public void fittedTable(List<Map<String, String>> rows, Set<String> texts) {
+        TextTable.lines(rows, texts::contains, width.getAsInt()).forEach(this::result);
     }
 
     /** The stream for the progress line of a run. Other messages go elsewhere. */

@@ -270,13 +270,13 @@ gate:
 
 evaluate:
   summary: ask a model questions, score the answers, and compare them with another model's
-  usage: '--model DIR [--before DIR | --earlier DIR] --data QUESTIONS --out DIR --reward NAMES | --metrics NAMES [--key value …]'
+  usage: '--model DIR [--before DIR | --earlier DIR] --data QUESTIONS --out DIR [--reward NAMES] [--key value …]'
   purpose: |
     Scores the answers by the rewards of docs/rewards.md and by text metrics. Each score has a 95 % interval. With
     before (another model) or earlier (the folder of an earlier evaluation) it reports whether the model became
     better or worse. If it finds no difference, it estimates how many questions are needed to detect one. With
     min_score or fail_if_worse, a failed check gives exit code 2. Writes evaluation.json, answers.jsonl and
-    report.html. See docs/evaluation.md.
+    report.html. Without a reward or a metric, it compares the answers with the expected ones. See docs/evaluation.md.
   examples:
     - hone evaluate --model runs/bot/model --data questions.jsonl --reward exact_match --min_score exact_match=0.8 --out runs/eval
     - hone evaluate --model runs/ppo/model --before runs/chat/model --data held-out.jsonl --reward_model runs/reward/model --out runs/eval
@@ -325,7 +325,7 @@ pipeline:
   examples:
     - hone pipeline examples/pipeline.yaml
     - hone pipeline examples/pipeline.yaml --resume
-    - hone pipeline examples/pipeline.yaml --from ppo
+    - hone pipeline examples/pipeline.yaml --from dpo
 
 recipe:
   summary: run a classic RLHF recipe on a published model, or list the recipes
@@ -348,7 +348,7 @@ sweep:
     log scale) or a list (8,16,32). After each part of the run only the best third continues, from its
     checkpoints; with --reduction_factor 1 all trials run to the end. The output is a table, a page with all
     curves, the best model and its command. Ctrl-C stops the sweep and --resume continues it. In a YAML file,
-    command: names the method. See docs/sweep.md.
+    command: names the method. See docs/pipeline.md.
   examples:
     - hone sweep sft --model models/base --data train.jsonl --eval_split 0.1 --out runs/sweep --learning_rate 1e-5..1e-3:log
     - hone sweep dpo --model models/chat --data pairs.jsonl --eval_split 0.1 --out runs/sweep --beta 0.05,0.1,0.3
@@ -479,21 +479,21 @@ label:
     - hone label --data tasks.jsonl --judge 'judge(url=http://localhost:8000/v1, temperature=1)' --dialogues 500
 
 score:
-  summary: log-probs, perplexity or rewards of given texts
-  usage: '--model DIR | --reward DIR --data FILE [--out FILE] [--key value …]'
+  summary: classes, rewards or log-probs of given texts
+  usage: '--model DIR --data FILE [--out FILE] [--key value …]'
   purpose: |
-    Scores each row of the data: prompts with completions, conversations, or texts. The output has one JSON object
-    per row: messages or text; the scored tokens and token_ids with their logprobs in nats; logprob, their sum;
-    token_count; perplexity; truncated, if the row was longer than the model's maximum; source, the file and row.
-    A summary goes to standard error.
-    With --reward, the output has the scores of a reward model instead: score, or scores by label. Pairs have
-    chosen, rejected and margin. The summary then contains the model's accuracy with a 95 % interval, its
-    calibration, and the accuracy of two rules that do not read the text (always the longer completion, always
-    the first).
+    Scores each row of the data: texts, prompts with completions, conversations, or pairs. A terminal gets a table.
+    Files and pipes get one JSON object per row, whose source is the file and row. A summary goes to standard error.
+    A classifier gives label, probability and, with a threshold, declined.
+    A reward model gives score, or scores by label. Pairs have chosen, rejected and margin. The summary then has the
+    model's accuracy with a 95 % interval, its calibration, and the accuracy of two rules that do not read the text
+    (always the longer completion, always the first).
+    A language model gives the scored tokens and token_ids with their logprobs in nats; logprob, their sum;
+    token_count; perplexity; and truncated, if the row was longer than the model's maximum.
   examples:
-    - hone score --model runs/chat/model --data test.jsonl --out scores.jsonl
+    - hone score --model runs/faq/model --data examples/questions.csv
+    - hone score --model runs/reward/model --data pairs.jsonl --out scores.jsonl
     - hone score --model models/base --data essays.txt.jsonl --score all --dtype fp32
-    - hone score --reward runs/reward/model --data pairs.jsonl --out scores.jsonl
 
 new:
   summary: create an untrained model, or add tokens to a trained one
@@ -615,12 +615,12 @@ config:
 methods:
   sft:
     data: demonstrations
-    result: results.md#quickstart
+    result: results.md#e2e
     use: |-
       Use it if you have examples of good completions. It is the usual first step before all other methods.
   gkd:
     data: demonstrations
-    result: recipes.md#distil
+    result: results.md#demonstrations
     optimum: true
     use: |-
       Use it if you have a larger model with the same tokenizer. The student learns more from each token than
@@ -650,19 +650,19 @@ methods:
       Use it if you have a larger model with a different tokenizer.
   dpo:
     data: pairs
-    result: recipes.md#preferences
+    result: results.md#demonstrations
     optimum: true
     use: |-
       Use it if you have pairs of a better and a worse completion. Run hone sft on the better completions first.
   cpo:
     data: pairs
-    result: recipes.md#preferences
+    result: results.md#demonstrations
     use: |-
       Use it if you have preference pairs and no memory or time for a reference model. The cross-entropy term
       keeps the chosen completions likely.
   simpo:
     data: pairs
-    result: recipes.md#preferences
+    result: results.md#demonstrations
     optimum: true
     use: |-
       Use it if you have preference pairs, and completions must not become longer: rewards are means per token.
@@ -678,7 +678,7 @@ methods:
       hone dpo.
   kto:
     data: labelled
-    result: recipes.md#preferences
+    result: results.md#demonstrations
     use: |-
       Use it if you have completions that are labelled good or bad, instead of pairs. The two classes can have
       different sizes.
@@ -699,7 +699,7 @@ methods:
       hone generate and hone chat use the learned Q heads.
   reward:
     data: pairs
-    result: results.md#quickstart
+    result: results.md#e2e
     use: |-
       Use it if you need a reward model for hone ppo, grpo and other methods. Test it with hone gate before you
       use it.
@@ -709,7 +709,7 @@ methods:
       Use it if you need a reward model that can also score unfinished completions.
   reward-ranked:
     data: ranked
-    result: recipes.md#instruct-gpt
+    result: results.md#demonstrations
     use: |-
       Use it if you need a reward model, and more than two completions of each prompt are ranked or scored.
   reward-regression:
@@ -724,7 +724,7 @@ methods:
       With a text and the name of its class in each row, it trains a classifier.
   cost:
     data: safety
-    result: recipes.md#safe-rlhf
+    result: results.md#demonstrations
     use: |-
       Use it if you need a cost model for hone ppo-lag, and have pairs with safety labels.
   prm:
@@ -733,14 +733,14 @@ methods:
       Use it if you need a reward model that finds wrong steps, and the steps of your solutions are labelled.
   ppo:
     data: questions
-    result: recipes.md#sentiment
+    result: results.md#demonstrations
     optimum: true
     use: |-
       Use it if you have a reward model, or rewards for single tokens. The critic needs more generations than
       hone grpo or hone rloo.
   ppo-lag:
     data: questions
-    result: recipes.md#safe-rlhf
+    result: results.md#demonstrations
     optimum: true
     flags: ' --cost_model runs/cost/model'
     use: |-
@@ -751,7 +751,7 @@ methods:
       Use it instead of ppo if the policy starts to write unnatural text.
   grpo:
     data: questions
-    result: recipes.md#arithmetic
+    result: results.md#demonstrations
     optimum: true
     use: |-
       Use it if you have a rule or a reward model that scores completions. It needs no critic.
@@ -806,7 +806,7 @@ methods:
       Use it if each step must stay within a limit for the KL divergence. A step takes much longer than with ppo.
   raft:
     data: questions
-    result: recipes.md#hh-rlhf
+    result: results.md#demonstrations
     use: |-
       Use it if you have a reward and want the stable loss of hone sft. The policy can lose variety quickly.
   rft:

@@ -35,7 +35,7 @@ class BadModelTest {
         args.addAll(switch (command) {
             case "generate" -> List.of("--prompt", "a");
             case "chat" -> List.of();
-            case "sft" -> List.of("--data", rows.toString(), "--out", folder.resolve("out").toString());
+            case "sft", "train" -> List.of("--data", rows.toString(), "--out", folder.resolve("out").toString());
             default -> List.of("--data", rows.toString());
         });
         return Cli.withInput("a\n", args.toArray(String[]::new));
@@ -51,6 +51,17 @@ class BadModelTest {
     @ValueSource(strings = {"sft", "data", "generate", "chat", "score"})
     void aMissingFolder(String command) throws IOException {
         refused(run(command, folder.resolve("nowhere")), "there is no folder", "nowhere", "on the hub");
+    }
+
+    @Test
+    void aNameWithoutItsOwner() throws IOException {
+        refused(run("train", Path.of("all-MiniLM-L6-v2")), "there is no folder all-MiniLM-L6-v2", "OWNER/NAME");
+    }
+
+    @Test
+    void anUnknownFlagIsNamedWithTheMissingOne() {
+        Cli cli = Cli.model("train", "--data", "rows.jsonl", "--output", "runs/x", "--beta", "0.1");
+        refused(cli, "2 mistakes", "output: found an unknown key", "Did you mean out?", "out: found no value");
     }
 
     @ParameterizedTest
@@ -114,7 +125,7 @@ class BadModelTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"sft", "generate", "chat", "score"})
+    @ValueSource(strings = {"sft", "generate", "chat"})
     void aModelThatScoresIsNoneThatWrites(String command) throws IOException {
         Path model = copy();
         for (String file : List.of("config.json", "model.safetensors")) {

@@ -190,13 +190,25 @@ class RewardScoreTest {
     }
 
     @Test
+    void aTerminalGetsATableFromEveryKindOfModel() throws IOException {
+        assertThat(Cli.onScreen("score", "--model", model.toString(), rows(PAIRS).toString()).lines())
+                .satisfiesExactly(line -> assertThat(line).matches("prompt +chosen +rejected +margin +correct"),
+                        line -> assertThat(line).matches("One\\? +Two\\. +Three, I think\\. +-?\\d\\.\\d{3} +(yes|no)"),
+                        line -> assertThat(line).startsWith("Four?"));
+        String texts = rows("{\"prompt\": \"One?\", \"completion\": \"Two\\u001b[2J\"}").toString();
+        Map.of(model, "score", Cli.MODEL, "tokens +logprob +perplexity").forEach((each, figures) -> assertThat(
+                Cli.onScreen("score", "--model", each.toString(), texts).out())
+                .matches("prompt +text +" + figures + "\\ROne\\? +Two \\[2J[ \\d.-]+\\R"));
+    }
+
+    @Test
     void whatCannotBeScoredIsRefusedInWords() throws IOException {
         Path data = rows(
                 "{\"messages\": [{\"role\": \"assistant\", \"content\": \"Ho\"}, {\"role\": \"user\", \"content\": \"Hi\"}]}");
         assertThat(score(data, "--chat_template", "chatml").refusal()).contains("line 1",
                 "ends with a message of the user");
         assertThat(score(rows("{\"text\": \"a\"}"), "--score", "all").refusal()).contains("score",
-                "no value together with reward");
+                "no value for a reward model");
         assertThat(score(rows("{\"text\": \"a\"}"), "--model", model.toString()).refusal()).contains("reward",
                 "no value together with model");
         assertThat(Cli.run("score", data.toString()).refusal()).contains("model", "a model folder");

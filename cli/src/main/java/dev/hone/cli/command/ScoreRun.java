@@ -1,11 +1,14 @@
 package dev.hone.cli.command;
 
+import static dev.hone.train.report.ReportPage.row;
+
 import module java.base;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.head.Scorer;
 import dev.hone.pipeline.io.LoadedModel;
 import dev.hone.pipeline.io.Results;
 import dev.hone.pipeline.score.ScoreSettings;
+import dev.hone.pipeline.score.ScoredRow;
 import dev.hone.text.DataException;
 import dev.hone.text.Message;
 import dev.hone.text.data.Dataset;
@@ -44,12 +47,13 @@ final class ScoreRun {
         this.cut = model.encoder(EncodeOptions.of(mode, window));
     }
 
-    void into(Results results) {
+    void into(Consumer<List<ScoredRow>> results) {
         for (int from = 0; from < dataset.size(); from += ROWS) {
             int first = from;
             List<Row> rows = IntStream.range(from, Math.min(dataset.size(), from + ROWS)).parallel()
                     .mapToObj(this::encoded).toList();
             List<Scorer.Score> scores = scorer.score(rows.stream().map(Row::encoded).toList());
+            List<ScoredRow> batch = new ArrayList<>();
             for (int i = 0; i < rows.size(); i++) {
                 if (!Double.isFinite(scores.get(i).total())) {
                     throw new NonFiniteException(dataset.samples().get(first + i).origin() + ": its log-probability is "
@@ -60,8 +64,9 @@ final class ScoreRun {
                 total += scores.get(i).total();
                 truncated += rows.get(i).truncated() ? 1 : 0;
                 unscored += scores.get(i).tokens() == 0 ? 1 : 0;
-                results.write(json(first + i, rows.get(i), scores.get(i)));
+                batch.add(result(first + i, rows.get(i), scores.get(i)));
             }
+            results.accept(batch);
         }
     }
 
@@ -77,7 +82,7 @@ final class ScoreRun {
         }
     }
 
-    private Map<String, Object> json(int number, Row row, Scorer.Score score) {
+    private ScoredRow result(int number, Row row, Scorer.Score score) {
         List<TokenView.Shown> tokenViews = TokenView.of(row.encoded(), model.tokenizer()).tokens();
         Sample sample = dataset.samples().get(number);
         boolean turns = !sample.messages().isEmpty();
@@ -90,7 +95,9 @@ final class ScoreRun {
                 score.logProbs(), "logprob", score.total(), "token_count", score.tokens());
         score.perplexity().ifPresent(perplexity -> json.put("perplexity", perplexity));
         json.put("truncated", row.truncated());
-        return json;
+        return new ScoredRow(json, ScoredRow.texts(sample, "prompt", "text"),
+                row("tokens", Integer.toString(score.tokens()), "logprob", ScoredRow.number(score.total()),
+                        "perplexity", score.perplexity().map(ScoredRow::number).orElse("")));
     }
 
     String summary() {

@@ -38,6 +38,7 @@ import dev.hone.cli.quickstart.QuickstartCommand;
 import dev.hone.cli.recipe.RecipeCommand;
 import dev.hone.cli.sweep.SweepCommand;
 import dev.hone.config.Config;
+import dev.hone.config.Internal;
 import dev.hone.model.hub.Models;
 import dev.hone.objective.registry.Objectives;
 import dev.hone.tensor.EngineStart;
@@ -108,7 +109,8 @@ public final class Main {
         return run(args, Terminal.of(in, out, err));
     }
 
-    private static int run(List<String> args, Terminal terminal) {
+    @Internal
+    public static int run(List<String> args, Terminal terminal) {
         try {
             int code = dispatch(args, terminal);
             terminal.out().flush();
@@ -127,7 +129,8 @@ public final class Main {
         boolean all = words.contains(ALL);
         Optional<String> name = words.stream().filter(word -> !word.equals(ALL)).findFirst();
         if (name.isEmpty()) { return (all ? commands.help() : commands.shortHelp()) + PluginCommands.help(COMMANDS); }
-        return all ? commands.help(name.get(), terminal.width()) : commands.shortHelp(name.get(), terminal.width());
+        int width = terminal.width().getAsInt();
+        return all ? commands.help(name.get(), width) : commands.shortHelp(name.get(), width);
     }
 
     private static int dispatch(List<String> args, Terminal terminal) {

@@ -123,7 +123,7 @@ class ClassifierCommandsTest {
     @Test
     void aClassifierIsComparedWithTheOneThatHasServed() throws IOException {
         String data = classes(30);
-        assertThat(train(data).lines()).hasSizeLessThan(14).noneMatch(line -> line.contains("reward-bins"));
+        assertThat(train(data).lines()).hasSizeLessThan(13).noneMatch(line -> line.contains("reward-bins"));
         Files.move(folder.resolve("run"), folder.resolve("served"));
         ModelVersion served = ModelVersion.of("router", folder.resolve("served/model"));
         for (String label : List.of("x", "y")) {
@@ -145,6 +145,34 @@ class ClassifierCommandsTest {
                 .contains("verdict: unchecked: the replaced model has learned all these rows");
         Files.writeString(folder.resolve("served/model/notes.txt"), "changed");
         assertThat(train(data + "," + at("x#classes"), gate)).contains("is missing here or has changed");
+    }
+
+    @Test
+    void theOutputIsForPeople() throws IOException {
+        assertThat(train(classes(30), "--decline_below", "0.5").lines()).hasSizeLessThan(13);
+        String data = table("te\u009bxt", 2, row -> row == 0 ? text(0) : "\u001b[2J\u009b" + "包".repeat(90));
+        Cli shown = Cli.onScreen("score", "--model", at("run"), "--data", data);
+        assertThat(shown.code()).as(shown.err()).isZero();
+        assertThat(shown.lines()).hasSize(3);
+        assertThat(shown.lines().getFirst()).matches("text +answer +confidence +declined").hasSize(80);
+        assertThat(shown.lines().get(1)).matches(text(0) + " +x +[01]\\.\\d\\d +no");
+        assertThat(shown.out() + shown.err()).doesNotContain("\u001b", "\u009b");
+        assertThat(Cli.onScreen("score", "--model", at("run"), "--data", data, "--out", at("scores.jsonl")).out())
+                .isEmpty();
+        assertThat(folder.resolve("scores.jsonl")).hasContent(Cli.run("score", "--reward", at("run/model"), data).out());
+        try (LocalClassifier ofRun = ModelLoader.of(at("run")).classifier()) {
+            assertThat(ofRun.answer(text(1))).isEqualTo("y");
+        }
+
+        Files.move(folder.resolve("run"), folder.resolve("old"));
+        train(table("text,label", 30, row -> text(row) + "," + List.of("x", "z", "y").get(row % 3)));
+        Cli compared = Cli.run("evaluate", "--model", at("run"), "--before", at("old"), "--out", at("evaluation"),
+                "--data", table("text,label", 6, row -> text(row == 5 ? 1 : 3 * row) + (row == 5 ? ",y" : ",x")));
+        assertThat(compared.code()).as(compared.err()).isZero();
+        assertThat(compared.out()).startsWith("Too few rows to tell: accuracy is 0.833 and was 1.000")
+                .containsOnlyOnce("could tell").doesNotContain("question", "reward", "win rate", "collapse", "words");
+        String needed = compared.out().replaceAll("(?s).*about (\\d+ rows could tell).*", "$1");
+        assertThat(folder.resolve("evaluation/report.html")).content().contains(needed);
     }
 
     @Test

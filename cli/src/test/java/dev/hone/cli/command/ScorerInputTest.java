@@ -82,7 +82,7 @@ class ScorerInputTest {
     @Test
     void aLanguageModelRefusesTheSetting() {
         assertThat(Cli.model("score", "--data", "rows.jsonl", "--scorer_input", "format=pair").refusal())
-                .contains("scorer_input", "together with model");
+                .contains("scorer_input", "for a language model");
         assertThat(Cli.model("serve", "--port", "0", "--scorer_input", "format=pair").refusal())
                 .contains("scorer_input", "no model has a score head");
     }

@@ -3,6 +3,7 @@ package dev.hone.cli.main;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
+import dev.hone.cli.Terminal;
 import dev.hone.testkit.ExitCode;
 import dev.hone.testkit.Golden;
 
@@ -13,11 +14,19 @@ public record Cli(ExitCode exit, String out, String err) {
 
     public static Cli run(String... args) { return withInput("", args); }
 
-    public static Cli withInput(String input, String... args) {
+    public static Cli withInput(String input, String... args) { return run(input, false, args); }
+
+    /** As if standard output were a terminal of 80 columns. */
+    public static Cli onScreen(String... args) { return run("", true, args); }
+
+    private static Cli run(String input, boolean onScreen, String[] args) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ByteArrayOutputStream err = new ByteArrayOutputStream();
-        int code = Main.run(List.of(args), new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8)),
-                new PrintStream(out, true, StandardCharsets.UTF_8), new PrintStream(err, true, StandardCharsets.UTF_8));
+        int code = Main.run(List.of(args),
+                new Terminal(new BufferedReader(new StringReader(input)),
+                        new PrintStream(out, true, StandardCharsets.UTF_8),
+                        new PrintStream(err, true, StandardCharsets.UTF_8), false, onScreen, false,
+                        () -> onScreen ? 80 : 100));
         String errors = err.toString(StandardCharsets.UTF_8);
         return new Cli(new ExitCode(code, errors), out.toString(StandardCharsets.UTF_8), errors);
     }

@@ -53,15 +53,18 @@ public final class ScoreConfig {
      * @throws ModelException if the folder contains a model or adapter with a score head instead of a language model
      */
     public static void requireNone(Path folder) {
-        boolean scores = AdapterFolder.isAdapter(folder)
-                ? AdapterFolder.scores(folder)
-                : scores(HubConfig.read(folder));
-        if (scores) {
+        if (isIn(folder)) {
             throw new ModelException("the model in " + folder + " scores texts (" + SCORES + " in its configuration),"
                     + " expected one that writes text. Use it with hone score or as a reward; it cannot chat or be"
                     + " trained as a policy");
         }
         if (!AdapterFolder.isAdapter(folder)) { ScoreFormat.requireSupported(HubConfig.read(folder)); }
+    }
+
+    /** Whether a folder contains a model or an adapter with a score head. */
+    @Internal
+    public static boolean isIn(Path folder) {
+        return AdapterFolder.isAdapter(folder) ? AdapterFolder.scores(folder) : scores(HubConfig.read(folder));
     }
 
     /** Whether the configuration belongs to a model with a score head. */

@@ -1,5 +1,7 @@
 package dev.hone.pipeline.score;
 
+import static dev.hone.train.report.ReportPage.row;
+
 import module java.base;
 import dev.hone.config.Checks;
 import dev.hone.config.ConfigReader;
@@ -52,9 +54,11 @@ public final class RewardRun {
 
     /**
      * Scores all data and prints a summary.
+     *
+     * @param results receives the rows in batches
      */
     public static void run(RewardData data, ModelSettings files, WeightFormat format, ScoreSettings settings,
-            LabelledSettings labelled, Results results, Consumer<String> notes) {
+            LabelledSettings labelled, Consumer<List<ScoredRow>> results, Consumer<String> notes) {
         new Checks()
                 .require(labelled.similarPromptPairs() == 0, "similar_prompt_pairs", labelled.similarPromptPairs(),
                         "0, for scoring")
@@ -83,7 +87,7 @@ public final class RewardRun {
         try (LoadedModel<RewardModel> model = LoadedModel.reward(files, WeightFormat.AUTO, settings.chatTemplate(),
                 settings.chatTemplateKwargs(), settings.scorerInput(), notes)) {
             RewardRun run = new RewardRun(model, pairs, settings, files.text(), notes);
-            RewardQuality quality = run.pairs(labelled, results);
+            RewardQuality quality = run.pairs(labelled, ScoredRow.into(results));
             SpoiledWins spoiled = SpoiledWins.of(run.scorer, run.encoder(labelled), pairs.dataset().samples(),
                     SpoiledWins.MOST_ANSWERS, () -> {});
             notes.accept(spoiled.render());
@@ -104,24 +108,28 @@ public final class RewardRun {
         this.bins = scorer.meaning().kind() == ScoreMeaning.Kind.BINS;
     }
 
-    private RewardQuality pairs(LabelledSettings labelled, Results results) {
+    private RewardQuality pairs(LabelledSettings labelled, Consumer<List<ScoredRow>> results) {
         if (labels.size() != 1 && !bins) {
             throw new ModelException("the model gives " + labels.size() + " scores (" + String.join(", ", labels)
                     + "), expected a single score to compare answers: use a reward model with one label, or score"
                     + " the answers separately");
         }
         EncodedDataset pairs = encoder(labelled).encode(data.dataset(), DataKind.PREFERENCES);
-        score(pairs, 2, (number, scores) -> {
-            Example row = pairs.examples().get(number);
+        score(pairs, 2, results, (number, scores) -> {
+            Example example = pairs.examples().get(number);
             Origin origin = pairs.origins().get(number);
             RewardQuality.Pair pair = new RewardQuality.Pair(scorer.meaning().number(scores.getFirst()),
                     scorer.meaning().number(scores.getLast()),
-                    row.answerLength(0), row.answerLength(1), Optional.ofNullable(data.firstBetter().get(origin)));
+                    example.answerLength(0), example.answerLength(1),
+                    Optional.ofNullable(data.firstBetter().get(origin)));
             compared.add(Map.entry(origin, pair));
-            results.write(Results.row("row", number, "source", origin.toString(), "chosen", pair.chosen(), "rejected",
-                    pair.rejected(), "margin", pair.chosen() - pair.rejected(), "correct",
-                    pair.chosen() > pair.rejected(), "chosen_tokens", pair.chosenLength(), "rejected_tokens",
-                    pair.rejectedLength()));
+            double margin = pair.chosen() - pair.rejected();
+            return new ScoredRow(
+                    Results.row("row", number, "source", origin.toString(), "chosen", pair.chosen(), "rejected",
+                            pair.rejected(), "margin", margin, "correct", pair.chosen() > pair.rejected(),
+                            "chosen_tokens", pair.chosenLength(), "rejected_tokens", pair.rejectedLength()),
+                    ScoredRow.texts(sample(pairs, number), "prompt", "chosen", "rejected"),
+                    row("margin", ScoredRow.number(margin), "correct", word(pair.chosen() > pair.rejected())));
         });
         RewardQuality quality = RewardQuality.of(compared.stream().map(Map.Entry::getValue).toList());
         notes.accept(left(pairs.counts()));
@@ -142,23 +150,31 @@ public final class RewardRun {
     }
 
     /**
-     * Scores rows with several sequences in batches; the consumer receives the index of each row and its scores by
-     * label.
+     * Scores rows with several sequences in batches.
+     *
+     * @param result receives the index of a row and its scores by label
      */
-    private void score(EncodedDataset rows, int sequences, BiConsumer<Integer, List<double[]>> results) {
+    private void score(EncodedDataset rows, int sequences, Consumer<List<ScoredRow>> results,
+            BiFunction<Integer, List<double[]>, ScoredRow> result) {
         for (int from = 0; from < rows.size(); from += ROWS) {
             int to = Math.min(rows.size(), from + ROWS);
             List<double[]> scores = scorer.score(rows.examples().subList(from, to).stream()
                     .flatMap(row -> IntStream.range(0, sequences).mapToObj(row::sequence)).toList());
+            List<ScoredRow> batch = new ArrayList<>();
             for (int row = from; row < to; row++) {
                 List<double[]> rowScores = scores.subList((row - from) * sequences, (row - from + 1) * sequences);
                 for (double[] score : rowScores) { requireFinite(score, rows.origins().get(row)); }
-                results.accept(row, rowScores);
+                batch.add(result.apply(row, rowScores));
             }
+            results.accept(batch);
         }
     }
 
-    private void texts(LabelledSettings labelled, Results results) {
+    private Sample sample(EncodedDataset rows, int number) {
+        return data.dataset().samples().get(rows.places()[number]);
+    }
+
+    private void texts(LabelledSettings labelled, Consumer<List<ScoredRow>> results) {
         if (spec.isKnown()) {
             classes(results);
             return;
@@ -167,15 +183,15 @@ public final class RewardRun {
         double[][] all = new double[labels.size()][texts.size()];
         double[] numbers = new double[texts.size()];
         double[] lengths = new double[texts.size()];
-        score(texts, 1, (number, scores) -> {
+        score(texts, 1, results, (number, scores) -> {
             double[] score = scores.getFirst();
             IntStream.range(0, score.length).forEach(label -> all[label][number] = score[label]);
             numbers[number] = scorer.meaning().number(score);
             int length = texts.examples().get(number).answerLength(0);
             lengths[number] = length;
-            Sample row = data.dataset().samples().get(texts.places()[number]);
-            results.write(json(number, row.origin(),
-                    new Scored(TextClassifier.predict(spec, labels, score, row, false), score, length)));
+            Sample row = sample(texts, number);
+            return result(number, row,
+                    new Scored(TextClassifier.predict(spec, labels, score, row, false), score, length));
         });
         notes.accept(left(texts.counts()));
         if (bins) { notes.accept("score: " + spread(numbers, lengths)); }
@@ -184,7 +200,7 @@ public final class RewardRun {
         }
     }
 
-    private void classes(Results results) {
+    private void classes(Consumer<List<ScoredRow>> results) {
         List<Sample> rows = data.dataset().samples();
         if (spec.readsPairs() && rows.getFirst().prompt().isBlank()) {
             throw new DataException(
@@ -196,20 +212,43 @@ public final class RewardRun {
         TextClassifier classifier = new TextClassifier(model.model(), model.text(), window, scorer.microbatchTokens());
         try {
             for (int row = 0; row < rows.size();) {
+                List<ScoredRow> batch = new ArrayList<>();
                 for (Scored scored : classifier.score(rows.subList(row, Math.min(rows.size(), row + ROWS)))) {
-                    Origin origin = rows.get(row).origin();
-                    requireFinite(scored.scores(), origin);
-                    results.write(json(row++, origin, scored));
+                    Sample sample = rows.get(row);
+                    requireFinite(scored.scores(), sample.origin());
+                    batch.add(result(row++, sample, scored));
                     cut += scored.prediction().truncated() ? 1 : 0;
                     declined += scored.prediction().declined() ? 1 : 0;
                 }
+                results.accept(batch);
             }
         } finally {
             classifier.stop();
         }
-        notes.accept(left(rows.size(), "") + Results.remark(cut, "texts were cut to " + window + " tokens")
-                + Results.remark(declined, "texts were declined"));
+        notes.accept(left(rows.size(), "") + Results.remark(cut, "cut to " + window + " tokens")
+                + Results.remark(declined, "declined"));
     }
+
+    private ScoredRow result(int number, Sample row, Scored scored) {
+        Map<String, Object> json = json(number, row.origin(), scored);
+        Map<String, String> texts = ScoredRow.texts(row, spec.readsPairs() ? "first text" : "prompt", "text");
+        Map<String, String> figures = new LinkedHashMap<>();
+        Prediction found = scored.prediction();
+        if (json.get("score") instanceof Double score) {
+            figures.put("score", ScoredRow.number(score));
+        } else if (scorer.meaning().classes().isEmpty()) {
+            IntStream.range(0, labels.size())
+                    .forEach(label -> figures.put(labels.get(label), ScoredRow.number(scored.scores()[label])));
+        }
+        if (!scorer.meaning().classes().isEmpty()) {
+            texts.put("answer", found.labels().isEmpty() ? "(no label)" : String.join(", ", found.labels()));
+            figures.put("confidence", String.format(Locale.ROOT, "%.2f", found.confidence()));
+        }
+        if (spec.threshold() > 0) { figures.put("declined", word(found.declined())); }
+        return new ScoredRow(json, texts, figures);
+    }
+
+    private static String word(boolean truth) { return truth ? "yes" : "no"; }
 
     private Map<String, Object> json(int row, Origin origin, Scored scored) {
         double[] score = scored.scores();

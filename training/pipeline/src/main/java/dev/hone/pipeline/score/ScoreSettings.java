@@ -23,7 +23,7 @@ public record ScoreSettings(
                 + " .csv, .parquet, also compressed as .gz or .zst. Rows are prompts with completions, conversations or"
                 + " texts; for a reward model also pairs.")
         List<String> data,
-        @Setting(doc = "File for the results. Default: standard output.")
+        @Setting(doc = "File for the results. Default: standard output, which gets a table if it is a terminal.")
         Optional<Path> out,
         @Setting(value = "auto", doc = "Tokens to score; auto = completions of prompts, replies in"
                 + " conversations, and complete texts.")
@@ -99,13 +99,13 @@ public record ScoreSettings(
 
     /** A reward model reads complete rows, so the choice of tokens does not apply. */
     public void requireForReward() {
-        new Checks().require(score == Scored.AUTO, "score", score, "no value together with reward",
-                "A reward model scores complete answers.").done();
+        new Checks().require(score == Scored.AUTO, "score", score, "no value for a reward model or a classifier",
+                "They score complete answers.").done();
     }
 
     public void requireForLogProbs() {
-        new Checks().require(scorerInput.isEmpty(), "scorer_input", scorerInput, "no value together with model",
-                "It applies to the model in reward.").done();
+        new Checks().require(scorerInput.isEmpty(), "scorer_input", scorerInput, "no value for a language model",
+                "It applies to reward models and classifiers.").done();
     }
 
     public LossMode lossMode(Dataset dataset) {

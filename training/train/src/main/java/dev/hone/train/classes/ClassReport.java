@@ -14,9 +14,7 @@ public final class ClassReport {
     public static final String SCHEMA = "; classes in ";
     /** A class with this probability is a clear answer. */
     public static final double CONFIDENT = 0.8;
-    private static final int LINE = 110;
-    private static final int LISTED_CLASSES = 200;
-    private static final int LISTED_ANSWERS = 10;
+    private static final int LINE = 100;
     private static final int TABLE_ROWS = 30;
     private static final int PRINTED_ROWS = 3;
     private static final double[] SHARES = {1, 0.9, 0.8, 0.7, 0.5, 0.25};
@@ -30,21 +28,25 @@ public final class ClassReport {
 
     public ClassReport(ClassNames classes) { this.classes = classes; }
 
-    /** The classes with their numbers of rows, in lines for a terminal. */
-    public static List<String> counts(ClassNames classes) {
+    /** The classes with their numbers of rows, as many as fit a line. */
+    public static String counts(ClassNames classes) {
         int all = classes.names().size();
-        int listed = Math.min(all, classes.areAnswers() ? LISTED_ANSWERS : LISTED_CLASSES);
-        List<String> lines = new ArrayList<>(List.of(all + (classes.isMultiLabel()
-                ? " labels, of which a text can have several"
-                : classes.areAnswers() ? " answers of a FAQ" : " classes") + ", with their rows:"));
-        for (int k = 0; k < listed; k++) {
-            String entry = " " + ClassNames.excerpt(classes.names().get(k)) + " " + classes.count(k)
-                    + (k + 1 < all ? "," : "");
-            if (lines.getLast().length() + entry.length() > LINE) { lines.add(" "); }
-            lines.add(lines.removeLast() + entry);
+        if (classes.areAnswers()) { return all + " answers of a FAQ"; }
+        return listed(all + (classes.isMultiLabel() ? " labels, of which a text can have several" : " classes")
+                + ", with their rows: ",
+                IntStream.range(0, all)
+                        .mapToObj(k -> ClassNames.excerpt(classes.names().get(k)) + " " + classes.count(k)).toList(),
+                ", ");
+    }
+
+    /** The first entry, and as many further ones as fit a line. */
+    private static String listed(String heading, List<String> entries, String between) {
+        StringBuilder line = new StringBuilder(heading).append(entries.getFirst());
+        for (String entry : entries.subList(1, entries.size())) {
+            if (line.length() + entry.length() > LINE) { return line + between + "more in the report"; }
+            line.append(between).append(entry);
         }
-        if (listed < all) { lines.add("  and " + (all - listed) + " more, which the report lists"); }
-        return lines;
+        return line.toString();
     }
 
     public List<String> lines() { return List.copyOf(lines); }
@@ -96,7 +98,7 @@ public final class ClassReport {
         if (least == 0 || least == ClassifierSpec.DECLINES_ALL) { return; }
         lines.add("the classifier declines texts below the confidence " + number(least) + test.spec().promise()
                 .map(promise -> ", and answers " + percent(test.answered(least).size() / (double) test.size()) + " of "
-                        + test.size() + " rows that fitted nothing; it promises " + words(promise))
+                        + test.size() + " test rows; it promises " + words(promise))
                 .orElse("; it promises no accuracy"));
     }
 
@@ -109,9 +111,9 @@ public final class ClassReport {
         }
         return (test.size() < needed
                 ? "too few rows to promise " + words(wanted) + ": found " + test.size()
-                        + " that fitted nothing, expected at least " + needed
+                        + " test rows, expected at least " + needed
                 : "no threshold shows " + words(wanted) + " on " + test.size()
-                        + " rows that fitted nothing: the model is not good enough, or the rows are too few")
+                        + " test rows: the model is not good enough, or the rows are too few")
                 + ". So the classifier declines every text. Add rows or eval_data, lower target_accuracy, or set"
                 + " decline_below instead";
     }
@@ -138,9 +140,9 @@ public final class ClassReport {
                 .toList();
         tables.put("Commonest confusions", rows);
         if (rows.isEmpty()) { return; }
-        lines.add(rows.stream().limit(PRINTED_ROWS)
-                .map(row -> row.get("rows") + " × " + row.get("expected") + " taken for " + row.get("found"))
-                .collect(Collectors.joining("; ", "commonest mistakes: ", "")));
+        String mistake = classes.areAnswers() ? "%s × \"%s\" taken for \"%s\"" : "%s × %s taken for %s";
+        lines.add(listed("commonest mistakes: ", rows.stream()
+                .map(row -> mistake.formatted(row.get("rows"), row.get("expected"), row.get("found"))).toList(), "; "));
     }
 
     /** Adds the training rows whose labels are probably wrong, the least probable first. */

@@ -106,7 +106,7 @@ final class ClassifierRecipe<S extends LossInputs> extends RewardModelRecipe<S> 
         Subject subject = new Subject.Scorer(model, data, classes.areAnswers());
         Steps planned = steps(run, model, evaluated, subject);
         Training steps = planned.training();
-        if (!isFrozen()) { ClassReport.counts(classes).forEach(run.listener().notices()); }
+        if (!isFrozen()) { run.listener().message(ClassReport.counts(classes)); }
         if (!fitsHead()) { return steps.endingWith(() -> finish(scorer, Optional.empty(), planned.rows())); }
 
         if (!isFrozen()) { run.listener().message("fitting the head on the frozen model"); }
@@ -209,7 +209,7 @@ final class ClassifierRecipe<S extends LossInputs> extends RewardModelRecipe<S> 
         List<String> warnings = warnings(model, calibrated.isPresent());
         promise.filter(_ -> spec.promise().isEmpty())
                 .ifPresent(wanted -> warnings.add(ClassReport.unpromised(wanted, tested.with(spec))));
-        List<String> lines = new ArrayList<>(isFrozen() ? ClassReport.counts(classes) : List.of());
+        List<String> lines = new ArrayList<>(isFrozen() ? List.of(ClassReport.counts(classes)) : List.of());
         lines.addAll(report.lines());
         return new Training.FinalMetrics(numbers, lines, warnings, report.tables());
     }

@@ -43,7 +43,7 @@ record CheckedRun<M extends Model>(RunPlan plan, ModelPlacement placement, Recip
 
     private static void describe(JobSettings settings, Recipe<?> recipe, RunHost host) {
         DataFolder.notes(settings.data().inputs()).forEach(host.notices());
-        host.listener().message(recipe.reading().schema());
+        if (settings.totalSteps(1) > 0) { host.listener().message(recipe.reading().schema()); }
         MainSettings main = new MainSettings(settings, host.context().origins().keySet());
         main.lines(recipe.learned(), host.ranks().size()).forEach(host.notices());
         MainSettings.loraRate(settings).ifPresent(host.listener()::notice);
