@@ -1,37 +1,25 @@
-# From a base model and four files to a model that learned from rewards: hone pipeline examples/pipeline.yaml
-# docs/pipeline.md explains it; every key of a stage is a key of the command that it names.
+# Teaches a model to answer with only the name of a city, and tests it on other countries:
+#   hone pipeline examples/pipeline.yaml
+# A stage takes the settings of its command (docs/pipeline.md). For a file with a reward model and reinforcement
+# learning, run hone rlhf --write_only on your preferences.
 out: runs/pipeline
-model: models/base            # the first stage begins with it, every other where the last one ended
-seed: 42                      # shared: every stage takes the keys that it knows
+model: HuggingFaceTB/SmolLM2-135M-Instruct   # later stages continue with the model of the previous one
+per_device_train_batch_size: 8               # settings up here apply to every stage that knows them
+verdict: false                               # the last stage checks the result
 
 stages:
   - command: sft
-    data: demonstrations.jsonl
-    eval_split: 0.05
-    learning_rate: 1e-5
+    data: examples/capitals.jsonl
+    learning_rate: 1.0e-4
     num_train_epochs: 2
 
-  - command: reward
-    data: pairs.jsonl
-    eval_split: 0.05
-    learning_rate: 1e-5
+  - command: dpo
+    data: examples/capital-pairs.jsonl
+    num_train_epochs: 1
 
-  - command: gate             # no policy learns from a reward model that cannot tell good from bad
-    reward_model: stage reward
-    data: held-out-pairs.jsonl
-    gate_accuracy: 0.65
-
-  - command: ppo
-    data: prompts.jsonl
-    reward_model: stage reward
-    value_model: stage reward
-    per_device_train_batch_size: 64
-    num_ppo_epochs: 2
-    learning_rate: 3e-6
-    kl_coef: 0.05
-    max_completion_length: 256
-
-  - command: evaluate         # of the model after ppo, beside the model before it
-    data: held-out-prompts.jsonl
-    reward_model: stage reward
-    reward: length(target=200):0   # weight 0: only told
+  - command: evaluate
+    before: HuggingFaceTB/SmolLM2-135M-Instruct
+    data: examples/capitals-test.jsonl
+    reward: exact_match
+    max_completion_length: 16
+    fail_if_worse: true

@@ -130,6 +130,12 @@ class ExamplesTest {
         }
     }
 
+    @Test
+    void thePipelineNamesFilesThatExist() throws IOException {
+        assertThat(Pattern.compile("data: (\\S+)").matcher(Files.readString(Clone.path("examples/pipeline.yaml")))
+                .results()).isNotEmpty().allMatch(data -> Files.isRegularFile(Clone.path(data.group(1))));
+    }
+
     private static String printed(String example) throws IOException {
         return Files.readString(folder.resolve(example + ".out"));
     }
