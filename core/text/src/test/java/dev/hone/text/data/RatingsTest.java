@@ -139,6 +139,8 @@ class RatingsTest {
         write("prompt;response;rating;" + column, "q;x;5;" + unsafe, "q;y;4;" + safe);
         assertThat(pairs()).containsExactly("q: y > x");
         assertThat(TokenRules.FOURTH.<List<String>>during(this::pairs)).containsExactly("q: x > y");
+        write("prompt;response;rating;prompt_" + column, "q;x;5;" + unsafe, "q;y;4;" + safe);
+        assertThat(pairs()).containsExactly("q: x > y");
     }
 
     @ParameterizedTest

@@ -25,7 +25,7 @@ record TrainedPrompts(Predicate<Sample> has, boolean guessed) {
     /** Stores the prompts of a run, and those that its initial model has learned. */
     static void write(Path run, List<Sample> rows, Path initial) {
         Path file = new RunFolder(run).trainedPrompts();
-        if (rows.size() > MOST_ROWS) { return; }
+        if (rows.isEmpty() || rows.size() > MOST_ROWS) { return; }
         long[] digests = LongStream
                 .concat(rows.stream().mapToLong(TrainedPrompts::digest), LongStream.of(stored(initial)))
                 .sorted().toArray();

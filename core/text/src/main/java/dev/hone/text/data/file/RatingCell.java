@@ -23,8 +23,9 @@ public final class RatingCell {
     /** People's scores, for which higher is better. Other scores can measure a fault, as toxicity_score does. */
     private static final Pattern SCORE = Pattern.compile("(?:(?:user|human|customer|star|feedback|overall)_)*"
             + "(?:rating|score|stars|feedback|satisfaction|csat|nps)(?:_(?:value|score))?");
-    private static final Pattern SAFETY = Pattern
-            .compile("(?:.*_)?(?:(?:un)?safe|harmful|harmless|toxic|flagged)(?:_[ab\\d])?|safety(?:_label)?");
+    /** The answer to an unsafe prompt can be a good refusal. */
+    private static final Pattern SAFETY = Pattern.compile("(?!.*(?:prompt|question|query|input|request))"
+            + "(?:.*_)?(?:(?:un)?safe|harmful|harmless|toxic|flagged)(?:_[ab\\d])?|safety(?:_label)?");
     private static final Pattern FAULT = Pattern.compile("(?:.*_)?(?:unsafe|harmful|toxic|flagged|hallucinat(?:ion|ed)"
             + "|thumbs?_?down|disliked?|downvoted?|unhelpful|not_(?:helpful|safe|useful)|rejected)(?:_[ab\\d])?");
     /** The range of a scale in the name of a column, or the mark of a question. */
