@@ -10,6 +10,7 @@ verdict: false                               # the last stage checks the result
 stages:
   - command: sft
     data: examples/capitals.jsonl
+    train_mode: full
     learning_rate: 1.0e-4
     num_train_epochs: 2
 

@@ -45,7 +45,7 @@ final class EvaluationText {
         return lines;
     }
 
-    /** For a classifier, only the verdict says how many rows are needed. */
+    /** For a classifier, only the verdict has the number of needed rows. */
     static List<String> lines(Evaluation.Result result) {
         return Stream.concat(
                 result.scores().stream().flatMap(score -> score.lines(rows(result), !result.isOfClassifier()).stream()),

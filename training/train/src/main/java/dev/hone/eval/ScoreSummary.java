@@ -202,7 +202,7 @@ public record ScoreSummary(String name, double value, Optional<Interval> interva
 
     /**
      * @param rows the name for the questions
-     * @param estimates whether a comparison without a result says how many are needed
+     * @param estimates whether to add the number of needed questions to an undecided comparison
      */
     List<String> lines(String rows, boolean estimates) {
         List<String> lines = new ArrayList<>();
