@@ -109,6 +109,7 @@ public final class Engine {
         try {
             Loader.load(torch.class);
             if (known.isEmpty()) { places.ifPresent(each -> each.write(found)); }
+            forgetPlaces(found);
             if (BUILD.gpu()) { CudaLibraries.openLinearAlgebra(); }
         } catch (LinkageError failure) {
             Path cache = cache();
@@ -146,6 +147,13 @@ public final class Engine {
             // another version of JavaCPP searches by itself
         }
     }
+
+    /**
+     * Keeps JavaCPP away from the files of the loaded libraries. Otherwise the first use of each class of the binding
+     * renews their links in the cache, outside the lock. If two processes collide there, one of them unpacks a library
+     * again, and a third can crash while it loads that file.
+     */
+    private static void forgetPlaces(Map<String, URL[]> found) { found.replaceAll((_, _) -> new URL[0]); }
 
     /** JavaCPP's table of the places of libraries. Another version of JavaCPP may have none, and searches by itself. */
     @SuppressWarnings("unchecked")

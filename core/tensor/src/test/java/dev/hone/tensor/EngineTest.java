@@ -3,6 +3,8 @@ package dev.hone.tensor;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.bytedeco.javacpp.Loader;
+import org.bytedeco.pytorch.global.torch;
 import org.junit.jupiter.api.Test;
 
 class EngineTest {
@@ -15,6 +17,13 @@ class EngineTest {
         } finally {
             Engine.threads(before);
         }
+    }
+
+    /** JavaCPP makes this call at the first use of each class. It returns the file that it has looked at. */
+    @Test
+    void aStartedEngineLeavesTheCacheOfLibrariesAlone() {
+        Engine.start();
+        assertThat(Loader.load(torch.class)).isNull();
     }
 
     @Test
