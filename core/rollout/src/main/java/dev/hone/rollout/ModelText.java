@@ -5,6 +5,8 @@ import dev.hone.model.AdapterFolder;
 import dev.hone.model.TrainingRecord;
 import dev.hone.model.vision.ProcessorConfig;
 import dev.hone.text.data.ImageOptions;
+import dev.hone.text.data.Passage;
+import dev.hone.text.encode.PromptEncoder;
 import dev.hone.text.image.ImageTokenizer;
 import dev.hone.text.template.ChatTemplate;
 import dev.hone.text.template.ReplyFormat;
@@ -61,6 +63,13 @@ public record ModelText(Path folder, Tokenizer tokenizer, Optional<ChatTemplate>
 
     /** The tokens that end a reply; see {@link EndTokens}. */
     public Set<Integer> endTokens() { return EndTokens.of(defaults(), tokenizer, template); }
+
+    /** The tokens of a prompt, up to the beginning of the reply. Only a dialogue gets the chat template. */
+    public int[] encode(Passage prompt) {
+        return prompt instanceof Passage.Dialogue dialogue && template.isPresent()
+                ? new PromptEncoder(tokenizer, template).encode(dialogue)
+                : tokenizer.encodeWithSpecialTokens(prompt.text());
+    }
 
     /** Reads completions in the format of the chat template. */
     public ReplyDecoder replies() { return new ReplyDecoder(tokenizer, ReplyFormat.of(template)); }

@@ -32,8 +32,7 @@ public final class RunEstimate {
     private static final double VERDICT_SHARE = 0.2;
     /** The most work of a verdict, in rows of a forward pass: 400 rows that several models answer. */
     private static final double VERDICT_ROWS = 400 * 12;
-    /** The built-in prompts for rehearsal, and the usual tokens of one with its answer. */
-    private static final int REHEARSED_PROMPTS = 310;
+    /** The usual tokens of a rehearsed prompt with its answer. */
     private static final int REHEARSED_TOKENS = 40;
     /** The work of training on a token, in forward passes. */
     private static final int TRAINING_PASSES = 3;
@@ -148,7 +147,7 @@ public final class RunEstimate {
                 * plan.online().flatMap(OnlinePlan::gradient).flatMap(PolicyGradientPlan::demonstrations)
                         .filter(_ -> answer > 0).map(PtxSettings::ptxBatchSize).orElse(0);
         double tokens = TRAINING_PASSES * (rehearsed * REHEARSED_TOKENS + imitated * (lengths.tokens() + answer))
-                + Math.min(REHEARSED_PROMPTS, rehearsed) * REHEARSED_TOKENS * CheckBudget.GENERATED;
+                + Math.min(RehearsalSettings.builtInPrompts().size(), rehearsed) * REHEARSED_TOKENS * CheckBudget.GENERATED;
         ForecastSpeed speed = hardware.speed().get();
         return tokens * 2 * longest.base().worked() / (speed.products() * speed.efficiency() * hardware.devices());
     }

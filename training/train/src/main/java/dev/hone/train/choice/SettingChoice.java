@@ -114,7 +114,7 @@ public final class SettingChoice {
         Map<String, Object> given = config.given();
         RunSettings run = config.get(RunSettings.class);
         ModelProfile profile = profile(config.get(ModelSettings.class), config.get(AdapterSettings.class), hardware,
-                otherModels());
+                otherModels(), given);
         SettingRules.Chosen rules = SettingRules.choose(entry, task, profile, given, run.hasVerdict());
         Map<String, Object> ofData = columns(task, given);
         Optional<RunEstimate> estimate = unlessRefused(() -> {
@@ -192,8 +192,12 @@ public final class SettingChoice {
         return shared || !GpuWeights.isWhole(weights) ? 0 : weightBytes(GpuWeights.count(folder), each);
     }
 
-    /** @param others bytes of the other models on a device */
-    static ModelProfile profile(ModelSettings model, AdapterSettings adapter, Hardware hardware, double others) {
+    /**
+     * @param others bytes of the other models on a device
+     * @param given the user's values; with a learning rate among them, the weights are not read
+     */
+    static ModelProfile profile(ModelSettings model, AdapterSettings adapter, Hardware hardware, double others,
+            Map<String, Object> given) {
         ParameterCount count = GpuWeights.count(model.model());
         double frozen = weightBytes(count, hardware.computed().bytes());
         double merging = weightBytes(count, Float.BYTES) + (hardware.onHost() ? frozen : 0);
@@ -201,7 +205,8 @@ public final class SettingChoice {
                 hardware.memory() - others, hardware.onHost() ? 0 : hardware.devices(), hardware.devices(),
                 adapter.former(model).isPresent(),
                 merging <= MERGE_SHARE * Machine.memory(Device.CPU), count.load().layers(),
-                TextClassifier.classes(model.model()), WeightScale.of(model.model()));
+                TextClassifier.classes(model.model()),
+                given.containsKey(SettingRules.RATE) ? OptionalDouble.empty() : WeightScale.of(model.model()));
     }
 
     private static double weightBytes(ParameterCount count, double each) {

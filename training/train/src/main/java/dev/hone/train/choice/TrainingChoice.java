@@ -78,7 +78,8 @@ public record TrainingChoice(Objectives.Entry entry, Task task, Map<String, Obje
         kept.remove("beta", 0.0);
         Map<String, Object> chosen;
         try {
-            ModelProfile profile = SettingChoice.profile(job.model(), job.adapter(), Hardware.local(job.model(), 1), 0);
+            ModelProfile profile = SettingChoice.profile(job.model(), job.adapter(), Hardware.local(job.model(), 1), 0,
+                    kept);
             chosen = SettingRules.choose(task, profile, kept, job.run().hasVerdict()).settings();
         } catch (ModelException | ConfigException unreadable) {
             return Map.of();

@@ -1,7 +1,6 @@
 package dev.hone.train.run;
 
 import module java.base;
-import dev.hone.config.io.JarFiles;
 import dev.hone.config.io.Notice;
 import dev.hone.model.AdapterFolder;
 import dev.hone.model.backbone.Decoder;
@@ -18,7 +17,6 @@ import dev.hone.text.data.Passage;
 import dev.hone.text.data.Sample;
 import dev.hone.text.data.file.DataFolder;
 import dev.hone.text.encode.Example;
-import dev.hone.text.encode.PromptEncoder;
 import dev.hone.train.checkpoint.FileDigest;
 import dev.hone.train.data.Microbatches;
 import dev.hone.train.data.Repetition;
@@ -37,8 +35,6 @@ import dev.hone.train.settings.RehearsalSettings;
  * built-in prompts are model-written. None shares a fact with the general questions of the verdict.
  */
 record Rehearsal(JobSettings settings, RehearsalSettings rehearsal, List<Passage> prompts) {
-    /** A resumed run answers these prompts again, so they must not change. */
-    static final String BUILT_IN = "rehearsal.txt";
     /** The beginning of an answer has its fact. A cut answer has no end token, so it does not teach the model to stop. */
     static final int NEW_TOKENS = 24;
     /** An answer in which this share of the phrases recurs is a loop. */
@@ -61,7 +57,7 @@ record Rehearsal(JobSettings settings, RehearsalSettings rehearsal, List<Passage
     }
 
     private static List<Passage> builtIn(boolean chat) {
-        return JarFiles.text(Rehearsal.class, BUILT_IN).lines()
+        return RehearsalSettings.builtInPrompts().stream()
                 .<Passage>map(line -> new Passage.Plain(chat ? line : QUESTION + " " + line + "\nAnswer:")).toList();
     }
 
@@ -108,10 +104,9 @@ record Rehearsal(JobSettings settings, RehearsalSettings rehearsal, List<Passage
     }
 
     private static int[] encode(Passage prompt, ModelText text) {
-        if (text.template().isEmpty()) { return text.tokenizer().encodeWithSpecialTokens(prompt.text()); }
+        if (text.template().isEmpty()) { return text.encode(prompt); }
         List<Message> turns = prompt.messages().isEmpty() ? List.of(Message.user(prompt.text())) : prompt.messages();
-        return new PromptEncoder(text.tokenizer(), text.template())
-                .encode(new Passage.Dialogue(turns, List.of(), Map.of("enable_thinking", false)));
+        return text.encode(new Passage.Dialogue(turns, List.of(), Map.of("enable_thinking", false)));
     }
 
     private static List<int[]> answers(Decoder policy, ModelText text, List<int[]> prompts, Run run) {

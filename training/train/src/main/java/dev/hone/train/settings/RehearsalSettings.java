@@ -3,6 +3,7 @@ package dev.hone.train.settings;
 import module java.base;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
+import dev.hone.config.io.JarFiles;
 
 /** The initial model's own answers to unrelated prompts, which a run also trains on, so that the model forgets less. */
 @SettingGroup("Rehearsal")
@@ -17,6 +18,11 @@ public record RehearsalSettings(
                 + " Without them, Hone uses its own questions and everyday requests, in English and Chinese.")
         List<String> rehearsalPrompts) {
     public RehearsalSettings { rehearsalPrompts = List.copyOf(rehearsalPrompts); }
+
+    /** Model-written prompts. A resumed run answers them again, so they must not change. */
+    public static List<String> builtInPrompts() {
+        return JarFiles.text(RehearsalSettings.class, "rehearsal.txt").lines().toList();
+    }
 
     /** The settings of a run that rehearses. */
     public static Optional<RehearsalSettings> of(JobSettings settings) {

@@ -18,7 +18,6 @@ import dev.hone.rollout.sampling.AllowedTokens;
 import dev.hone.rollout.sampling.LogitsProcessor;
 import dev.hone.rollout.sampling.Sampling;
 import dev.hone.text.data.Passage;
-import dev.hone.text.encode.PromptEncoder;
 import dev.hone.train.checkpoint.ResultCache;
 import tools.jackson.databind.JsonNode;
 
@@ -46,13 +45,7 @@ record ReplyWriter(Decoder policy, ModelText text, LogitsProcessor constraint, b
                 .constraint(TextFormat.ofAnswer(schema));
     }
 
-    /** The tokens of a prompt, up to the beginning of the reply. */
-    int[] encode(Passage prompt) {
-        if (prompt instanceof Passage.Dialogue dialogue && text.template().isPresent()) {
-            return new PromptEncoder(text.tokenizer(), text.template()).encode(dialogue);
-        }
-        return text.tokenizer().encodeWithSpecialTokens(prompt.text());
-    }
+    int[] encode(Passage prompt) { return text.encode(prompt); }
 
     boolean fits(int[] prompt) { return prompt.length > 0 && prompt.length < policy.longest(); }
 

@@ -8,6 +8,7 @@ import dev.hone.config.io.JarFiles;
 import dev.hone.model.HubFolder;
 import dev.hone.train.loop.RecipeRuns;
 import dev.hone.train.report.RunVerdict;
+import dev.hone.train.settings.RehearsalSettings;
 import dev.hone.train.verdict.RunCheck;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -113,7 +114,7 @@ class RehearsalTest {
     /** A prompt about the same fact has the question's subject, or its answer. */
     @Test
     void noBuiltInPromptSharesAFactWithTheGeneralQuestions() {
-        List<String> prompts = JarFiles.text(Rehearsal.class, Rehearsal.BUILT_IN).lines().toList();
+        List<String> prompts = RehearsalSettings.builtInPrompts();
         assertThat(prompts).doesNotHaveDuplicates().anyMatch(prompt -> prompt.endsWith("？"));
         Pattern name = Pattern.compile("(?<=[ \t])\\p{Lu}\\p{L}{3,}|(?<=《)[^》]+|(?<=\t)\\p{IsHan}{2,}");
         for (String file : List.of("general.tsv", "tuning.tsv")) {
