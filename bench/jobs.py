@@ -77,7 +77,7 @@ class Classifying:
 
 @dataclass
 class Starting:
-    peer: str = "Hone at `681f359d`"
+    peer: str = "another build of Hone"
 
 
 Job = Serving | Training | Answering | Sampling | Classifying | Starting

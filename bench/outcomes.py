@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Measures the models that `hone train` produces without tuned settings. docs/choosing.md has the results.
+"""Measures the models that `hone train` produces without tuned settings. docs/results.md has the results.
 
     bench/outcomes.py facts --out runs/outcomes
     bench/outcomes.py calls --out runs/outcomes --data ../shared/data

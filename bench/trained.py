@@ -157,17 +157,17 @@ def classifying(job: Classifying, options: argparse.Namespace) -> Iterator[Row]:
 
 
 def starting(job: Starting, file: Path, options: argparse.Namespace) -> Iterator[Row]:
-    """The time from the start of a process to its first answer. The peer is the earlier build."""
+    """The time from the start of a process to its first answer. Its table is only printed."""
     if not options.earlier:
         print(f"leaving out the start: it is compared with {job.peer}, which --earlier names", file=sys.stderr)
         return
     text = banking("test", options)[0]["text"]
     for turn in range(-1, options.rounds):  # the first turn fills the caches of the system and of the launcher
-        for side, name in ("hone", "hone"), ("earlier", "peer"):
+        for side in "hone", "earlier":
             with converse(*classifier(side, [text], "auto", options)) as program:
                 times = {"classifier": time.perf_counter() - program.begun}
             with serve(getattr(options, side), "serve", *flags(model=file, threads=options.threads)) as server:
                 chat(server, text, max_tokens=1)
                 times["135 M server"] = time.perf_counter() - server.begun
             for title, seconds in times.items() if turn >= 0 else []:
-                yield {"side": name, "title": f"first answer, {title}", "seconds": seconds}
+                yield {"side": side, "title": f"first answer, {title}", "seconds": seconds}

@@ -1,4 +1,4 @@
-"""Draws the picture of docs/rlhf.md: the reward and the judge's score over the KL divergence, for two runs.
+"""Draws the picture of docs/results.md: the reward and the judge's score over the KL divergence, for two runs.
 
 protections.py DATA PLAIN PROTECTED PICTURE
 

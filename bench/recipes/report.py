@@ -1,4 +1,4 @@
-"""Draws the curve of a recipe's run for docs/recipes.md.
+"""Draws the curve of a recipe's run for docs/results.md.
 
 report.py NAME RUN PICTURES     writes PICTURES/NAME.svg
 """

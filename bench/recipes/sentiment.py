@@ -1,6 +1,6 @@
 """Judges the answers of the recipe `sentiment` with two models that took no part in the training.
 
-sentiment.py WORK RUN [RUN ...]     prints the figures of docs/recipes.md; the first run also gives the column "before"
+sentiment.py WORK RUN [RUN ...]     prints the figures of docs/results.md; the first run also gives the column "before"
 
 Needs torch and transformers.
 """

@@ -1,4 +1,4 @@
-"""The recipe `sentiment` with TRL's PPO, for the comparison in docs/recipes.md. TRL 1.12 is the last version with it.
+"""The recipe `sentiment` with TRL's PPO, for the comparison in docs/results.md. TRL 1.12 is the last version with it.
 
 sentiment_trl.py WORK [SEED]   trains on WORK/data/imdb-train.jsonl; prints a JSON line for each generation
 

@@ -9,7 +9,7 @@ import dev.hone.train.plan.RewardPlan;
 import dev.hone.train.settings.ProtectionSettings;
 import dev.hone.train.settings.RewardSettings;
 
-/** The settings for learning from rewards. The numbers for learned rewards are measured in docs/rlhf.md. */
+/** The settings for learning from rewards. The numbers for learned rewards are measured in docs/results.md. */
 final class OnlineRules {
     /** A policy with fewer parameters gets a short run, which a CPU can finish. */
     static final double SMALL_POLICY = 5e8;

@@ -24,7 +24,7 @@ public sealed interface RlhfStage {
         };
     }
 
-    /** The stage's values for the keys that the user has left open. docs/rlhf.md has the measurements. */
+    /** The stage's values for the keys that the user has left open. docs/results.md has the measurements. */
     default Map<String, Object> settings(Map<String, Object> given, long parameters) {
         Map<String, Object> values = new LinkedHashMap<>(Map.of("save_steps", 0.2)); // a killed run loses little
         boolean sized = given.containsKey(SettingRules.STEPS) || given.containsKey(SettingRules.EPOCHS);

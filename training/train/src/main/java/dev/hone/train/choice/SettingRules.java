@@ -11,7 +11,7 @@ import dev.hone.train.verdict.RunCheck;
  * Chooses the settings that the user has left open. This class has the rules for all data: the trained weights, the
  * held-out rows and the schedule. Each kind of data has a class with its own rules.
  *
- * <p>In this package, "measured" refers to the runs of SmolLM2-135M in docs/choosing.md. A number without a source rests
+ * <p>In this package, "measured" refers to the runs of SmolLM2-135M in docs/results.md. A number without a source rests
  * on judgement.
  */
 final class SettingRules {
