@@ -26,6 +26,8 @@ public record TrainingRecord(HubConfig settings, Optional<String> baseFingerprin
     /** The names that a run gives to its model folders. */
     private static final Pattern IN_RUN = Pattern
             .compile("(model(-averaged)?|(cost_)?critic)(-adapter)?|checkpoint-\\d+");
+    /** These entries describe the data of a training. They also hold for a model that is merged from its adapter. */
+    private static final List<String> OF_DATA = List.of("answer_range", "answer_schema");
     private static final int SAMPLES = 1024;
     private static final int SAMPLE_BYTES = 4096;
 
@@ -75,6 +77,13 @@ public record TrainingRecord(HubConfig settings, Optional<String> baseFingerprin
 
     private static HubConfig settings(StoredManifest manifest) {
         return HubConfig.of(JsonMapper.shared().valueToTree(manifest.settings()), StoredManifest.FILE);
+    }
+
+    /** The record of a model that is merged from this adapter, with further entries. */
+    public TrainingRecord merged(Map<String, Object> further) {
+        Map<String, Object> kept = new HashMap<>(further);
+        OF_DATA.stream().filter(settings.json()::has).forEach(key -> kept.put(key, settings.json().get(key)));
+        return of(kept, Optional.empty());
     }
 
     public void write(Path folder) {

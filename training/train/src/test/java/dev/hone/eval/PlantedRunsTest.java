@@ -429,6 +429,20 @@ class PlantedRunsTest {
     }
 
     @Test
+    void aMergedModelKeepsTheFactsAboutItsData() throws IOException {
+        String merged = "--train_mode lora --merge_adapter true --max_steps 1 --verdict false";
+        Path scorer = run("reward",
+                i -> Map.of("prompt", "Say " + i + ":", "chosen", sentence(i, 4), "rejected", words(i)), merged).model();
+        Path schema = Files.writeString(scorer.resolveSibling("schema.json"), "{\"enum\": [\"red\", \"blue\"]}");
+        Path policy = run("sft", i -> Map.of("prompt", "Say " + i + ":", "completion", "red"),
+                merged + " --answer_schema " + schema).model();
+
+        assertThat(AnswerRange.read(scorer)).isPresent()
+                .isEqualTo(AnswerRange.read(scorer.resolveSibling("model-adapter")));
+        assertThat(TrainingRecord.read(policy).settings().json().propertyNames()).containsExactly("answer_schema");
+    }
+
+    @Test
     void anOutlierPenaltyAllowsTheLongerAnswersThatPeoplePreferAndNoEndlessOnes() throws IOException {
         Path scorer = run("reward",
                 i -> Map.of("prompt", "Say " + i + ":", "chosen", sentence(i, 4 + i % 2), "rejected", words(i)),

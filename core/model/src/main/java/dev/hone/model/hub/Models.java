@@ -254,7 +254,7 @@ public final class Models {
         }
         HubFolder.copy(adapter, out, QValueHeads.FILE);
         copyText(adapter, base, out, scores);
-        TrainingRecord.of(MergedQlora.record(base, codes), Optional.empty()).write(out);
+        TrainingRecord.read(adapter).merged(MergedQlora.record(base, codes)).write(out);
         if (warnings(adapter, base, codes).isEmpty()) {
             ModelProbe.read(adapter).ifPresent(probe -> probe.roundedTo(format.dtype()).write(out));
         }
