@@ -1,4 +1,5 @@
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import module java.base;
@@ -13,18 +14,23 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Each block of the README with the language {@code text} is the output of the block before it. Running them needs the
- * published encoder in the cache of the hub, because tests use no network.
+ * published encoder, and is skipped if it cannot be fetched.
  */
 @Tag("slow")
 class ReadmeTest {
     private static final String MODEL = "sentence-transformers/all-MiniLM-L6-v2";
     private static final Pattern BLOCK = Pattern.compile("(?ms)^```(\\w*)\\n(.*?)^```");
     private static final Pattern TIME = Pattern.compile("\\d[\\d.]* (s|min|h)\\b( \\d+ (s|min)\\b)?");
+    private static final Pattern CONFIDENCE = Pattern.compile("\\b[01]\\.\\d\\d\\b");
 
     @TempDir
     Path folder;
 
     private record Example(boolean java, String code, String output) {}
+
+    static final class Fetch {
+        static void main() { Hub.model(MODEL); }
+    }
 
     /** The command {@code hone} on a terminal of 100 columns. */
     static final class OnScreen {
@@ -53,17 +59,25 @@ class ReadmeTest {
 
     @Test
     void theExamplesPrintTheShownOutput() throws Exception {
-        assumeTrue(Hub.cached(MODEL).isPresent(), MODEL + " is not in the cache");
+        ProcessBuilder fetch = new ProcessBuilder(ChildJvm.command(Fetch.class));
+        fetch.environment().remove("HF_HUB_OFFLINE"); // the other tests are offline
+        assumeTrue(Hub.cached(MODEL).isPresent() || ChildJvm.run(fetch).exitCode() == 0, MODEL + " cannot be fetched");
         Files.createSymbolicLink(folder.resolve("examples"), Clone.path("examples").toAbsolutePath());
         for (Example example : examples("README.md")) {
             String printed = example.java ? run(Class.forName("Tickets")) : commands(example.code);
             assertThat(stable(printed)).as(example.code).isEqualTo(stable(example.output));
+            assertThat(confidences(printed)).containsExactly(confidences(example.output), within(0.011));
         }
     }
 
-    /** Leaves out times, and the accuracy of the random head, which can differ between processors. */
+    /** Another processor can round them the other way. */
+    private static double[] confidences(String text) {
+        return CONFIDENCE.matcher(text).results().mapToDouble(found -> Double.parseDouble(found.group())).toArray();
+    }
+
+    /** Leaves out times, confidences, and the accuracy of the random head, which can differ between processors. */
     private static String stable(String text) {
-        return TIME.matcher(text).replaceAll("TIME").replaceAll("from \\d+ % \\(untrained\\)", "");
+        return CONFIDENCE.matcher(TIME.matcher(text).replaceAll("TIME")).replaceAll("").replaceAll("from \\d+ % \\(untrained\\)", "");
     }
 
     /** The output of the last command. The README shows fp32, which is not the default on every processor. */
