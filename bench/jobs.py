@@ -46,6 +46,31 @@ class Training:
 
 
 @dataclass
+class Stages:
+    """The settings of each stage, by its method."""
+
+    title: str
+    model: str
+    stages: dict[str, dict[str, Any]]
+
+
+@dataclass
+class Pipeline:
+    title: str
+    model: str
+
+
+@dataclass
+class Neighbour:
+    """Runs jobs beside one busy process."""
+
+    model: str
+    jobs: list[Serving | Training]
+    steps: int = 10
+    peer: str = "Hone with one thread"
+
+
+@dataclass
 class Answering:
     """A model learns some rows of a folder in DATA, and answers the test rows one at a time."""
 
@@ -80,7 +105,7 @@ class Starting:
     peer: str = "another build of Hone"
 
 
-Job = Serving | Training | Answering | Sampling | Classifying | Starting
+Job = Serving | Training | Stages | Pipeline | Neighbour | Answering | Sampling | Classifying | Starting
 
 
 def answers(tokens: int) -> dict[str, Any]:
@@ -95,6 +120,16 @@ GROUPS = {"num_generations": 4, "reward": "length(1000, unit=characters)"}
 CRITIC = {"critic": "separate", "kl_coef": 0.05, "num_iterations": 1}
 HALVES = {"per_device_train_batch_size": 2, "gradient_accumulation_steps": 2}  # TRL in fp32 then fits into 24 GB
 SMALL_LOADS = [Load("1 client", 1, 40, 128), Load("16 clients", 16, 40, 64), Load("64 clients", 64, 40, 64)]
+
+ADAPTER = LORA | {"lora_r": 32, "learning_rate": 5e-4}
+# A tenth of the steps that `hone rlhf` makes on these pairs, with its batches. Equal lengths make the work equal.
+RLHF = {
+    "sft": ADAPTER | {"per_device_train_batch_size": 4, "max_steps": 27},
+    "reward": ADAPTER | {"per_device_train_batch_size": 8, "max_steps": 19},
+    "grpo": answers(24)
+    | ADAPTER
+    | {"per_device_train_batch_size": 32, "num_generations": 8, "beta": 0.05, "max_steps": 3},
+}
 
 BRIEF = {"num_train_epochs": 1, "eval_split": 0, "verdict": False, "samples": 0}
 
@@ -118,6 +153,12 @@ JOBS: dict[str, Job] = {
         8,
         {"train_mode": "lora"},
         peer_rows="different-400",
+    ),
+    "stages": Stages("SFT, reward model and GRPO", SMALL, RLHF),
+    "rlhf": Pipeline("`hone rlhf` on xstest", SMALL),
+    "neighbour": Neighbour(
+        SMALL,
+        [Training("LoRA step, 4 short rows", SMALL, "sft", "calls", 4, LORA), Serving(SMALL, "q8_0", [ONE_CLIENT])],
     ),
     "large-serve": Serving(LARGE, "q4_k_m", [Load("1 client", 1, 10, 24)]),
     "classify": Classifying({"auto": [1, 16], "int8": [16]}),

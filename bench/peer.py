@@ -1,6 +1,6 @@
 """TRL's side of a training job of speed.py. It takes Hone's settings and writes OUT/metrics.jsonl, as Hone does.
 
-usage: peer.py sft|grpo|ppo SETTINGS_AS_JSON
+usage: peer.py sft|reward|grpo|ppo SETTINGS_AS_JSON
        peer.py scorer SETTINGS_AS_JSON      writes the model with a random score head, for PPO
 
 TRL runs without recomputation, which is its fastest mode. For QLoRA it runs LoRA. TRL 1.12 is the last with PPO.
@@ -69,16 +69,20 @@ def trainer(method: str, settings: dict[str, Any]) -> Any:
     if "lora_r" in settings:
         lora = {"r": settings["lora_r"], "lora_dropout": settings["lora_dropout"]}
         parts["peft_config"] = LoraConfig(**lora, lora_alpha=32, target_modules="all-linear")
+    if method == "reward":
+        parts["peft_config"].task_type = "SEQ_CLS"  # also trains the head
+        return trl.RewardTrainer(args=trl.RewardConfig(**common, train_sampling_strategy="sequential"), **parts)
     if method == "sft":
         return trl.SFTTrainer(args=trl.SFTConfig(**common, train_sampling_strategy="sequential"), **parts)
     config = trl.GRPOConfig(
         **common,
         shuffle_dataset=False,
+        beta=settings.get("beta", 0.0),
         num_generations=settings["num_generations"],
         max_completion_length=settings["max_completion_length"],
         generation_kwargs={"min_new_tokens": settings["min_new_tokens"]},
     )
-    return trl.GRPOTrainer(args=config, reward_funcs=characters, **parts)
+    return trl.GRPOTrainer(args=config, reward_funcs=settings.get("reward_model", characters), **parts)
 
 
 def main(method: str, settings: dict[str, Any]) -> None:
@@ -94,6 +98,9 @@ def main(method: str, settings: dict[str, Any]) -> None:
     training = trainer(method, settings)
     training.add_callback(clock)
     training.train()
+    if settings.get("merge_adapter"):
+        training.model.merge_and_unload().save_pretrained(Path(settings["out"], "model"))
+        training.processing_class.save_pretrained(Path(settings["out"], "model"))
     write_rows(Path(settings["out"], "metrics.jsonl"), [row for row in metrics if "train_runtime" not in row])
 
 

@@ -9,18 +9,20 @@ import json
 import os
 import re
 import shutil
+import subprocess
 import sys
 import tempfile
 import time
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack
-from itertools import pairwise
+from itertools import pairwise, product
 from pathlib import Path
 from statistics import median
 from typing import Any
 
 import peers
+import stages
 import trained
 from jobs import (
     JOBS,
@@ -33,8 +35,11 @@ from jobs import (
     Classifying,
     Job,
     Load,
+    Neighbour,
+    Pipeline,
     Sampling,
     Serving,
+    Stages,
     Starting,
     Training,
     rows,
@@ -164,12 +169,30 @@ def training(job: Training, options: argparse.Namespace) -> Iterator[Row]:
             sys.exit(f"{job.title}: the sides did not do the same work. Their tokens: {tokens}")
 
 
+def beside_neighbour(job: Neighbour, options: argparse.Namespace) -> Iterator[Row]:
+    with subprocess.Popen([sys.executable, "-c", "while True: pass"]) as neighbour:
+        try:
+            for _, part in product(range(options.rounds), job.jobs):
+                for side, threads in ("hone", options.threads), ("peer", 1):
+                    changes = {"sides": ["hone"], "threads": threads, "rounds": 1, "steps": job.steps}
+                    for row in measure(part, argparse.Namespace(**vars(options) | changes)):
+                        yield row | {"side": side, "title": f"{row['title']}, beside a busy process"}
+        finally:
+            neighbour.kill()
+
+
 def measure(job: Job, options: argparse.Namespace) -> Iterator[Row]:
     match job:
         case Serving():
             yield from serving(job, options)
         case Training():
             yield from training(job, options)
+        case Stages():
+            yield from stages.stages(job, options)
+        case Pipeline():
+            yield from stages.pipeline(job, options)
+        case Neighbour():
+            yield from beside_neighbour(job, options)
         case Answering():
             yield from trained.answering(job, options)
         case Classifying():
@@ -210,7 +233,9 @@ def section(job: Job) -> tuple[str, str]:
         return job.model, "llama.cpp"
     if isinstance(job, Training):
         return job.model, "Hone, different prompts" if job.peer_rows else "TRL"
-    return TRAINED, job.peer
+    if isinstance(job, Stages | Pipeline):
+        return job.model, "TRL"
+    return job.model if isinstance(job, Neighbour) else TRAINED, job.peer
 
 
 def table(measurements: list[Row], model: str, against: str) -> str:
@@ -239,6 +264,7 @@ def arguments() -> argparse.Namespace:
     parser.add_argument("--recipes", nargs="+", default=[], help="prints what each build of Hone learns in them")
     parser.add_argument("--rounds", type=int, default=3)
     parser.add_argument("--steps", type=int, default=2, help="of each training run; the first is not counted")
+    parser.add_argument("--pairs", type=int, help="of xstest, for the jobs stages and rlhf; default: all")
     parser.add_argument("--threads", type=int, default=os.cpu_count())
     parser.add_argument("--dtype", choices=("fp32", "bf16"), default="fp32", help="of both sides in training")
     parser.add_argument("--hone", default=BENCH.parent / "hone")
