@@ -95,7 +95,9 @@ public final class Engine {
             // OpenBLAS has a separate thread pool that competes with libtorch's OpenMP threads.
             System.setProperty("org.bytedeco.openblas.load", "mkl_rt");
         }
-        CLibrary.setDefault("GOMP_SPINCOUNT", "20000");
+        // A waiting thread must soon sleep, so that a thread without a core can have its core. This count is libgomp's own
+        // for a machine with more threads than cores. docs/performance.md has the figures.
+        CLibrary.setDefault("GOMP_SPINCOUNT", "100");
         // MKL uses Intel's OpenMP in addition to libtorch's. By default its threads spin for 0.2 s after each product.
         CLibrary.setDefault("KMP_BLOCKTIME", "0");
         CLibrary.setDefault("OPENBLAS_THREAD_TIMEOUT", "16"); // its threads spin for 2^16 cycles instead of 2^28
