@@ -77,7 +77,8 @@ class ReadmeTest {
 
     /** Leaves out times, confidences, and the accuracy of the random head, which can differ between processors. */
     private static String stable(String text) {
-        return CONFIDENCE.matcher(TIME.matcher(text).replaceAll("TIME")).replaceAll("").replaceAll("from \\d+ % \\(untrained\\)", "");
+        return CONFIDENCE.matcher(TIME.matcher(text).replaceAll("TIME")).replaceAll("")
+                .replaceAll("from \\d+ % \\(untrained\\)", "");
     }
 
     /** The output of the last command. The README shows fp32, which is not the default on every processor. */

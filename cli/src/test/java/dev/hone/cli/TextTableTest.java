@@ -15,7 +15,8 @@ class TextTableTest {
 
     @Test
     void textsAreAlignedLeftAndNumbersRight() {
-        assertThat(TextTable.lines(List.of(row("text", "Hello", "score", "1.5"), row("text", "Hi")), "text"::equals, 80))
+        assertThat(
+                TextTable.lines(List.of(row("text", "Hello", "score", "1.5"), row("text", "Hi")), "text"::equals, 80))
                 .containsExactly("text   score", "Hello    1.5", "Hi");
     }
 

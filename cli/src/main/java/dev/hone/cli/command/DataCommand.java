@@ -89,7 +89,8 @@ public final class DataCommand extends Command {
         Optional<DataKind> rated = reader.supervision(true)
                 .map(Map.of(Supervision.VERDICTS, DataKind.JUDGED, Supervision.SCORES, DataKind.GRADED)::get);
         if (reader.hasBadReplies()) {
-            terminal.note("shown are the rows of hone sft; hone train also learns from the bad replies (--kind judged)");
+            terminal.note(
+                    "shown are the rows of hone sft; hone train also learns from the bad replies (--kind judged)");
         }
         if (rated.isEmpty()) { return; }
         try {

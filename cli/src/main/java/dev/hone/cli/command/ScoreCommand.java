@@ -73,7 +73,8 @@ public final class ScoreCommand extends Command {
                     .done();
             RewardData data = RewardData.read(settings, labelled, files.model());
             try (Results results = new Results(settings.out(), terminal::result)) {
-                RewardRun.run(data, files, weights.quantisation(), settings, labelled, output(results, settings, terminal),
+                RewardRun.run(data, files, weights.quantisation(), settings, labelled,
+                        output(results, settings, terminal),
                         terminal::note);
                 results.complete();
             }

@@ -159,7 +159,8 @@ class ClassifierCommandsTest {
         assertThat(shown.out() + shown.err()).doesNotContain("\u001b", "\u009b");
         assertThat(Cli.onScreen("score", "--model", at("run"), "--data", data, "--out", at("scores.jsonl")).out())
                 .isEmpty();
-        assertThat(folder.resolve("scores.jsonl")).hasContent(Cli.run("score", "--reward", at("run/model"), data).out());
+        assertThat(folder.resolve("scores.jsonl"))
+                .hasContent(Cli.run("score", "--reward", at("run/model"), data).out());
         try (LocalClassifier ofRun = ModelLoader.of(at("run")).classifier()) {
             assertThat(ofRun.answer(text(1))).isEqualTo("y");
         }

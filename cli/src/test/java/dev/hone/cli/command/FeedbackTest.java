@@ -73,14 +73,16 @@ class FeedbackTest {
         Path table = Files.writeString(folder.resolve("faq.csv"), "question,answer\nWhen?,Today.");
         Function<String, String> method = words -> Launcher.choose(
                 List.of(("--model " + Cli.MODEL + " --chat_template chatml --out " + folder.resolve("run") + " --data "
-                        + feedback + words).split(" ")), List.of(), TrainingChoice.Site.local(1, _ -> {})).method();
+                        + feedback + words).split(" ")),
+                List.of(), TrainingChoice.Site.local(1, _ -> {})).method();
         try (Recorder recorder = Recorder.open(feedback)) {
             recorder.correct(recorder.record("m", "Who?", "Nobody."), "Ada.");
             assertThat(method.apply("")).isEqualTo("sft");
             recorder.rate(recorder.record("m", "Where?", "Nowhere."), false);
         }
         assertThat(Stream.of("", "#replies").map(method)).containsOnly("kto");
-        assertThat(Stream.of(" " + table, " --eval_data " + table, " --packing true", " --label_smoothing 0.1 --loss_type nll")
+        assertThat(Stream
+                .of(" " + table, " --eval_data " + table, " --packing true", " --label_smoothing 0.1 --loss_type nll")
                 .map(method)).containsOnly("sft");
     }
 

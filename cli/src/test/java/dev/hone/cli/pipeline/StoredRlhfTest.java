@@ -82,7 +82,8 @@ class StoredRlhfTest {
                 Files.write(target, Files.readAllBytes(file));
             }
         }
-        for (Path file : List.of(out.resolve("pipeline.yaml"), out.resolve(PipelineState.FILE), out.resolve("grpo/manifest.json"))) {
+        for (Path file : List.of(out.resolve("pipeline.yaml"), out.resolve(PipelineState.FILE),
+                out.resolve("grpo/manifest.json"))) {
             Files.writeString(file, Pattern.compile("(?<!\\w)/data(/runs/0714b485/rlhf)?")
                     .matcher(Files.readString(file))
                     .replaceAll(place -> Matcher.quoteReplacement((place.group(1) == null ? stored : out).toString())));

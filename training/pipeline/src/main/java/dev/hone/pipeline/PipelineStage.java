@@ -102,7 +102,8 @@ public record PipelineStage(String name, Stage kind, Section section, Section sh
                     : texts.stream().filter(text -> new File(text).exists()));
             if (!found.isEmpty()) { digests.put(key, sha256(found)); }
         });
-        List<String> feedback = fingerprints(values(List.copyOf(new TreeSet<>(data))).flatMap(PipelineStage::recorderLogs));
+        List<String> feedback = fingerprints(
+                values(List.copyOf(new TreeSet<>(data))).flatMap(PipelineStage::recorderLogs));
         if (!feedback.isEmpty()) { digests.put("feedback", sha256(feedback)); }
         return digests;
     }
@@ -111,7 +112,8 @@ public record PipelineStage(String name, Stage kind, Section section, Section sh
     private static Stream<String> recorderLogs(String data) {
         return dataFiles(data).map(file -> new AnnotationFolder(RunFiles.folderOf(Path.of(file))))
                 .filter(AnnotationFolder::isRecorded).distinct()
-                .flatMap(folder -> Stream.of(folder.records(), folder.judgements(), folder.reviews())).map(Path::toString);
+                .flatMap(folder -> Stream.of(folder.records(), folder.judgements(), folder.reviews()))
+                .map(Path::toString);
     }
 
     private static Stream<String> dataFiles(String data) {

@@ -432,7 +432,8 @@ class PlantedRunsTest {
     void aMergedModelKeepsTheFactsAboutItsData() throws IOException {
         String merged = "--train_mode lora --merge_adapter true --max_steps 1 --verdict false";
         Path scorer = run("reward",
-                i -> Map.of("prompt", "Say " + i + ":", "chosen", sentence(i, 4), "rejected", words(i)), merged).model();
+                i -> Map.of("prompt", "Say " + i + ":", "chosen", sentence(i, 4), "rejected", words(i)), merged)
+                .model();
         Path schema = Files.writeString(scorer.resolveSibling("schema.json"), "{\"enum\": [\"red\", \"blue\"]}");
         Path policy = run("sft", i -> Map.of("prompt", "Say " + i + ":", "completion", "red"),
                 merged + " --answer_schema " + schema).model();

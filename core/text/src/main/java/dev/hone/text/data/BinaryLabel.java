@@ -83,7 +83,8 @@ enum BinaryLabel {
     static boolean isVerdict(JsonNode value) { return isThumb(value) || VERDICTS.containsKey(word(value)); }
 
     static boolean isNeutral(JsonNode value) {
-        return word(value).equals("neutral") || NEUTRAL.contains(word(value)) && TokenRules.current().findsAllJudgements();
+        return word(value).equals("neutral")
+                || NEUTRAL.contains(word(value)) && TokenRules.current().findsAllJudgements();
     }
 
     private static String word(JsonNode value) {

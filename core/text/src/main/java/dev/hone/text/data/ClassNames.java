@@ -86,8 +86,10 @@ public final class ClassNames {
      * named like an answer. Yes and no, numbers and the letters of choices are classes.
      */
     private boolean areReplies(List<String> cells) {
-        boolean asked = !columns.isPair() && (Part.QUESTION.isNamed(columns.text()) && Part.COMPLETION.isNamed(columns.label())
-                || TokenRules.current().findsAllJudgements() && ANSWER.matcher(Part.english(columns.label())).matches());
+        boolean asked = !columns.isPair()
+                && (Part.QUESTION.isNamed(columns.text()) && Part.COMPLETION.isNamed(columns.label())
+                        || TokenRules.current().findsAllJudgements()
+                                && ANSWER.matcher(Part.english(columns.label())).matches());
         long replies = cells.stream()
                 .filter(cell -> BinaryLabel.of(StringNode.valueOf(cell)).isEmpty() && !CODE.matcher(cell).matches())
                 .filter(cell -> asked || SENTENCE.matcher(cell).matches()).count();

@@ -276,7 +276,8 @@ final class DatasetReader {
     private void findJudgements(Row row, Schema known) {
         row.fields().forEachEntry((column, cell) -> {
             if (known.column("messages").filter(column::equals).isPresent()) {
-                TurnReader.written(cell).forEach(turn -> turn.forEachEntry((field, value) -> findJudgement(column + ".", field, value)));
+                TurnReader.written(cell).forEach(
+                        turn -> turn.forEachEntry((field, value) -> findJudgement(column + ".", field, value)));
             } else if (!known.fields().containsValue(column) && !known.prompt().contains(column)) {
                 findJudgement("", column, cell);
                 cell.forEachEntry((field, value) -> findJudgement(column + ".", field, value));

@@ -35,7 +35,9 @@ public final class Feedback {
 
     /** The properties of an answer other than its rating. */
     enum Mark {
-        TRUNCATED, REDACTED, UNSAFE,
+        TRUNCATED,
+        REDACTED,
+        UNSAFE,
         /** The second answer of a comparison is unsafe. */
         OTHER_UNSAFE
     }
@@ -344,8 +346,10 @@ public final class Feedback {
         if (scored.schema().feedback().isEmpty()) { return; }
         DoubleSummaryStatistics scores = scored.samples().stream().mapToDouble(Feedback::value).summaryStatistics();
         if (scores.getMax() < middle(scores)) {
-            throw new DataException(String.format(Locale.ROOT, "%s: all scores are below %s, the middle of their scale. %s",
-                    String.join(", ", files), middle(scores), ONLY_BAD) + ". To learn from the differences, use hone ilql");
+            throw new DataException(
+                    String.format(Locale.ROOT, "%s: all scores are below %s, the middle of their scale. %s",
+                            String.join(", ", files), middle(scores), ONLY_BAD)
+                            + ". To learn from the differences, use hone ilql");
         }
     }
 
@@ -356,8 +360,10 @@ public final class Feedback {
                     + " Add a column rating with good or bad for the rows without a correction", column);
         }
         if (RatingCell.marksFaults(column)) {
-            return String.format(Locale.ROOT, "the column %s seems to mark bad answers. If true means bad and false means"
-                    + " good, set --columns label=%s", column, SchemaDetector.forShell(column));
+            return String.format(Locale.ROOT,
+                    "the column %s seems to mark bad answers. If true means bad and false means"
+                            + " good, set --columns label=%s",
+                    column, SchemaDetector.forShell(column));
         }
         return String.format(Locale.ROOT, "the column %s seems to judge the answers, but its meaning is unclear. Set"
                 + " --columns label=%2$s for good and bad, score=%2$s if a higher number is better, or ranks=%2$s if a"

@@ -62,7 +62,8 @@ public final class SampleReader extends PassageReader {
             case MESSAGES -> List.of(conversation(turns(column("messages"))));
             case PROMPT_COMPLETION -> List.of(promptAndCompletion());
             case INSTRUCTION -> instructions();
-            case PREFERENCE -> List.of(withSafety(new PairReader(row, schema, column("chosen"), column("rejected")).read(), 0));
+            case PREFERENCE ->
+                List.of(withSafety(new PairReader(row, schema, column("chosen"), column("rejected")).read(), 0));
             case JUDGED -> List.of(labelled(Label.DESIRABLE, truth("label")));
             case RANKED -> schema.column("tree").isPresent() ? tree() : List.of(ranked());
             case SCORED -> List.of(scored());
@@ -380,7 +381,9 @@ public final class SampleReader extends PassageReader {
             throw row.bad(field,
                     "found 0, which is neutral in data with -1 and 1: expected -1 or 1");
         }
-        return (interprets ? BinaryLabel.ofRating(value, schema.notes().contains(Schema.Note.FAULTS)) : BinaryLabel.of(value))
+        return (interprets
+                ? BinaryLabel.ofRating(value, schema.notes().contains(Schema.Note.FAULTS))
+                : BinaryLabel.of(value))
                 .orElseThrow(() -> row.unexpected(field, value,
                         "true or false (or yes and no, 1 and 0, good and bad …)")) == BinaryLabel.GOOD ? 1 : 0;
     }

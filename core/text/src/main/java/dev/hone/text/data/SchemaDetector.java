@@ -243,7 +243,8 @@ public final class SchemaDetector {
     private Optional<String> judgementFlags(boolean compared) {
         List<String> filled = sampled.all().stream()
                 .filter(column -> !isId(column) && !sampled.ratings(column).isEmpty()).toList().reversed();
-        return Stream.concat(filled.stream().map(this::ratingFlags), filled.stream().map(vote -> voteFlags(vote, compared)))
+        return Stream
+                .concat(filled.stream().map(this::ratingFlags), filled.stream().map(vote -> voteFlags(vote, compared)))
                 .flatMap(Optional::stream).findFirst();
     }
 
@@ -314,8 +315,9 @@ public final class SchemaDetector {
 
     /** Advice for labelling tools that export nested columns. */
     private Optional<String> export() {
-        return Optional.of("these are Argilla's records, whose columns are below fields and responses; export them flat,"
-                + " with dataset.records.to_datasets().to_json(\"rows.json\")")
+        return Optional
+                .of("these are Argilla's records, whose columns are below fields and responses; export them flat,"
+                        + " with dataset.records.to_datasets().to_json(\"rows.json\")")
                 .filter(_ -> sampled.named("fields").isPresent() && sampled.named("responses").isPresent());
     }
 }

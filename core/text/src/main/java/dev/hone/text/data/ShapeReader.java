@@ -36,8 +36,9 @@ final class ShapeReader {
             .compile("(^|_|\\.)(ids?|index|lengths?|tokens?|time|date|created|seed|temperature)(_|$)");
 
     /** Columns in which yes or 1 means a good answer. */
-    private static final Pattern THUMBS = Pattern.compile("((user|human|customer)_?)?(rating|feedback|thumbs?(_?up)?|vote"
-            + "|reaction|annotation)(_(score|value|type))?|(.*_)?(helpful|useful)|like");
+    private static final Pattern THUMBS = Pattern
+            .compile("((user|human|customer)_?)?(rating|feedback|thumbs?(_?up)?|vote"
+                    + "|reaction|annotation)(_(score|value|type))?|(.*_)?(helpful|useful)|like");
 
     private final SampledColumns columns;
     private final String where;
@@ -182,7 +183,8 @@ final class ShapeReader {
     /** The number of ratings in the fullest column of scores, apart from one column. */
     private int scoresBeside(String column) {
         return Stream.concat(free(Part.SCORE.names()).filter(this::hasScores), furtherScores())
-                .filter(other -> !other.equals(column)).mapToInt(other -> columns.ratings(other).size()).max().orElse(0);
+                .filter(other -> !other.equals(column)).mapToInt(other -> columns.ratings(other).size()).max()
+                .orElse(0);
     }
 
     private String scorePart() { return named.containsKey("ranks") ? "ranks" : "score"; }

@@ -70,7 +70,8 @@ record TwoAnswers(SampledColumns columns, Map<String, String> named, String wher
         // A number in a column label can also say whether the first answer is better.
         Stream<String> further = columns.all().stream().filter(_ -> TokenRules.current().findsAllJudgements())
                 .filter(column -> PEOPLE.matcher(RatingCell.words(column)).matches())
-                .filter(column -> !RatingCell.words(column).endsWith("label") || !columns.mostly(column, JsonNode::isNumber));
+                .filter(column -> !RatingCell.words(column).endsWith("label")
+                        || !columns.mostly(column, JsonNode::isNumber));
         return Optional.ofNullable(named.get("score")).or(() -> Stream.concat(usual, further)
                 .filter(column -> !answers.contains(column) && !columns.ratings(column).isEmpty())
                 .filter(column -> isSigned(column) || columns.mostly(column, value -> place(value, answers).isPresent())

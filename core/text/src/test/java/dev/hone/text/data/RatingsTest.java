@@ -126,7 +126,8 @@ class RatingsTest {
         assertThat(choice.unused().cardinality()).isOne();
         Feedback.requireGood(files, read(DataKind.GRADED));
         write("prompt;response;stars", "q;x;1", "r;y;2");
-        assertThatThrownBy(() -> Feedback.requireGood(files, read(DataKind.GRADED))).hasMessageContaining(Feedback.ONLY_BAD);
+        assertThatThrownBy(() -> Feedback.requireGood(files, read(DataKind.GRADED)))
+                .hasMessageContaining(Feedback.ONLY_BAD);
         write("prompt;response;thumbs", "q;x;down", "q;y;down");
         assertThatThrownBy(this::pairs).hasMessageContaining(Feedback.ONLY_BAD);
         write("prompt;response;thumbs", "q;x;up", "q;y;up");
@@ -158,7 +159,8 @@ class RatingsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', value = {"prompt;response;thumbs_down|false|true|label=thumbs_down",
-            "prompt;response;evaluation|5|1|score=evaluation", "prompt;response;ratings|[4, 4, 1]|[2, 1, 5]|score=ratings",
+            "prompt;response;evaluation|5|1|score=evaluation",
+            "prompt;response;ratings|[4, 4, 1]|[2, 1, 5]|score=ratings",
             "Frage;Antwort;Bewertung|gut|schlecht|prompt=Frage completion=Antwort label=Bewertung"})
     void theAdviceOnARatingWorks(String header, String good, String bad, String roles) throws IOException {
         write(header, "q;x;" + bad, "q;y;" + good);

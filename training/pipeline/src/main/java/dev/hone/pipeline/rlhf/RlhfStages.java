@@ -86,7 +86,8 @@ record RlhfStages(RlhfSettings named, RlhfSettings local, RlhfData data, StageDr
 
     /** The policy also imitates the preferred answers. Otherwise it loses details that the reward model ignores. */
     private StageDraft policy(Model sft, Model reward) {
-        StageDraft stage = stage(named.method().command()).afterGate().model(sft).rewardModel(reward).data(StageRows.PROMPTS)
+        StageDraft stage = stage(named.method().command()).afterGate().model(sft).rewardModel(reward)
+                .data(StageRows.PROMPTS)
                 .skipLongPrompts().ptxData(StageRows.PREFERRED);
         named.maxCompletionLength().ifPresent(stage::maxCompletionLength);
         if (data.plain()) {

@@ -147,7 +147,8 @@ public final class RunEstimate {
                 * plan.online().flatMap(OnlinePlan::gradient).flatMap(PolicyGradientPlan::demonstrations)
                         .filter(_ -> answer > 0).map(PtxSettings::ptxBatchSize).orElse(0);
         double tokens = TRAINING_PASSES * (rehearsed * REHEARSED_TOKENS + imitated * (lengths.tokens() + answer))
-                + Math.min(RehearsalSettings.builtInPrompts().size(), rehearsed) * REHEARSED_TOKENS * CheckBudget.GENERATED;
+                + Math.min(RehearsalSettings.builtInPrompts().size(), rehearsed) * REHEARSED_TOKENS
+                        * CheckBudget.GENERATED;
         ForecastSpeed speed = hardware.speed().get();
         return tokens * 2 * longest.base().worked() / (speed.products() * speed.efficiency() * hardware.devices());
     }

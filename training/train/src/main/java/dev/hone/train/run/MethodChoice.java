@@ -89,7 +89,8 @@ public final class MethodChoice {
      *
      * @param read reads the user's settings
      */
-    static Supervision ofRun(Config given, Launcher.Program program, TaskReader rows, Function<ConfigReader, Config> read) {
+    static Supervision ofRun(Config given, Launcher.Program program, TaskReader rows,
+            Function<ConfigReader, Config> read) {
         Supervision found = of(given, program == Launcher.Program.REWARDS, rows);
         if (found != Supervision.DEMONSTRATIONS || program == Launcher.Program.CHATS || !rows.hasBadReplies()) {
             return found;

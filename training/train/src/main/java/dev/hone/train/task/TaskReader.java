@@ -103,12 +103,15 @@ public final class TaskReader {
      */
     public boolean hasBadReplies() {
         if (data.hasStreams()) { return false; }
-        List<AnnotationFolder> folders = DataFiles.find(Stream.concat(data.inputs().stream(), data.evalInputs().stream()).toList())
+        List<AnnotationFolder> folders = DataFiles
+                .find(Stream.concat(data.inputs().stream(), data.evalInputs().stream()).toList())
                 .stream().map(file -> new AnnotationFolder(RunFiles.folderOf(file))).distinct().toList();
-        if (!folders.stream().allMatch(AnnotationFolder::isRecorded) || folders.stream().noneMatch(AnnotationFolder::hasBadRating)) {
+        if (!folders.stream().allMatch(AnnotationFolder::isRecorded)
+                || folders.stream().noneMatch(AnnotationFolder::hasBadRating)) {
             return false;
         }
-        return Dataset.read(data.inputs(), options(Supervision.VERDICTS)).samples().stream().map(Feedback::value).distinct()
+        return Dataset.read(data.inputs(), options(Supervision.VERDICTS)).samples().stream().map(Feedback::value)
+                .distinct()
                 .count() == 2;
     }
 

@@ -72,7 +72,8 @@ public record Measurement(Metric task, Map<Metric, double[]> values, List<Reply>
 
     /** The same measurement, if its replies are the classes of a classifier. */
     public Measurement ofClassifier() {
-        return showing(replies.stream().map(reply -> new Scored(reply.prompt(), reply.expected(), reply.text())).toList())
+        return showing(
+                replies.stream().map(reply -> new Scored(reply.prompt(), reply.expected(), reply.text())).toList())
                 .from(replies.stream().map(reply -> new Source(reply.row(), reply.origin())).toList());
     }
 

@@ -7,13 +7,15 @@ import tools.jackson.databind.node.DoubleNode;
 
 /** The notations in which people and their tools write a rating. */
 public final class RatingCell {
-    private static final Pattern MISSING = Pattern.compile("(?i)|-|–|nan?|#?n/a|<na>|null|none|unrated|not rated|n\\.a\\.?");
+    private static final Pattern MISSING = Pattern
+            .compile("(?i)|-|–|nan?|#?n/a|<na>|null|none|unrated|not rated|n\\.a\\.?");
     /** A comma before three digits can also separate thousands, so it is not read. */
     private static final Pattern NUMBER = Pattern
             .compile("(?i)([-+−]?\\d+(?:\\.\\d+|,(?!\\d{3}\\b)\\d+)?)(?: ?(?:/ ?\\d+|stars?|★))?");
     /** A number with its scale or its meaning: {@code 90 %}, {@code 4 out of 5}, {@code 5 - Excellent}. */
     private static final Pattern EXPLAINED = Pattern
-            .compile("(?i)([-+−]?\\d+(?:[.,]\\d\\d?)?) ?(?:%|(?:out )?of \\d+(?: stars)?|[-–:=(] ?\\p{L}[\\p{L} ]*\\)?)");
+            .compile(
+                    "(?i)([-+−]?\\d+(?:[.,]\\d\\d?)?) ?(?:%|(?:out )?of \\d+(?: stars)?|[-–:=(] ?\\p{L}[\\p{L} ]*\\)?)");
     private static final Pattern STARS = Pattern.compile("[★⭐]+☆*");
     private static final Pattern JUDGEMENT = Pattern.compile("(?:.*_)?(?:ratings?|score|stars|thumbs?(?:_?up|_?down)?"
             + "|feedback|(?:up|down)?votes?|(?:dis)?like[ds]?|(?:un)?helpful|helpfulness|correctness|satisfaction|csat"
@@ -80,7 +82,9 @@ public final class RatingCell {
     /** Labelling tools wrap a rating, as in {@code [{"rating": 4}]}. */
     private static JsonNode inner(JsonNode cell) {
         JsonNode value = JsonText.unpacked(cell);
-        if (value.has("rating") || value.has("score")) { return inner(value.path(value.has("rating") ? "rating" : "score")); }
+        if (value.has("rating") || value.has("score")) {
+            return inner(value.path(value.has("rating") ? "rating" : "score"));
+        }
         return value.isContainer() && value.size() == 1 ? inner(value.iterator().next()) : value;
     }
 }

@@ -44,7 +44,8 @@ public final class ToolExports {
     private static JsonNode unpacked(Row row, String column) { return JsonText.unpacked(row.fields().path(column)); }
 
     private static List<String> arenaColumns(ObjectNode fields) {
-        return LIKE_ARENA.stream().map(like -> fields.propertyNames().stream().filter(like.asMatchPredicate()).findFirst())
+        return LIKE_ARENA.stream()
+                .map(like -> fields.propertyNames().stream().filter(like.asMatchPredicate()).findFirst())
                 .takeWhile(Optional::isPresent).flatMap(Optional::stream).toList();
     }
 
@@ -108,7 +109,8 @@ public final class ToolExports {
                         + "\", expected Open WebUI's export of feedback with the snapshots of its chats, or its export of chats");
             }
             String text = row.text(message.path("content"), "snapshot");
-            turns.add(turn(message.path("role").asString(""), dropsReasoning ? REASONING.matcher(text).replaceFirst("") : text));
+            turns.add(turn(message.path("role").asString(""),
+                    dropsReasoning ? REASONING.matcher(text).replaceFirst("") : text));
             id = message.path("parentId").asString("");
         } while (!id.isEmpty());
         String system = chat.at("/params/system").asString("");
