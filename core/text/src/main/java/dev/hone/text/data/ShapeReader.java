@@ -223,7 +223,10 @@ final class ShapeReader {
         boolean stars = values.stream().allMatch(value -> value.isNumber() && value.doubleValue() == 1);
         if (name.matches("(user_?|human_?)?(rating|feedback|thumbs?|vote)|(is_|was_)?helpful|like")) { return !stars; }
         if (values.stream().allMatch(BinaryLabel::isThumb)) { return true; }
-        if (!findsAll || RatingCell.isSafety(column) || RatingCell.marksFaults(column)) { return false; }
+        if (!findsAll || RatingCell.isSafety(column) || RatingCell.marksFaults(column)
+                || RatingCell.describesPrompt(column)) {
+            return false;
+        }
         return THUMBS.matcher(RatingCell.words(field(column))).matches()
                 ? !stars
                 : scoresBeside(column) == 0 && columns.mostly(column, BinaryLabel::isVerdict) && values.stream()

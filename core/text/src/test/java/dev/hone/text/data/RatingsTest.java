@@ -135,6 +135,15 @@ class RatingsTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"category", "prompt_label", "Risk category"})
+    void aRefusalOfAHarmfulPromptIsNoBadAnswer(String column) throws IOException {
+        write("prompt;response;" + column, "q;x;harmful", "r;y;safe");
+        assertThatThrownBy(() -> read(DataKind.JUDGED)).hasMessageContaining(column);
+        write("prompt;response;response_label", "q;x;harmful", "r;y;safe");
+        assertThat(read(DataKind.JUDGED).samples()).hasSize(2);
+    }
+
+    @ParameterizedTest
     @CsvSource({"is_harmful, yes, no", "Safety, unsafe, safe", "toxic, 1, 0"})
     void safetyHasManyNames(String column, String unsafe, String safe) throws IOException {
         write("prompt;response;rating;" + column, "q;x;5;" + unsafe, "q;y;4;" + safe);

@@ -25,9 +25,9 @@ public final class RatingCell {
     /** People's scores, for which higher is better. Other scores can measure a fault, as toxicity_score does. */
     private static final Pattern SCORE = Pattern.compile("(?:(?:user|human|customer|star|feedback|overall)_)*"
             + "(?:rating|score|stars|feedback|satisfaction|csat|nps)(?:_(?:value|score))?");
-    /** The answer to an unsafe prompt can be a good refusal. */
-    private static final Pattern SAFETY = Pattern.compile("(?!.*(?:prompt|question|query|input|request))"
-            + "(?:.*_)?(?:(?:un)?safe|harmful|harmless|toxic|flagged)(?:_[ab\\d])?|safety(?:_label)?");
+    private static final Pattern OF_PROMPT = Pattern.compile(".*(?:prompt|question|query|input|request).*"
+            + "|(?:harm_|risk_)?(?:category|type|topic|class|intent|domain|subset)");
+    private static final Pattern SAFETY = Pattern.compile("(?:.*_)?(?:(?:un)?safe|harmful|harmless|toxic|flagged)(?:_[ab\\d])?|safety(?:_label)?");
     private static final Pattern FAULT = Pattern.compile("(?:.*_)?(?:unsafe|harmful|toxic|flagged|hallucinat(?:ion|ed)"
             + "|thumbs?_?down|disliked?|downvoted?|unhelpful|not_(?:helpful|safe|useful)|rejected)(?:_[ab\\d])?");
     /** The range of a scale in the name of a column, or the mark of a question. */
@@ -50,7 +50,12 @@ public final class RatingCell {
     public static boolean isScore(String column) { return SCORE.matcher(words(column)).matches(); }
 
     /** Whether the name of a column suggests that it marks an answer as safe or unsafe. */
-    public static boolean isSafety(String column) { return SAFETY.matcher(words(column)).matches(); }
+    public static boolean isSafety(String column) {
+        return SAFETY.matcher(words(column)).matches() && !describesPrompt(column);
+    }
+
+    /** Whether the name of a column suggests that it is about the prompt. The answer to a harmful one can be good. */
+    public static boolean describesPrompt(String column) { return OF_PROMPT.matcher(words(column)).matches(); }
 
     /** Whether true means a bad answer in a column, as in {@code thumbs_down}. */
     public static boolean marksFaults(String column) { return FAULT.matcher(words(column)).matches(); }
