@@ -27,7 +27,8 @@ public final class RatingCell {
             + "(?:rating|score|stars|feedback|satisfaction|csat|nps)(?:_(?:value|score))?");
     private static final Pattern OF_PROMPT = Pattern.compile(".*(?:prompt|question|query|input|request).*"
             + "|(?:harm_|risk_)?(?:category|type|topic|class|intent|domain|subset)");
-    private static final Pattern SAFETY = Pattern.compile("(?:.*_)?(?:(?:un)?safe|harmful|harmless|toxic|flagged)(?:_[ab\\d])?|safety(?:_label)?");
+    private static final Pattern SAFETY = Pattern
+            .compile("(?:.*_)?(?:(?:un)?safe|harmful|harmless|toxic|flagged)(?:_[ab\\d])?|safety(?:_label)?");
     private static final Pattern FAULT = Pattern.compile("(?:.*_)?(?:unsafe|harmful|toxic|flagged|hallucinat(?:ion|ed)"
             + "|thumbs?_?down|disliked?|downvoted?|unhelpful|not_(?:helpful|safe|useful)|rejected)(?:_[ab\\d])?");
     /** The range of a scale in the name of a column, or the mark of a question. */
