@@ -345,7 +345,7 @@ void hone_panels(const Matrix *m, const char *data, const word *x, long rows, fl
 /* Exact products of few rows with floating-point weights, which are widened in registers. The bits are those above. */
 
 INLINE void direct(const int encoding, const int block, const Matrix *m, const char *data, const float *x, long rows,
-                   float *y, long stride, long column, long end) {
+                   float *y, long stride, long column, long end, long adds) {
     const Strip strips[2] = {strip(m, data, column), strip(m, data, column + LANES)};
     const long blocks = (rows + block - 1) / block, pace = unit_bytes(encoding) * (WIDTH / TILE) / 8 / blocks;
     const long pair_count = encoding == FLOAT8 ? 2 : 1, inputs = m->inputs;
@@ -379,19 +379,20 @@ INLINE void direct(const int encoding, const int block, const Matrix *m, const c
                 left += unit_bytes(encoding) / 8 * pair_count;
             }
             UNROLLED for (int i = 0; i < 2 * block; i++) results[i] = sums[i];
-            store(results, least(block, rows - row), end - column, first > 0, y + row * stride + column, stride);
+            store(results, least(block, rows - row), end - column, adds || first > 0, y + row * stride + column, stride);
         }
     }
 }
 
-void hone_direct(const Matrix *m, const char *data, const float *x, long rows, float *y, long stride, long from, long end) {
+void hone_direct(const Matrix *m, const char *data, const float *x, long rows, float *y, long stride, long from, long end,
+                 long adds) {
     for (; from < end; from += WIDTH) {
-        if (m->encoding == FLOAT8) direct(FLOAT8, 1, m, data, x, rows, y, stride, from, end);
-        else if (m->encoding == FLOAT16) direct(FLOAT16, 1, m, data, x, rows, y, stride, from, end);
-        else if (m->encoding == BFLOAT16 && rows <= 2) direct(BFLOAT16, 2, m, data, x, rows, y, stride, from, end);
-        else if (m->encoding == BFLOAT16) direct(BFLOAT16, DIRECT_ROWS, m, data, x, rows, y, stride, from, end);
-        else if (rows <= 2) direct(FLOAT32, 2, m, data, x, rows, y, stride, from, end);
-        else direct(FLOAT32, DIRECT_ROWS, m, data, x, rows, y, stride, from, end);
+        if (m->encoding == FLOAT8) direct(FLOAT8, 1, m, data, x, rows, y, stride, from, end, adds);
+        else if (m->encoding == FLOAT16) direct(FLOAT16, 1, m, data, x, rows, y, stride, from, end, adds);
+        else if (m->encoding == BFLOAT16 && rows <= 2) direct(BFLOAT16, 2, m, data, x, rows, y, stride, from, end, adds);
+        else if (m->encoding == BFLOAT16) direct(BFLOAT16, DIRECT_ROWS, m, data, x, rows, y, stride, from, end, adds);
+        else if (rows <= 2) direct(FLOAT32, 2, m, data, x, rows, y, stride, from, end, adds);
+        else direct(FLOAT32, DIRECT_ROWS, m, data, x, rows, y, stride, from, end, adds);
     }
 }
 

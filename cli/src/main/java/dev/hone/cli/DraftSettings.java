@@ -5,11 +5,11 @@ import dev.hone.config.Checks;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
 import dev.hone.model.AdapterFolder;
+import dev.hone.model.HubConfig;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.head.QValueHeads;
 import dev.hone.model.hub.Models;
 import dev.hone.model.hub.WeightFormat;
-import dev.hone.pipeline.io.LoadedModel;
 import dev.hone.text.tokenizer.Vocabulary;
 import dev.hone.train.loop.Resources;
 import dev.hone.train.settings.ModelSettings;
@@ -36,8 +36,8 @@ public record DraftSettings(
     public TextGenerator open(ModelSettings files, TextGenerator.Settings sampling, Supplier<TextGenerator> plain) {
         if (draftModel.isEmpty()) { return plain.get().withDrafts(drafts); }
         Path folder = draftModel.get();
-        LoadedModel.requireFolder(files.model());
-        LoadedModel.requireFolder(folder);
+        HubConfig.requireFolder(files.model());
+        HubConfig.requireFolder(folder);
         Optional<String> difference = difference(Vocabulary.read(files.text()),
                 Vocabulary.read(AdapterFolder.text(folder)));
         new Checks()

@@ -5,6 +5,7 @@ import dev.hone.config.Checks;
 import dev.hone.config.Config;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
+import dev.hone.model.HubConfig;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.backbone.PrepackedWeights;
 import dev.hone.model.head.QValueHeads;
@@ -96,7 +97,7 @@ public record TextGenerator(LoadedModel<Decoder> model, PromptEncoder prompts, G
     public static TextGenerator open(ModelSettings files, WeightSettings weights, String chatTemplate,
             Map<String, String> variables, Settings sampling, int samples, List<String> choices,
             Consumer<String> notes) {
-        LoadedModel.requireFolder(files.model());
+        HubConfig.requireFolder(files.model());
         boolean able = QValueHeads.areIn(files.model());
         double beta = sampling.ilqlBeta().stream().findFirst().orElse(able ? USUAL_BETA : 0);
         new Checks().require(beta == 0 || able, "ilql_beta", beta, "no value, or 0, for " + files.model(),
@@ -140,7 +141,8 @@ public record TextGenerator(LoadedModel<Decoder> model, PromptEncoder prompts, G
      */
     public PrepackedWeights prepacked() {
         Decoder policy = model.model();
-        return PrepackedWeights.of(policy, 1, RolloutEngine.EngineLimits.of(policy.device()).layoutBytes());
+        return PrepackedWeights.of(policy, 1, RolloutEngine.EngineLimits.of(policy.device()).layoutBytes())
+                .withAdapter();
     }
 
     /** The configuration with another weight of the Q heads. */

@@ -6,7 +6,7 @@ import dev.hone.cli.Terminal;
 import dev.hone.eval.ScoreSummary;
 import dev.hone.eval.benchmark.Benchmark;
 import dev.hone.eval.benchmark.BenchmarkSettings;
-import dev.hone.pipeline.io.LoadedModel;
+import dev.hone.model.HubConfig;
 import dev.hone.train.settings.ModelSettings;
 
 /** {@code hone benchmark}: runs a public benchmark from the files that the user has. */
@@ -15,8 +15,8 @@ public final class BenchmarkCommand extends Command {
 
     @Override public int run(Call call, Terminal terminal) {
         BenchmarkSettings settings = call.get(BenchmarkSettings.class);
-        LoadedModel.requireFolder(call.get(ModelSettings.class).model());
-        settings.before().ifPresent(LoadedModel::requireFolder);
+        HubConfig.requireFolder(call.get(ModelSettings.class).model());
+        settings.before().ifPresent(HubConfig::requireFolder);
         Benchmark.Result result = new Benchmark(call.get(ModelSettings.class), settings).run(terminal.err()::println);
         result.groups().forEach((group, score) -> terminal.out()
                 .println((group.isEmpty() ? "(no subject)" : group) + ": " + score.lines().getFirst()));

@@ -11,7 +11,6 @@ import dev.hone.model.AdapterFolder;
 import dev.hone.model.HubConfig;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.objective.registry.Supervision;
-import dev.hone.pipeline.io.LoadedModel;
 import dev.hone.text.DataException;
 import dev.hone.text.data.ClassColumns;
 import dev.hone.text.data.ClassNames;
@@ -49,7 +48,7 @@ public final class DataCommand extends Command {
         Optional<Path> folder = call.get(Settings.class).model();
         DataSettings data = call.get(DataSettings.class);
         LabelledSettings labelled = call.get(LabelledSettings.class);
-        folder.ifPresent(LoadedModel::requireFolder);
+        folder.ifPresent(HubConfig::requireFolder);
         DataFolder.notes(data.inputs()).forEach(terminal::note);
         TaskReader reader = new TaskReader(data, labelled,
                 folder.filter(DataCommand::hasConfig).filter(TaskReader::isEncoder).isPresent());

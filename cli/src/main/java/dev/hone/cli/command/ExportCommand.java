@@ -12,7 +12,6 @@ import dev.hone.model.HubConfig;
 import dev.hone.model.ModelException;
 import dev.hone.model.hub.GgufExport;
 import dev.hone.model.hub.OnnxExport;
-import dev.hone.pipeline.io.LoadedModel;
 import dev.hone.rollout.ModelText;
 import dev.hone.train.verdict.ExportCheck;
 import dev.hone.train.verdict.NoVerdictException;
@@ -61,7 +60,7 @@ public final class ExportCommand extends Command {
 
     @Override public int run(Call call, Terminal terminal) {
         Settings settings = call.get(Settings.class);
-        LoadedModel.requireFolder(settings.model());
+        HubConfig.requireFolder(settings.model());
         return settings.type() == Type.ONNX ? onnx(settings, terminal) : gguf(settings, terminal);
     }
 

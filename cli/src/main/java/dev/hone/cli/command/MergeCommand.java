@@ -8,6 +8,7 @@ import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
 import dev.hone.config.io.Notice;
 import dev.hone.model.AdapterFolder;
+import dev.hone.model.HubConfig;
 import dev.hone.model.ModelException;
 import dev.hone.model.adapter.Adapter;
 import dev.hone.model.hub.ModelFolder;
@@ -15,7 +16,6 @@ import dev.hone.model.hub.ModelProbe;
 import dev.hone.model.hub.Models;
 import dev.hone.model.hub.WeightFormat;
 import dev.hone.model.layer.Quantisation;
-import dev.hone.pipeline.io.LoadedModel;
 import dev.hone.tensor.DType;
 import dev.hone.train.checkpoint.RunFiles;
 import dev.hone.train.settings.SavedDType;
@@ -45,13 +45,13 @@ public final class MergeCommand extends Command {
 
     @Override public int run(Call call, Terminal terminal) {
         Settings settings = call.get(Settings.class);
-        LoadedModel.requireFolder(settings.model());
+        HubConfig.requireFolder(settings.model());
         Adapter.requireWhole(settings.model());
         new Checks().require(!Files.exists(settings.out()) || RunFiles.names(settings.out()).isEmpty(), "out",
                 settings.out(), "an empty folder or a new one",
                 "A model in this folder would be partly overwritten.").done();
         Path base = settings.base().orElseGet(() -> AdapterFolder.baseFolder(settings.model()));
-        LoadedModel.requireFolder(base);
+        HubConfig.requireFolder(base);
         if (AdapterFolder.isAdapter(base)) {
             throw new ModelException("the base " + base + " is an adapter: expected the complete model that "
                     + settings.model() + " belongs to");

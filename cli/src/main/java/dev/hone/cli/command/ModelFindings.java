@@ -8,7 +8,6 @@ import dev.hone.model.ModelException;
 import dev.hone.model.TrainingRecord;
 import dev.hone.model.hub.ModelProbe;
 import dev.hone.model.hub.WeightFormat;
-import dev.hone.pipeline.io.LoadedModel;
 import dev.hone.rollout.ModelText;
 import dev.hone.tensor.safetensors.SafetensorsException;
 import dev.hone.text.DataException;
@@ -21,7 +20,7 @@ final class ModelFindings {
     private ModelFindings() {}
 
     static List<Finding> of(Path folder) {
-        LoadedModel.requireFolder(folder);
+        HubConfig.requireFolder(folder);
         List<Finding> findings = new ArrayList<>();
         try {
             findings.add(Finding.ok("family", HubConfig.read(folder).modelType()));

@@ -12,7 +12,6 @@ import dev.hone.model.HubConfig;
 import dev.hone.model.HubFolder;
 import dev.hone.model.hub.ModelFolder;
 import dev.hone.model.hub.NewModel;
-import dev.hone.pipeline.io.LoadedModel;
 import dev.hone.text.data.Passage;
 import dev.hone.text.data.Sample;
 import dev.hone.text.template.ChatTemplate;
@@ -138,7 +137,7 @@ public final class NewCommand extends Command {
         Settings settings = call.get(Settings.class);
         Sizes sizes = call.get(Sizes.class);
         Words words = call.get(Words.class);
-        settings.like().ifPresent(LoadedModel::requireFolder);
+        settings.like().ifPresent(HubConfig::requireFolder);
         new Checks()
                 .require(!Files.exists(settings.out()) || RunFiles.names(settings.out()).isEmpty(), "out",
                         settings.out(), "an empty folder or a new one", "Existing files would be overwritten.")

@@ -8,6 +8,7 @@ import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
 import dev.hone.hub.Hub;
 import dev.hone.model.GgufFolder;
+import dev.hone.model.HubConfig;
 import dev.hone.model.head.RewardModel;
 import dev.hone.model.head.ScorerReading;
 import dev.hone.model.hub.Models;
@@ -101,7 +102,7 @@ public final class ServeCommand extends Command {
     }
 
     private static boolean sees(Path folder) {
-        LoadedModel.requireFolder(folder);
+        HubConfig.requireFolder(folder);
         return ModelText.open(folder, "none").seesImages();
     }
 
@@ -120,7 +121,7 @@ public final class ServeCommand extends Command {
     }
 
     private static void add(ServedModels models, String name, Path folder, Call call, Terminal terminal) {
-        LoadedModel.requireFolder(folder);
+        HubConfig.requireFolder(folder);
         if (ScoringModel.isIn(folder)) {
             Settings settings = call.get(Settings.class);
             boolean int8 = call.get(WeightSettings.class).quantisation() == WeightFormat.INT8;

@@ -6,8 +6,8 @@ import dev.hone.cli.Manual;
 import dev.hone.cli.RankProcess;
 import dev.hone.cli.Terminal;
 import dev.hone.config.ConfigReader;
+import dev.hone.model.HubConfig;
 import dev.hone.objective.registry.Objectives;
-import dev.hone.pipeline.io.LoadedModel;
 import dev.hone.pipeline.stage.TrainingStage;
 import dev.hone.tensor.collective.Collective;
 import dev.hone.tensor.collective.LostPeerException;
@@ -57,7 +57,7 @@ public final class TrainCommand extends Command {
 
     @Override public int run(Call call, Terminal terminal) {
         JobSettings settings = JobSettings.of(call.config(), Methods.settings(entry));
-        LoadedModel.requireFolder(settings.model().model());
+        HubConfig.requireFolder(settings.model().model());
         RankProcess process = RankProcess.here();
         try (Interrupts interrupts = terminal.listen();
                 Collective ranks = process.join(settings.training().contextParallelSize())) {

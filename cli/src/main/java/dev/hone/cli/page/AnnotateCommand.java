@@ -9,8 +9,8 @@ import dev.hone.config.Checks;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
+import dev.hone.model.HubConfig;
 import dev.hone.objective.registry.Objectives;
-import dev.hone.pipeline.io.LoadedModel;
 import dev.hone.pipeline.io.WeightSettings;
 import dev.hone.serve.Route;
 import dev.hone.serve.ServerSettings;
@@ -79,7 +79,7 @@ public final class AnnotateCommand extends Command {
                 .require(!annotated.isReview() || settings.model().isEmpty(), "model", settings.model(),
                         "no value with the task review", "The recorder's folder has the answers.")
                 .done();
-        settings.model().ifPresent(LoadedModel::requireFolder);
+        settings.model().ifPresent(HubConfig::requireFolder);
         ComputeSettings compute = call.get(ComputeSettings.class);
         Function<Path, ModelAnswers> opener = model -> ModelAnswers.open(compute.of(model),
                 call.get(WeightSettings.class), call.get(TextGenerator.Settings.class), settings,

@@ -10,6 +10,7 @@ import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
 import dev.hone.eval.VersionRatings;
 import dev.hone.hub.Hub;
+import dev.hone.model.HubConfig;
 import dev.hone.model.hub.Models;
 import dev.hone.pipeline.io.LoadedModel;
 import dev.hone.pipeline.io.WeightSettings;
@@ -74,7 +75,7 @@ public final class BoardCommand extends Command {
     /** Opens a model for the chat page. A base without a chat template gets the one of its run. */
     private static LocalModel open(Path named, Board board, Call call, Terminal terminal) {
         Path folder = Models.folder(Hub.model(named.toString()));
-        LoadedModel.requireFolder(folder);
+        HubConfig.requireFolder(folder);
         Function<Path, ModelText> texts = each -> {
             ModelText modelText = ModelText.open(each, "");
             return modelText.template().isPresent()

@@ -21,13 +21,17 @@ import tools.jackson.databind.node.ObjectNode;
  */
 public record TrainingRecord(HubConfig settings, Optional<String> baseFingerprint) {
     public static final String FILE = "hone.json";
+    /** The key of the usual answers of a reward model's training. */
+    public static final String ANSWER_RANGE = "answer_range";
+    /** The key of the JSON schema of the trained answers. */
+    public static final String ANSWER_SCHEMA = "answer_schema";
     private static final int FORMAT = 1;
     private static final String BASE = "base_fingerprint";
     /** The names that a run gives to its model folders. */
     private static final Pattern IN_RUN = Pattern
             .compile("(model(-averaged)?|(cost_)?critic)(-adapter)?|checkpoint-\\d+");
     /** These entries describe the data of a training. They also hold for a model that is merged from its adapter. */
-    private static final List<String> OF_DATA = List.of("answer_range", "answer_schema");
+    private static final List<String> OF_DATA = List.of(ANSWER_RANGE, ANSWER_SCHEMA);
     private static final int SAMPLES = 1024;
     private static final int SAMPLE_BYTES = 4096;
 

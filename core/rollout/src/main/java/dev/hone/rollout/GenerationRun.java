@@ -105,6 +105,8 @@ final class GenerationRun implements AutoCloseable {
                     ? PrepackedWeights.rounded(model, usual)
                     : PrepackedWeights.of(model, usual, limits.layoutBytes()));
         }
+        // Only the model's own adapter is packed, so that memory and rounding do not depend on the order of requests.
+        if (Adapter.of(model).equals(usual)) { layout.ifPresent(PrepackedWeights::withAdapter); }
         return models;
     }
 

@@ -5,7 +5,6 @@ import dev.hone.model.backbone.Decoder;
 import dev.hone.model.backbone.PrepackedWeights;
 import dev.hone.rollout.DecodingRules.BatchKey;
 import dev.hone.rollout.sampling.LogitsProcessor;
-import dev.hone.tensor.DType;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
 import dev.hone.tensor.collective.Collective;
@@ -86,9 +85,7 @@ final class SlotModels implements AutoCloseable {
 
     private static DecodeCache cache(Decoder model, int slots, int capacity) {
         DecodeCache cache = model.cache(slots, capacity);
-        if (model.device().isCpu() && model.dtype() == DType.FLOAT32 && !model.quantised().isEmpty()) {
-            cache.omitIdleRows();
-        }
+        if (model.needsNoPadding()) { cache.omitIdleRows(); }
         return cache;
     }
 

@@ -17,6 +17,7 @@ import dev.hone.tensor.collective.Collective;
 import dev.hone.train.checkpoint.CheckpointException;
 import dev.hone.train.checkpoint.CheckpointLock;
 import dev.hone.train.checkpoint.ResultCache;
+import dev.hone.train.online.collect.RewardFunctions;
 import dev.hone.train.report.RunListener;
 import dev.hone.train.report.TimeAccount;
 import dev.hone.train.run.TrainingJob;
@@ -195,11 +196,13 @@ public final class Pipeline {
     /** A stage reuses what earlier ones have measured. A training opens its own cache. */
     private Stage.Outcome perform(PipelineStage stage, Config config, TrainingJob.RunContext context) {
         Supplier<Stage.Outcome> work = () -> stage.kind().perform(config, context);
-        return ResultCache.afterStages(
-                plan.stages().stream().limit(plan.stages().indexOf(stage)).map(PipelineStage::folder).toList(),
+        List<PipelineStage> earlier = plan.stages().subList(0, plan.stages().indexOf(stage));
+        Set<Path> gated = earlier.stream().filter(each -> each.kind() instanceof Gate && state.isDone(each))
+                .map(each -> Gate.rewardModel(each.config())).collect(Collectors.toSet());
+        return ResultCache.afterStages(earlier.stream().map(PipelineStage::folder).toList(),
                 stage.kind() instanceof Gate
                         ? () -> Activity.during("testing the reward model", () -> ResultCache.inMemory().during(work))
-                        : work);
+                        : () -> RewardFunctions.afterGates(gated, work));
     }
 
     private String changed(PipelineStage stage) {

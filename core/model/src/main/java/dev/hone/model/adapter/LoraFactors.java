@@ -12,6 +12,7 @@ import dev.hone.tensor.Tensors;
 import dev.hone.tensor.autograd.Decompositions;
 import dev.hone.tensor.autograd.Decompositions.Singular;
 import dev.hone.tensor.autograd.Parameter;
+import dev.hone.tensor.quantised.PackedFactors;
 
 /**
  * Low-rank factors of a projection (LoRA, arXiv 2106.09685). Each part adds s·B·A to one of the projection's matrices.
@@ -89,6 +90,14 @@ record LoraFactors(Parameter a, List<Part> parts) {
     private static Parameter copy(Parameter parameter) {
         try (Scope scope = Scope.open()) {
             return new Parameter(parameter.slices(), parameter.value().copy());
+        }
+    }
+
+    /** As {@link PackedFactors#of}. */
+    Optional<PackedFactors> packed() {
+        try (Scope scope = Scope.open()) {
+            return PackedFactors.of(parts.stream().map(part -> new PackedFactors.Part(part.start,
+                    a.value().narrow(0, part.first, part.rank).mul(part.scale), part.b.value())).toList());
         }
     }
 

@@ -9,6 +9,7 @@ import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
 import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.kernel.Kernels;
+import dev.hone.tensor.quantised.PackedFactors;
 
 /**
  * LoRA on a projection (arXiv 2106.09685): y = W·x + s·B·A·drop(x). W is frozen, and its gradient is never computed.
@@ -97,6 +98,10 @@ record LoraLinear(Linear linear, LoraFactors trained, Optional<LoraFactors> init
                 initial.addInputGradient(byRows, initial.back(byZ, innerOfFirst));
             });
         }
+    }
+
+    @Override public Optional<PackedFactors> packed() {
+        return initial.isPresent() || magnitudes.isPresent() ? Optional.empty() : trained.packed();
     }
 
     @Override public ModuleWeight held() { return linear.held(); }

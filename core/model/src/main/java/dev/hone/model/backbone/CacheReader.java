@@ -19,6 +19,7 @@ import dev.hone.tensor.kernel.Kernels;
 import dev.hone.tensor.kernel.KvCache;
 import dev.hone.tensor.natives.NativeKernels;
 import dev.hone.text.encode.Packed;
+import dev.hone.text.encode.PrefixTree;
 import dev.hone.text.image.Prompt;
 
 /**
@@ -31,6 +32,8 @@ import dev.hone.text.image.Prompt;
 record CacheReader(Decoder model) {
     /** Prompt tokens per part: few enough for the processor's cache, enough for fast matrix products. */
     private static final int PART_TOKENS = 256;
+    /** Each part reads the common beginning of the prompts again, so it has this many other tokens for each of those. */
+    private static final int PER_COMMON_TOKEN = 8;
     /** Maximum size of the longest part, relative to an equal share of the tokens. */
     private static final double UNEVEN = 1.25;
     private static final AtomicBoolean WARNED = new AtomicBoolean();
@@ -76,9 +79,10 @@ record CacheReader(Decoder model) {
      * Splits the prompts into parts and keeps their order. Returns one part if threads would wait for the longest one.
      */
     private List<List<Prompt>> parts(List<Prompt> prompts) {
-        int all = prompts.stream().mapToInt(Prompt::length).sum();
+        int common = sharesBeginnings(prompts) ? commonTokens(prompts) : 0;
+        int all = prompts.stream().mapToInt(prompt -> prompt.length() - common).sum();
         int share = all / Engine.threads();
-        int most = Math.min(PART_TOKENS, share);
+        int most = Math.min(Math.max(PART_TOKENS, PER_COMMON_TOKEN * common), share);
         List<List<Prompt>> parts = new ArrayList<>();
         int tokens = most;
         int longest = 0;
@@ -88,10 +92,26 @@ record CacheReader(Decoder model) {
                 tokens = 0;
             }
             parts.getLast().add(prompt);
-            tokens += prompt.length();
+            tokens += prompt.length() - common;
             longest = Math.max(longest, tokens);
         }
-        return spreads(all) && longest <= UNEVEN * share ? parts : List.of(prompts);
+        return spreads(all) && longest + common <= UNEVEN * share ? parts : List.of(prompts);
+    }
+
+    /** Whether a pass reads a common beginning, such as a system prompt, only once. */
+    private boolean sharesBeginnings(List<Prompt> prompts) {
+        return prompts.size() > 1 && model.needsNoPadding() && model.virtualTokens() == 0
+                && model.layerStack() instanceof DecoderStack layers && layers.cachesBranches()
+                && Prompt.tiles(prompts).isEmpty();
+    }
+
+    /** The length of the beginning of all prompts, without the last token of any. */
+    private static int commonTokens(List<Prompt> prompts) {
+        int[] first = prompts.getFirst().ids();
+        return prompts.stream().mapToInt(prompt -> {
+            int mismatch = Arrays.mismatch(first, prompt.ids());
+            return Math.clamp(mismatch < 0 ? first.length : mismatch, 0, Math.max(0, prompt.length() - 1));
+        }).min().orElse(0);
     }
 
     /** Gives completion tokens a loss weight. An encoder-decoder uses it to find its first decoder token. */
@@ -104,9 +124,10 @@ record CacheReader(Decoder model) {
             Arrays.fill(weight, starts[n] + promptLengths[n], starts[n + 1], 1);
         }
         Packed packed = new Packed(ids, starts, weight);
-        // padding only helps libraries that make a kernel for each shape
-        boolean anyShape = model.device().isCpu() && model.dtype() == DType.FLOAT32 && !model.quantised().isEmpty();
-        return TokenBatch.of(packed, Prompt.tiles(prompts), !anyShape, model.vocabulary(), model.device());
+        if (sharesBeginnings(prompts)) {
+            return TokenBatch.of(packed, PrefixTree.of(packed).packed(), false, model.vocabulary(), model.device());
+        }
+        return TokenBatch.of(packed, Prompt.tiles(prompts), !model.needsNoPadding(), model.vocabulary(), model.device());
     }
 
     /** @return the first of the new slots */
@@ -154,8 +175,8 @@ record CacheReader(Decoder model) {
     }
 
     /**
-     * Whether Hone's kernels compute the layers of a short pass. If libtorch's threads ran between them, as for an
-     * adapter, two pools would compete, and the pass could take several times as long.
+     * Whether Hone's kernels compute the layers of a short pass. If libtorch's threads ran between them, as for
+     * DoRA, two pools would compete, and the pass could take several times as long.
      */
     boolean isBrief(int rows, DecodeCache cache) {
         ModelSpec spec = model.spec();

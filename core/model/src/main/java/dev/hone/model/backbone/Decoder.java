@@ -19,6 +19,7 @@ import dev.hone.model.layer.WeightOwner;
 import dev.hone.tensor.CLibrary;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
+import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.autograd.Ops;
 import dev.hone.tensor.autograd.Parameter;
@@ -219,6 +220,38 @@ public sealed class Decoder extends Backbone implements Model permits CriticBran
         return all;
     }
 
+    /** Whether {@link #lowerOutput} and {@link #upperHidden} can divide a pass: only hidden states enter each layer. */
+    @Internal
+    public boolean dividesLayers() {
+        return stack instanceof DecoderStack layers && layers.passesOnlyHiddenStates() && virtual.isEmpty()
+                && sharded().isEmpty();
+    }
+
+    /** The output of the lowest layers for rows without images, [T, D]. */
+    @Internal
+    public Tensor lowerOutput(TokenBatch rows, int layers) {
+        Tape tape = Tape.inference();
+        LayerInput entry = enter(tape, rows, ForwardOptions.PLAIN.embedded());
+        LayerStack.Pass pass = stack.packed(tape, entry.rows(), Optional.empty());
+        Tensor x = entry.x();
+        for (int i = 0; i < layers; i++) {
+            int layer = i;
+            try (Tensor input = x) {
+                x = Scope.tidy(() -> pass.layer(tape, input, layer, ForwardOptions.PLAIN));
+            }
+        }
+        return x;
+    }
+
+    /** As {@link #hidden(Tape, TokenBatch, ForwardOptions)}, from the {@link #lowerOutput} of some layers. */
+    @Internal
+    public Tensor upperHidden(Tape tape, TokenBatch rows, ForwardOptions options, int layers, Tensor lowerOutput) {
+        applyDropout(tape, options);
+        Tensor x = through(tape, lowerOutput, stack.packed(tape, rows, Optional.empty()), options, layers, (_, _) -> {});
+        options.before(tape, Stream.concat(finalParameters(), untiedHead()));
+        return finish(tape, x);
+    }
+
     LayerStack.Pass pass(Tape tape, LayerInput entry, ContextParallel context) {
         return entry.images.adding(stack.packed(tape, entry.rows(), Optional.empty()), context);
     }
@@ -340,6 +373,13 @@ public sealed class Decoder extends Backbone implements Model permits CriticBran
     @Override Stream<Parameter> current(int layer) { return stack.current(layer); }
 
     LayerStack layerStack() { return stack; }
+
+    /** Whether padded rows would only cost time. They help libraries that make a kernel for each shape. */
+    @Internal
+    public boolean needsNoPadding() {
+        return device.isCpu() && dtype == DType.FLOAT32
+                && (!quantised().isEmpty() || linears().anyMatch(Linear::isPacked));
+    }
 
     /** An empty cache for {@code slots} sequences of up to {@code capacity} tokens. */
     public DecodeCache cache(int slots, int capacity) {

@@ -85,6 +85,14 @@ final class DecoderStack implements LayerStack {
 
     private Optional<Mixer.Source> source(int layer) { return layers.get(layer).mixer().flatMap(Mixer::source); }
 
+    /** Whether a layer gets nothing from earlier ones but a single row of hidden states for each token. */
+    boolean passesOnlyHiddenStates() {
+        return spec.layerInputs().isEmpty() && spec.streams().isEmpty() && carried.stream().allMatch(List::isEmpty);
+    }
+
+    /** Whether sequences that share their beginning can fill the slots of a cache. */
+    boolean cachesBranches() { return sharesPrefixes() && states.isEmpty() && sparse.isEmpty(); }
+
     @Override public List<ResidualLayer> layers() { return layers; }
 
     @Override public DecoderStack part(TensorParallel split) {

@@ -1,6 +1,7 @@
 package dev.hone.model.backbone;
 
 import module java.base;
+import dev.hone.config.Internal;
 import dev.hone.model.layer.Linear;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Engine;
@@ -61,6 +62,13 @@ public record PrepackedWeights(List<Linear> copied, List<Tensor> here) implement
         List<Linear> prepared = all.stream().filter(linear -> fit || linear.isPacked()).toList();
         prepared.forEach(linear -> linear.layOut(Math.ceilDiv(rows, Engine.threads())));
         return new PrepackedWeights(prepared, gathered ? here : List.of());
+    }
+
+    /** Also packs the factors of the active LoRA adapter, which must then not change either. Returns this object. */
+    @Internal
+    public PrepackedWeights withAdapter() {
+        copied.forEach(Linear::layOutAdapter);
+        return this;
     }
 
     @Override public void close() {

@@ -66,6 +66,7 @@ public final class RewardModel implements Model {
     private Optional<ScoreNormaliser> normaliser = Optional.empty();
     private ClassifierSpec classifier = ClassifierSpec.NONE;
     private boolean normalisesMean;
+    private Optional<FrozenOutputs> frozenOutputs = Optional.empty();
 
     /** @param stored whether the model folder has a tensor of this name */
     RewardModel(Backbone backbone, Optional<SentenceEmbedding> sentence, HeadOptions options, ParameterSource source,
@@ -398,7 +399,16 @@ public final class RewardModel implements Model {
         return DistinctTargets.repeated(tape, scores, TokenBatch.index(ofTokens, scores.device()));
     }
 
+    /** Lets all later passes start from stored outputs, as far as these have their sequences. */
+    @Internal
+    public void startFrom(FrozenOutputs outputs) { frozenOutputs = Optional.of(outputs); }
+
     private Tensor hidden(Tape tape, TokenBatch rows, ForwardOptions options) {
+        return frozenOutputs.flatMap(outputs -> outputs.hidden(tape, rows, options))
+                .orElseGet(() -> throughAllLayers(tape, rows, options));
+    }
+
+    private Tensor throughAllLayers(Tape tape, TokenBatch rows, ForwardOptions options) {
         ForwardOptions embedded = roles.map(table -> options.with((on, x, all) -> on.add(x,
                 table.rows(on, TokenBatch.index(roles(all.packed()), backbone.device()))))).orElse(options);
         return backbone instanceof Encoder encoder && readsTokenTypes()

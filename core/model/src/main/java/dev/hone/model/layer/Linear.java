@@ -15,6 +15,7 @@ import dev.hone.tensor.autograd.QuantisedOps;
 import dev.hone.tensor.autograd.Tape;
 import dev.hone.tensor.kernel.Kernels;
 import dev.hone.tensor.prepacked.PrepackedMatrix;
+import dev.hone.tensor.quantised.PackedFactors;
 import dev.hone.tensor.quantised.PackedWeight;
 
 /**
@@ -32,6 +33,9 @@ public final class Linear {
     private Optional<PrepackedMatrix> prepacked = Optional.empty();
     /** Whether products with packed integer weights round their inputs to 16 bits. */
     private boolean rounds;
+    private Optional<PackedAdapter> packedAdapter = Optional.empty();
+
+    private record PackedAdapter(Adapter adapter, PackedFactors factors) {}
 
     /** An adapter that computes the result of a projection while it is active. */
     public interface Adapter {
@@ -46,6 +50,10 @@ public final class Linear {
 
         /** The trainable parameters. */
         Stream<Parameter> parameters();
+
+        /** A copy of its factors, if it only adds their product to the projection's. The caller owns it. */
+        @Internal
+        default Optional<PackedFactors> packed() { return Optional.empty(); }
     }
 
     /** A forward pass whose caller runs backward itself. */
@@ -135,10 +143,17 @@ public final class Linear {
     @Internal
     public boolean isPacked() { return withPacked(packed -> packed).isPresent(); }
 
-    /** Whether a product with this many rows needs no op of libtorch. An adapter's products need some. */
+    /** Whether a product with this many rows needs no op of libtorch. */
     @Internal
     public boolean multipliesPacked(int rows) {
-        return adapter.isEmpty() && prepacked.map(copy -> copy.multipliesPacked(rows)).orElseGet(this::isPacked);
+        return (adapter.isEmpty() || factors(rows).isPresent())
+                && prepacked.map(copy -> copy.multipliesPacked(rows)).orElseGet(this::isPacked);
+    }
+
+    /** The packed factors of the active adapter. */
+    private Optional<PackedFactors> factors(long rows) {
+        return packedAdapter.filter(packed -> packed.adapter() == adapter.orElse(null) && PackedFactors.supports(rows))
+                .map(PackedAdapter::factors);
     }
 
     /** Reads the matrix in use if it is packed. */
@@ -163,6 +178,13 @@ public final class Linear {
                 return PrepackedMatrix.of(inOut ? stored.t() : stored, rows);
             });
         }
+    }
+
+    /** After {@link #layOut} of a packed matrix: packs the active adapter. It must not change until {@link #forgetLayout}. */
+    @Internal
+    public void layOutAdapter() {
+        if (!rounds || packedAdapter.isPresent()) { return; }
+        packedAdapter = adapter.flatMap(active -> active.packed().map(factors -> new PackedAdapter(active, factors)));
     }
 
     /** As {@link #layOut}, but a dense matrix gets a copy that is rounded to 8 bits. */
@@ -196,13 +218,15 @@ public final class Linear {
         rounds = false;
         prepacked.ifPresent(PrepackedMatrix::close);
         prepacked = Optional.empty();
+        packedAdapter.ifPresent(packed -> packed.factors().close());
+        packedAdapter = Optional.empty();
     }
 
     private Optional<PrepackedMatrix> prepacked(Tensor x) { return prepacked.filter(matrix -> matrix.supports(x)); }
 
     /** [T, I] → [T, O]. */
     public Tensor apply(Tape tape, Tensor x) {
-        if (adapter.isPresent()) { return widened(tape, x); }
+        if (adapter.isPresent()) { return adapted(tape, x); }
         if (!tape.isRecording() && (rounds || prepacked(x).isPresent() || isPacked())) { return affine(x); }
         Optional<QuantisedWeight> codes = weight.codes();
         if (codes.isPresent()) { return QuantisedOps.linear(tape, x, codes.get().matrices(), bias()); }
@@ -211,6 +235,16 @@ public final class Linear {
             return differentiates ? record(tape, x, pass(x, Optional.empty())) : affine(x);
         }
         return inOut ? Ops.linearInOut(tape, x, weight(), bias()) : Ops.linear(tape, x, weight(), bias());
+    }
+
+    private Tensor adapted(Tape tape, Tensor x) {
+        Optional<PackedFactors> factors = factors(x.size(0));
+        if (factors.isEmpty() || tape.isRecording() || tape.drops() || x.dtype() != DType.FLOAT32) {
+            return widened(tape, x);
+        }
+        Tensor y = affine(x);
+        factors.get().addTo(y, x);
+        return y;
     }
 
     /**

@@ -21,9 +21,11 @@ import dev.hone.model.layer.Quantisation;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.Machine;
+import dev.hone.tensor.RandomKey;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
+import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.autograd.Tape;
 import dev.hone.tensor.kernel.DecodeCache;
 import dev.hone.tensor.kernel.Kernels;
@@ -94,6 +96,69 @@ class PackedModelTest {
                 assertThat(error(found, exact)).isLessThan(16 * 0.75 / 4095);
             }
             assertThat(bytes(model)).isEqualTo(bytes);
+        }
+    }
+
+    /** A rank of 5 needs padding. The second round shows that a closed copy leaves no old factors. */
+    @ParameterizedTest
+    @CsvSource({"5, 1", "16, 3", "40, 21"})
+    void aPackedAdapterDecodesLikeItsFactors(int rank, int rows) {
+        assumeTrue(CheckpointSource.keepsStoredType(DType.FLOAT32, Device.CPU), "no C kernels");
+        save(DType.BFLOAT16);
+        try (Decoder model = Decoder.load(folder, DType.FLOAT32, Device.CPU);
+                Adapter adapter = Adapter.fresh(model, LoraSpec.allLinear(rank, 3 * rank), "base", 1);
+                Scope scope = Scope.open()) {
+            adapter.off();
+            Tensor base = nextLogits(model, rows);
+            for (int round = 0; round < 2; round++) {
+                adapter.on();
+                for (Parameter factor : adapter.parameters()) {
+                    factor.value().copyFrom(RandomKey.of(round, factor.name().hashCode()).normal(0.03, DType.FLOAT32,
+                            Device.CPU, factor.value().shape()));
+                }
+                Tensor exact = nextLogits(model, rows);
+                assertThat(error(base, exact)).isGreaterThan(0.01);
+                try (PrepackedWeights _ = PrepackedWeights.of(model, rows, 0).withAdapter()) {
+                    assertThat(model.modules().linears()).allMatch(linear -> linear.multipliesPacked(rows));
+                    assertThat(error(nextLogits(model, rows), exact)).isLessThan(1e-5);
+                    adapter.off();
+                    assertThat(error(nextLogits(model, rows), base)).isLessThan(1e-5);
+                }
+            }
+        }
+    }
+
+    /** Many prompts are divided among threads. A window hides the common beginning from the last tokens. */
+    @ParameterizedTest
+    @CsvSource({"llama, 3", "llama, 60", "mistral, 9", "gemma2, 9"})
+    void promptsThatBeginAlikeAreReadLikeSingleOnes(String family, int count) {
+        assumeTrue(CheckpointSource.keepsStoredType(DType.FLOAT32, Device.CPU), "no C kernels");
+        try (Decoder random = Decoder.random(HubConfig.parse("""
+                {"model_type": "%s", "hidden_size": 256, "num_hidden_layers": 2, "num_attention_heads": 4,
+                 "num_key_value_heads": 2, "head_dim": 64, "intermediate_size": 256, "vocab_size": 256,
+                 "sliding_window": 12, "initializer_range": 0.1}""".formatted(family)), 1, DType.FLOAT32, Device.CPU)) {
+            ModelFolder.save(random, folder, ModelFolder.Format.of(DType.BFLOAT16));
+        }
+        List<int[]> prompts = IntStream.range(0, count).mapToObj(i -> IntStream.range(0, 20 + i % 7 * 5)
+                .map(position -> position < 10 + i % 3 * 5 ? position : (i + position) % 256).toArray()).toList();
+        try (Decoder model = Decoder.load(folder, DType.FLOAT32, Device.CPU); Scope scope = Scope.open()) {
+            assertThat(model.needsNoPadding()).isTrue();
+            Tensor single = Tensors.cat(prompts.stream().map(prompt -> twoStates(model, List.of(prompt))).toList(), 0);
+            assertThat(error(twoStates(model, prompts), single)).isLessThan(1e-4);
+        }
+    }
+
+    /** For each prompt, the hidden states of its last token and of one more. */
+    private static Tensor twoStates(Decoder model, List<int[]> prompts) {
+        try (DecodeCache cache = model.cache(prompts.size(), 64)) {
+            return Tensors.cat(List.of(model.prefill(prompts, cache), model.decode(new int[prompts.size()], cache)), 1);
+        }
+    }
+
+    private static Tensor nextLogits(Decoder model, int rows) {
+        try (DecodeCache cache = model.cache(rows, 16)) {
+            model.prefill(Collections.nCopies(rows, IDS), cache);
+            return model.decodeLogits(IntStream.range(0, rows).toArray(), cache);
         }
     }
 

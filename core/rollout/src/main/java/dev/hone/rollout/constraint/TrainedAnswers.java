@@ -28,7 +28,7 @@ public record TrainedAnswers(Optional<JsonNode> schema, Names names) {
     public static TrainedAnswers of(Path folder) {
         TrainingRecord record = TrainingRecord.read(folder);
         JsonNode settings = record.settings().json();
-        Optional<JsonNode> schema = Optional.of(settings.path("answer_schema")).filter(JsonNode::isObject);
+        Optional<JsonNode> schema = Optional.of(settings.path(TrainingRecord.ANSWER_SCHEMA)).filter(JsonNode::isObject);
         boolean trained = TrainingRecord.isIn(folder) || !settings.isEmpty() || GgufFolder.weights(folder).isPresent();
         return new TrainedAnswers(schema, schema.isEmpty() && trained ? Names.UNKNOWN : Names.JACKSON);
     }

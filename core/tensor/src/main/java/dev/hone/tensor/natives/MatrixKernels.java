@@ -93,6 +93,11 @@ public final class MatrixKernels {
         call(direct, operands, from, end, false, false, false);
     }
 
+    /** As {@link #direct}, but adds to the result. */
+    public void addDirect(Operands operands, long from, long end) {
+        call(direct, operands, from, end, true, false, false);
+    }
+
     /**
      * Rounds padded rows in float32 to integers up to {@code most}, with one factor for {@code step} columns.
      *
@@ -107,11 +112,12 @@ public final class MatrixKernels {
         call(integers, operands, from, end, false, false, false);
     }
 
-    private static void call(MemorySegment function, Operands operands, long from, long end, boolean backward,
-            boolean narrow, boolean adds) {
+    /** The meaning of the three flags depends on the function. */
+    private static void call(MemorySegment function, Operands operands, long from, long end, boolean first,
+            boolean second, boolean third) {
         try {
             CALL.invokeExact(function, operands.layout, operands.weights, operands.x, operands.rows, operands.y,
-                    operands.stride, from, end, backward ? 1L : 0L, narrow ? 1L : 0L, adds ? 1L : 0L);
+                    operands.stride, from, end, first ? 1L : 0L, second ? 1L : 0L, third ? 1L : 0L);
         } catch (Throwable e) {
             throw NativeKernels.failed(e);
         }

@@ -64,14 +64,15 @@ final class NativeProducts {
     }
 
     /** The address of the rows in float32, with zeros up to the padded number of columns. */
-    private long padded(Tensor x) {
+    static long padded(Tensor x) {
+        long inputs = x.size(1);
         if (PackedLayout.padded(inputs) == inputs) { return address(x, DType.FLOAT32); }
         Tensor padded = Tensors.zeros(DType.FLOAT32, x.size(0), PackedLayout.padded(inputs));
         padded.narrow(1, 0, inputs).copyFrom(x);
         return padded.memory().address();
     }
 
-    private static long scratch(long bytes) { return Tensors.empty(DType.UINT8, Device.CPU, bytes).memory().address(); }
+    static long scratch(long bytes) { return Tensors.empty(DType.UINT8, Device.CPU, bytes).memory().address(); }
 
     /** @param x gives the address of the rows for the index of a part */
     private Operands[] operands(IntToLongFunction x, long rows, long y) {

@@ -180,6 +180,14 @@ public final class Packing {
         }
     }
 
+    /** Packs a dense matrix on the CPU in float32. */
+    static PackedMatrix floats(Tensor matrix) {
+        try (Scope scope = Scope.open()) {
+            return numbers(Encoding.FLOAT32, matrix.to(DType.FLOAT32).contiguous().memory(), matrix.size(0),
+                    matrix.size(1));
+        }
+    }
+
     /** Whether a type holds all values exactly. Most matrices fail in their first rows. */
     private static boolean fits(Tensor matrix, DType type) {
         long step = Math.max(1, Numbers.CHUNK / matrix.size(1));

@@ -5,7 +5,6 @@ import dev.hone.config.io.Notice;
 import dev.hone.model.AdapterFolder;
 import dev.hone.model.HubConfig;
 import dev.hone.model.HubFolder;
-import dev.hone.model.ModelException;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.backbone.Model;
 import dev.hone.model.head.RewardModel;
@@ -26,9 +25,6 @@ import dev.hone.train.settings.ModelSettings;
 
 /** A model with its tokenizer and, if there is one, its chat template. */
 public record LoadedModel<M extends Model>(M model, ModelText text) implements AutoCloseable {
-    /** @throws ModelException if the folder does not exist */
-    public static void requireFolder(Path folder) { HubConfig.requireFolder(folder); }
-
     /**
      * Checks everything that is fast before it reads the weights. The template is a built-in name, a file, {@code
      * none}, or empty for the model's own. {@code notes} receives messages, such as the number type.
@@ -56,7 +52,7 @@ public record LoadedModel<M extends Model>(M model, ModelText text) implements A
 
     private static <M extends Model> LoadedModel<M> open(ModelSettings settings, Supplier<ModelText> texts,
             Consumer<String> notes, Supplier<M> weights) {
-        requireFolder(settings.model());
+        HubConfig.requireFolder(settings.model());
         HubConfig.read(settings.model()); // its mistakes come before those of the tokenizer
         EngineStart.begin();
         ModelText text = fitting(settings.model(), texts.get(), notes);

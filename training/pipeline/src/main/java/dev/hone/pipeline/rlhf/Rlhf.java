@@ -8,6 +8,7 @@ import dev.hone.config.ConfigWriter;
 import dev.hone.config.io.AtomicFiles;
 import dev.hone.config.io.Notice;
 import dev.hone.hub.HubException;
+import dev.hone.model.HubConfig;
 import dev.hone.model.HubFolder;
 import dev.hone.model.hub.Models;
 import dev.hone.objective.registry.Objectives;
@@ -18,7 +19,6 @@ import dev.hone.pipeline.PipelineResult;
 import dev.hone.pipeline.PipelineRun;
 import dev.hone.pipeline.PipelineSettings;
 import dev.hone.pipeline.PipelineStage;
-import dev.hone.pipeline.io.LoadedModel;
 import dev.hone.pipeline.io.Results;
 import dev.hone.pipeline.stage.EvaluationStage;
 import dev.hone.pipeline.stage.Gate;
@@ -78,8 +78,8 @@ public final class Rlhf {
 
     private Rlhf writeFiles() {
         RlhfSettings local = DataCheck.resolve(named, Models.names(notes)).get(RlhfSettings.class);
-        LoadedModel.requireFolder(local.model());
-        local.rewardBase().ifPresent(LoadedModel::requireFolder);
+        HubConfig.requireFolder(local.model());
+        local.rewardBase().ifPresent(HubConfig::requireFolder);
         Path written = settings.out().resolve(DATA + ".tmp");
         try (CheckpointLock _ = CheckpointLock.ofRuns(settings.out(), notes)) {
             try {

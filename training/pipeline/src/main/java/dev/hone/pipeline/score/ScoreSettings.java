@@ -5,8 +5,8 @@ import dev.hone.config.Checks;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
+import dev.hone.model.HubConfig;
 import dev.hone.model.head.ScorerReading;
-import dev.hone.pipeline.io.LoadedModel;
 import dev.hone.text.data.Columns;
 import dev.hone.text.data.Dataset;
 import dev.hone.text.data.DialogueFormat;
@@ -86,7 +86,7 @@ public record ScoreSettings(
 
     /** Markers inside texts are detected only if the model has a template to render the turns. */
     public ScoreSettings of(ModelSettings files) {
-        LoadedModel.requireFolder(files.model());
+        HubConfig.requireFolder(files.model());
         boolean template = chatTemplate.isEmpty()
                 ? ChatTemplate.ofModelFolder(files.text()).isPresent()
                 : !chatTemplate.equals("none");

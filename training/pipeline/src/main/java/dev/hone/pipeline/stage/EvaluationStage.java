@@ -6,7 +6,7 @@ import dev.hone.eval.Evaluate;
 import dev.hone.eval.Evaluation;
 import dev.hone.eval.EvaluationSettings;
 import dev.hone.eval.judge.JudgeSettings;
-import dev.hone.pipeline.io.LoadedModel;
+import dev.hone.model.HubConfig;
 import dev.hone.text.data.file.DataFolder;
 import dev.hone.train.data.PromptText;
 import dev.hone.train.report.RunVerdict;
@@ -37,8 +37,8 @@ public final class EvaluationStage implements Stage {
 
     /** @param results receives the scores and the verdict, also if a required score is missed */
     public static Outcome perform(Config config, Consumer<String> notes, Consumer<String> results) {
-        LoadedModel.requireFolder(config.get(ModelSettings.class).model());
-        config.get(ComparisonSettings.class).before().ifPresent(LoadedModel::requireFolder);
+        HubConfig.requireFolder(config.get(ModelSettings.class).model());
+        config.get(ComparisonSettings.class).before().ifPresent(HubConfig::requireFolder);
         Evaluation evaluation = evaluation(config);
         Evaluation.Result result = evaluation.run(notes);
         report(result, config, results);

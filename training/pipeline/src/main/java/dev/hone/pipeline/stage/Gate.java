@@ -58,6 +58,9 @@ public final class Gate implements Stage {
         RowGroups groups() { return RowGroups.read(groupBy, data, List.of()); }
     }
 
+    /** The model that a gate with these settings tests. */
+    public static Path rewardModel(Config config) { return config.get(Settings.class).rewardModel(); }
+
     @Override public String name() { return "gate"; }
 
     @Override public List<Class<? extends Record>> settings() { return List.of(Settings.class); }

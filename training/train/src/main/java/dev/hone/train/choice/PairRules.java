@@ -7,6 +7,10 @@ import dev.hone.objective.registry.Supervision;
 
 /** The settings for preference pairs, and for answers with labels or scores. */
 final class PairRules {
+    static final String ROWS_PER_PROMPT = "rows_per_prompt";
+    static final String TRAINED_LAYERS = "lora_layers_to_transform";
+    /** A model with fewer layers trains all of them. */
+    private static final int LEAST_LAYERS = 12;
     /** Measured with DPO. */
     private static final double FACTOR = 0.2;
 
@@ -20,10 +24,21 @@ final class PairRules {
             // A reward model writes no text, so it bears a higher rate. The two shares are measured in docs/results.md.
             run.schedule(batch, epochs, 0.5);
             run.chosen.putAll(Map.of("spoiled_pairs", 0.5, "similar_prompt_pairs", 0.3));
+            if (run.model.architecture() == SettingRules.Architecture.DECODER) { cheaperSteps(run); }
             return;
         }
         run.schedule(batch, epochs, FACTOR);
         run.chosen.put("imitation_share", "auto");
         run.rehearse();
+    }
+
+    /** A prompt with its answers, and the frozen layers, are then computed once. docs/results.md has the accuracies. */
+    private static void cheaperSteps(SettingRules run) {
+        run.chosen.put(ROWS_PER_PROMPT, 4);
+        int layers = run.model.layers();
+        if (run.mode().matches("q?lora") && !run.model.adapted() && !run.gives("lora_target_modules")
+                && layers >= LEAST_LAYERS) {
+            run.chosen.put(TRAINED_LAYERS, IntStream.range(2 * layers / 3, layers).boxed().toList());
+        }
     }
 }

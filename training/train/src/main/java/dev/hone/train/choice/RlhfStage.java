@@ -9,7 +9,10 @@ public sealed interface RlhfStage {
     String ORIGIN = "chosen by hone rlhf";
 
     /** @param rows of the demonstrations and the preferred answers together */
-    record Sft(int rows) implements RlhfStage {}
+    record Sft(int rows) implements RlhfStage {
+        /** Measured: after about this many rows, the held-out loss rises again. Few rows follow the usual rules. */
+        private static final double SEEN_ROWS = 700;
+    }
 
     record RewardModel() implements RlhfStage {}
 
@@ -28,13 +31,17 @@ public sealed interface RlhfStage {
     default Map<String, Object> settings(Map<String, Object> given, long parameters) {
         Map<String, Object> values = new LinkedHashMap<>(Map.of("save_steps", 0.2)); // a killed run loses little
         boolean sized = given.containsKey(SettingRules.STEPS) || given.containsKey(SettingRules.EPOCHS);
+        if (given.containsKey("eval_data") && !Boolean.FALSE.equals(given.get("verdict"))) {
+            values.put("eval_on_start", false); // the verdict measures the initial model
+        }
         switch (this) {
             case Sft(int rows) -> {
                 values.put("task_kind", "examples");
                 boolean lora = String.valueOf(given.get(SettingRules.MODE)).matches("q?lora");
                 if (lora) { values.put(SettingRules.MERGE, true); }
                 // The last stage learns from the variety of its samples, which more epochs reduce.
-                if (rows >= 1000 && !sized) { values.put(SettingRules.EPOCHS, 1); }
+                int epochs = Math.clamp(Math.round(Sft.SEEN_ROWS / rows), 1, Integer.MAX_VALUE);
+                if (epochs <= 2 && !sized) { values.put(SettingRules.EPOCHS, epochs); }
             }
             case RewardModel _ -> values.put("skip_long_rows", true);
             case Policy(int longest) -> {

@@ -34,6 +34,7 @@ public final class RunEstimate {
     private static final double VERDICT_ROWS = 400 * 12;
     /** The usual tokens of a rehearsed prompt with its answer. */
     private static final int REHEARSED_TOKENS = 40;
+    private static final int REHEARSED_PROMPTS = RehearsalSettings.builtInPrompts().size();
     /** The work of training on a token, in forward passes. */
     private static final int TRAINING_PASSES = 3;
     /** A time budget keeps this share for the steps, however long the other parts take. */
@@ -122,7 +123,7 @@ public final class RunEstimate {
     private Time time(long steps) {
         Map<String, Double> phases = usual.seconds();
         double generating = phases.getOrDefault("rollout", 0.0) + phases.getOrDefault("experience", 0.0);
-        double learning = phases.getOrDefault("optimisation", 0.0) + phases.getOrDefault("exchange", 0.0);
+        double learning = phases.getOrDefault("optimisation", 0.0) * computedShare() + phases.getOrDefault("exchange", 0.0);
         double tokens = hardware.onHost() ? forecastRows() * lengths.tokens() / hardware.devices() : 0;
         learning = Math.max(learning, longest.base().load().layers() * (LAYER_STEP + LAYER_TOKEN * tokens));
         double step = (generating + learning * rollouts().map(RolloutSettings::numIterations).orElse(1))
@@ -140,6 +141,12 @@ public final class RunEstimate {
                 START + policy.parameters() * (double) Float.BYTES / FILES);
     }
 
+    /** The forecast counts a backward pass through all layers, but this pass ends at the lowest adapter. */
+    private double computedShare() {
+        int lowest = job.adapter().loraLayersToTransform().stream().min(Comparator.naturalOrder()).orElse(0);
+        return 1 - 0.5 * Math.min(1, (double) lowest / longest.base().load().layers());
+    }
+
     /** The seconds for rehearsal, and for the demonstrations of a policy if their length is known. */
     private double furtherRows(long steps) {
         double rehearsed = steps * RehearsalSettings.of(job).map(RehearsalSettings::rehearsalRows).orElse(0);
@@ -147,8 +154,7 @@ public final class RunEstimate {
                 * plan.online().flatMap(OnlinePlan::gradient).flatMap(PolicyGradientPlan::demonstrations)
                         .filter(_ -> answer > 0).map(PtxSettings::ptxBatchSize).orElse(0);
         double tokens = TRAINING_PASSES * (rehearsed * REHEARSED_TOKENS + imitated * (lengths.tokens() + answer))
-                + Math.min(RehearsalSettings.builtInPrompts().size(), rehearsed) * REHEARSED_TOKENS
-                        * CheckBudget.GENERATED;
+                + Math.min(REHEARSED_PROMPTS, rehearsed) * REHEARSED_TOKENS * CheckBudget.GENERATED;
         ForecastSpeed speed = hardware.speed().get();
         return tokens * 2 * longest.base().worked() / (speed.products() * speed.efficiency() * hardware.devices());
     }

@@ -6,7 +6,10 @@ import dev.hone.config.ConfigException;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.io.Notice;
 import dev.hone.model.AdapterFolder;
+import dev.hone.model.HubConfig;
 import dev.hone.model.ModelException;
+import dev.hone.model.ModelSpec;
+import dev.hone.model.family.Families;
 import dev.hone.model.hub.GpuWeights;
 import dev.hone.model.hub.ParameterCount;
 import dev.hone.model.hub.WeightScale;
@@ -20,6 +23,7 @@ import dev.hone.tensor.Machine;
 import dev.hone.text.DataException;
 import dev.hone.text.data.RowCache;
 import dev.hone.train.checkpoint.EarlierRun;
+import dev.hone.train.choice.SettingRules.Architecture;
 import dev.hone.train.choice.SettingRules.ModelProfile;
 import dev.hone.train.memory.Hardware;
 import dev.hone.train.plan.RewardPlan;
@@ -201,12 +205,20 @@ public final class SettingChoice {
         ParameterCount count = GpuWeights.count(model.model());
         double frozen = weightBytes(count, hardware.computed().bytes());
         double merging = weightBytes(count, Float.BYTES) + (hardware.onHost() ? frozen : 0);
-        return new ModelProfile(count.parameters(), count.load().hidden(), TaskReader.isEncoder(model.model()), frozen,
+        return new ModelProfile(count.parameters(), count.load().hidden(), architecture(model.model()), frozen,
                 hardware.memory() - others, hardware.onHost() ? 0 : hardware.devices(), hardware.devices(),
                 adapter.former(model).isPresent(),
                 merging <= MERGE_SHARE * Machine.memory(Device.CPU), count.load().layers(),
                 TextClassifier.classes(model.model()),
                 given.containsKey(SettingRules.RATE) ? OptionalDouble.empty() : WeightScale.of(model.model()));
+    }
+
+    private static Architecture architecture(Path model) {
+        if (TaskReader.isEncoder(model)) { return Architecture.ENCODER; }
+        HubConfig config = HubConfig.read(AdapterFolder.weights(model));
+        return Families.of(config).spec().apply(config).architecture() instanceof ModelSpec.Architecture.EncoderDecoder
+                ? Architecture.ENCODER_DECODER
+                : Architecture.DECODER;
     }
 
     private static double weightBytes(ParameterCount count, double each) {

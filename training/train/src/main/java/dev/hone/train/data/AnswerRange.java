@@ -19,7 +19,7 @@ import java.util.function.ToDoubleFunction;
  */
 public record AnswerRange(int shortest, int longest, double repetition, double copies) {
     /** The key in a model's {@link TrainingRecord}. */
-    public static final String KEY = "answer_range";
+    public static final String KEY = TrainingRecord.ANSWER_RANGE;
     private static final String SHORTEST = "shortest";
     private static final String LONGEST = "longest";
     private static final String REPETITION = "repetition";

@@ -17,6 +17,9 @@ public interface Run {
     /** Returns whether dropout applies in training steps. */
     boolean dropout();
 
+    /** Returns the number of layers at the bottom that no step changes. */
+    default int frozenLayers() { return 0; }
+
     RunListener listener();
 
     /** Registers a resource to close at the end of the run. Resources are closed in reverse order. */

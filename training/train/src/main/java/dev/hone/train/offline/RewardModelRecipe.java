@@ -4,7 +4,9 @@ import module java.base;
 import dev.hone.config.Checks;
 import dev.hone.config.io.RowList;
 import dev.hone.model.TokenBatch;
+import dev.hone.model.backbone.Decoder;
 import dev.hone.model.backbone.ForwardOptions;
+import dev.hone.model.head.FrozenOutputs;
 import dev.hone.model.head.HeadOptions;
 import dev.hone.model.head.Pooling;
 import dev.hone.model.head.PrefixSharing;
@@ -146,9 +148,24 @@ public class RewardModelRecipe<S extends LossInputs> extends OfflineRecipe<Rewar
         PrefixSharing sharing = model.sharesAcrossRows(run.dropout())
                 ? sharing(plan, model.backbone())
                 : PrefixSharing.NONE;
+        if (sharing.isOn()) { storeFrozenOutputs(run, model, rows, plan); }
         TrainStep step = new SequenceStep<>(new ScoreInputBuilder<>(model, plan.options(), kind, sharing), objective);
         return new Steps(rows.with(sharing).trainedBy(step, plan, RowColumns.NONE, subject),
                 plan.to() * settings.training().rowsPerStep());
+    }
+
+    /** Each rank would compute nearly all outputs, and so would a run that ends early in its first epoch. */
+    private void storeFrozenOutputs(Run run, RewardModel model, TrainingRows rows, StepPlan plan) {
+        boolean readsAll = plan.to() * settings.training().rowsPerStep() >= rows.training().size();
+        if (readsAll && run.ranks().size() == 1 && plan.options().routerLoss().isEmpty() && !hasImages()
+                && model.backbone() instanceof Decoder decoder) {
+            FrozenOutputs.of(decoder, run.frozenLayers(), List.of(sequences(rows.heldOut()), sequences(rows.training())),
+                    FrozenOutputs.MOST_BYTES).ifPresent(model::startFrom);
+        }
+    }
+
+    private static Stream<Encoded> sequences(List<Example> rows) {
+        return rows.stream().flatMap(row -> IntStream.range(0, row.packed().sequences()).mapToObj(row::sequence));
     }
 
     /** Measures the held-out pairs or lists, and fits the normaliser if the settings request it. */

@@ -71,6 +71,8 @@ final class JobRun implements Run, AutoCloseable {
 
     @Override public boolean dropout() { return learner.dropout(); }
 
+    @Override public int frozenLayers() { return learner.frozenLayers(); }
+
     @Override public RunListener listener() { return listener; }
 
     @Override public <T extends AutoCloseable> T own(T resource) { return resources.add(resource); }

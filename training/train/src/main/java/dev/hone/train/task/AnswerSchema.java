@@ -3,6 +3,7 @@ package dev.hone.train.task;
 import module java.base;
 import dev.hone.config.ConfigException;
 import dev.hone.config.Problem;
+import dev.hone.model.TrainingRecord;
 import dev.hone.rollout.constraint.JsonSchema;
 import dev.hone.text.data.file.JsonText;
 import tools.jackson.core.JacksonException;
@@ -10,7 +11,7 @@ import tools.jackson.databind.JsonNode;
 
 /** Reads the file of the setting {@code answer_schema}. */
 public final class AnswerSchema {
-    public static final String KEY = "answer_schema";
+    public static final String KEY = TrainingRecord.ANSWER_SCHEMA;
 
     private AnswerSchema() {}
 

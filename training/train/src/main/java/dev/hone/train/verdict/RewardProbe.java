@@ -147,7 +147,7 @@ final class RewardProbe implements TaskProbe {
                 groups.stream().map(this::reply).toList());
     }
 
-    /** Tests the reward models on the initial policy's answers, unless the run has tested them on {@code gate_data}. */
+    /** Tests the reward models on the initial policy's answers, unless a gate has tested them. */
     @Override public List<Notice> warnings(Measurement initial) {
         RewardFunctions functions = subject.collector().functions();
         if (functions.gateWarnings().isPresent()) { return List.of(); }

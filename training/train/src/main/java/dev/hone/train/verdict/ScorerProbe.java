@@ -24,6 +24,7 @@ import dev.hone.train.report.Verdict.Status;
 import dev.hone.train.settings.JobSettings;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -101,7 +102,10 @@ final class ScorerProbe implements TaskProbe {
     /** Only pairs and rankings show which answers are good. */
     @Override public List<CheckResult> finalChecks() {
         if (rows.kind() != DataKind.PREFERENCES && rows.kind() != DataKind.RANKED) { return List.of(); }
-        SpoiledWins wins = SpoiledWins.of(new RewardScorer(model, 4 * CheckBudget.MICROBATCH), encoder, rows.samples(),
+        // A gate reads the rows in the order of their file. It then spoils them alike, and can reuse these scores.
+        List<Sample> inOrder = rows.samples().stream().sorted(Comparator.comparingLong(row -> row.origin().number()))
+                .toList();
+        SpoiledWins wins = SpoiledWins.of(new RewardScorer(model, 4 * CheckBudget.MICROBATCH), encoder, inOrder,
                 Math.clamp(read.size() / 2, LEAST_SPOILED, MOST_SPOILED), guard);
         Status status = wins.exploits().isEmpty() && !wins.rates().isEmpty() ? Status.PASSED : Status.REMARK;
         return Stream.concat(Stream.of(CheckResult.of(CheckName.EXPLOITABLE, status, wins.render())),

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.within;
 import module java.base;
 import dev.hone.tensor.collective.RankThreads;
 import dev.hone.train.loop.RecipeRuns;
+import dev.hone.train.online.collect.RewardFunctions;
 import dev.hone.train.report.RunVerdict;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -116,6 +117,14 @@ class SpoiledRunsTest {
         OnlineRuns.in(folder).run("grpo", () -> true, OnlineRuns.EVEN, onlineWords("resumed"));
         assertThat(online("resumed", "--resume", "true")).contains("is exploitable", "resuming after step 1");
         List.of("first", "gated", "resumed").forEach(out -> requireSame(out, "untested"));
+    }
+
+    @Test
+    void aRunRepeatsNoTestOfAnEarlierGate() {
+        assertThat(RewardFunctions.afterGates(Set.of(plain.model()), () -> online("after-gate")))
+                .doesNotContain("is exploitable");
+        assertThat(RewardFunctions.afterGates(Set.of(folder.resolve("other")), () -> online("after-other-gate")))
+                .contains("is exploitable");
     }
 
     @Test

@@ -179,6 +179,14 @@ class TrainingChoiceTest {
     }
 
     @Test
+    void sftWithinRlhfSeesAboutAsManyRowsWhateverTheirNumber() {
+        assertThat(new RlhfStage.Sft(100).settings(Map.of(), 1)).doesNotContainKey("num_train_epochs");
+        assertThat(new RlhfStage.Sft(361).settings(Map.of(), 1)).containsEntry("num_train_epochs", 2);
+        assertThat(new RlhfStage.Sft(50_000).settings(Map.of(), 1)).containsEntry("num_train_epochs", 1);
+        assertThat(new RlhfStage.Sft(361).settings(Map.of("max_steps", 9), 1)).doesNotContainKey("num_train_epochs");
+    }
+
+    @Test
     void theStageOfRlhfIsAnInputAndAdviceKeepsItsChoices() throws IOException {
         List<String> words = words(SHORT_ROW, 200, "--logging_steps 5 --reward_model " + model("scorer", 64));
         Objectives.Entry grpo = Objectives.find("grpo").orElseThrow();

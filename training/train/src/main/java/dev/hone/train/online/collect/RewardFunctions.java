@@ -37,11 +37,17 @@ import dev.hone.train.settings.RewardSettings;
  * @param costs empty for methods without costs
  * @param backbones of the reward and cost models
  * @param models the rewards that are reward models
- * @param gateWarnings from the test with spoiled answers; empty without {@code gate_data}
+ * @param gateWarnings from the test with spoiled answers; empty unless {@code gate_data} or an earlier gate has it
  */
 public record RewardFunctions(Rewards rewards, Optional<Rewards> costs, List<Backbone> backbones,
         List<NamedReward> models, Optional<List<Notice>> gateWarnings, Resources resources) implements FrozenModels {
     private static final int SCORED_TOGETHER = 2048;
+    private static final ScopedValue<Set<Path>> GATED = ScopedValue.newInstance();
+
+    /** Runs a stage of a pipeline whose gates have already tested these reward models on spoiled answers. */
+    public static <T> T afterGates(Set<Path> models, Supplier<T> stage) {
+        return ScopedValue.where(GATED, models).call(stage::get);
+    }
 
     /** @param resident the policy, whose frozen weights a reward model can share */
     public static RewardFunctions open(RewardPlan plan, Models.Resident resident) {
@@ -53,8 +59,9 @@ public record RewardFunctions(Rewards rewards, Optional<Rewards> costs, List<Bac
         return Resources.opening(resources -> {
             List<NamedReward> named = open(plan.rewards(), resources, resident);
             List<NamedReward> models = named.stream().filter(each -> each.function() instanceof ModelReward).toList();
+            boolean gated = GATED.isBound() && GATED.get().containsAll(RewardPlan.models(plan.rewards()));
             Optional<List<Notice>> gate = rewards.gateData().isEmpty()
-                    ? Optional.empty()
+                    ? Optional.of(List.<Notice>of()).filter(_ -> gated)
                     : Optional.of(gate(rewards, models));
             List<NamedReward> costs = open(plan.costs(), resources, resident);
             List<Backbone> backbones = Stream.concat(named.stream(), costs.stream()).map(NamedReward::function)

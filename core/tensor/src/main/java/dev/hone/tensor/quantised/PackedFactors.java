@@ -1,0 +1,115 @@
+package dev.hone.tensor.quantised;
+
+import module java.base;
+import dev.hone.tensor.DType;
+import dev.hone.tensor.Scope;
+import dev.hone.tensor.Tensor;
+import dev.hone.tensor.Tensors;
+import dev.hone.tensor.natives.MatrixKernels;
+import dev.hone.tensor.natives.MatrixKernels.Operands;
+import dev.hone.tensor.natives.NativeKernels;
+
+/**
+ * A packed copy of the low-rank factors of a projection, for products with few rows. libtorch needs about ten calls for
+ * these small products, and wakes its threads for each of them.
+ */
+public final class PackedFactors implements AutoCloseable {
+    private final MatrixKernels kernels;
+    private final List<PackedMatrix> downs = new ArrayList<>();
+    private final List<PackedMatrix> ups = new ArrayList<>();
+    private final long[] starts;
+    private final long[] ranks;
+    private final long[] outputs;
+
+    /**
+     * Adds x·downᵀ·upᵀ to some columns of a result.
+     *
+     * @param start the first of these columns
+     * @param down [rank, I]
+     * @param up [columns, rank]
+     */
+    public record Part(long start, Tensor down, Tensor up) {}
+
+    private PackedFactors(MatrixKernels kernels, List<Part> parts) {
+        this.kernels = kernels;
+        for (Part part : parts) {
+            try (Scope scope = Scope.open()) {
+                downs.add(Packing.floats(withPaddedRank(part.down(), 0)));
+                ups.add(Packing.floats(withPaddedRank(part.up(), 1)));
+            }
+        }
+        this.starts = parts.stream().mapToLong(Part::start).toArray();
+        this.ranks = downs.stream().mapToLong(PackedMatrix::rows).toArray();
+        this.outputs = ups.stream().mapToLong(PackedMatrix::rows).toArray();
+    }
+
+    /**
+     * Empty without native kernels, and for factors that are not float32 on the CPU.
+     *
+     * @param parts at least one; their columns must not overlap
+     */
+    public static Optional<PackedFactors> of(List<Part> parts) {
+        Tensor first = parts.getFirst().down();
+        return NativeKernels.matrices().filter(_ -> first.device().isCpu() && first.dtype() == DType.FLOAT32)
+                .map(kernels -> new PackedFactors(kernels, parts));
+    }
+
+    /** The second product reads whole units of the first one's result. */
+    private static Tensor withPaddedRank(Tensor factor, int axis) {
+        long[] shape = factor.shape().clone();
+        shape[axis] = PackedLayout.padded(shape[axis]);
+        if (shape[axis] == factor.size(axis)) { return factor; }
+        Tensor padded = Tensors.zeros(DType.FLOAT32, shape);
+        padded.narrow(axis, 0, factor.size(axis)).copyFrom(factor);
+        return padded;
+    }
+
+    /** With more rows, libtorch is as fast. */
+    public static boolean supports(long rows) { return rows > 0 && rows <= PackedWeight.FEW_ROWS; }
+
+    /**
+     * @param y [T, O], contiguous float32
+     * @param x [T, I]
+     */
+    public void addTo(Tensor y, Tensor x) {
+        requireFits(y, x);
+        try (Scope scope = Scope.open()) {
+            long rows = x.size(0);
+            long input = NativeProducts.padded(x);
+            long inner = NativeProducts.scratch(rows * LongStream.of(ranks).sum() * Float.BYTES);
+            long result = y.memory().address();
+            Operands[] down = new Operands[ranks.length];
+            Operands[] up = new Operands[ranks.length];
+            for (int i = 0; i < ranks.length; inner += rows * ranks[i++] * Float.BYTES) {
+                down[i] = operands(downs.get(i), input, rows, inner, ranks[i]);
+                up[i] = operands(ups.get(i), inner, rows, result + starts[i] * Float.BYTES, y.size(1));
+            }
+            ColumnShares.each(rows, ranks, Integer.MAX_VALUE,
+                    share -> kernels.direct(down[share.part()], share.from(), share.end()));
+            ColumnShares.each(rows, outputs, Integer.MAX_VALUE,
+                    share -> kernels.addDirect(up[share.part()], share.from(), share.end()));
+        }
+    }
+
+    private void requireFits(Tensor y, Tensor x) {
+        boolean fits = x.rank() == 2 && y.rank() == 2 && x.size(0) == y.size(0) && y.dtype() == DType.FLOAT32
+                && y.isPlain();
+        for (int i = 0; fits && i < starts.length; i++) {
+            fits = x.size(1) == downs.get(i).columns() && ups.get(i).columns() == ranks[i] && starts[i] >= 0
+                    && starts[i] + outputs[i] <= y.size(1);
+        }
+        if (!fits) {
+            throw new IllegalArgumentException("a product of " + x.describe() + " with the factors " + downs + " and "
+                    + ups + " into " + y.describe() + ": expected matching sizes, and a contiguous result in float32");
+        }
+    }
+
+    private static Operands operands(PackedMatrix matrix, long x, long rows, long y, long stride) {
+        return new Operands(matrix.structure.address(), matrix.memory().address(), x, rows, y, stride);
+    }
+
+    @Override public void close() {
+        downs.forEach(PackedMatrix::close);
+        ups.forEach(PackedMatrix::close);
+    }
+}
