@@ -127,7 +127,8 @@ record CacheReader(Decoder model) {
         if (sharesBeginnings(prompts)) {
             return TokenBatch.of(packed, PrefixTree.of(packed).packed(), false, model.vocabulary(), model.device());
         }
-        return TokenBatch.of(packed, Prompt.tiles(prompts), !model.needsNoPadding(), model.vocabulary(), model.device());
+        return TokenBatch.of(packed, Prompt.tiles(prompts), !model.needsNoPadding(), model.vocabulary(),
+                model.device());
     }
 
     /** @return the first of the new slots */

@@ -247,7 +247,8 @@ public sealed class Decoder extends Backbone implements Model permits CriticBran
     @Internal
     public Tensor upperHidden(Tape tape, TokenBatch rows, ForwardOptions options, int layers, Tensor lowerOutput) {
         applyDropout(tape, options);
-        Tensor x = through(tape, lowerOutput, stack.packed(tape, rows, Optional.empty()), options, layers, (_, _) -> {});
+        Tensor x = through(tape, lowerOutput, stack.packed(tape, rows, Optional.empty()), options, layers,
+                (_, _) -> {});
         options.before(tape, Stream.concat(finalParameters(), untiedHead()));
         return finish(tape, x);
     }

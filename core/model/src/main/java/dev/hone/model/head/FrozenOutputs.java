@@ -43,7 +43,8 @@ public final class FrozenOutputs {
                 try (Scope scope = Scope.open()) {
                     TokenBatch rows = sharing.input(Packer.batch(sequences), model);
                     outputs = Optional
-                            .of(new Outputs(rows.packed(), model.lowerOutput(rows, layers).to(DType.FLOAT32).toFloats()));
+                            .of(new Outputs(rows.packed(),
+                                    model.lowerOutput(rows, layers).to(DType.FLOAT32).toFloats()));
                 }
             }
             return outputs.get();

@@ -123,7 +123,8 @@ public final class RunEstimate {
     private Time time(long steps) {
         Map<String, Double> phases = usual.seconds();
         double generating = phases.getOrDefault("rollout", 0.0) + phases.getOrDefault("experience", 0.0);
-        double learning = phases.getOrDefault("optimisation", 0.0) * computedShare() + phases.getOrDefault("exchange", 0.0);
+        double learning = phases.getOrDefault("optimisation", 0.0) * computedShare()
+                + phases.getOrDefault("exchange", 0.0);
         double tokens = hardware.onHost() ? forecastRows() * lengths.tokens() / hardware.devices() : 0;
         learning = Math.max(learning, longest.base().load().layers() * (LAYER_STEP + LAYER_TOKEN * tokens));
         double step = (generating + learning * rollouts().map(RolloutSettings::numIterations).orElse(1))

@@ -27,7 +27,8 @@ final class SettingRules {
     private static final String SPLIT = "eval_split";
     /** All keys that {@code hone train} chooses or has chosen for stored runs, in the order in which it prints them. */
     static final List<String> KEYS = List.of("head_fit", "num_layers_unfrozen", MODE, MERGE, SHARDING, "lora_r",
-            "lora_dropout", PairRules.TRAINED_LAYERS, RATE, BATCH, EPOCHS, STEPS, "warmup_ratio", "num_generations", "num_iterations",
+            "lora_dropout", PairRules.TRAINED_LAYERS, RATE, BATCH, EPOCHS, STEPS, "warmup_ratio", "num_generations",
+            "num_iterations",
             "temperature", "critic", "critic_learning_rate", "lam", "center_rewards", "beta", "outlier_penalty",
             "stop_on_collapse", "imitation_share", "spoiled_pairs", "similar_prompt_pairs", PairRules.ROWS_PER_PROMPT,
             REHEARSAL, TeacherRules.HYBRID, SPLIT, "eval_steps", BEST, "update_share", LengthRules.ROW,
@@ -64,7 +65,8 @@ final class SettingRules {
      * @param classes empty unless the model is a classifier
      * @param scale the size of the weights; empty if they are not at hand
      */
-    record ModelProfile(long parameters, int width, Architecture architecture, double frozenBytes, double memory, int gpus,
+    record ModelProfile(long parameters, int width, Architecture architecture, double frozenBytes, double memory,
+            int gpus,
             int ranks, boolean adapted, boolean mergeable, int layers, List<String> classes, OptionalDouble scale) {
         boolean encoder() { return architecture == Architecture.ENCODER; }
     }

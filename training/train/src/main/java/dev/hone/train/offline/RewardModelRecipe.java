@@ -159,8 +159,10 @@ public class RewardModelRecipe<S extends LossInputs> extends OfflineRecipe<Rewar
         boolean readsAll = plan.to() * settings.training().rowsPerStep() >= rows.training().size();
         if (readsAll && run.ranks().size() == 1 && plan.options().routerLoss().isEmpty() && !hasImages()
                 && model.backbone() instanceof Decoder decoder) {
-            FrozenOutputs.of(decoder, run.frozenLayers(), List.of(sequences(rows.heldOut()), sequences(rows.training())),
-                    FrozenOutputs.MOST_BYTES).ifPresent(model::startFrom);
+            FrozenOutputs
+                    .of(decoder, run.frozenLayers(), List.of(sequences(rows.heldOut()), sequences(rows.training())),
+                            FrozenOutputs.MOST_BYTES)
+                    .ifPresent(model::startFrom);
         }
     }
 

@@ -26,7 +26,8 @@ class RecordedChoicesTest {
             "1M", model(1e6, 64, false, 0), "135M", model(135e6, 576, false, 0), "1.7B", model(1.7e9, 2048, false, 1),
             "14B", model(14e9, 5120, false, 1), "14Bx3", model(14e9, 5120, false, 3),
             "encoder", model(22e6, 384, true, 0),
-            "adapter", new ModelProfile((long) 4e9, 2560, Architecture.DECODER, 8e9, 24e9, 1, 1, true, false, 36, List.of(),
+            "adapter",
+            new ModelProfile((long) 4e9, 2560, Architecture.DECODER, 8e9, 24e9, 1, 1, true, false, 36, List.of(),
                     OptionalDouble.of(0.02))));
     private static final List<Map<String, Object>> GIVEN = List.of(Map.of(), Map.of("learning_rate", 1e-5),
             Map.of("train_mode", "full"), Map.of("train_mode", "prompt_tuning"), Map.of("optim", "sgd"),
@@ -43,7 +44,8 @@ class RecordedChoicesTest {
     private record Case(String name, String method, Task task) {}
 
     private static ModelProfile model(double parameters, int width, boolean encoder, int gpus) {
-        return new ModelProfile((long) parameters, width, encoder ? Architecture.ENCODER : Architecture.DECODER, 2 * parameters, 24e9, gpus, Math.max(1, gpus), false,
+        return new ModelProfile((long) parameters, width, encoder ? Architecture.ENCODER : Architecture.DECODER,
+                2 * parameters, 24e9, gpus, Math.max(1, gpus), false,
                 true, 12, List.of(), OptionalDouble.of(encoder ? 0.063 : parameters == 135e6 ? 0.19 : 0.02));
     }
 

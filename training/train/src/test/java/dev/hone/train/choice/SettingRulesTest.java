@@ -28,7 +28,8 @@ class SettingRulesTest {
     }
 
     private static ModelProfile model(double parameters, int width, long gigabytes, OptionalDouble scale) {
-        return new ModelProfile((long) parameters, width, Architecture.DECODER, 2 * parameters, (double) (gigabytes << 30), 1, 1,
+        return new ModelProfile((long) parameters, width, Architecture.DECODER, 2 * parameters,
+                (double) (gigabytes << 30), 1, 1,
                 false, true, 1, List.of(), scale);
     }
 
@@ -63,7 +64,8 @@ class SettingRulesTest {
     }
 
     private static Map<String, Object> forRewardModel(Architecture architecture, Map<String, Object> given) {
-        ModelProfile model = new ModelProfile((long) 1e8, 512, architecture, 4e8, 16e9, 0, 1, false, true, 12, List.of(),
+        ModelProfile model = new ModelProfile((long) 1e8, 512, architecture, 4e8, 16e9, 0, 1, false, true, 12,
+                List.of(),
                 OptionalDouble.empty());
         return SettingRules.choose(Objectives.find("reward").orElseThrow(),
                 task(Supervision.PAIRS, 500, AnswerForm.LONG), model, given, true).settings();
@@ -188,7 +190,8 @@ class SettingRulesTest {
 
     @Test
     void severalGpusShareTheWeightsAndEqualPartsOfAStep() {
-        ModelProfile three = new ModelProfile((long) 14e9, 5120, Architecture.DECODER, 28e9, 24e9, 3, 3, false, true, 1, List.of(),
+        ModelProfile three = new ModelProfile((long) 14e9, 5120, Architecture.DECODER, 28e9, 24e9, 3, 3, false, true, 1,
+                List.of(),
                 OptionalDouble.of(0.02));
         assertThat(choose(three, 200, AnswerForm.LONG, Map.of())).containsEntry("train_mode", "lora")
                 .containsEntry("sharding", "zero3").containsEntry("per_device_train_batch_size", 9)
@@ -209,7 +212,8 @@ class SettingRulesTest {
                 Optional.of(new ClassNames(columns, samples)));
         Map<String, Object> chosen = SettingRules
                 .choose(task,
-                        new ModelProfile((long) 22e6, 384, Architecture.ENCODER, 9e7, 8e9, 0, 1, false, true, 1, List.of(),
+                        new ModelProfile((long) 22e6, 384, Architecture.ENCODER, 9e7, 8e9, 0, 1, false, true, 1,
+                                List.of(),
                                 OptionalDouble.of(0.02)),
                         given.isEmpty() ? Map.of() : Map.of(given, 1), true)
                 .settings();
