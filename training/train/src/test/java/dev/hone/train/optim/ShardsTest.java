@@ -171,6 +171,7 @@ class ShardsTest {
                         .toArray();
                 shards.meet();
                 long before = shards.sentBytes();
+                shards.meet(); // otherwise the other rank could read a matrix before this one has counted
                 all.forEach(Tensor::unshard);
                 double again = all.stream().mapToDouble(each -> each.square().sum().item()).sum();
                 all.forEach(Tensor::reshard);
