@@ -62,7 +62,7 @@ class Pipeline:
 
 @dataclass
 class Neighbour:
-    """Runs jobs beside one busy process."""
+    """Runs jobs while another process uses one core."""
 
     model: str
     jobs: list[Serving | Training]

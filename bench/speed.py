@@ -50,6 +50,7 @@ from processes import Server, flags, read_rows, run, serve, write_rows
 Row = dict[str, Any]
 BENCH = Path(__file__).resolve().parent
 PAGE = BENCH.parent / "docs/performance.md"
+RLHF_TABLE = "stages of RLHF"
 TOKEN_TOLERANCE = 0.03  # the sides may differ in an end token or a line break for each row
 
 
@@ -176,7 +177,7 @@ def beside_neighbour(job: Neighbour, options: argparse.Namespace) -> Iterator[Ro
                 for side, threads in ("hone", options.threads), ("peer", 1):
                     changes = {"sides": ["hone"], "threads": threads, "rounds": 1, "steps": job.steps}
                     for row in measure(part, argparse.Namespace(**vars(options) | changes)):
-                        yield row | {"side": side, "title": f"{row['title']}, beside a busy process"}
+                        yield row | {"side": side, "title": f"{row['title']}, while another process runs"}
         finally:
             neighbour.kill()
 
@@ -234,7 +235,7 @@ def section(job: Job) -> tuple[str, str]:
     if isinstance(job, Training):
         return job.model, "Hone, different prompts" if job.peer_rows else "TRL"
     if isinstance(job, Stages | Pipeline):
-        return job.model, "TRL"
+        return RLHF_TABLE, "TRL"
     return job.model if isinstance(job, Neighbour) else TRAINED, job.peer
 
 
@@ -295,7 +296,7 @@ def main() -> None:
         for row in recipe(name, options):
             print(json.dumps(row), flush=True)
     page = PAGE.read_text(encoding="utf-8")
-    for model in (TRAINED, REAL, SMALL, LARGE):
+    for model in (TRAINED, REAL, SMALL, LARGE, RLHF_TABLE):
         if text := table(measurements, model, "peer"):
             page = re.sub(rf"(?s)(?<=<!-- {re.escape(model)} -->\n).*?(?=<!-- end -->)", text, page, count=1)
         print(text + table(measurements, model, "earlier"))

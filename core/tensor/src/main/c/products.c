@@ -17,7 +17,7 @@ enum {
     DEPTH = 256,               /* products that are summed before they are added to the result */
     FLOAT_ROWS = LANES * 3 / 4, /* rows whose sums are in registers together */
     INTEGER_ROWS = LANES / 2,
-    DIRECT_ROWS = 4, /* rows that multiply weights as they are widened in registers */
+    DIRECT_ROWS = LANES < 16 ? 4 : 8, /* most rows that multiply weights as they are widened in registers */
     MOST_ROWS = 64, /* rows of one call with integers */
     MOST_STEP = 64  /* inputs that are rounded with one factor */
 };
@@ -384,15 +384,23 @@ INLINE void direct(const int encoding, const int block, const Matrix *m, const c
     }
 }
 
+/* Divides the rows into the fewest blocks, and makes these as small as possible. */
+INLINE void direct_blocks(const int encoding, const Matrix *m, const char *data, const float *x, long rows, float *y,
+                          long stride, long column, long end, long adds) {
+    const long blocks = (rows + DIRECT_ROWS - 1) / DIRECT_ROWS;
+    if (rows <= 2) direct(encoding, 2, m, data, x, rows, y, stride, column, end, adds);
+    else if (DIRECT_ROWS == 4 || rows <= 4) direct(encoding, 4, m, data, x, rows, y, stride, column, end, adds);
+    else if (rows <= blocks * (DIRECT_ROWS - 2)) direct(encoding, DIRECT_ROWS - 2, m, data, x, rows, y, stride, column, end, adds);
+    else direct(encoding, DIRECT_ROWS, m, data, x, rows, y, stride, column, end, adds);
+}
+
 void hone_direct(const Matrix *m, const char *data, const float *x, long rows, float *y, long stride, long from, long end,
                  long adds) {
     for (; from < end; from += WIDTH) {
         if (m->encoding == FLOAT8) direct(FLOAT8, 1, m, data, x, rows, y, stride, from, end, adds);
         else if (m->encoding == FLOAT16) direct(FLOAT16, 1, m, data, x, rows, y, stride, from, end, adds);
-        else if (m->encoding == BFLOAT16 && rows <= 2) direct(BFLOAT16, 2, m, data, x, rows, y, stride, from, end, adds);
-        else if (m->encoding == BFLOAT16) direct(BFLOAT16, DIRECT_ROWS, m, data, x, rows, y, stride, from, end, adds);
-        else if (rows <= 2) direct(FLOAT32, 2, m, data, x, rows, y, stride, from, end, adds);
-        else direct(FLOAT32, DIRECT_ROWS, m, data, x, rows, y, stride, from, end, adds);
+        else if (m->encoding == BFLOAT16) direct_blocks(BFLOAT16, m, data, x, rows, y, stride, from, end, adds);
+        else direct_blocks(FLOAT32, m, data, x, rows, y, stride, from, end, adds);
     }
 }
 

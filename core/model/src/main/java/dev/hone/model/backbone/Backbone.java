@@ -247,20 +247,20 @@ public abstract sealed class Backbone implements AutoCloseable permits Decoder, 
 
     /** Runs rows through all layers. */
     final Tensor through(Tape tape, Tensor entered, LayerStack.Pass pass, ForwardOptions given) {
-        return through(tape, entered, pass, given, 0, (x, layer) -> {});
+        return through(tape, entered, pass, given, 0, stack().size(), (_, _) -> {});
     }
 
     /**
-     * Runs rows through the layers from {@code first} on.
+     * Runs rows through the layers from {@code first} to before {@code end}.
      *
      * @param entering receives the input of each layer before the layer runs
      */
-    final Tensor through(Tape tape, Tensor entered, LayerStack.Pass pass, ForwardOptions given, int first,
+    final Tensor through(Tape tape, Tensor entered, LayerStack.Pass pass, ForwardOptions given, int first, int end,
             ObjIntConsumer<Tensor> entering) {
         boolean sharded = !sharded().isEmpty();
         ForwardOptions options = sharded ? given.recomputed() : given;
         Tensor x = entered;
-        for (int i = first; i < stack().size(); i++) {
+        for (int i = first; i < end; i++) {
             int layer = i;
             entering.accept(x, layer);
             Tape.Piece piece = (inner, input) -> pass.layer(inner, input, layer, options);

@@ -65,7 +65,7 @@ final class CriticBranch extends Decoder {
             ForwardOptions options) {
         Tensor copy = tape.record(input.copy(), input, gradient -> tape.addGradient(input, gradient.copy()));
         Tensor x = branch.through(tape, copy, branch.pass(tape, entry, context), options,
-                branch.stack().size() - branch.branchLayers(), (y, layer) -> {});
+                branch.stack().size() - branch.branchLayers(), branch.stack().size(), (_, _) -> {});
         return branch.leave(tape, entry, context, x, options);
     }
 }

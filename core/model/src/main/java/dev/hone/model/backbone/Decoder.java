@@ -19,7 +19,6 @@ import dev.hone.model.layer.WeightOwner;
 import dev.hone.tensor.CLibrary;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
-import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.autograd.Ops;
 import dev.hone.tensor.autograd.Parameter;
@@ -208,7 +207,7 @@ public sealed class Decoder extends Backbone implements Model permits CriticBran
         Tensor entered = context.local(tape, entry.x());
         List<Tensor> all = new ArrayList<>(Collections.nCopies(branches.size(), entered));
         Tensor x = through(tape, entered, pass(tape, entry, context), allRows ? options.reading() : options, 0,
-                (input, layer) -> {
+                stack().size(), (input, layer) -> {
                     for (int i = 0; i < branches.size(); i++) {
                         if (layer + branches.get(i).branchLayers() == stack().size()) {
                             all.set(i,
@@ -232,15 +231,8 @@ public sealed class Decoder extends Backbone implements Model permits CriticBran
     public Tensor lowerOutput(TokenBatch rows, int layers) {
         Tape tape = Tape.inference();
         LayerInput entry = enter(tape, rows, ForwardOptions.PLAIN.embedded());
-        LayerStack.Pass pass = stack.packed(tape, entry.rows(), Optional.empty());
-        Tensor x = entry.x();
-        for (int i = 0; i < layers; i++) {
-            int layer = i;
-            try (Tensor input = x) {
-                x = Scope.tidy(() -> pass.layer(tape, input, layer, ForwardOptions.PLAIN));
-            }
-        }
-        return x;
+        return through(tape, entry.x(), stack.packed(tape, entry.rows(), Optional.empty()), ForwardOptions.PLAIN, 0,
+                layers, (_, _) -> {});
     }
 
     /** As {@link #hidden(Tape, TokenBatch, ForwardOptions)}, from the {@link #lowerOutput} of some layers. */
@@ -248,9 +240,8 @@ public sealed class Decoder extends Backbone implements Model permits CriticBran
     public Tensor upperHidden(Tape tape, TokenBatch rows, ForwardOptions options, int layers, Tensor lowerOutput) {
         applyDropout(tape, options);
         Tensor x = through(tape, lowerOutput, stack.packed(tape, rows, Optional.empty()), options, layers,
-                (_, _) -> {});
-        options.before(tape, Stream.concat(finalParameters(), untiedHead()));
-        return finish(tape, x);
+                stack().size(), (_, _) -> {});
+        return finish(tape, x, options);
     }
 
     LayerStack.Pass pass(Tape tape, LayerInput entry, ContextParallel context) {
@@ -259,8 +250,12 @@ public sealed class Decoder extends Backbone implements Model permits CriticBran
 
     /** From the output of the last layer to the hidden states of the given rows. */
     Tensor leave(Tape tape, LayerInput entry, ContextParallel context, Tensor x, ForwardOptions options) {
+        return entry.given(tape, context.all(tape, finish(tape, x, options)));
+    }
+
+    private Tensor finish(Tape tape, Tensor x, ForwardOptions options) {
         options.before(tape, Stream.concat(finalParameters(), untiedHead()));
-        return entry.given(tape, context.all(tape, finish(tape, x)));
+        return finish(tape, x);
     }
 
     /**
@@ -379,7 +374,7 @@ public sealed class Decoder extends Backbone implements Model permits CriticBran
     @Internal
     public boolean needsNoPadding() {
         return device.isCpu() && dtype == DType.FLOAT32
-                && (!quantised().isEmpty() || linears().anyMatch(Linear::isPacked));
+                && (linears().anyMatch(Linear::isPacked) || !quantised().isEmpty());
     }
 
     /** An empty cache for {@code slots} sequences of up to {@code capacity} tokens. */

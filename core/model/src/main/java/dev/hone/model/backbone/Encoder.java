@@ -126,7 +126,7 @@ public final class Encoder extends Backbone {
                     ? convolution.get().around(on, input, rows.starts(), plain)
                     : plain.apply(input);
         };
-        Tensor last = through(tape, x, pass, options, 0, entering);
+        Tensor last = through(tape, x, pass, options, 0, stack().size(), entering);
         return spec.norm().first() ? norm.apply(tape, last) : last;
     }
 

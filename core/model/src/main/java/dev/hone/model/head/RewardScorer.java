@@ -44,10 +44,8 @@ public record RewardScorer(RewardModel model, int microbatchTokens) {
     /** Gives the active {@link ScoreCache} the raw scores of all sequences of some rows, [sequences, labels]. */
     @Internal
     public static void cache(RewardModel model, List<Example> rows, Tensor scores) {
-        ScoreCache.current().ifPresent(cache -> cache.put(model,
-                rows.stream().flatMap(row -> IntStream.range(0, row.packed().sequences()).mapToObj(row::sequence))
-                        .toList(),
-                byRow(scores)));
+        ScoreCache.current().ifPresent(
+                cache -> cache.put(model, rows.stream().flatMap(Example::sequences).toList(), byRow(scores)));
     }
 
     /** Equal rows are scored once. */

@@ -152,7 +152,8 @@ public final class Linear {
 
     /** The packed factors of the active adapter. */
     private Optional<PackedFactors> factors(long rows) {
-        return packedAdapter.filter(packed -> packed.adapter() == adapter.orElse(null) && PackedFactors.supports(rows))
+        return packedAdapter
+                .filter(packed -> packed.adapter() == adapter.orElse(null) && packed.factors().supports(rows))
                 .map(PackedAdapter::factors);
     }
 

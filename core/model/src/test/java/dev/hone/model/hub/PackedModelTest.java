@@ -110,6 +110,11 @@ class PackedModelTest {
                 Scope scope = Scope.open()) {
             adapter.off();
             Tensor base = nextLogits(model, rows);
+            adapter.on();
+            try (PrepackedWeights _ = PrepackedWeights.of(model, rows, 0).withAdapter()) {
+                assertThat(model.modules().linears()).as("a new adapter").allMatch(each -> each.multipliesPacked(999));
+                assertThat(error(nextLogits(model, rows), base)).isLessThan(1e-5);
+            }
             for (int round = 0; round < 2; round++) {
                 adapter.on();
                 for (Parameter factor : adapter.parameters()) {

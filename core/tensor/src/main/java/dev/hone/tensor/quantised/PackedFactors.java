@@ -19,6 +19,7 @@ public final class PackedFactors implements AutoCloseable {
     private final List<PackedMatrix> ups = new ArrayList<>();
     private final long[] starts;
     private final long[] ranks;
+    private final long allRanks;
     private final long[] outputs;
 
     /**
@@ -40,18 +41,26 @@ public final class PackedFactors implements AutoCloseable {
         }
         this.starts = parts.stream().mapToLong(Part::start).toArray();
         this.ranks = downs.stream().mapToLong(PackedMatrix::rows).toArray();
+        this.allRanks = LongStream.of(ranks).sum();
         this.outputs = ups.stream().mapToLong(PackedMatrix::rows).toArray();
     }
 
     /**
-     * Empty without native kernels, and for factors that are not float32 on the CPU.
+     * Empty without native kernels, and for factors that are not float32 on the CPU. Parts whose second factor is zero,
+     * as in a new adapter, cost no time.
      *
      * @param parts at least one; their columns must not overlap
      */
     public static Optional<PackedFactors> of(List<Part> parts) {
         Tensor first = parts.getFirst().down();
         return NativeKernels.matrices().filter(_ -> first.device().isCpu() && first.dtype() == DType.FLOAT32)
-                .map(kernels -> new PackedFactors(kernels, parts));
+                .map(kernels -> new PackedFactors(kernels, parts.stream().filter(part -> !isZero(part.up())).toList()));
+    }
+
+    private static boolean isZero(Tensor factor) {
+        try (Scope scope = Scope.open()) {
+            return factor.abs().max().item() == 0;
+        }
     }
 
     /** The second product reads whole units of the first one's result. */
@@ -65,7 +74,7 @@ public final class PackedFactors implements AutoCloseable {
     }
 
     /** With more rows, libtorch is as fast. */
-    public static boolean supports(long rows) { return rows > 0 && rows <= PackedWeight.FEW_ROWS; }
+    public boolean supports(long rows) { return rows > 0 && (rows <= PackedWeight.FEW_ROWS || ranks.length == 0); }
 
     /**
      * @param y [T, O], contiguous float32
@@ -73,10 +82,11 @@ public final class PackedFactors implements AutoCloseable {
      */
     public void addTo(Tensor y, Tensor x) {
         requireFits(y, x);
+        if (ranks.length == 0) { return; }
         try (Scope scope = Scope.open()) {
             long rows = x.size(0);
             long input = NativeProducts.padded(x);
-            long inner = NativeProducts.scratch(rows * LongStream.of(ranks).sum() * Float.BYTES);
+            long inner = NativeProducts.scratch(rows * allRanks * Float.BYTES);
             long result = y.memory().address();
             Operands[] down = new Operands[ranks.length];
             Operands[] up = new Operands[ranks.length];

@@ -95,11 +95,11 @@ class PackedMatrixTest {
         }
     }
 
-    /** Each number of rows up to five has its own code. */
+    /** Few rows have their own code, for blocks of up to eight. */
     private void requireFewRows(String kernels, PackedWeight weight) {
-        Tensor x = normal(9, weight.columns());
+        Tensor x = normal(17, weight.columns());
         Tensor all = weight.product(x, true);
-        for (int rows = 2; rows <= 5; rows++) {
+        for (int rows = 2; rows <= 13; rows++) {
             assertThat(weight.product(x.narrow(0, 0, rows), true).toFloats()).as("%s, %d rows", kernels, rows)
                     .isEqualTo(all.narrow(0, 0, rows).toFloats());
         }

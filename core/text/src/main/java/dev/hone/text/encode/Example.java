@@ -1,6 +1,7 @@
 package dev.hone.text.encode;
 
 import module java.base;
+import dev.hone.config.Internal;
 import dev.hone.text.data.Label;
 import dev.hone.text.tokenizer.TokenSet;
 
@@ -106,6 +107,10 @@ public record Example(Packed packed, int promptLength, Map<Label, List<Double>> 
 
     /** The complete sequence of the prompt and an answer. */
     public Encoded sequence(int answer) { return packed.sequence(answer); }
+
+    /** The {@link #sequence} of each answer. */
+    @Internal
+    public Stream<Encoded> sequences() { return IntStream.range(0, packed.sequences()).mapToObj(this::sequence); }
 
     /** The tokens of an answer, without the prompt. */
     public int answerLength(int answer) {

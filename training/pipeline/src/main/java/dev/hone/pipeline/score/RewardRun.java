@@ -158,8 +158,8 @@ public final class RewardRun {
             BiFunction<Integer, List<double[]>, ScoredRow> result) {
         for (int from = 0; from < rows.size(); from += ROWS) {
             int to = Math.min(rows.size(), from + ROWS);
-            List<double[]> scores = scorer.score(rows.examples().subList(from, to).stream()
-                    .flatMap(row -> IntStream.range(0, sequences).mapToObj(row::sequence)).toList());
+            List<double[]> scores = scorer
+                    .score(rows.examples().subList(from, to).stream().flatMap(Example::sequences).toList());
             List<ScoredRow> batch = new ArrayList<>();
             for (int row = from; row < to; row++) {
                 List<double[]> rowScores = scores.subList((row - from) * sequences, (row - from + 1) * sequences);

@@ -29,16 +29,15 @@ public final class ResultCache extends ScoreCache {
     private static final ScopedValue<List<Path>> STAGES = ScopedValue.newInstance();
 
     private final Optional<ResultFile> file;
-    private final WeightDigests weights;
+    private final WeightDigests weights = new WeightDigests();
     private final Map<String, Entry> known = new HashMap<>();
     private final Map<Vocabulary, String> vocabularies = new IdentityHashMap<>();
     private final int limit;
     /** The digests of the models, while no weights change. */
     private Optional<Map<Model, Optional<String>>> fixed = Optional.empty();
 
-    private ResultCache(Optional<ResultFile> file, FolderDigests folders) {
+    private ResultCache(Optional<ResultFile> file) {
         this.file = file;
-        this.weights = new WeightDigests(folders);
         STAGES.orElse(List.of()).forEach(stage -> new ResultFile(new RunFolder(stage).results()).read(this::keep));
         this.limit = known.size() + MOST_ENTRIES;
         file.ifPresent(each -> each.read(this::keep));
@@ -50,15 +49,15 @@ public final class ResultCache extends ScoreCache {
     }
 
     /** A cache for work that changes no weights. It writes no file. */
-    public static ResultCache inMemory() { return new ResultCache(Optional.empty(), new FolderDigests()); }
+    public static ResultCache inMemory() { return new ResultCache(Optional.empty()); }
 
     /**
      * Opens the cache of a run, before its first step and before it restores a checkpoint.
      *
      * @param asStored whether the trained model now computes as the files of its base do
      */
-    public static ResultCache ofRun(RunFolder run, Model trained, boolean asStored, FolderDigests folders) {
-        ResultCache cache = new ResultCache(Optional.of(new ResultFile(run.results())), folders);
+    public static ResultCache ofRun(RunFolder run, Model trained, boolean asStored) {
+        ResultCache cache = new ResultCache(Optional.of(new ResultFile(run.results())));
         cache.weights.train(trained, asStored);
         return cache;
     }
@@ -76,8 +75,8 @@ public final class ResultCache extends ScoreCache {
     /** Lets later stages use the results of a model for the folder in which it was saved without loss. */
     public void saved(Model model, Path folder) {
         if (!STAGES.isBound()) { return; }
-        weights.of(model)
-                .ifPresent(trained -> add(List.of(new SavedWeights(weights.of(folder, model.backbone()), trained))));
+        weights.of(model).ifPresent(
+                trained -> add(List.of(new SavedWeights(WeightDigests.of(folder, model.backbone()), trained))));
     }
 
     @Override public List<double[]> scores(RewardModel model, List<Encoded> rows,
@@ -120,7 +119,7 @@ public final class ResultCache extends ScoreCache {
     private static boolean isComparable(Request request) {
         GenerationConfig config = request.generation();
         return request.adapter().isEmpty() && config.support().constraint().equals(LogitsProcessor.NONE)
-                && config.stop().strings().isEmpty();
+                && (config.stop().strings().isEmpty() || config.stop().replies().isEmpty());
     }
 
     /** A greedy completion of a fixed length uses no random draws. */
@@ -128,7 +127,8 @@ public final class ResultCache extends ScoreCache {
         GenerationConfig config = request.generation();
         boolean draws = config.sampling().temperature() > 0 || config.shortestLimit() < config.maxNewTokens();
         return List.of(config.sampling(), draws ? request.key() : "", config.maxNewTokens(), config.shortestLimit(),
-                config.support().minNewTokens(), config.support().kept(), new TreeSet<>(config.stop().tokens()))
+                config.support().minNewTokens(), config.support().kept(), new TreeSet<>(config.stop().tokens()),
+                config.stop().strings().stream().map(text -> text.length() + " " + text).toList())
                 .toString();
     }
 

@@ -21,13 +21,10 @@ final class WeightDigests {
     private static final long MOST_COPIED = 1L << 30;
     private static final long CHUNK = 1L << 30;
 
-    private final FolderDigests folders;
     private final Map<Backbone, String> bases = new IdentityHashMap<>();
     private Optional<Backbone> trained = Optional.empty();
     /** The checksums with which the trained model computes as its files do. */
     private Optional<String> unchanged = Optional.empty();
-
-    WeightDigests(FolderDigests folders) { this.folders = folders; }
 
     /**
      * Names the model whose own weights can change. All others differ from their files only by an adapter.
@@ -48,7 +45,7 @@ final class WeightDigests {
     }
 
     /** The digest that the dense model in a folder has if it is opened with the number type and device of another. */
-    String of(Path folder, Backbone like) { return digest(base(folder, like), ""); }
+    static String of(Path folder, Backbone like) { return digest(base(folder, like), ""); }
 
     private static String digest(String base, String changes) {
         return FileDigest.sha256((base + " " + changes).getBytes(StandardCharsets.UTF_8));
@@ -56,10 +53,11 @@ final class WeightDigests {
 
     private boolean isTrained(Model model) { return trained.equals(Optional.of(model.backbone())); }
 
-    private String base(Path folder, Backbone model) {
+    private static String base(Path folder, Backbone model) {
         // The folder of a GGUF file has no weights, but its name identifies the file.
         return HoneVersion.here() + " " + HoneVersion.commit().orElse("") + " " + model.dtype() + " "
-                + model.device().kind() + " " + folders.of(folder) + (folder.startsWith(Hub.made()) ? folder : "");
+                + model.device().kind() + " " + FolderDigests.checksum(folder)
+                + (folder.startsWith(Hub.made()) ? folder : "");
     }
 
     /** The values of one matrix tell the formats apart. */

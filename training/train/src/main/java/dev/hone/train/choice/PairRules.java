@@ -24,7 +24,7 @@ final class PairRules {
             // A reward model writes no text, so it bears a higher rate. The two shares are measured in docs/results.md.
             run.schedule(batch, epochs, 0.5);
             run.chosen.putAll(Map.of("spoiled_pairs", 0.5, "similar_prompt_pairs", 0.3));
-            if (run.model.architecture() == SettingRules.Architecture.DECODER) { cheaperSteps(run); }
+            if (run.model.stacks() == SettingRules.Stacks.DECODER) { cheaperSteps(run); }
             return;
         }
         run.schedule(batch, epochs, FACTOR);

@@ -17,7 +17,10 @@ public sealed interface RlhfStage {
     record RewardModel() implements RlhfStage {}
 
     /** @param longestAnswer among the preferred answers, in tokens */
-    record Policy(int longestAnswer) implements RlhfStage {}
+    record Policy(int longestAnswer) implements RlhfStage {
+        /** Measured: after SFT on the preferred answers, a small policy needs no more. */
+        private static final int STEPS = 24;
+    }
 
     default Supervision supervision() {
         return switch (this) {
@@ -31,8 +34,10 @@ public sealed interface RlhfStage {
     default Map<String, Object> settings(Map<String, Object> given, long parameters) {
         Map<String, Object> values = new LinkedHashMap<>(Map.of("save_steps", 0.2)); // a killed run loses little
         boolean sized = given.containsKey(SettingRules.STEPS) || given.containsKey(SettingRules.EPOCHS);
-        if (given.containsKey("eval_data") && !Boolean.FALSE.equals(given.get("verdict"))) {
-            values.put("eval_on_start", false); // the verdict measures the initial model
+        // The verdict measures the initial model. Only a policy's evaluation can reuse that measurement.
+        if (!(this instanceof Policy) && given.containsKey("eval_data")
+                && !Boolean.FALSE.equals(given.get("verdict"))) {
+            values.put("eval_on_start", false);
         }
         switch (this) {
             case Sft(int rows) -> {
@@ -49,8 +54,11 @@ public sealed interface RlhfStage {
                 values.put(LengthRules.COMPLETION, 16 * (int) Math.ceil(1.5 * (longest + 1) / 16));
                 values.put("logging_steps", 1);
                 values.put(SettingRules.BEST, false); // the verdict needs prompts that have not chosen the model
-                // Measured: after SFT on the preferred answers, a policy needs fewer steps and rarely pays the penalty.
-                if (!sized && parameters < OnlineRules.SMALL_POLICY) { values.put(SettingRules.STEPS, 24); }
+                // A short run is evaluated at its start and its end, where the verdict has the completions.
+                if (!sized && parameters < OnlineRules.SMALL_POLICY) {
+                    values.putAll(Map.of(SettingRules.STEPS, Policy.STEPS, "eval_steps", Policy.STEPS));
+                }
+                // Measured: after SFT, a policy rarely pays the penalty.
                 if (!given.containsKey("environment")) { values.put("outlier_penalty", 4.0); }
                 if (given.containsKey("ptx_data")) { // measured: this keeps details that the reward model ignores
                     values.put("ptx_coef", 0.1);

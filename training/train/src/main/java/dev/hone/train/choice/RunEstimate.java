@@ -123,8 +123,7 @@ public final class RunEstimate {
     private Time time(long steps) {
         Map<String, Double> phases = usual.seconds();
         double generating = phases.getOrDefault("rollout", 0.0) + phases.getOrDefault("experience", 0.0);
-        double learning = phases.getOrDefault("optimisation", 0.0) * computedShare()
-                + phases.getOrDefault("exchange", 0.0);
+        double learning = phases.getOrDefault("optimisation", 0.0) + phases.getOrDefault("exchange", 0.0);
         double tokens = hardware.onHost() ? forecastRows() * lengths.tokens() / hardware.devices() : 0;
         learning = Math.max(learning, longest.base().load().layers() * (LAYER_STEP + LAYER_TOKEN * tokens));
         double step = (generating + learning * rollouts().map(RolloutSettings::numIterations).orElse(1))
@@ -140,12 +139,6 @@ public final class RunEstimate {
         ParameterCount policy = longest.base();
         return new Time(training, evaluations, run.hasVerdict() ? Math.min(planned, VERDICT_ROWS * row) : 0,
                 START + policy.parameters() * (double) Float.BYTES / FILES);
-    }
-
-    /** The forecast counts a backward pass through all layers, but this pass ends at the lowest adapter. */
-    private double computedShare() {
-        int lowest = job.adapter().loraLayersToTransform().stream().min(Comparator.naturalOrder()).orElse(0);
-        return 1 - 0.5 * Math.min(1, (double) lowest / longest.base().load().layers());
     }
 
     /** The seconds for rehearsal, and for the demonstrations of a policy if their length is known. */

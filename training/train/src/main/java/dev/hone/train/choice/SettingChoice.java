@@ -10,6 +10,7 @@ import dev.hone.model.HubConfig;
 import dev.hone.model.ModelException;
 import dev.hone.model.ModelSpec;
 import dev.hone.model.family.Families;
+import dev.hone.model.head.SentenceModules;
 import dev.hone.model.hub.GpuWeights;
 import dev.hone.model.hub.ParameterCount;
 import dev.hone.model.hub.WeightScale;
@@ -23,8 +24,8 @@ import dev.hone.tensor.Machine;
 import dev.hone.text.DataException;
 import dev.hone.text.data.RowCache;
 import dev.hone.train.checkpoint.EarlierRun;
-import dev.hone.train.choice.SettingRules.Architecture;
 import dev.hone.train.choice.SettingRules.ModelProfile;
+import dev.hone.train.choice.SettingRules.Stacks;
 import dev.hone.train.memory.Hardware;
 import dev.hone.train.plan.RewardPlan;
 import dev.hone.train.plan.RunPlan;
@@ -205,7 +206,7 @@ public final class SettingChoice {
         ParameterCount count = GpuWeights.count(model.model());
         double frozen = weightBytes(count, hardware.computed().bytes());
         double merging = weightBytes(count, Float.BYTES) + (hardware.onHost() ? frozen : 0);
-        return new ModelProfile(count.parameters(), count.load().hidden(), architecture(model.model()), frozen,
+        return new ModelProfile(count.parameters(), count.load().hidden(), stacks(model.model()), frozen,
                 hardware.memory() - others, hardware.onHost() ? 0 : hardware.devices(), hardware.devices(),
                 adapter.former(model).isPresent(),
                 merging <= MERGE_SHARE * Machine.memory(Device.CPU), count.load().layers(),
@@ -213,12 +214,12 @@ public final class SettingChoice {
                 given.containsKey(SettingRules.RATE) ? OptionalDouble.empty() : WeightScale.of(model.model()));
     }
 
-    private static Architecture architecture(Path model) {
-        if (TaskReader.isEncoder(model)) { return Architecture.ENCODER; }
+    private static Stacks stacks(Path model) {
         HubConfig config = HubConfig.read(AdapterFolder.weights(model));
+        if (SentenceModules.embeds(config)) { return Stacks.ENCODER; }
         return Families.of(config).spec().apply(config).architecture() instanceof ModelSpec.Architecture.EncoderDecoder
-                ? Architecture.ENCODER_DECODER
-                : Architecture.DECODER;
+                ? Stacks.ENCODER_DECODER
+                : Stacks.DECODER;
     }
 
     private static double weightBytes(ParameterCount count, double each) {

@@ -28,11 +28,10 @@ final class SettingRules {
     /** All keys that {@code hone train} chooses or has chosen for stored runs, in the order in which it prints them. */
     static final List<String> KEYS = List.of("head_fit", "num_layers_unfrozen", MODE, MERGE, SHARDING, "lora_r",
             "lora_dropout", PairRules.TRAINED_LAYERS, RATE, BATCH, EPOCHS, STEPS, "warmup_ratio", "num_generations",
-            "num_iterations",
-            "temperature", "critic", "critic_learning_rate", "lam", "center_rewards", "beta", "outlier_penalty",
-            "stop_on_collapse", "imitation_share", "spoiled_pairs", "similar_prompt_pairs", PairRules.ROWS_PER_PROMPT,
-            REHEARSAL, TeacherRules.HYBRID, SPLIT, "eval_steps", BEST, "update_share", LengthRules.ROW,
-            LengthRules.COMPLETION, LengthRules.NEW_TOKENS, "columns");
+            "num_iterations", "temperature", "critic", "critic_learning_rate", "lam", "center_rewards", "beta",
+            "outlier_penalty", "stop_on_collapse", "imitation_share", "spoiled_pairs", "similar_prompt_pairs",
+            PairRules.ROWS_PER_PROMPT, REHEARSAL, TeacherRules.HYBRID, SPLIT, "eval_steps", BEST, "update_share",
+            LengthRules.ROW, LengthRules.COMPLETION, LengthRules.NEW_TOKENS, "columns");
     /** Settings with which the user also decides a key. */
     private static final Map<String, List<String>> DECIDED_BY = Map.of(
             EPOCHS, List.of(STEPS), STEPS, List.of(EPOCHS), BATCH, List.of("gradient_accumulation_steps"),
@@ -65,13 +64,13 @@ final class SettingRules {
      * @param classes empty unless the model is a classifier
      * @param scale the size of the weights; empty if they are not at hand
      */
-    record ModelProfile(long parameters, int width, Architecture architecture, double frozenBytes, double memory,
-            int gpus,
+    record ModelProfile(long parameters, int width, Stacks stacks, double frozenBytes, double memory, int gpus,
             int ranks, boolean adapted, boolean mergeable, int layers, List<String> classes, OptionalDouble scale) {
-        boolean encoder() { return architecture == Architecture.ENCODER; }
+        boolean encoder() { return stacks == Stacks.ENCODER; }
     }
 
-    enum Architecture {
+    /** The stacks of layers that a model has. */
+    enum Stacks {
         ENCODER, DECODER, ENCODER_DECODER
     }
 

@@ -20,10 +20,8 @@ record TeacherImages(ImageTokenizer student, Tokenizer teacher) implements Unary
     }
 
     /** The row with the teacher's tokens for its images, and the same trained tokens. */
-    @Override public Example apply(Example row) {
-        return new Example(Packer.batch(
-                IntStream.range(0, row.packed().sequences()).mapToObj(row::sequence).map(this::of).toList()));
-    }
+    @Override
+    public Example apply(Example row) { return new Example(Packer.batch(row.sequences().map(this::of).toList())); }
 
     private Encoded of(Encoded row) {
         IntStream.Builder ids = IntStream.builder();

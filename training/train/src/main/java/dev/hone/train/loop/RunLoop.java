@@ -169,7 +169,8 @@ public final class RunLoop {
             if (savedAt < 0) { save(0, evaluate(0), false); }
         } else if (trainer.stepsDone() == 0 && evaluatesFirst && evaluates()) { measure(0); }
         logsEvery = settings.logsEvery(total, source.stepsPerEpoch());
-        if (trainer.stepsDone() < total && trainer.endsRun()) { return End.EARLY_STOPPED; } // as before it was resumed
+        boolean ended = best.isPatienceUsed() || trainer.endsRun(); // before the run was resumed
+        if (trainer.stepsDone() < total && ended) { return End.EARLY_STOPPED; }
         while (trainer.stepsDone() < settings.stopsAt(total)) {
             String phase = "in step " + (trainer.stepsDone() + 1) + " of " + total;
             Batch batch = Activity.during(phase, () -> source.batch(trainer.stepsDone()));

@@ -65,9 +65,23 @@ record ModelMemory(PlannedModel planned, ParameterCount count, ModelSpec spec, i
     int trainedLayers() {
         if (isBranch()) { return run.valueLayers(); }
         int all = count.load().layers();
-        return !isPolicy() || hasAdapter() || run.learning().numLayersUnfrozen() < 0
+        if (hasAdapter()) { return all - Math.min(all, layersBelowAdapter()); }
+        return !isPolicy() || run.learning().numLayersUnfrozen() < 0
                 ? all
                 : Math.min(all, run.learning().numLayersUnfrozen());
+    }
+
+    /** A module that trains whole may be the embedding. */
+    private int layersBelowAdapter() {
+        return run.trainMode().ranked() && run.adapter().loraModulesToSave().isEmpty()
+                ? run.adapter().loraLayersToTransform().stream().min(Comparator.naturalOrder()).orElse(0)
+                : 0;
+    }
+
+    /** The share of the layers that have an adapter. */
+    private double adaptedShare() {
+        long named = run.adapter().loraLayersToTransform().stream().distinct().count();
+        return named == 0 ? 1 : Math.min(1, (double) named / count.load().layers());
     }
 
     /** Elements that train without an adapter. */
@@ -91,7 +105,7 @@ record ModelMemory(PlannedModel planned, ParameterCount count, ModelSpec spec, i
         if (isBranch()) { return elements(); }
         return switch (run.trainMode()) {
             case FULL -> isPolicy() ? unfrozen() : count.parameters();
-            case LORA, QLORA -> count.adapter(run.adapter().loraR());
+            case LORA, QLORA -> count.adapter(run.adapter().loraR()) * adaptedShare();
             case PROMPT_TUNING -> (double) virtualTokens() * count.load().hidden();
             case PREFIX_TUNING -> (double) virtualTokens() * count.cachedPerToken();
             case STATE_TUNING -> count.load().state();

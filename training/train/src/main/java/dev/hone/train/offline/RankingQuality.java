@@ -37,8 +37,7 @@ public record RankingQuality(int lists, double exact, double kendall, double spe
     /** Scores the answers of ranked rows. */
     public static RankingQuality of(RewardScorer scorer, List<Example> rows) {
         return of(rows.stream().map(row -> new Ranking(
-                scorer.score(IntStream.range(0, row.packed().sequences()).mapToObj(row::sequence).toList()).stream()
-                        .mapToDouble(scorer.meaning()::number).toArray(),
+                scorer.score(row.sequences().toList()).stream().mapToDouble(scorer.meaning()::number).toArray(),
                 row.numbers(Label.PLACE).stream().mapToDouble(Double::doubleValue).toArray())).toList());
     }
 

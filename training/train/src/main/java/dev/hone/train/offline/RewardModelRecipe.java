@@ -159,15 +159,10 @@ public class RewardModelRecipe<S extends LossInputs> extends OfflineRecipe<Rewar
         boolean readsAll = plan.to() * settings.training().rowsPerStep() >= rows.training().size();
         if (readsAll && run.ranks().size() == 1 && plan.options().routerLoss().isEmpty() && !hasImages()
                 && model.backbone() instanceof Decoder decoder) {
-            FrozenOutputs
-                    .of(decoder, run.frozenLayers(), List.of(sequences(rows.heldOut()), sequences(rows.training())),
-                            FrozenOutputs.MOST_BYTES)
-                    .ifPresent(model::startFrom);
+            List<Stream<Encoded>> sets = Stream.of(rows.heldOut(), rows.training())
+                    .map(examples -> examples.stream().flatMap(Example::sequences)).toList();
+            FrozenOutputs.of(decoder, run.frozenLayers(), sets, FrozenOutputs.MOST_BYTES).ifPresent(model::startFrom);
         }
-    }
-
-    private static Stream<Encoded> sequences(List<Example> rows) {
-        return rows.stream().flatMap(row -> IntStream.range(0, row.packed().sequences()).mapToObj(row::sequence));
     }
 
     /** Measures the held-out pairs or lists, and fits the normaliser if the settings request it. */
@@ -178,8 +173,7 @@ public class RewardModelRecipe<S extends LossInputs> extends OfflineRecipe<Rewar
                 .map(held -> RewardQuality.of(scorer, held));
         if (settings.own(ScoreSettings.class).normaliseScores()) {
             List<Encoded> answers = data.training().examples().stream().map(row -> kind.row(row, false))
-                    .flatMap(row -> IntStream.range(0, row.packed().sequences()).mapToObj(row::sequence))
-                    .limit(MOST_SCORED).toList();
+                    .flatMap(Example::sequences).limit(MOST_SCORED).toList();
             model.normaliser(ScoreNormaliser.of(scorer.score(answers)));
         }
         Optional<RankingQuality> ranking = data.evaluation().map(EncodedDataset::examples)

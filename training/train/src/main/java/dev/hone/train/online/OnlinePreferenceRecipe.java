@@ -61,7 +61,7 @@ public final class OnlinePreferenceRecipe extends OnlineRecipe<Decoder> {
         maker = withKlMetric(maker, reference, shared && online.samples() <= plan.completionsPerRow(), run, steps);
         TrainStep step = step(new CompletionReader(policy, steps.options(), Optional.empty(), rollouts.drawnAt())
                 .serving(objective));
-        return new Training(batches(run, sources, maker, steps), step, evaluation(sources.of(policy)),
+        return new Training(batches(run, sources, maker, steps), step, evaluation(sources, policy),
                 subject(sources, policy))
                 .with(inLoss.map(model -> new ChosenAlarm())).with(klLimit(policy));
     }

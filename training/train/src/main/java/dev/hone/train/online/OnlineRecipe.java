@@ -32,6 +32,7 @@ import dev.hone.train.offline.CompletionReader;
 import dev.hone.train.offline.FollowingCopy;
 import dev.hone.train.offline.ReferenceModel;
 import dev.hone.train.online.collect.BackgroundSource;
+import dev.hone.train.online.collect.CachedSource;
 import dev.hone.train.online.collect.CompletionSource;
 import dev.hone.train.online.collect.EpisodeStore;
 import dev.hone.train.online.collect.Episodes;
@@ -142,10 +143,14 @@ public abstract class OnlineRecipe<M extends Model> implements Recipe<M> {
 
     /** A resumed run has not loaded its checkpoint yet, so it measures the same initial weights. */
     private Optional<NamedReward> outlierPenalty(RolloutCollector initial, Run run) {
-        double weight = settings.find(ProtectionSettings.class).map(ProtectionSettings::outlierPenalty).orElse(0.0);
+        double weight = outlierWeight();
         return weight == 0 || episodes.isPresent()
                 ? Optional.empty()
                 : OutlierPenalty.of(initial, text.training(), online.rewards(), weight, run.listener());
+    }
+
+    final double outlierWeight() {
+        return settings.find(ProtectionSettings.class).map(ProtectionSettings::outlierPenalty).orElse(0.0);
     }
 
     /** The trainer gathers and frees sharded matrices at any time, so a copy cannot share them. */
@@ -237,15 +242,25 @@ public abstract class OnlineRecipe<M extends Model> implements Recipe<M> {
                 new KlLimit.Limits(online.klLimit(), rollouts.generationKlLimit(), rollouts.steps()));
     }
 
-    /** The mean reward of one completion per held-out prompt; empty without held-out prompts. */
-    Optional<ModelEvaluation> evaluation(RolloutCollector collector) {
-        List<PromptRow> held = text.evaluation();
-        return held.isEmpty() ? Optional.empty() : Optional.of(() -> evaluated(collector, held));
+    /**
+     * The mean reward of one completion per held-out prompt; empty without held-out prompts. Evaluations that choose no
+     * model have the random draws of the verdict, so both use the same completions.
+     */
+    Optional<ModelEvaluation> evaluation(Sources sources, Decoder policy) {
+        if (text.evaluation().isEmpty()) { return Optional.empty(); }
+        RolloutCollector exact = sources.of(policy);
+        if (settings.run().loadBestModelAtEnd() || settings.run().earlyStoppingPatience() > 0) {
+            return Optional.of(() -> evaluated(exact, RolloutSampling.SELECTION));
+        }
+        RolloutCollector cached = exact.ranks().size() > 1
+                ? exact
+                : exact.with(new CachedSource(policy, text.tokenizer().vocabulary(), exact.source()));
+        return Optional.of(() -> evaluated(cached, RolloutSampling.VERDICT));
     }
 
-    private static ModelEvaluation.Result evaluated(RolloutCollector collector, List<PromptRow> held) {
+    private ModelEvaluation.Result evaluated(RolloutCollector collector, long generation) {
         Map<String, Double> metrics = new LinkedHashMap<>();
-        RolloutCollector.Result found = collector.collect(held, 1, -1, 0);
+        RolloutCollector.Result found = collector.collect(text.evaluation(), 1, generation, 0);
         double loss = -found.metrics().getOrDefault("reward", Double.NaN);
         metrics.put("eval_loss", loss);
         found.metrics().forEach((name, value) -> metrics.put("eval_" + name, value));

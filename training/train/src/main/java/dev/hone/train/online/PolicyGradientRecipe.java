@@ -151,7 +151,7 @@ public final class PolicyGradientRecipe extends OnlineRecipe<ActorCritic> {
                 ? new TrustRegionStep(inputs, searched, rollouts.steps())
                 : new SequenceStep<>(inputs, objective);
         if (!demonstrationRows.isEmpty()) { step = mixed(step, policy, steps); }
-        return new Training(batches, step, evaluation(sources.of(policy)), subject(sources, policy)).with(following)
+        return new Training(batches, step, evaluation(sources, policy), subject(sources, policy)).with(following)
                 .with(mask)
                 .with(check(policy)).with(klLimit(model)).with(new TrustRegionStep.RejectionWarning())
                 .with(gradient.critic().map(critic -> new CriticUpdates(model, critic)))

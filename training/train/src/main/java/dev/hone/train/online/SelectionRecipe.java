@@ -36,6 +36,6 @@ public final class SelectionRecipe extends OnlineRecipe<Decoder> {
                 rollouts.maskTruncatedCompletions());
         maker = withKlMetric(maker, reference, false, run, steps);
         return new Training(batches(run, sources, maker, steps), new TokenStep(policy, objective, steps.options()),
-                evaluation(sources.of(policy)), subject(sources, policy)).with(klLimit(policy));
+                evaluation(sources, policy), subject(sources, policy)).with(klLimit(policy));
     }
 }

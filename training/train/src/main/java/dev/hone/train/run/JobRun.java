@@ -88,8 +88,6 @@ final class JobRun implements Run, AutoCloseable {
     }
 
     /** The digests of the model folders that the run has read. */
-    FolderDigests weights() { return weights; }
-
     StepPlan steps() { return steps.orElseThrow(); }
 
     /** Returns the auxiliary loss that balances the experts of a mixture-of-experts model. */

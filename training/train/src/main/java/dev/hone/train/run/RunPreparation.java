@@ -101,7 +101,7 @@ final class RunPreparation<M extends Model> {
         long total = run.identity().totalSteps();
 
         RunCheck check = new RunCheck(settings, policy, host.notices());
-        ResultCache results = results(run);
+        ResultCache results = results();
         if (host.isFirst() && settings.run().hasVerdict()) {
             host.time().during(Part.CHECKS, MEASURING,
                     () -> results.during(() -> check.begin(prepared.subject(), task, recipe.reading(), total)));
@@ -132,12 +132,11 @@ final class RunPreparation<M extends Model> {
     }
 
     /** A new LoRA adapter does not change the outputs, unless it is taken from the base. */
-    private ResultCache results(JobRun run) {
+    private ResultCache results() {
         Model main = policy.parts().getFirst().model();
         boolean newLora = settings.formerAdapter().isEmpty() && Adapter.of(main).map(Adapter::spec)
                 .filter(spec -> spec instanceof LoraSpec lora && !(lora.start() instanceof LoraSpec.Pissa)).isPresent();
-        return ResultCache.ofRun(host.folder(), main, main instanceof Decoder && (main.adapter().isEmpty() || newLora),
-                run.weights());
+        return ResultCache.ofRun(host.folder(), main, main instanceof Decoder && (main.adapter().isEmpty() || newLora));
     }
 
     /** Starts to watch the completions. Returns the callback that ends the run after a collapse, if the user wants that. */

@@ -68,16 +68,18 @@ record TrainedRun(RunLoop.End end, long done, long kept, Duration time, List<Str
             }
             opened.add(evaluator.open(decoder, run.opened().recipe().reading()));
         }
-        return Evaluations.of(run.training().evaluation().map(heldOut -> cachingLast(heldOut, run, host)), opened,
+        return Evaluations.of(run.training().evaluation().map(heldOut -> cachingEnds(heldOut, run, host)), opened,
                 run.settings().run(), host.ranks());
     }
 
-    /** The checks after the last step need the results of its evaluation again. */
-    private static ModelEvaluation cachingLast(ModelEvaluation heldOut, PreparedRun run, RunHost host) {
+    /** The verdict measures the same weights as the evaluations before the first step and after the last one. */
+    private static ModelEvaluation cachingEnds(ModelEvaluation heldOut, PreparedRun run, RunHost host) {
         return new ModelEvaluation() {
             @Override public Result evaluate() {
-                boolean last = host.isFirst() && run.trainer().stepsDone() == run.total();
-                return last ? run.results().duringEvaluation(heldOut::evaluate) : heldOut.evaluate();
+                long done = run.trainer().stepsDone();
+                return host.isFirst() && (done == 0 || done == run.total())
+                        ? run.results().duringEvaluation(heldOut::evaluate)
+                        : heldOut.evaluate();
             }
 
             @Override public String data() { return heldOut.data(); }

@@ -5,6 +5,7 @@ import dev.hone.config.io.JarFiles;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.rollout.Rollout;
 import dev.hone.rollout.StopReason;
+import dev.hone.rollout.StoppingCriteria;
 import dev.hone.rollout.sampling.Sampling;
 import dev.hone.text.DataException;
 import dev.hone.text.Message;
@@ -18,6 +19,8 @@ import dev.hone.train.settings.DataSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 
 /** Questions outside the task, which show what a model has forgotten. A reply is right if it contains the answer. */
@@ -29,8 +32,12 @@ final class GeneralQuestions {
 
     /** Most replies have their answer within this many tokens. */
     private static final int NEW_TOKENS = 20;
-    /** A reply that has not come to its answer gets this many more. */
+    /** A chat model that has not come to its answer gets this many more. Other models continue with new questions. */
     private static final int MORE_TOKENS = 44;
+    /** A reply ends at its answer if one of these follows it. */
+    private static final List<String> AFTER_ANSWER = List.of(".", ",", " ", "\n", "*", "。");
+    /** A number can continue after a point or a comma. */
+    private static final List<String> AFTER_NUMBER = List.of(". ", ", ", " ", "\n", "*", "。");
 
     private final ReplyWriter writer;
     private final List<Question> questions = new ArrayList<>();
@@ -104,19 +111,34 @@ final class GeneralQuestions {
 
     List<Reply> ask(Decoder model) {
         ReplyWriter asked = new ReplyWriter(model, writer.text(), writer.guard());
-        List<Rollout> replies = new ArrayList<>(asked.replies(prompts, limits, Sampling.GREEDY));
-        // A model without a chat template never ends a reply: it continues with other questions.
-        List<Integer> cut = IntStream.range(0, size()).filter(i -> writer.text().template().isPresent()
-                && replies.get(i).stop() == StopReason.LENGTH && !read(i, replies.get(i)).right()).boxed().toList();
-        List<Rollout> longer = asked.replies(cut.stream().map(prompts::get).toList(),
-                cut.stream().map(i -> limits.get(i) + MORE_TOKENS).toList(), Sampling.GREEDY);
-        for (int k = 0; k < cut.size(); k++) { replies.set(cut.get(k), longer.get(k)); }
+        int more = writer.text().template().isPresent() ? MORE_TOKENS : 0;
+        List<Integer> longest = limits.stream().map(limit -> limit + more).toList();
+        Set<Integer> ends = writer.text().endTokens();
+        List<Rollout> replies = new ArrayList<>(
+                asked.generate(prompts, longest, Sampling.GREEDY, i -> new StoppingCriteria(ends, endings(i))));
+        // A reply can stop at another word that ends like the answer, or within its reasoning.
+        List<Integer> unfinished = IntStream.range(0, size()).filter(i -> asked.endsInReasoning(replies.get(i))
+                || replies.get(i).stop() == StopReason.STOP_STRING && !read(i, replies.get(i)).right()).boxed()
+                .toList();
+        List<Rollout> whole = asked.replies(unfinished.stream().map(prompts::get).toList(),
+                unfinished.stream().map(longest::get).toList(), Sampling.GREEDY);
+        for (int k = 0; k < unfinished.size(); k++) { replies.set(unfinished.get(k), whole.get(k)); }
         return IntStream.range(0, size()).mapToObj(i -> read(i, replies.get(i))).toList();
+    }
+
+    private List<String> endings(int index) {
+        return questions.get(index).answers().stream()
+                .flatMap(answer -> (answer.matches("(?s).*\\d") ? AFTER_NUMBER : AFTER_ANSWER).stream()
+                        .map(mark -> answer + mark))
+                .toList();
     }
 
     private Reply read(int index, Rollout reply) {
         Question question = questions.get(index);
-        String text = writer.text().replies().read(reply).answer();
+        // Without its text, a rollout is read with its stop string.
+        Rollout tokens = new Rollout(reply.prompt(), reply.sample(), reply.promptIds(), reply.completionIds(),
+                reply.logProbs(), reply.policyLogProbs(), reply.supports(), reply.stop(), Optional.empty());
+        String text = writer.text().replies().read(tokens).answer();
         return new Reply(question.text(), question.answers().getFirst(), text.strip(),
                 AnswerMatch.contains(text, question.answers()));
     }

@@ -67,10 +67,9 @@ record ReplyWriter(Decoder policy, ModelText text, LogitsProcessor constraint, b
                         .toList()
                 : given;
         List<Rollout> replies = new ArrayList<>(generate(prompts, limits, sampling));
-        repeat(replies, i -> closing(replies.get(i)).isPresent(), prompts::get,
-                i -> withReasoning(prompts.get(i), limits.get(i)),
-                sampling);
-        repeat(replies, i -> closing(replies.get(i)).isPresent(), i -> closed(replies.get(i)), limits::get, sampling);
+        repeat(replies, i -> endsInReasoning(replies.get(i)), prompts::get,
+                i -> withReasoning(prompts.get(i), limits.get(i)), sampling);
+        repeat(replies, i -> endsInReasoning(replies.get(i)), i -> closed(replies.get(i)), limits::get, sampling);
         return replies;
     }
 
@@ -93,6 +92,8 @@ record ReplyWriter(Decoder policy, ModelText text, LogitsProcessor constraint, b
         for (int k = 0; k < again.size(); k++) { replies.set(again.get(k), repeated.get(k)); }
     }
 
+    boolean endsInReasoning(Rollout reply) { return closing(reply).isPresent(); }
+
     /** The text that ends the reasoning of a reply; empty if the reply was not cut off in its reasoning. */
     private Optional<String> closing(Rollout reply) {
         if (reply.stop() != StopReason.LENGTH) { return Optional.empty(); }
@@ -110,12 +111,18 @@ record ReplyWriter(Decoder policy, ModelText text, LogitsProcessor constraint, b
     }
 
     List<Rollout> generate(List<int[]> prompts, List<Integer> limits, Sampling sampling) {
+        StoppingCriteria stop = text.stop(List.of());
+        return generate(prompts, limits, sampling, _ -> stop);
+    }
+
+    /** @param stops gives the criteria for the index of a prompt */
+    List<Rollout> generate(List<int[]> prompts, List<Integer> limits, Sampling sampling,
+            IntFunction<StoppingCriteria> stops) {
         if (prompts.isEmpty()) { return List.of(); }
         guard.run();
-        StoppingCriteria stop = text.stop(List.of());
         List<Request> requests = new ArrayList<>();
         for (int i = 0; i < prompts.size(); i++) {
-            GenerationConfig config = new GenerationConfig(limits.get(i), 1, sampling, stop)
+            GenerationConfig config = new GenerationConfig(limits.get(i), 1, sampling, stops.apply(i))
                     .with(AllowedTokens.WHOLE.withConstraint(constraint));
             requests.add(new Request(prompts.get(i), config, DrawKey.of(i)));
         }

@@ -8,26 +8,19 @@ import dev.hone.reward.RewardInput;
 import dev.hone.reward.RewardScores;
 import dev.hone.reward.Score;
 import dev.hone.reward.answer.AnswerGrader;
-import dev.hone.rollout.DrawKey;
-import dev.hone.rollout.GenerationConfig;
-import dev.hone.rollout.PromptTokens;
-import dev.hone.rollout.Request;
 import dev.hone.rollout.Rollout;
 import dev.hone.rollout.RolloutEngine;
 import dev.hone.rollout.StopReason;
 import dev.hone.tensor.collective.Collective;
 import dev.hone.text.data.ExpectedAnswer;
 import dev.hone.text.data.Sample;
-import dev.hone.text.tokenizer.Vocabulary;
-import dev.hone.train.checkpoint.ResultCache;
 import dev.hone.train.data.ModelPlacement;
 import dev.hone.train.data.PromptRow;
 import dev.hone.train.data.PromptText;
 import dev.hone.train.data.RowGroups;
 import dev.hone.train.offline.SpoiledWins;
 import dev.hone.train.online.RewardedPolicy;
-import dev.hone.train.online.collect.Attempt;
-import dev.hone.train.online.collect.CompletionSource;
+import dev.hone.train.online.collect.CachedSource;
 import dev.hone.train.online.collect.LocalSource;
 import dev.hone.train.online.collect.RewardFunctions;
 import dev.hone.train.online.collect.RolloutCollector;
@@ -41,14 +34,13 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /** Measures the rewards and costs of new completions. Both models get the same prompts and the same random draws. */
 final class RewardProbe implements TaskProbe {
-    /** Selects other draws than the training and its evaluations. */
-    private static final long GENERATION = -2;
     private static final int TOGETHER = 64;
+    /** Later measurements ask more prompts in one call, because each call waits for its longest completion. */
+    private static final int TOGETHER_LATER = 2 * TOGETHER;
     private static final int MOST_PER_PROMPT = 8;
     /** The rows among which the commonest expected answer is sought. */
     private static final int MOST_COUNTED = 20_000;
@@ -63,8 +55,9 @@ final class RewardProbe implements TaskProbe {
     private final double trainedPromptTokens;
     private final int limit;
     /** The first measurement decides the number of completions. */
-    private final List<List<PromptRow>> rounds = new ArrayList<>();
+    private int completions;
     private Optional<CheckBudget> unspent = Optional.empty();
+    private Optional<String> constantAnswer = Optional.empty();
 
     RewardProbe(RewardedPolicy subject, Task task, Runnable guard) {
         this.subject = subject;
@@ -97,21 +90,6 @@ final class RewardProbe implements TaskProbe {
                 ModelPlacement.everywhere(Collective.ALONE), RowGroups.NONE);
     }
 
-    /** Generates one completion for each prompt, unless these weights have already done so. */
-    private record CachedSource(Decoder policy, Vocabulary vocabulary,
-            CompletionSource source) implements CompletionSource {
-        @Override public List<Rollout> generate(List<PromptTokens> prompts, GenerationConfig config) {
-            return ResultCache.completions(policy, vocabulary,
-                    prompts.stream().map(each -> new Request(each.ids(), config, DrawKey.of(each.index()))).toList(),
-                    missing -> source.generate(
-                            missing.stream().map(each -> new PromptTokens(each.key().prompt(), each.ids())).toList(),
-                            config));
-        }
-
-        @Override
-        public List<Attempt> play(Function<RolloutEngine, List<Attempt>> player) { return source.play(player); }
-    }
-
     @Override public Optional<Task> task() { return Optional.of(task); }
 
     @Override public RowKind rows() { return source; }
@@ -134,9 +112,11 @@ final class RewardProbe implements TaskProbe {
     @Override public Measurement measure(Model model) {
         RolloutCollector collector = collector((Decoder) model.backbone());
         List<RolloutGroup> groups = new ArrayList<>();
-        for (int round = 0; round < rounds.size() || unspent.isPresent() && addRound(unspent.get(), groups); round++) {
+        while (groups.size() < completions || unspent.isPresent() && addRound(unspent.get(), groups)) {
             guard.run();
-            groups.addAll(collector.collect(rounds.get(round), 1, GENERATION, round).groups());
+            List<PromptRow> next = IntStream.range(groups.size(), completions).limit(TOGETHER_LATER)
+                    .mapToObj(this::asked).toList();
+            groups.addAll(collector.collect(next, 1, RolloutSampling.VERDICT, 0).groups());
         }
         unspent = Optional.empty();
         double[] rewards = groups.stream().mapToDouble(group -> value(group.scores().getFirst(), group.byName()))
@@ -145,6 +125,12 @@ final class RewardProbe implements TaskProbe {
                 .mapToDouble(group -> value(group.costs().getFirst(), group.byName())).toArray();
         return new Measurement(Metric.REWARD, Map.of(Metric.REWARD, rewards, Metric.COST, costs),
                 groups.stream().map(this::reply).toList());
+    }
+
+    /** The prompt of a completion. Its random draws do not depend on the other prompts of a call. */
+    private PromptRow asked(int completion) {
+        PromptRow row = prompts.get(completion % prompts.size());
+        return new PromptRow(RolloutCollector.drawIndex(row, completion / prompts.size()), row.prompt(), row.ids());
     }
 
     /** Tests the reward models on the initial policy's answers, unless a gate has tested them. */
@@ -157,12 +143,11 @@ final class RewardProbe implements TaskProbe {
                 "the policy's first answers");
     }
 
-    /** Scores one answer for all prompts: the commonest expected one, or else the commonest one of the initial model. */
+    /** Scores one answer for all prompts. The first call chooses it, so that all comparisons have the same rival. */
     @Override public Map<Alternative, Measurement> alternatives(Model initial, Measurement measured) {
         if (subject.collector().episodes().isPresent()) { return Map.of(); }
-        String answer = CheckRows.commonest(training().stream().limit(MOST_COUNTED)
-                .flatMap(row -> ExpectedAnswer.texts(row.expected()).stream().limit(1)).filter(text -> !text.isBlank()))
-                .orElseGet(() -> usualAnswer(measured));
+        String answer = constantAnswer.or(this::commonestExpected).orElseGet(() -> usualAnswer(measured));
+        constantAnswer = Optional.of(answer);
         int[] ids = subject.text().tokenizer().encode(answer);
         float[] logProbs = new float[ids.length];
         List<RewardInput> inputs = measured.replies().stream().map(Measurement.Reply::input)
@@ -176,7 +161,13 @@ final class RewardProbe implements TaskProbe {
                 new Measurement(Metric.REWARD, Map.of(Metric.REWARD, rewards), List.of()));
     }
 
-    /** Of equally common answers, the one nearest to the mean reward. */
+    private Optional<String> commonestExpected() {
+        return CheckRows.commonest(training().stream().limit(MOST_COUNTED)
+                .flatMap(row -> ExpectedAnswer.texts(row.expected()).stream().limit(1))
+                .filter(text -> !text.isBlank()));
+    }
+
+    /** The commonest answer of a model. Of equally common ones, the one nearest to the mean reward. */
     private static String usualAnswer(Measurement measured) {
         double[] rewards = measured.of(Metric.REWARD);
         double mean = measured.mean(Metric.REWARD);
@@ -194,8 +185,8 @@ final class RewardProbe implements TaskProbe {
                 budget.rows(trainedPromptTokens + length, promptTokens + CheckBudget.GENERATED * length));
         int more = Math.min(TOGETHER, fitting - done.size());
         if (more < CheckBudget.LEAST_ROWS && !done.isEmpty()) { return false; }
-        return rounds.add(IntStream.range(done.size(), done.size() + Math.max(more, CheckBudget.LEAST_ROWS))
-                .mapToObj(i -> prompts.get(i % prompts.size())).toList());
+        completions += Math.max(more, CheckBudget.LEAST_ROWS);
+        return true;
     }
 
     /** An answer that cannot be read is wrong, as in an evaluation. */

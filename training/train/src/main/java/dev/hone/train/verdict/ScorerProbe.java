@@ -186,9 +186,7 @@ final class ScorerProbe implements TaskProbe {
     /** For each row, the scores of its answers, steps or classes. */
     private List<double[]> outputs(RewardScorer scorer, List<Example> part) {
         if (rows.kind() == DataKind.STEPS) { return scorer.steps(part); }
-        List<double[]> scores = scorer.score(
-                part.stream().flatMap(row -> IntStream.range(0, row.packed().sequences()).mapToObj(row::sequence))
-                        .toList());
+        List<double[]> scores = scorer.score(part.stream().flatMap(Example::sequences).toList());
         List<double[]> outputs = new ArrayList<>();
         int from = 0;
         for (Example row : part) {

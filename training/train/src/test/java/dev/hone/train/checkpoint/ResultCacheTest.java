@@ -47,9 +47,7 @@ class ResultCacheTest {
 
     private static Decoder policy(DType dtype) { return Decoder.load(RecipeRuns.POLICY, dtype, Device.CPU); }
 
-    private ResultCache cache(Decoder policy) {
-        return ResultCache.ofRun(new RunFolder(folder), policy, true, new FolderDigests());
-    }
+    private ResultCache cache(Decoder policy) { return ResultCache.ofRun(new RunFolder(folder), policy, true); }
 
     /** The number of requests that the cache did not have. A completion repeats its prompt. */
     private static int generated(ResultCache cache, Decoder model, Request... requests) {
@@ -84,6 +82,56 @@ class ResultCacheTest {
             policy.parameters().getLast().value().mulInPlace(0.5);
             assertThat(generated(cache, policy, greedy(7))).isZero();
         }
+    }
+
+    @Test
+    void completionsAreBoundToTheirStopStrings() {
+        Function<List<String>, Request> stopping = strings -> new Request(new int[]{5, 6},
+                new GenerationConfig(4, 1, Sampling.GREEDY, new StoppingCriteria(Set.of(), strings)), DrawKey.of(0));
+        try (Decoder policy = policy(DType.FLOAT32)) {
+            assertThat(generated(cache(policy), policy,
+                    Stream.of(List.of("a", "b"), List.of("a, b"), List.<String>of(), List.of("a", "b")).map(stopping)
+                            .toArray(Request[]::new)))
+                    .isEqualTo(3);
+        }
+    }
+
+    @Test
+    void bothDigestsOfAFolderShowAChangeOfALargeFile() throws IOException {
+        try (RandomAccessFile file = new RandomAccessFile(folder.resolve("model.safetensors").toFile(), "rw")) {
+            file.setLength(FolderDigests.LARGE_BYTES + 1);
+            Supplier<List<String>> digests = () -> List.of(new FolderDigests().of(folder),
+                    FolderDigests.checksum(folder));
+            Files.setLastModifiedTime(folder.resolve("model.safetensors"), FileTime.fromMillis(0));
+            List<String> before = digests.get();
+            assertThat(digests.get()).isEqualTo(before);
+            file.seek(FolderDigests.LARGE_BYTES);
+            file.write(1);
+            assertThat(digests.get()).doesNotContainAnyElementsOf(before);
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void evaluationsThatChooseNoModelShareTheCompletionsOfTheVerdict() throws IOException {
+        OnlineRuns runs = OnlineRuns.in(folder);
+        String settings = "--max_steps 2 --learning_rate 1e-2 --num_generations 4 --verdict true --eval_split 0.25 ";
+        runs.run("grpo", "alone", (settings + "--eval_strategy no").split(" "));
+        runs.run("grpo", "shared", (settings + "--eval_steps 2 --load_best_model_at_end false").split(" "));
+        runs.run("grpo", "choosing", (settings + "--eval_steps 2").split(" "));
+        assertThat(completions("shared")).isNotEmpty().containsExactlyInAnyOrderElementsOf(completions("alone"));
+        assertThat(folder.resolve("shared/verdict.json")).hasSameTextualContentAs(folder.resolve("alone/verdict.json"));
+        assertThat(runs.history("shared").curve("eval_reward").ys()).hasSize(2)
+                .isNotEqualTo(runs.history("choosing").curve("eval_reward").ys());
+        assertThat(Files.readAllLines(folder.resolve("shared/results.cache")))
+                .as("the last evaluation has its own line")
+                .hasSize(Files.readAllLines(folder.resolve("alone/results.cache")).size() + 1);
+    }
+
+    private List<String> completions(String run) {
+        List<String> keys = new ArrayList<>();
+        new ResultFile(new RunFolder(folder.resolve(run)).results()).read(entry -> keys.add(entry.key()));
+        return keys;
     }
 
     @Test

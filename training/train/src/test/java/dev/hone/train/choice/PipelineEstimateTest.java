@@ -29,6 +29,14 @@ class PipelineEstimateTest {
     }
 
     @Test
+    void layersBelowAnAdapterNeedNoBackwardPassAndKeepNoActivations() {
+        RunEstimate all = estimate("reward", 12, "--train_mode", "lora");
+        RunEstimate upper = estimate("reward", 12, "--train_mode", "lora", "--lora_layers_to_transform", "1");
+        assertThat(upper.time().training() / all.time().training()).isBetween(0.5, 0.8);
+        assertThat(upper.memory().total()).isLessThan(all.memory().total());
+    }
+
+    @Test
     void thePolicyAnswersAtTheLengthThatSftTeaches() {
         RunEstimate sft = estimate("sft", 12);
         PipelineEstimate pipeline = new PipelineEstimate();

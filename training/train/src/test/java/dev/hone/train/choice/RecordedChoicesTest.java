@@ -11,8 +11,8 @@ import dev.hone.text.data.ClassNames;
 import dev.hone.text.data.Passage;
 import dev.hone.text.data.Sample;
 import dev.hone.text.data.file.Origin;
-import dev.hone.train.choice.SettingRules.Architecture;
 import dev.hone.train.choice.SettingRules.ModelProfile;
+import dev.hone.train.choice.SettingRules.Stacks;
 import dev.hone.train.task.AnswerForm;
 import dev.hone.train.task.Task;
 import org.junit.jupiter.api.Test;
@@ -27,7 +27,7 @@ class RecordedChoicesTest {
             "14B", model(14e9, 5120, false, 1), "14Bx3", model(14e9, 5120, false, 3),
             "encoder", model(22e6, 384, true, 0),
             "adapter",
-            new ModelProfile((long) 4e9, 2560, Architecture.DECODER, 8e9, 24e9, 1, 1, true, false, 36, List.of(),
+            new ModelProfile((long) 4e9, 2560, Stacks.DECODER, 8e9, 24e9, 1, 1, true, false, 36, List.of(),
                     OptionalDouble.of(0.02))));
     private static final List<Map<String, Object>> GIVEN = List.of(Map.of(), Map.of("learning_rate", 1e-5),
             Map.of("train_mode", "full"), Map.of("train_mode", "prompt_tuning"), Map.of("optim", "sgd"),
@@ -44,7 +44,7 @@ class RecordedChoicesTest {
     private record Case(String name, String method, Task task) {}
 
     private static ModelProfile model(double parameters, int width, boolean encoder, int gpus) {
-        return new ModelProfile((long) parameters, width, encoder ? Architecture.ENCODER : Architecture.DECODER,
+        return new ModelProfile((long) parameters, width, encoder ? Stacks.ENCODER : Stacks.DECODER,
                 2 * parameters, 24e9, gpus, Math.max(1, gpus), false,
                 true, 12, List.of(), OptionalDouble.of(encoder ? 0.063 : parameters == 135e6 ? 0.19 : 0.02));
     }

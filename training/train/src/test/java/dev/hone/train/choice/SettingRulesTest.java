@@ -11,8 +11,8 @@ import dev.hone.text.data.ClassNames;
 import dev.hone.text.data.Passage;
 import dev.hone.text.data.Sample;
 import dev.hone.text.data.file.Origin;
-import dev.hone.train.choice.SettingRules.Architecture;
 import dev.hone.train.choice.SettingRules.ModelProfile;
+import dev.hone.train.choice.SettingRules.Stacks;
 import dev.hone.train.task.AnswerForm;
 import dev.hone.train.task.Task;
 import org.junit.jupiter.api.Test;
@@ -28,7 +28,7 @@ class SettingRulesTest {
     }
 
     private static ModelProfile model(double parameters, int width, long gigabytes, OptionalDouble scale) {
-        return new ModelProfile((long) parameters, width, Architecture.DECODER, 2 * parameters,
+        return new ModelProfile((long) parameters, width, Stacks.DECODER, 2 * parameters,
                 (double) (gigabytes << 30), 1, 1,
                 false, true, 1, List.of(), scale);
     }
@@ -53,18 +53,18 @@ class SettingRulesTest {
 
     @Test
     void aRewardModelOnADecoderTrainsItsUpperThird() {
-        assertThat(forRewardModel(Architecture.DECODER, Map.of())).containsEntry("rows_per_prompt", 4)
+        assertThat(forRewardModel(Stacks.DECODER, Map.of())).containsEntry("rows_per_prompt", 4)
                 .containsEntry("lora_layers_to_transform", List.of(8, 9, 10, 11));
         for (Map<String, Object> given : List.<Map<String, Object>>of(Map.of("train_mode", "full"),
                 Map.of("lora_target_modules", List.of("all-linear")))) {
-            assertThat(forRewardModel(Architecture.DECODER, given)).doesNotContainKey("lora_layers_to_transform");
+            assertThat(forRewardModel(Stacks.DECODER, given)).doesNotContainKey("lora_layers_to_transform");
         }
-        assertThat(forRewardModel(Architecture.ENCODER_DECODER, Map.of())).doesNotContainKeys("rows_per_prompt",
+        assertThat(forRewardModel(Stacks.ENCODER_DECODER, Map.of())).doesNotContainKeys("rows_per_prompt",
                 "lora_layers_to_transform");
     }
 
-    private static Map<String, Object> forRewardModel(Architecture architecture, Map<String, Object> given) {
-        ModelProfile model = new ModelProfile((long) 1e8, 512, architecture, 4e8, 16e9, 0, 1, false, true, 12,
+    private static Map<String, Object> forRewardModel(Stacks stacks, Map<String, Object> given) {
+        ModelProfile model = new ModelProfile((long) 1e8, 512, stacks, 4e8, 16e9, 0, 1, false, true, 12,
                 List.of(),
                 OptionalDouble.empty());
         return SettingRules.choose(Objectives.find("reward").orElseThrow(),
@@ -180,7 +180,7 @@ class SettingRulesTest {
     @Test
     void weightsAreNotRoundedOnlyBecauseTheHostCannotMergeThem() {
         SettingRules.Chosen chosen = SettingRules.choose(task(Supervision.DEMONSTRATIONS, 200, AnswerForm.LONG),
-                new ModelProfile((long) 8e9, 4096, Architecture.DECODER, 16e9, 80e9, 1, 1, false, false, 1, List.of(),
+                new ModelProfile((long) 8e9, 4096, Stacks.DECODER, 16e9, 80e9, 1, 1, false, false, 1, List.of(),
                         OptionalDouble.of(0.02)),
                 Map.of(),
                 true);
@@ -190,7 +190,7 @@ class SettingRulesTest {
 
     @Test
     void severalGpusShareTheWeightsAndEqualPartsOfAStep() {
-        ModelProfile three = new ModelProfile((long) 14e9, 5120, Architecture.DECODER, 28e9, 24e9, 3, 3, false, true, 1,
+        ModelProfile three = new ModelProfile((long) 14e9, 5120, Stacks.DECODER, 28e9, 24e9, 3, 3, false, true, 1,
                 List.of(),
                 OptionalDouble.of(0.02));
         assertThat(choose(three, 200, AnswerForm.LONG, Map.of())).containsEntry("train_mode", "lora")
@@ -212,7 +212,7 @@ class SettingRulesTest {
                 Optional.of(new ClassNames(columns, samples)));
         Map<String, Object> chosen = SettingRules
                 .choose(task,
-                        new ModelProfile((long) 22e6, 384, Architecture.ENCODER, 9e7, 8e9, 0, 1, false, true, 1,
+                        new ModelProfile((long) 22e6, 384, Stacks.ENCODER, 9e7, 8e9, 0, 1, false, true, 1,
                                 List.of(),
                                 OptionalDouble.of(0.02)),
                         given.isEmpty() ? Map.of() : Map.of(given, 1), true)

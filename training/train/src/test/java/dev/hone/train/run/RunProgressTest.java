@@ -9,6 +9,7 @@ import dev.hone.tensor.collective.Collective;
 import dev.hone.tensor.collective.RankThreads;
 import dev.hone.train.loop.Evaluator;
 import dev.hone.train.loop.ModelEvaluation;
+import dev.hone.train.loop.RunLoop;
 import dev.hone.train.loop.RecipeRuns;
 import dev.hone.train.report.RunHistory;
 import dev.hone.train.settings.Methods;
@@ -88,6 +89,15 @@ class RunProgressTest {
                 losses(9, 5, 4.5, 4.8));
         assertThat(folder.resolve("run/best")).hasContent("checkpoint-2");
         assertThat(log.toString()).contains("stops early after step 3 of 9");
+    }
+
+    @Test
+    void aRunThatHasStoppedEarlyContinuesOnlyWithMorePatience() throws IOException {
+        String flags = "--max_steps 5 --eval_steps 1 --early_stopping_patience ";
+        assertThat(run("run", flags + 2, losses(9, 5, 6, 7)).end()).isEqualTo(RunLoop.End.EARLY_STOPPED);
+        assertThat(run("run", flags + "2 --resume", losses()).end()).isEqualTo(RunLoop.End.EARLY_STOPPED);
+        assertThat(curve("run", "loss")).hasSize(3);
+        assertThat(run("run", flags + "3 --resume", losses(4, 3)).end()).isEqualTo(RunLoop.End.FINISHED);
     }
 
     @Test

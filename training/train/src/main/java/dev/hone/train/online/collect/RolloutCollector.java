@@ -251,10 +251,14 @@ public record RolloutCollector(CompletionSource source, RolloutSampling sampling
     /** Gives repeated prompts in a generation different random draws. */
     private static List<Task> tasks(List<PromptRow> prompts) {
         Map<Integer, Integer> seen = new HashMap<>();
-        return prompts.stream().map(prompt -> {
-            int before = seen.merge(prompt.index(), 1, Integer::sum) - 1;
-            return task(prompt, (prompt.index() + REPEATED * before) & Integer.MAX_VALUE);
-        }).toList();
+        return prompts.stream()
+                .map(prompt -> task(prompt, drawIndex(prompt, seen.merge(prompt.index(), 1, Integer::sum) - 1)))
+                .toList();
+    }
+
+    /** The index that gives a prompt new random draws after it was asked some times. */
+    public static int drawIndex(PromptRow prompt, int asked) {
+        return (prompt.index() + REPEATED * asked) & Integer.MAX_VALUE;
     }
 
     public static Task task(PromptRow prompt, int index) {

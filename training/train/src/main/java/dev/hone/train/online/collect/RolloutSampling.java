@@ -15,6 +15,10 @@ import dev.hone.train.settings.RolloutSettings;
  */
 public record RolloutSampling(RolloutSettings settings, StoppingCriteria stop, long seed,
         LongFunction<AllowedTokens> support) {
+    /** The generation of the verdict. A negative one has other random draws than the training. */
+    public static final long VERDICT = -2;
+    /** The generation of evaluations that choose the model. Their draws would bias the verdict. */
+    public static final long SELECTION = -1;
     /** Separates the random draws of other models from the policy's. */
     private static final long RIVAL = 0x5DEECE66DL;
 
