@@ -457,6 +457,13 @@ public final class ObjectiveOptions {
         default B scaleRewards(dev.hone.objective.advantage.Advantage.GroupRelative.Scale value) {
             return with("scale_rewards", value);
         }
+        /** How several rewards are combined. normalize_then_sum normalises each reward within its group before the
+            sum, so its scale does not matter (GDPO, arXiv 2601.05242). One of sum_then_normalize or
+            normalize_then_sum. Default: sum_then_normalize. Key: {@code multi_objective_aggregation}. */
+        default B multiObjectiveAggregation(dev.hone.objective.advantage.Advantage.GroupRelative.Aggregation
+                value) {
+            return with("multi_objective_aggregation", value);
+        }
     }
 
     /** The settings of {@link dev.hone.objective.advantage.MissingEosPenalty}. */

@@ -118,8 +118,32 @@ public sealed interface Advantage {
             @Setting(value = "group", doc = "Divisor of the advantages: group or batch = the standard deviation of its"
                     + " rewards; mean = the group's mean reward, which favours hard prompts (MaxRL, arXiv 2602.02710);"
                     + " none = no scaling (Dr. GRPO, arXiv 2503.20783).")
-            Scale scaleRewards) implements Advantage {
+            Scale scaleRewards,
+            @Setting(value = "sum_then_normalize", doc = "How several rewards are combined. normalize_then_sum"
+                    + " normalises each reward within its group before the sum, so its scale does not matter"
+                    + " (GDPO, arXiv 2601.05242).")
+            Aggregation multiObjectiveAggregation) implements Advantage {
         private static final double SMALL = 1e-4;
+
+        public GroupRelative {
+            new Checks().require(
+                    multiObjectiveAggregation == Aggregation.SUM_THEN_NORMALIZE || scaleRewards == Scale.GROUP
+                            || scaleRewards == Scale.BATCH,
+                    "scale_rewards", scaleRewards, "no value with multi_objective_aggregation normalize_then_sum",
+                    "The sum of the normalised rewards is always divided by the standard deviation of the batch.")
+                    .done();
+        }
+
+        /** Advantages from the weighted sum of the rewards. */
+        public GroupRelative(Scale scaleRewards) { this(scaleRewards, Aggregation.SUM_THEN_NORMALIZE); }
+
+        /** How several rewards become the one reward of an {@link Experience}. */
+        public enum Aggregation {
+            /** The weighted sum of their scores. */
+            SUM_THEN_NORMALIZE,
+            /** The weighted sum of scores that each have mean 0 and standard deviation 1 in their group. */
+            NORMALIZE_THEN_SUM
+        }
 
         @Override public int usualAnswers() { return 8; }
 
@@ -141,10 +165,11 @@ public sealed interface Advantage {
         @Override public Estimate of(Experience e) {
             Map<Integer, RunningMeanStd> groups = Statistics.byGroup(e);
             RunningMeanStd batch = Statistics.moments(e.totals());
+            Scale scale = multiObjectiveAggregation == Aggregation.NORMALIZE_THEN_SUM ? Scale.BATCH : scaleRewards;
             return Statistics.perCompletion(e, i -> {
                 RunningMeanStd group = groups.getOrDefault(e.groups()[i], RunningMeanStd.NONE);
                 double gap = Statistics.isFlat(group) ? 0 : e.total(i) - group.mean();
-                return switch (scaleRewards) {
+                return switch (scale) {
                     case GROUP -> gap / (group.standardDeviation() + SMALL);
                     case BATCH -> gap / (batch.standardDeviation() + SMALL);
                     case NONE -> gap;

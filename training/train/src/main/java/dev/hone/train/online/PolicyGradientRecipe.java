@@ -36,9 +36,11 @@ import dev.hone.train.offline.ReferenceModel;
 import dev.hone.train.online.collect.CompletionCache;
 import dev.hone.train.online.collect.MaskPolicy;
 import dev.hone.train.online.collect.RolloutCollector;
+import dev.hone.train.online.collect.RolloutGroup;
 import dev.hone.train.online.experience.AdvantageMaker;
 import dev.hone.train.online.experience.ComparisonMaker;
 import dev.hone.train.online.experience.ExperienceMaker;
+import dev.hone.train.online.experience.NormalisedRewards;
 import dev.hone.train.online.experience.OptimalValues;
 import dev.hone.train.online.experience.ReplayBuffer;
 import dev.hone.train.online.experience.SolutionTeacher;
@@ -106,6 +108,12 @@ public final class PolicyGradientRecipe extends OnlineRecipe<ActorCritic> {
         return Critic.separate(role, model);
     }
 
+    private UnaryOperator<RolloutGroup> totals(Sources sources) {
+        return gradient.advantages().orElseThrow().normalisesEachReward()
+                ? new NormalisedRewards(sources.training().functions().rewards().rewards(), outlierWeight())
+                : UnaryOperator.identity();
+    }
+
     @Override public Training prepare(Run run, ActorCritic model) {
         reportCritics(run);
         Decoder policy = model.policy();
@@ -129,7 +137,7 @@ public final class PolicyGradientRecipe extends OnlineRecipe<ActorCritic> {
         ExperienceMaker maker = gradient.opponent().isPresent()
                 ? comparisons(gradient.opponent().get(), policy, reference.orElseThrow(), sources, steps, shared)
                 : new AdvantageMaker(model, reference.filter(_ -> plan.referenceReadsAll()),
-                        gradient.advantages().orElseThrow(), online.corrections(), values, rollouts,
+                        gradient.advantages().orElseThrow(), totals(sources), online.corrections(), values, rollouts,
                         steps.microbatches(), run.placement(), shared);
         Supplier<Optional<String>> warning = maker::finalWarning;
         maker = withKlMetric(maker, reference, shared, run, steps);

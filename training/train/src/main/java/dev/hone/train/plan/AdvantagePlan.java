@@ -4,6 +4,7 @@ import module java.base;
 import dev.hone.objective.KlEstimator;
 import dev.hone.objective.Need;
 import dev.hone.objective.advantage.Advantage;
+import dev.hone.objective.advantage.Advantage.GroupRelative;
 import dev.hone.objective.advantage.KlController;
 import dev.hone.objective.advantage.RewardShaping;
 import dev.hone.objective.advantage.ValueBins;
@@ -30,6 +31,12 @@ public record AdvantagePlan(RewardShaping shaping, KlController kl, Advantage ad
         boolean referenceInLoss, boolean scales, double costPrice, Optional<CostLimit> costBound, boolean searches) {
     /** @param standardised whether costs count in standard deviations */
     public record CostLimit(Lagrangian lagrangian, boolean standardised) {}
+
+    /** Whether each reward is normalised before the sum. */
+    public boolean normalisesEachReward() {
+        return advantage instanceof GroupRelative relative
+                && relative.multiObjectiveAggregation() == GroupRelative.Aggregation.NORMALIZE_THEN_SUM;
+    }
 
     static AdvantagePlan of(JobSettings settings, Advantage advantage, Optional<KlSettings> kl, RewardPlan rewards) {
         Optional<Double> price = rewards.costSettings().flatMap(CostSettings::costPenalty);

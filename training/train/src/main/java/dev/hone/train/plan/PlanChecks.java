@@ -198,6 +198,11 @@ record PlanChecks(JobSettings settings, OnlinePlan online, Optional<PolicyGradie
                                 || !online.rewards().settings().scaleRewardsRunning(),
                         "scale_rewards_running", true, "false", "The values of the prompts are estimated from"
                                 + " unscaled rewards.")
+                .require(
+                        gradient.flatMap(PolicyGradientPlan::advantages)
+                                .filter(each -> each.scales() && each.normalisesEachReward()).isEmpty(),
+                        "scale_rewards_running", true, "false with multi_objective_aggregation normalize_then_sum",
+                        "Each reward is already divided by its standard deviation.")
                 .require(!rollouts.dynamicSampling() || compares, "dynamic_sampling", true, "false",
                         "Only methods that compare completions of the same prompt have groups.")
                 .require(rollouts.replayBufferSize() == 0 || groups && !rollouts.dynamicSampling(),

@@ -183,7 +183,7 @@ reward_funcs reward:
     repetition_penalty: repetition_penalty(ngram_size=3,max_penalty=-1)
 scale_rewards: {true: {scale_rewards: group}, false: {scale_rewards: none}}
 loss_type: {chunked_nll: {loss_type: nll}, nll: {}, sigmoid: {}, else: "This method has one form of its loss."}
-multi_objective_aggregation: {sum_then_normalize: {}, else: "Rewards are added up first, by their weights, then compared."}
+multi_objective_aggregation: {sum_then_normalize: {}, else: "Only GRPO and its relatives can normalise each reward before the sum."}
 use_adaptive_entropy: {false: {}, else: "The weight of the entropy bonus is constant: entropy_coef."}
 entropy_coef_min entropy_coef_max entropy_coef_delta entropy_target: {else: {}}
 max_tool_calling_iterations: {else: "Tools come from the setting environment. Limit its episodes with max_turns: this value plus 1 for the final reply."}

@@ -14,6 +14,7 @@ import dev.hone.reward.Rewards.RewardLimits;
 import dev.hone.reward.Score;
 import dev.hone.rollout.Rollout;
 import dev.hone.rollout.StopReason;
+import dev.hone.tensor.RunningMeanStd;
 import dev.hone.text.Message;
 import dev.hone.text.data.Sample;
 import dev.hone.text.data.file.Origin;
@@ -23,6 +24,7 @@ import dev.hone.train.data.Microbatches;
 import dev.hone.train.data.PromptRow;
 import dev.hone.train.offline.CompletionReader;
 import dev.hone.train.online.collect.RolloutGroup;
+import dev.hone.train.online.experience.NormalisedRewards;
 import dev.hone.train.online.experience.RolloutReader;
 import dev.hone.train.plan.AdvantagePlan;
 
@@ -41,6 +43,18 @@ record GoldenRewards(List<RolloutGroup> groups, RewardScores scores) {
      */
     record Table(float[] values, double[] weights) {
         double sum(int row) { return weighted(row, 0) + weighted(row, 1); }
+
+        /** The scores of each group and reward with mean 0 and standard deviation 1. */
+        Table normalised() {
+            float[] scaled = new float[values.length];
+            for (int i = 0; i < scaled.length; i++) {
+                int first = i / (2 * SIZE) * 2 * SIZE + i % 2;
+                RunningMeanStd group = RunningMeanStd.NONE.plus(IntStream.range(0, SIZE)
+                        .mapToDouble(row -> values[first + 2 * row]).filter(Double::isFinite).toArray());
+                scaled[i] = (float) ((values[i] - group.mean()) / (group.standardDeviation() + 1e-4));
+            }
+            return new Table(scaled, weights);
+        }
 
         private double weighted(int row, int column) {
             float value = values[2 * row + column];
@@ -67,7 +81,7 @@ record GoldenRewards(List<RolloutGroup> groups, RewardScores scores) {
                 prices[i] += method.kl().beta() * (behaviour[t] - reference[t]);
             }
         }
-        int[] places = places(step, table, prices, method);
+        int[] places = places(step, method.normalisesEachReward() ? table.normalised() : table, prices, method);
         List<RewardInput> inputs = new ArrayList<>();
         List<List<Rollout>> rollouts = new ArrayList<>();
         for (int g = 0; g < groups.size(); g++) {
@@ -85,10 +99,18 @@ record GoldenRewards(List<RolloutGroup> groups, RewardScores scores) {
         RewardScores scores = rewards(table).score(inputs);
         List<RolloutGroup> judged = new ArrayList<>();
         for (int g = 0; g < groups.size(); g++) {
+            int from = g * SIZE;
             judged.add(new RolloutGroup(prompt(step.prompts()[groups.get(g).getFirst()], g), rollouts.get(g),
-                    scores.totals().subList(g * SIZE, (g + 1) * SIZE), List.of(), Map.of()));
+                    scores.totals().subList(from, from + SIZE), List.of(), scores.byName().entrySet().stream().collect(
+                            Collectors.toMap(Map.Entry::getKey, each -> each.getValue().subList(from, from + SIZE)))));
         }
         return new GoldenRewards(judged, scores);
+    }
+
+    static UnaryOperator<RolloutGroup> totals(double[] weights, AdvantagePlan method) {
+        return method.normalisesEachReward()
+                ? new NormalisedRewards(rewards(new Table(new float[0], weights)).rewards(), 0)
+                : UnaryOperator.identity();
     }
 
     private static Rewards rewards(Table table) {

@@ -63,11 +63,6 @@ class RolloutGoldenTest {
         return Golden.folders("runs").stream().filter(run -> Files.exists(run.resolve("rewards.safetensors")));
     }
 
-    /** Rewards that are normalised one by one before they are added up are no setting of ours. */
-    static Stream<Path> summed() {
-        return runs().filter(run -> !golden(run).get("options").has("multi_objective_aggregation"));
-    }
-
     private static JsonNode golden(Path run) { return Golden.json(run.resolve("golden.json")); }
 
     private static String command(JsonNode golden) { return COMMANDS.get(golden.get("trainer").asString()); }
@@ -103,7 +98,7 @@ class RolloutGoldenTest {
 
     /** From rewards on everything is ours: advantages, log-probs of reference and policy, metrics. */
     @ParameterizedTest
-    @MethodSource("summed")
+    @MethodSource("runs")
     void whatIsMadeOfRewardsIsTrls(Path run) {
         JsonNode golden = golden(run);
         int passes = golden.get("options").path("num_iterations").asInt(1);
@@ -117,7 +112,8 @@ class RolloutGoldenTest {
                     method.kl().beta() > 0 || method.referenceInLoss()
                             ? Optional.of(ReferenceModel.itself(reference))
                             : Optional.empty(),
-                    method, Corrections.NONE, OptimalValues.NONE, rollouts(golden), new Microbatches(50),
+                    method, GoldenRewards.totals(weights(golden), method), Corrections.NONE, OptimalValues.NONE,
+                    rollouts(golden), new Microbatches(50),
                     ModelPlacement.everywhere(Collective.ALONE),
                     true);
             try (Optimizer optimizer = replay.optimizer) {
@@ -223,7 +219,9 @@ class RolloutGoldenTest {
         options.path("reward_clip_range").forEach(bound -> range.add(bound.asDouble()));
         Advantage advantage = compares
                 ? new GroupRelative(GroupRelative.Scale.valueOf(
-                        options.path("scale_rewards").asString("group").toUpperCase(java.util.Locale.ROOT)))
+                        options.path("scale_rewards").asString("group").toUpperCase(Locale.ROOT)),
+                        GroupRelative.Aggregation.valueOf(options.path("multi_objective_aggregation")
+                                .asString("sum_then_normalize").toUpperCase(Locale.ROOT)))
                 : new LeaveOneOut(options.path("normalize_advantages").asBoolean(false));
         return new AdvantagePlan(
                 new RewardShaping(KlEstimator.K1, Optional.empty(), range, Optional.empty()),

@@ -403,7 +403,7 @@ class RolloutLawsTest {
                             new RewardShaping(KlEstimator.K1, Optional.empty(), List.of(), Optional.empty()), start,
                             ConfigReader.record(MeanBaseline.class, Map.of()), ValueBins.NONE, false, false, 0,
                             Optional.empty(), false),
-                    Corrections.NONE, OptimalValues.NONE,
+                    UnaryOperator.identity(), Corrections.NONE, OptimalValues.NONE,
                     ConfigReader.record(RolloutSettings.class, Map.of()), new Microbatches(100),
                     ModelPlacement.everywhere(Collective.ALONE), true);
             List<RolloutGroup> groups = List.of(group());

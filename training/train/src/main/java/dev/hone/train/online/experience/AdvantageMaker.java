@@ -38,6 +38,7 @@ public final class AdvantageMaker implements ExperienceMaker {
     private final ActorCritic model;
     private final Optional<ReferenceModel> reference;
     private final AdvantagePlan method;
+    private final UnaryOperator<RolloutGroup> totals;
     private final Corrections corrections;
     private final OptimalValues expected;
     private final RolloutSettings rollouts;
@@ -74,16 +75,17 @@ public final class AdvantageMaker implements ExperienceMaker {
 
     /**
      * @param reference empty if neither rewards nor loss need it
+     * @param totals gives the completions of a group the totals that are compared
      * @param expected values of the prompts, for methods without critics and groups
      * @param sharesPrompt whether completions share the forward pass of their prompt
      */
     public AdvantageMaker(ActorCritic model, Optional<ReferenceModel> reference, AdvantagePlan method,
-            Corrections corrections, OptimalValues expected,
-            RolloutSettings rollouts, Microbatches microbatches, ModelPlacement placement,
-            boolean sharesPrompt) {
+            UnaryOperator<RolloutGroup> totals, Corrections corrections, OptimalValues expected,
+            RolloutSettings rollouts, Microbatches microbatches, ModelPlacement placement, boolean sharesPrompt) {
         this.model = model;
         this.reference = reference;
         this.method = method;
+        this.totals = totals;
         this.corrections = corrections;
         this.expected = expected;
         this.rollouts = rollouts;
@@ -104,7 +106,7 @@ public final class AdvantageMaker implements ExperienceMaker {
         Rows read = Rows.of(rows, judged);
         List<double[]> kl = kl(read);
         double[] distances = distances(read);
-        Estimates estimates = estimates(judged, read, kl, metrics);
+        Estimates estimates = estimates(judged.stream().map(totals).toList(), read, kl, metrics);
         estimates.rewards().metrics().reported()
                 .forEach((name, value) -> metrics.put(SHAPED.getOrDefault(name, name), value));
         metrics.put("reward_std", RunningMeanStd.NONE
