@@ -12,35 +12,30 @@ public final class FolderDigests {
     /** A smaller file could be read and changed again within one tick of the file system's clock. */
     static final int LARGE_BYTES = 64 << 20;
     private static final int CHUNK_BYTES = 1 << 18;
-    /** The SHA-256 of large files. The stages of a pipeline read the same models. */
-    private static final Map<Version, String> OF_LARGE_FILES = new ConcurrentHashMap<>();
+    /** The stages of a pipeline read the same models. */
+    private static final Map<Version, Digests> OF_LARGE_FILES = new ConcurrentHashMap<>();
 
     private final Map<Path, String> known = new HashMap<>();
 
     private record Version(Path file, Optional<Object> inode, long bytes, FileTime modified) {}
 
-    private interface Reader {
-        String digest(Path file) throws IOException;
-    }
+    /** @param checksums the CRC-32C after each chunk of the file */
+    private record Digests(Optional<String> sha256, String checksums) {}
 
     /** Returns a SHA-256 over the digests of all configuration and weight files. */
     public String of(Path folder) {
-        return known.computeIfAbsent(folder.toAbsolutePath().normalize(), each -> read(each, FolderDigests::sha256));
+        return known.computeIfAbsent(folder.toAbsolutePath().normalize(),
+                each -> combine(each, file -> digests(file, true).sha256().orElseThrow()));
     }
 
     /** Like {@link #of}, but from checksums. Without instructions for SHA-256, these are over ten times as fast. */
-    static String checksum(Path folder) { return read(folder, FolderDigests::checksums); }
+    static String checksum(Path folder) {
+        return combine(folder.toAbsolutePath().normalize(), file -> digests(file, false).checksums());
+    }
 
-    private static String read(Path folder, Reader reader) {
-        MessageDigest digest = FileDigest.newSha256();
-        for (Path file : files(folder)) {
-            try {
-                digest.update(reader.digest(file).getBytes(StandardCharsets.UTF_8));
-            } catch (IOException failure) {
-                throw RunFiles.unreadable(file, failure);
-            }
-        }
-        return HexFormat.of().formatHex(digest.digest());
+    private static String combine(Path folder, Function<Path, String> ofFile) {
+        return FileDigest.sha256(
+                files(folder).stream().map(ofFile).collect(Collectors.joining()).getBytes(StandardCharsets.UTF_8));
     }
 
     private static List<Path> files(Path folder) {
@@ -53,25 +48,34 @@ public final class FolderDigests {
         }
     }
 
-    private static String sha256(Path file) throws IOException {
-        BasicFileAttributes found = Files.readAttributes(file, BasicFileAttributes.class);
-        if (found.size() < LARGE_BYTES) { return FileDigest.of(file).sha256(); }
-        Version version = new Version(file, Optional.ofNullable(found.fileKey()), found.size(),
-                found.lastModifiedTime());
-        return OF_LARGE_FILES.computeIfAbsent(version, _ -> FileDigest.of(file).sha256());
+    private static Digests digests(Path file, boolean withSha256) {
+        try {
+            BasicFileAttributes found = Files.readAttributes(file, BasicFileAttributes.class);
+            Version version = new Version(file, Optional.ofNullable(found.fileKey()), found.size(),
+                    found.lastModifiedTime());
+            Digests stored = OF_LARGE_FILES.get(version);
+            if (stored != null && (stored.sha256().isPresent() || !withSha256)) { return stored; }
+            Digests read = read(file, withSha256);
+            if (found.size() >= LARGE_BYTES) { OF_LARGE_FILES.put(version, read); }
+            return read;
+        } catch (IOException failure) {
+            throw RunFiles.unreadable(file, failure);
+        }
     }
 
-    /** The CRC-32C after each chunk of a file. */
-    private static String checksums(Path file) throws IOException {
-        StringBuilder all = new StringBuilder();
+    private static Digests read(Path file, boolean withSha256) throws IOException {
+        MessageDigest sha256 = FileDigest.newSha256();
         CRC32C checksum = new CRC32C();
+        StringBuilder checksums = new StringBuilder();
         byte[] chunk = new byte[CHUNK_BYTES];
         try (InputStream in = Files.newInputStream(file)) {
             for (int bytes; (bytes = in.readNBytes(chunk, 0, chunk.length)) > 0;) {
+                if (withSha256) { sha256.update(chunk, 0, bytes); }
                 checksum.update(chunk, 0, bytes);
-                all.append(HexFormat.of().toHexDigits((int) checksum.getValue()));
+                checksums.append(HexFormat.of().toHexDigits((int) checksum.getValue()));
             }
         }
-        return all.toString();
+        return new Digests(withSha256 ? Optional.of(HexFormat.of().formatHex(sha256.digest())) : Optional.empty(),
+                checksums.toString());
     }
 }

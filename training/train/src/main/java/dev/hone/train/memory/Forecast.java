@@ -256,8 +256,8 @@ public final class Forecast {
 
     private double learning() {
         return local().filter(ModelMemory::trains).mapToDouble(model -> {
-            // Share of the weights for which backward computes a second product, next to the input's gradient.
             double reached = model.isPolicy() ? layers() / (double) policy.load().layers() : 1;
+            // Share of the weights for which backward computes a second product, next to the input's gradient.
             double share = whole ? reached : reached / 2;
             double again = Math.min(1, 2 * share) * Math.min(1, cut.recomputed() / Math.max(1.0, layers()));
             double adapter = run.trainMode().ranked() ? 2 * tokens() * model.trained() / speed().reached() : 0;

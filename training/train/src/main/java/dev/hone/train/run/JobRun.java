@@ -87,7 +87,6 @@ final class JobRun implements Run, AutoCloseable {
         return identity.orElseThrow(() -> new IllegalStateException("a recipe without Run.plan"));
     }
 
-    /** The digests of the model folders that the run has read. */
     StepPlan steps() { return steps.orElseThrow(); }
 
     /** Returns the auxiliary loss that balances the experts of a mixture-of-experts model. */

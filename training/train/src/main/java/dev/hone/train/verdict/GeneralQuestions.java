@@ -114,15 +114,10 @@ final class GeneralQuestions {
         int more = writer.text().template().isPresent() ? MORE_TOKENS : 0;
         List<Integer> longest = limits.stream().map(limit -> limit + more).toList();
         Set<Integer> ends = writer.text().endTokens();
-        List<Rollout> replies = new ArrayList<>(
-                asked.generate(prompts, longest, Sampling.GREEDY, i -> new StoppingCriteria(ends, endings(i))));
         // A reply can stop at another word that ends like the answer, or within its reasoning.
-        List<Integer> unfinished = IntStream.range(0, size()).filter(i -> asked.endsInReasoning(replies.get(i))
-                || replies.get(i).stop() == StopReason.STOP_STRING && !read(i, replies.get(i)).right()).boxed()
-                .toList();
-        List<Rollout> whole = asked.replies(unfinished.stream().map(prompts::get).toList(),
-                unfinished.stream().map(longest::get).toList(), Sampling.GREEDY);
-        for (int k = 0; k < unfinished.size(); k++) { replies.set(unfinished.get(k), whole.get(k)); }
+        List<Rollout> replies = asked.replies(prompts, longest, Sampling.GREEDY,
+                i -> new StoppingCriteria(ends, endings(i)),
+                (i, reply) -> reply.stop() == StopReason.STOP_STRING && !read(i, reply).right());
         return IntStream.range(0, size()).mapToObj(i -> read(i, replies.get(i))).toList();
     }
 

@@ -60,13 +60,25 @@ record ReplyWriter(Decoder policy, ModelText text, LogitsProcessor constraint, b
     }
 
     /** @param limits maximum tokens of each answer */
-    List<Rollout> replies(List<int[]> given, List<Integer> limits, Sampling sampling) {
+    List<Rollout> replies(List<int[]> prompts, List<Integer> limits, Sampling sampling) {
+        StoppingCriteria stop = text.stop(List.of());
+        return replies(prompts, limits, sampling, _ -> stop, (_, _) -> false);
+    }
+
+    /**
+     * Ends each reply by its own criteria, which can be wrong.
+     *
+     * @param early tells whether the reply to the prompt with an index has ended too early, and is generated again
+     */
+    List<Rollout> replies(List<int[]> given, List<Integer> limits, Sampling sampling,
+            IntFunction<StoppingCriteria> stops, BiPredicate<Integer, Rollout> early) {
         ReplyDecoder decoder = text.replies();
         List<int[]> prompts = answersAtOnce
                 ? given.stream().map(ids -> joined(ids, decoder.format().answerOpening(decoder.promptEnd(ids))))
                         .toList()
                 : given;
-        List<Rollout> replies = new ArrayList<>(generate(prompts, limits, sampling));
+        List<Rollout> replies = new ArrayList<>(generate(prompts, limits, sampling, stops));
+        repeat(replies, i -> early.test(i, replies.get(i)), prompts::get, limits::get, sampling);
         repeat(replies, i -> endsInReasoning(replies.get(i)), prompts::get,
                 i -> withReasoning(prompts.get(i), limits.get(i)), sampling);
         repeat(replies, i -> endsInReasoning(replies.get(i)), i -> closed(replies.get(i)), limits::get, sampling);
@@ -92,7 +104,7 @@ record ReplyWriter(Decoder policy, ModelText text, LogitsProcessor constraint, b
         for (int k = 0; k < again.size(); k++) { replies.set(again.get(k), repeated.get(k)); }
     }
 
-    boolean endsInReasoning(Rollout reply) { return closing(reply).isPresent(); }
+    private boolean endsInReasoning(Rollout reply) { return closing(reply).isPresent(); }
 
     /** The text that ends the reasoning of a reply; empty if the reply was not cut off in its reasoning. */
     private Optional<String> closing(Rollout reply) {
@@ -116,7 +128,7 @@ record ReplyWriter(Decoder policy, ModelText text, LogitsProcessor constraint, b
     }
 
     /** @param stops gives the criteria for the index of a prompt */
-    List<Rollout> generate(List<int[]> prompts, List<Integer> limits, Sampling sampling,
+    private List<Rollout> generate(List<int[]> prompts, List<Integer> limits, Sampling sampling,
             IntFunction<StoppingCriteria> stops) {
         if (prompts.isEmpty()) { return List.of(); }
         guard.run();
