@@ -82,6 +82,10 @@ public record RunFolder(Path root) {
     @Internal
     public Path trainedPrompts() { return root.resolve("trained-prompts.bin"); }
 
+    /** The answers that the run rehearses. */
+    @Internal
+    public Path rehearsedAnswers() { return root.resolve("rehearsed-answers.json"); }
+
     public Path warnings() { return root.resolve("warnings.jsonl"); }
 
     public Path rollouts() { return root.resolve("rollouts.jsonl"); }
@@ -102,9 +106,7 @@ public record RunFolder(Path root) {
 
     private List<Path> files() {
         return List.of(metrics(), report(), verdict(), worseAnswers(), heldOut(), rollouts(), warnings(), results(),
-                trainedPrompts(),
-                root.resolve(CheckpointFolder.BEST),
-                manifest());
+                trainedPrompts(), rehearsedAnswers(), root.resolve(CheckpointFolder.BEST), manifest());
     }
 
     private List<Path> models() { return MODELS.stream().map(root::resolve).toList(); }

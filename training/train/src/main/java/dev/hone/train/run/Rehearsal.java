@@ -18,6 +18,7 @@ import dev.hone.text.data.Sample;
 import dev.hone.text.data.file.DataFolder;
 import dev.hone.text.encode.Example;
 import dev.hone.train.checkpoint.FileDigest;
+import dev.hone.train.checkpoint.RunFolder;
 import dev.hone.train.data.Microbatches;
 import dev.hone.train.data.Repetition;
 import dev.hone.train.data.SampleOrder;
@@ -79,8 +80,11 @@ record Rehearsal(JobSettings settings, RehearsalSettings rehearsal, List<Passage
         List<int[]> asked = prompts.stream().map(prompt -> encode(prompt, text))
                 .filter(ids -> ids.length > 0 && ids.length <= longest).limit(steps.to() * rehearsal.rehearsalRows())
                 .toList();
-        run.listener().message("rehearsal: the initial model answers " + asked.size() + " prompts");
         List<int[]> answers = answers(policy, text, asked, run);
+        if (run.ranks().rank() == 0) {
+            RehearsedAnswers.of(asked, answers, text.tokenizer())
+                    .write(new RunFolder(settings.run().out()).rehearsedAnswers());
+        }
         List<Example> rows = IntStream.range(0, asked.size())
                 .filter(i -> isUsable(text.tokenizer().decodeWithoutSpecialTokens(answers.get(i))))
                 .mapToObj(i -> new Example(Example.of(asked.get(i), List.of(answers.get(i))).packed())).toList();
@@ -109,7 +113,20 @@ record Rehearsal(JobSettings settings, RehearsalSettings rehearsal, List<Passage
         return text.encode(new Passage.Dialogue(turns, List.of(), Map.of("enable_thinking", false)));
     }
 
-    private static List<int[]> answers(Decoder policy, ModelText text, List<int[]> prompts, Run run) {
+    /** An earlier training can have changed the answers, so its stored ones come first. */
+    private List<int[]> answers(Decoder policy, ModelText text, List<int[]> prompts, Run run) {
+        Function<int[], Optional<int[]>> stored = rehearsal.rehearsalAnswers().map(RehearsedAnswers::read)
+                .orElse(RehearsedAnswers.NONE).byPrompt(text.tokenizer());
+        List<int[]> missing = prompts.stream().filter(ids -> stored.apply(ids).isEmpty()).toList();
+        run.listener().message("rehearsal: the initial model answers " + missing.size() + " prompts"
+                + rehearsal.rehearsalAnswers()
+                        .map(file -> "; " + (prompts.size() - missing.size()) + " answers are from " + file)
+                        .orElse(""));
+        Iterator<int[]> own = (missing.isEmpty() ? missing : generate(policy, text, missing, run)).iterator();
+        return prompts.stream().map(ids -> stored.apply(ids).orElseGet(own::next)).toList();
+    }
+
+    private static List<int[]> generate(Decoder policy, ModelText text, List<int[]> prompts, Run run) {
         // A model without a chat template continues with other questions.
         GenerationConfig greedy = new GenerationConfig(NEW_TOKENS, 1, Sampling.GREEDY,
                 text.stop(text.template().isPresent() ? List.of() : List.of(QUESTION)));

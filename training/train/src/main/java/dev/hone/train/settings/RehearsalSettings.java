@@ -16,7 +16,10 @@ public record RehearsalSettings(
         double rehearsalCoef,
         @Setting(names = Setting.Names.DATASET, needs = "rehearsal_rows", doc = "Files with the prompts to rehearse."
                 + " Without them, Hone uses its own questions and everyday requests, in English and Chinese.")
-        List<String> rehearsalPrompts) {
+        List<String> rehearsalPrompts,
+        @Setting(needs = "rehearsal_rows", doc = "The file rehearsed-answers.json of an earlier run. Its answers replace"
+                + " those of the initial model. A pipeline gives later stages the file of its first one.")
+        Optional<Path> rehearsalAnswers) {
     public RehearsalSettings { rehearsalPrompts = List.copyOf(rehearsalPrompts); }
 
     /** Model-written prompts. A resumed run answers them again, so they must not change. */

@@ -78,6 +78,25 @@ class RehearsalTest {
     }
 
     @Test
+    void aLaterRunRehearsesTheAnswersThatAnEarlierOneHasStored() throws IOException {
+        run("sft", "first", facts, "--max_steps 1 --rehearsal_rows 16");
+        Path stored = folder.resolve("first/rehearsed-answers.json");
+        Path task = runs.write("stock", IntStream.range(0, 16).mapToObj(i -> row("Item " + i, " in stock")).toList());
+        Path spoiled = run("sft", "spoiled", task, "--learning_rate 1e-2 --max_steps 40").model();
+        String own = "--max_steps 1 --rehearsal_rows 16 --rehearsal_prompts " + facts;
+        String[] flags = (own + " --rehearsal_answers " + stored).split(" ");
+
+        runs.run("sft", "own", spoiled, task, own.split(" "));
+        assertThat(folder.resolve("own/rehearsed-answers.json")).content().isNotEqualTo(Files.readString(stored));
+        runs.run("sft", "later", spoiled, task, flags);
+        assertThat(folder.resolve("later/rehearsed-answers.json")).hasSameBinaryContentAs(stored);
+        assertThat(runs.told().toString()).contains("the initial model answers 0 prompts; 16 answers are from");
+
+        Files.writeString(stored, "{\"answers\": [{}]}");
+        assertThatThrownBy(() -> runs.run("sft", "damaged", spoiled, task, flags)).hasMessageContaining("is damaged");
+    }
+
+    @Test
     void aRunDoesNotResumeWithOtherPrompts() {
         String[] flags = {"--max_steps", "2", "--save_steps", "1", "--resume", "true", "--rehearsal_rows", "1",
                 "--rehearsal_prompts", runs.write("prompts", List.of(row("After red", " dog"))).toString()};
