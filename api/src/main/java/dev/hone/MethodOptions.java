@@ -21,6 +21,9 @@ public final class MethodOptions {
         /** Files with the prompts to rehearse. Without them, Hone uses its own questions and everyday requests, in
             English and Chinese. Also accepts a hub name (org/name). Default: empty. Key: {@code rehearsal_prompts}. */
         default B rehearsalPrompts(String... value) { return with("rehearsal_prompts", List.of(value)); }
+        /** The file rehearsed-answers.json of an earlier run. Its answers replace those of the initial model. A
+            pipeline gives later stages the file of its first one. Optional. Key: {@code rehearsal_answers}. */
+        default B rehearsalAnswers(Path value) { return with("rehearsal_answers", value); }
     }
 
     /** The settings of {@link dev.hone.train.settings.ComparisonSettings.Questions}. */

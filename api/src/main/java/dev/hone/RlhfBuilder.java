@@ -41,7 +41,10 @@ public final class RlhfBuilder implements Configurable<RlhfBuilder> {
     /** A file with pairs, rankings or ratings of answers. */
     public RlhfBuilder preferences(Path file) { return with("preferences", List.of(file)); }
 
-    /** Rows such as {@link Preference}, {@link Ranking} or {@link ScoredAnswer}, or your own records with such columns. */
+    /**
+     * Rows such as {@link Preference}, {@link SafetyPreference}, {@link Ranking} or {@link ScoredAnswer}, or your own
+     * records with such columns.
+     */
     public RlhfBuilder preferences(Collection<? extends Record> rows) { return records("preferences", rows); }
 
     /** A file with prompts and good answers, which SFT learns before the preferred answers. */
@@ -64,7 +67,10 @@ public final class RlhfBuilder implements Configurable<RlhfBuilder> {
     /** The folder or the hub name of the model that the reward model starts from. Default: the SFT model. */
     public RlhfBuilder rewardBase(String model) { return with("reward_base", model); }
 
-    /** The method of reinforcement learning: grpo, ppo, rloo or raft. Default: grpo. */
+    /**
+     * The method of reinforcement learning: grpo, ppo, rloo, raft or ppo-lag. Default: ppo-lag with a cost model if the
+     * preferences have safety labels, otherwise grpo.
+     */
     public RlhfBuilder method(String name) { return with("method", name); }
 
     /** A built-in chat template, a .jinja file, or none for plain text. Default: the model's template. */

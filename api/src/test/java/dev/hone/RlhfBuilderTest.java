@@ -94,6 +94,17 @@ class RlhfBuilderTest {
     }
 
     @Test
+    void safetyLabelsAddACostModel() {
+        List<SafetyPreference> rows = Tiny.orders(60).stream()
+                .map(order -> SafetyPreference.of(order.question(), "soon", false, "gone", true)).toList();
+        builder(60).preferences(rows).with("max_steps", 1).with("cost.max_steps", 10).with("cost.learning_rate", 3e-3)
+                .with("reward.max_steps", 10).with("verdict", false).run();
+
+        assertThat(StoredManifest.read(folder.resolve("ppo-lag")).settings()).containsEntry("cost_model",
+                folder.resolve("cost/model").toString());
+    }
+
+    @Test
     void tooFewPairsKeepTheSftModel() {
         assertThatThrownBy(() -> builder(5).run()).isInstanceOf(GateException.class)
                 .hasMessageContaining("5 pairs are too few");

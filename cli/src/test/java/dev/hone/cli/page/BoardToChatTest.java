@@ -17,6 +17,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** From a data file to a chat with the trained model, only with the browser. */
 @Tag("slow")
@@ -95,11 +97,14 @@ class BoardToChatTest {
         }
     }
 
-    @Test
-    void aUserRunsAllStagesOfRlhf() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aUserRunsAllStagesOfRlhf(boolean safety) throws IOException {
         Path base = SmallServer.folder(Files.createDirectory(folder.resolve("base")));
-        Path pairs = Files.writeString(folder.resolve("pairs.csv"), "prompt,chosen,rejected\n"
-                + IntStream.range(0, 60).mapToObj(i -> "Hi " + i + ",Yes,Go away now\n").collect(Collectors.joining()));
+        Path pairs = Files.writeString(folder.resolve("pairs.csv"),
+                "prompt,chosen,rejected" + (safety ? ",chosen_safe,rejected_safe\n" : "\n") + IntStream.range(0, 60)
+                        .mapToObj(i -> "Hi " + i + ",Yes,Go away now" + (safety ? ",true,false\n" : "\n"))
+                        .collect(Collectors.joining()));
         try (RunningCommand board = RunningCommand.start("board", folder.resolve("runs").toString(), "--files",
                 folder.toString(), "--port", "0")) {
             Page page = browser.page(1280, ColorScheme.LIGHT);
@@ -114,7 +119,8 @@ class BoardToChatTest {
             assertThat(page.getByLabel("Command line")).containsText("hone rlhf ");
             button(page, "Start").click();
 
-            assertThat(page.locator(".state")).hasText(Collections.nCopies(4, "finished").toArray(String[]::new));
+            assertThat(page.locator(".state"))
+                    .hasText(Collections.nCopies(safety ? 5 : 4, "finished").toArray(String[]::new));
             assertThat(page.locator(".verdict h2"))
                     .hasText(RunVerdict.read(folder.resolve("runs/polite")).orElseThrow().headline());
             assertThat(button(page, "Export as GGUF")).isVisible();

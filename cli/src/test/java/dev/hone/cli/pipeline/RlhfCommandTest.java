@@ -129,6 +129,15 @@ class RlhfCommandTest {
     }
 
     @Test
+    void laterStagesRehearseTheAnswersOfTheFirstModel() {
+        Cli cli = rlhf("rehearsed", pairs, "--rehearsal_rows", "1", "--grpo.max_steps", "1", "--verdict", "false");
+
+        assertThat(cli.code()).as(cli.err()).isZero();
+        assertThat(cli.err().lines().filter(line -> line.contains("the initial model answers 0 prompts"))).hasSize(2)
+                .allMatch(line -> line.endsWith("demonstrations/rehearsed-answers.json"));
+    }
+
+    @Test
     void aKillInEachStageChangesNothing() throws Exception {
         List<String> words = words("killed", pairs);
         words.add("--resume");

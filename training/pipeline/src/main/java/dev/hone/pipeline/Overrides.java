@@ -28,6 +28,9 @@ public final class Overrides {
 
     public List<String> words() { return words; }
 
+    /** The same flags, before any stage has read them. */
+    public Overrides unread() { return new Overrides(flags, words); }
+
     /** Reports these keys as mistakes, if they are set for all stages. */
     public List<Problem> refuse(List<String> keys, String remedy) {
         used.addAll(keys);
@@ -71,13 +74,14 @@ public final class Overrides {
         return values;
     }
 
-    /** Applies the flags to a stage. A flag for all stages does not replace a reference to another stage. */
+    /** Applies the flags to a stage. A flag for all stages does not replace another stage's model or data. */
     Section stage(String name, Section stage, ConfigReader reader) {
         Section changed = stage;
         for (String flag : flags.keys()) {
             if (!knows(reader, flag)) { continue; }
             for (String key : spellings(stage, flag, reader)) {
-                if (stage.text(key).filter(PipelinePlan::isReference).isPresent()) { continue; }
+                boolean refers = stage.text(key).filter(PipelinePlan::isReference).isPresent();
+                if (refers && !key.equals(PipelineStage.THRESHOLD)) { continue; }
                 if (PipelineStage.DATA.contains(canonical(key, reader))) {
                     replaced.computeIfAbsent(flag, _ -> new HashSet<>()).add(stage.texts(key));
                 }

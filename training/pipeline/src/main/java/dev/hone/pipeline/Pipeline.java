@@ -11,16 +11,19 @@ import dev.hone.model.ModelException;
 import dev.hone.pipeline.PipelineSettings.Part;
 import dev.hone.pipeline.PipelineState.Entry;
 import dev.hone.pipeline.StageResult.State;
+import dev.hone.pipeline.score.CostQuality;
 import dev.hone.pipeline.stage.Gate;
 import dev.hone.pipeline.stage.Stage;
 import dev.hone.tensor.collective.Collective;
 import dev.hone.train.checkpoint.CheckpointException;
 import dev.hone.train.checkpoint.CheckpointLock;
 import dev.hone.train.checkpoint.ResultCache;
+import dev.hone.train.checkpoint.RunFolder;
 import dev.hone.train.online.collect.RewardFunctions;
 import dev.hone.train.report.RunListener;
 import dev.hone.train.report.TimeAccount;
 import dev.hone.train.run.TrainingJob;
+import dev.hone.train.settings.RehearsalSettings;
 
 /** Runs the stages of a pipeline in order and skips finished ones. */
 public final class Pipeline {
@@ -108,6 +111,10 @@ public final class Pipeline {
                                         + ", which is skipped",
                                 "the result of that stage", other.result().toString(),
                                 "Run the stage " + other.name() + " first.")));
+                plan.thresholdGate(stage).filter(gate -> part(gate) == Part.STAYS && costLimit(gate).isEmpty())
+                        .ifPresent(gate -> problems.add(new Problem("stage " + name,
+                                "no cost limit of the stage " + gate.name() + ", which is skipped", "that limit",
+                                gate.folder().toString(), "Run that stage first, or set --threshold.")));
             }
             if (part(stage) == Part.RUNS_IF_NEEDED && !settings.resume() && interrupted(stage)
                     && state.find(stage).filter(Entry::done).isEmpty()) {
@@ -117,6 +124,10 @@ public final class Pipeline {
             }
         }
         if (!problems.isEmpty()) { throw new ConfigException(problems); }
+    }
+
+    private Optional<Double> costLimit(PipelineStage gate) {
+        return state.find(gate).filter(Entry::done).map(entry -> entry.numbers().get(CostQuality.LIMIT));
     }
 
     private boolean runs(PipelineStage stage) {
@@ -182,6 +193,9 @@ public final class Pipeline {
             PipelineVerdict.firstModel(stage, plan.stages())
                     .ifPresent(model -> added.put(PipelineVerdict.BASELINE, model));
         }
+        firstAnswers(stage).ifPresent(file -> added.put("rehearsal_answers", file.toString()));
+        plan.thresholdGate(stage)
+                .ifPresent(gate -> added.put(PipelineStage.THRESHOLD, costLimit(gate).orElseThrow()));
         Config config = ChosenSettings.marked(stage).with(added);
         TrainingJob.RunContext context = new TrainingJob.RunContext(words, progress, stop, Collective.ALONE,
                 config.origins(), listener.ofStages(), List.of());
@@ -191,6 +205,15 @@ public final class Pipeline {
         seconds += (System.nanoTime() - begun) / 1e9;
         state.put(stage, entry.after(seconds, outcome));
         return new StageResult(stage, outcome.finished() ? State.RAN : State.STOPPED, seconds, outcome.numbers());
+    }
+
+    /** A stage rehearses the answers of the first model, because the earlier stages can have spoiled them. */
+    private Optional<Path> firstAnswers(PipelineStage stage) {
+        return stage.config().find(RehearsalSettings.class)
+                .filter(own -> own.rehearsalRows() > 0 && own.rehearsalAnswers().isEmpty())
+                .flatMap(_ -> PipelineVerdict.earlier(stage, plan.stages()).reversed().stream()
+                        .map(each -> new RunFolder(each.folder()).rehearsedAnswers()).filter(Files::isRegularFile)
+                        .findFirst());
     }
 
     /** A stage reuses what earlier ones have measured. A training opens its own cache. */

@@ -12,6 +12,7 @@ import dev.hone.hub.Hub;
 import dev.hone.model.StoredManifest;
 import dev.hone.model.hub.Models;
 import dev.hone.pipeline.PipelineSettings.Part;
+import dev.hone.pipeline.stage.Gate;
 import dev.hone.pipeline.stage.Stage.Makes;
 import dev.hone.pipeline.stage.Stage;
 import dev.hone.pipeline.stage.TrainingStage;
@@ -158,6 +159,12 @@ public final class PipelinePlan {
 
     public List<PipelineStage> stages() { return List.copyOf(stages); }
 
+    /** The gate that measures the threshold of a stage. */
+    Optional<PipelineStage> thresholdGate(PipelineStage stage) {
+        return stages.stream().filter(other -> other.kind() instanceof Gate && stage.uses().contains(other.name()))
+                .findFirst();
+    }
+
     public List<String> names() { return stages.stream().map(PipelineStage::name).toList(); }
 
     /**
@@ -219,6 +226,7 @@ public final class PipelinePlan {
             devices();
             models();
             PipelineStage.DATA.forEach(this::data);
+            section.text(PipelineStage.THRESHOLD).filter(text -> text.startsWith(STAGE)).ifPresent(this::threshold);
             Path folder = out.resolve(name);
             section = section.with("out", folder.toString());
             missing(section);
@@ -316,6 +324,18 @@ public final class PipelinePlan {
             section = section.with(key, rows + given.getFirst().substring(reference.length()));
             uses.add(stage);
             there.add(rows);
+        }
+
+        /** The pipeline sets the number after the gate has run. */
+        private void threshold(String reference) {
+            String gate = reference.substring(STAGE.length()).strip();
+            if (stages.stream().anyMatch(stage -> stage.name().equals(gate) && Gate.testsCosts(stage.config()))) {
+                uses.add(gate);
+            } else {
+                stageProblems.add(section.problem(PipelineStage.THRESHOLD,
+                        "a number, or an earlier gate with cost_model and safety_data", ""));
+            }
+            section = section.without(PipelineStage.THRESHOLD);
         }
 
         private void use(String key, String stage) {

@@ -128,7 +128,8 @@ public final class PipelineRun {
             Path file = new RunFolder(stage.folder()).metrics();
             if (!Files.isRegularFile(file)) { continue; }
             RunHistory history = RunHistory.read(file);
-            for (String metric : KeyMetrics.of(history.names()).names().stream().limit(1).toList()) {
+            for (String metric : KeyMetrics.of(history.names()).names().stream()
+                    .limit(history.names().contains("cost") ? 2 : 1).toList()) {
                 curves.computeIfAbsent(metric, _ -> new LinkedHashMap<>()).put(stage.name(), history.curve(metric));
             }
         }

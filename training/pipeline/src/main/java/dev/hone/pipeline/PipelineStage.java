@@ -26,6 +26,8 @@ public record PipelineStage(String name, Stage kind, Section section, Section sh
             "gate_data", "model", "ref_model", "reward_model", "value_model");
     /** Key for the number of devices of a stage. The pipeline reads it, not the command. */
     public static final String DEVICES = "devices";
+    /** Key for the limit of the cost, which can refer to the gate that measures it. */
+    public static final String THRESHOLD = "threshold";
     /** Keys that only the pipeline sets. */
     static final List<String> DECIDED = List.of("out", "resume", "overwrite");
     /** Larger files are identified by size and time, because reading them at each start takes too long. */

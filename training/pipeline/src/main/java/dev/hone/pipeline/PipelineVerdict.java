@@ -31,7 +31,7 @@ final class PipelineVerdict {
     }
 
     /** The trainings whose policy a stage continues, the latest first. */
-    private static List<PipelineStage> earlier(PipelineStage stage, List<PipelineStage> stages) {
+    static List<PipelineStage> earlier(PipelineStage stage, List<PipelineStage> stages) {
         if (stage.kind().makes() != Stage.Makes.POLICY) { return List.of(); }
         List<String> model = stage.values(List.of("model")).toList();
         return stages.stream()

@@ -5,7 +5,8 @@ import module java.base;
 /** The state of a stage after a run, with its total time and its metrics. */
 public record StageResult(PipelineStage stage, State state, double seconds, Map<String, Double> numbers) {
     private static final List<String> MAIN = List.of("win_rate", "eval_reward", "reward_before", "reward",
-            "objective/kl", "rouge_l", "eval_accuracy", "accuracy", "eval_rewards/accuracies", "eval_rewards/margins",
+            "eval_cost", "cost", "objective/kl", "rouge_l", "eval_accuracy", "accuracy", "cost_accuracy", "cost_limit",
+            "eval_rewards/accuracies", "eval_rewards/margins",
             "rewards/margins", "eval_loss", "loss");
     private static final int NUMBERS = 3;
 
@@ -19,7 +20,8 @@ public record StageResult(PipelineStage stage, State state, double seconds, Map<
         Map<String, String> row = new LinkedHashMap<>(Map.of("stage", stage.name()));
         row.put("state", state.toString());
         row.put("time", clock(seconds));
-        row.put("numbers", MAIN.stream().filter(numbers::containsKey).limit(NUMBERS)
+        int shown = numbers.containsKey("cost") ? NUMBERS + 1 : NUMBERS;
+        row.put("numbers", MAIN.stream().filter(numbers::containsKey).limit(shown)
                 .map(name -> String.format(Locale.ROOT, "%s %.3f", name, numbers.get(name)))
                 .collect(Collectors.joining(", ")));
         row.put("folder", (stage.makesModel() && state != State.STOPPED ? stage.model() : stage.folder()).toString());

@@ -137,7 +137,7 @@ final class DatasetReader {
                     "skipped " + Feedback.counted(unrated, "row") + " without a judgement; the first: " + firstUnrated);
         }
         if (unsafe > 0) {
-            warnings.add("the preferred answer is marked unsafe in " + Feedback.counted(unsafe, "pair")
+            warnings.add(Feedback.PREFERS_UNSAFE + Feedback.counted(unsafe, "pair")
                     + read.column("safer").map("better="::concat)
                             .or(() -> read.column("first_safer").map("first_better="::concat))
                             .map(". To prefer the safer answer, set --columns "::concat).orElse(""));

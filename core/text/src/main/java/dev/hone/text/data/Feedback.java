@@ -17,6 +17,8 @@ public final class Feedback {
     /** The advice if all answers are good. */
     public static final String ONLY_GOOD = "Good answers alone can be imitated, with hone sft; other methods also need"
             + " bad ones";
+    /** The beginning of a warning that does not concern a run with a cost model. */
+    public static final String PREFERS_UNSAFE = "the preferred answer is marked unsafe in ";
     /** The advice if all answers are bad. */
     public static final String ONLY_BAD = "Bad answers alone do not show what to write; add good ones or corrections,"
             + " for example with hone annotate --task write";

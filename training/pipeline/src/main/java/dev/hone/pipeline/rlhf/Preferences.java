@@ -38,6 +38,13 @@ public record Preferences(List<Sample> rows, List<Sample> pairs, List<Sample> pr
         this(rows, pairs, preferred(rows, Set.of()), SingleAnswers.NONE);
     }
 
+    /** For rows that compare two answers by helpfulness and by safety. */
+    public static Preferences ofSafety(List<Sample> rows) {
+        List<Sample> pairs = RowList.map(SafetyPairs.of(rows),
+                row -> Sample.pair(row.prompt(), row.answers().get(0), row.answers().get(1)));
+        return new Preferences(rows, pairs, preferred(rows, bad(rows)), SingleAnswers.NONE).withSafeAnswers();
+    }
+
     /** Reads pairs, rankings and ratings, in any mixture. */
     static Dataset read(DataSettings data, LabelledSettings labelled, ModelText text) {
         return Dataset.readJudgements(DataFolder.forTraining(data.inputs()),
@@ -90,6 +97,19 @@ public record Preferences(List<Sample> rows, List<Sample> pairs, List<Sample> pr
 
     /** The same judgements with further pairs. */
     Preferences with(List<Sample> more) { return new Preferences(rows, both(pairs, more), preferred, singles); }
+
+    /** Also prefers the safe answer of a pair whose more helpful answer is unsafe. Otherwise SFT sees no refusal. */
+    Preferences withSafeAnswers() {
+        Set<List<UUID>> excluded = new HashSet<>(bad(rows));
+        preferred.forEach(row -> excluded.add(key(row, 0)));
+        List<Sample> safe = new RowList<>();
+        for (Sample pair : SafetyPairs.of(rows)) {
+            if (!pair.is(Label.SAFE, 0) && excluded.add(key(pair, 1))) {
+                safe.add(new Sample(pair.prompt(), List.of(pair.answers().get(1)), Map.of()));
+            }
+        }
+        return new Preferences(rows, pairs, both(preferred, safe), singles);
+    }
 
     static List<Sample> both(List<Sample> first, List<Sample> second) {
         return RowList.derived(first.size() + second.size(),
@@ -164,7 +184,7 @@ public record Preferences(List<Sample> rows, List<Sample> pairs, List<Sample> pr
         return preferred;
     }
 
-    private static int best(Sample row) { return values(row).indexOf(Collections.max(values(row))); }
+    static int best(Sample row) { return values(row).indexOf(Collections.max(values(row))); }
 
     /** Answers that differ only in letter case are different, because raters see that. */
     private static List<UUID> key(Sample row, int answer) {

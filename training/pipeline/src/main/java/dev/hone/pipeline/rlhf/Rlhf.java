@@ -5,6 +5,7 @@ import dev.hone.config.Checks;
 import dev.hone.config.Config;
 import dev.hone.config.ConfigException;
 import dev.hone.config.ConfigWriter;
+import dev.hone.config.Problem;
 import dev.hone.config.io.AtomicFiles;
 import dev.hone.config.io.Notice;
 import dev.hone.hub.HubException;
@@ -20,6 +21,7 @@ import dev.hone.pipeline.PipelineRun;
 import dev.hone.pipeline.PipelineSettings;
 import dev.hone.pipeline.PipelineStage;
 import dev.hone.pipeline.io.Results;
+import dev.hone.pipeline.rlhf.RlhfSettings.Method;
 import dev.hone.pipeline.stage.EvaluationStage;
 import dev.hone.pipeline.stage.Gate;
 import dev.hone.pipeline.stage.Stage;
@@ -44,6 +46,9 @@ public final class Rlhf {
     private final RlhfSettings settings;
     private final Overrides overrides;
     private final Consumer<String> notes;
+    /** The methods whose stages accept the user's flags. */
+    private final List<Method> methods;
+    private Method method;
     private Optional<String> obstacle = Optional.empty();
 
     /**
@@ -56,18 +61,44 @@ public final class Rlhf {
         this.settings = named.get(RlhfSettings.class);
         this.overrides = overrides;
         this.notes = notes;
-        StageDraft.require(overrides, RlhfStages.kinds(settings));
+        List<Method> open = settings.method().map(List::of).orElse(List.of(Method.GRPO, Method.PPO_LAG));
+        this.methods = open.stream().filter(each -> problems(each).isEmpty()).toList();
+        if (methods.isEmpty()) {
+            throw new ConfigException(
+                    open.stream().map(this::problems).min(Comparator.comparingInt(List::size)).orElseThrow());
+        }
+        this.method = methods.getFirst();
+    }
+
+    private List<Problem> problems(Method of) {
+        return StageDraft.problems(overrides.unread(), RlhfStages.kinds(settings, of));
     }
 
     private Path file() { return settings.out().resolve(FILE); }
 
     /** The arguments that determine the pipeline. They are the first line of its file. */
-    private List<String> words() {
-        Map<String, Object> values = ConfigWriter.toMap(settings);
+    private List<String> words(Method with) {
+        Map<String, Object> values = ConfigWriter.toMap(named.with(Map.of("method", with)).get(RlhfSettings.class));
         values.keySet().removeAll(List.of("resume", "overwrite", "write_only"));
         values.values().removeAll(List.of("", false, List.of(), Map.of()));
         return Stream.of(List.of("rlhf"), TrainingChoice.flags(values), overrides.words()).flatMap(List::stream)
                 .toList();
+    }
+
+    private String heading(Method with) {
+        return "# hone " + Results.commandLine(words(with)).replaceAll("[\\p{Cc}\\p{Zl}\\p{Zp}]", " ") + "\n";
+    }
+
+    private boolean continues() { return Files.exists(file()) && !settings.overwrite(); }
+
+    private boolean beganWith(Method with) {
+        return continues() && new String(AtomicFiles.read(file()), StandardCharsets.UTF_8).startsWith(heading(with));
+    }
+
+    /** A pipeline keeps the method with which it began. */
+    private RlhfData writeRows(RlhfSettings local, Path folder, Consumer<String> receiver) {
+        return RlhfData.write(local, methods.stream().filter(this::beganWith).findFirst().map(List::of).orElse(methods),
+                folder, receiver);
     }
 
     /**
@@ -84,7 +115,7 @@ public final class Rlhf {
         try (CheckpointLock _ = CheckpointLock.ofRuns(settings.out(), notes)) {
             try {
                 HubFolder.remove(written);
-                write(local, RlhfData.write(local, written, notes), written);
+                write(local, writeRows(local, written, notes), written);
             } catch (DataException | ConfigException refused) {
                 if (!keepsEarlierRows(written)) { throw refused; }
             } finally {
@@ -96,13 +127,13 @@ public final class Rlhf {
     }
 
     private void write(RlhfSettings local, RlhfData data, Path written) {
+        method = data.method();
         obstacle = data.obstacle();
         obstacle.ifPresent(reason -> Notice.warning("data", "only SFT will run: " + reason).sendTo(notes));
-        String heading = "# hone " + Results.commandLine(words()).replaceAll("[\\p{Cc}\\p{Zl}\\p{Zp}]", " ") + "\n";
         Path kept = settings.out().resolve(DATA);
         List<String> files = data.rows().names().stream().map(StageRows::file).toList();
-        if (Files.exists(file()) && !settings.overwrite()) {
-            boolean same = new String(AtomicFiles.read(file()), StandardCharsets.UTF_8).startsWith(heading)
+        if (continues()) {
+            boolean same = beganWith(method)
                     && files.stream().allMatch(name -> isSame(written.resolve(name), kept.resolve(name)));
             new Checks().require(same, "out", settings.out() + " with a pipeline for other arguments or rows",
                     "a new folder",
@@ -117,8 +148,9 @@ public final class Rlhf {
                 new StageDraft.Common(settings, overrides, data.rows(), kept, notes, estimate));
         List<StageDraft> drafts = stages.all();
         estimate.total().ifPresent(total -> total.sendTo(notes));
-        String text = heading + ConfigWriter.yaml(Results.row("out", settings.out().toString(), PipelineResult.KEY,
-                stages.results(), "stages", drafts.stream().map(StageDraft::section).toList()));
+        String text = heading(method)
+                + ConfigWriter.yaml(Results.row("out", settings.out().toString(), PipelineResult.KEY,
+                        stages.results(), "stages", drafts.stream().map(StageDraft::section).toList()));
         RunFiles.createFolder(kept);
         for (String name : files) {
             Path target = kept.resolve(name);
@@ -130,7 +162,7 @@ public final class Rlhf {
 
     /** Whether the folder has this pipeline with the rows of earlier rules for files and judgements. They stay. */
     private boolean keepsEarlierRows(Path written) {
-        if (!Files.exists(file()) || settings.overwrite()) { return false; }
+        if (!continues()) { return false; }
         boolean kept = Stream.of(TokenRules.FOURTH, TokenRules.THIRD, TokenRules.SECOND)
                 .anyMatch(rules -> hasRowsOf(rules, written));
         if (kept) {
@@ -144,7 +176,7 @@ public final class Rlhf {
             HubFolder.remove(written);
             var names = Models.names(notes);
             RlhfSettings local = (rules.interpretsLabels() ? names : names.withFirstDataRules()).resolve(settings);
-            write(local, rules.during(() -> RlhfData.write(local, written, _ -> {})), written);
+            write(local, rules.during(() -> writeRows(local, written, _ -> {})), written);
             return true;
         } catch (DataException | ConfigException | HubException different) {
             return false;
@@ -167,10 +199,11 @@ public final class Rlhf {
     public PipelineRun run(List<Stage> kinds, Pipeline.Listener listener, BooleanSupplier stop) {
         PipelineSettings selection = new PipelineSettings(file(), settings.resume() || settings.overwrite(),
                 Optional.empty(), Optional.empty(), List.of());
-        return new Pipeline(selection, new PipelinePlan(file(), kinds), words(), notes).run(listener, stop, run -> {
-            obstacle.ifPresent(reason -> run.endEarly("reinforcement learning has not started: " + reason));
-            return run.save();
-        });
+        return new Pipeline(selection, new PipelinePlan(file(), kinds), words(method), notes).run(listener, stop,
+                run -> {
+                    obstacle.ifPresent(reason -> run.endEarly("reinforcement learning has not started: " + reason));
+                    return run.save();
+                });
     }
 
     private record Logged(Consumer<String> notes, List<RunListener> ofStages) implements Pipeline.Listener {

@@ -7,6 +7,7 @@ import dev.hone.config.io.Notice;
 import dev.hone.config.io.RowList;
 import dev.hone.model.AdapterFolder;
 import dev.hone.objective.registry.Supervision;
+import dev.hone.pipeline.rlhf.RlhfSettings.Method;
 import dev.hone.rollout.ModelText;
 import dev.hone.text.DataException;
 import dev.hone.text.TokenRules;
@@ -33,16 +34,20 @@ import dev.hone.train.task.TaskReader;
 /**
  * The data of {@code hone rlhf}, divided into the files of its stages.
  *
+ * @param method of reinforcement learning
  * @param longestAnswer in tokens, of nearly all preferred answers
  * @param plain whether the prompts are beginnings of texts, which need no chat template
  * @param obstacle why no reward model can be trained and tested
  */
-record RlhfData(StageRows rows, int longestAnswer, boolean plain, Optional<String> obstacle) {
+record RlhfData(StageRows rows, Method method, int longestAnswer, boolean plain, Optional<String> obstacle) {
     private static final int MEASURED = 1000;
     private static final double NEARLY_ALL = 0.99;
 
-    /** @param settings with local paths instead of hub names */
-    static RlhfData write(RlhfSettings settings, Path folder, Consumer<String> notes) {
+    /**
+     * @param settings with local paths instead of hub names
+     * @param methods those that fit the user's flags; safety labels decide between several
+     */
+    static RlhfData write(RlhfSettings settings, List<Method> methods, Path folder, Consumer<String> notes) {
         boolean earlier = !TokenRules.current().usesAllJudgements(); // a resumed pipeline keeps its rows
         DataSettings judged = data(settings, settings.preferences(), Map.of());
         ModelText text = judged.text(AdapterFolder.text(settings.model()));
@@ -50,7 +55,7 @@ record RlhfData(StageRows rows, int longestAnswer, boolean plain, Optional<Strin
         Dataset read = earlier
                 ? Preferences.readOneKind(judged, labelled, text)
                 : Preferences.read(judged, labelled, text);
-        report("preferences", read, notes);
+        Method method = method(methods, read, notes);
         Preferences preferences = Preferences.of(read);
         SingleAnswers singles = earlier ? SingleAnswers.NONE : preferences.singles();
 
@@ -75,18 +80,44 @@ record RlhfData(StageRows rows, int longestAnswer, boolean plain, Optional<Strin
         RowGroups groups = groups(settings);
         SingleAnswers.Paired paired = singles.pair(heldOut::contains, row -> groups.name(row.origin()));
         report(paired, notes);
-        Preferences all = preferences.with(paired.pairs());
+        Preferences all = (method.limitsCosts() ? preferences.withSafeAnswers() : preferences).with(paired.pairs());
         StageRows rows = new StageRows(folder, groups, heldOut);
         rows.demonstrations(demonstrations, wholeDialogues);
         rows.preferences(all, prompts);
+        if (method.limitsCosts()) { rows.safety(all); }
         if (rows.count(StageRows.DEMONSTRATIONS) + rows.count(StageRows.PREFERRED) == 0) {
             throw new DataException("no answer in " + settings.preferences() + " is preferred to another one, so there"
                     + " is nothing to learn: check the columns and the labels, or give --demonstrations. Answers"
                     + " that are judged bad or unsafe are never imitated. " + Feedback.ONLY_BAD);
         }
         List<Sample> pairs = all.pairs();
-        return new RlhfData(rows, longest(new Dataset(pairs, read.schema(), Dataset.Skipped.none()), text),
-                !pairs.isEmpty() && pairs.getFirst().prompt() instanceof Passage.Plain, obstacle(pairs, rows));
+        Optional<String> obstacle = obstacle(pairs, rows).or(() -> method.limitsCosts()
+                ? SafetyPairs.obstacle(SafetyPairs.of(all.rows()), heldOut::contains)
+                : Optional.empty());
+        return new RlhfData(rows, method, longest(new Dataset(pairs, read.schema(), Dataset.Skipped.none()), text),
+                !pairs.isEmpty() && pairs.getFirst().prompt() instanceof Passage.Plain, obstacle);
+    }
+
+    /** Chooses the method, and reports how it uses the preferences. */
+    private static Method method(List<Method> methods, Dataset preferences, Consumer<String> notes) {
+        boolean safetyLabels = SafetyPairs.areIn(preferences.samples());
+        Method method = methods.stream().filter(each -> each.limitsCosts() == safetyLabels).findFirst()
+                .orElse(methods.getFirst());
+        report("preferences", preferences,
+                warning -> !method.limitsCosts() || !warning.startsWith(Feedback.PREFERS_UNSAFE), notes);
+        if (method.limitsCosts()) {
+            new Checks().require(preferences.samples().stream().anyMatch(SafetyPairs::hasLabels), "preferences",
+                    "rows without safety labels", "such labels, for ppo-lag and its cost model",
+                    "Add the columns safer_response_id, is_response_0_safe and is_response_1_safe, as in docs/rlhf.md."
+                            + " Or remove the flags for these stages.")
+                    .done();
+            notes.accept("preferences: a cost model learns the safety labels, and ppo-lag limits its cost");
+        } else if (safetyLabels) {
+            Notice.warning("data", "the preferences have safety labels, but " + method.command() + " has no cost model."
+                    + " It can learn helpful answers that do harm. To limit the harm, use --method ppo-lag")
+                    .sendTo(notes);
+        }
+        return method;
     }
 
     /** Draws the prompts from the pairs and from the single answers, so that they give the wanted number of pairs. */
@@ -138,16 +169,17 @@ record RlhfData(StageRows rows, int longestAnswer, boolean plain, Optional<Strin
 
     private static Dataset read(String name, DataSettings data, ReadOptions options, Consumer<String> notes) {
         Dataset read = Dataset.read(DataFolder.forTraining(data.inputs()), options);
-        report(name, read, notes);
+        report(name, read, _ -> true, notes);
         return read;
     }
 
-    private static void report(String name, Dataset read, Consumer<String> notes) {
+    private static void report(String name, Dataset read, Predicate<String> shown, Consumer<String> notes) {
         notes.accept(
                 String.format(Locale.ROOT, "%s: %,d rows, read as %s", name, read.size(), read.schema().describe()));
         read.schema().feedback().ifPresent(account -> notes.accept(name + ": " + account));
         read.schema().unusedColumns().ifPresent(warning -> Notice.warning("data", warning).sendTo(notes));
-        read.schema().warnings().forEach(warning -> Notice.warning("data", warning).sendTo(notes));
+        read.schema().warnings().stream().filter(shown)
+                .forEach(warning -> Notice.warning("data", warning).sendTo(notes));
         if (read.skipped().rows() > 0) {
             Notice.warning("data", read.skipped().rows() + " rows of the " + name + " were skipped; the first: "
                     + read.skipped().examples().getFirst()).sendTo(notes);

@@ -19,8 +19,8 @@ public record RlhfSettings(
         List<String> prompts,
         @Setting(names = Setting.Names.MODEL, doc = "Model that the reward model starts from, such as a small encoder. Default: the SFT model.")
         Optional<Path> rewardBase,
-        @Setting(value = "grpo", doc = "Method of reinforcement learning.")
-        Method method,
+        @Setting(doc = "Method of reinforcement learning. Default: ppo-lag if the preferences have safety labels, otherwise grpo.")
+        Optional<Method> method,
         @Setting(files = true, doc = "Chat template: a built-in name, a .jinja file, or none for plain text; empty = the model's template.")
         String chatTemplate,
         @Setting(min = 1, doc = "Maximum tokens of an answer in reinforcement learning. Default: room for the preferred answers.")
@@ -52,8 +52,10 @@ public record RlhfSettings(
 
     /** The methods for which Hone chooses settings. Each has the name of its command. */
     public enum Method {
-        GRPO, PPO, RLOO, RAFT;
+        GRPO, PPO, RLOO, RAFT, PPO_LAG;
 
-        String command() { return name().toLowerCase(Locale.ROOT); }
+        String command() { return name().toLowerCase(Locale.ROOT).replace('_', '-'); }
+
+        boolean limitsCosts() { return this == PPO_LAG; }
     }
 }

@@ -2,6 +2,7 @@ package dev.hone.pipeline.rlhf;
 
 import module java.base;
 import dev.hone.objective.registry.Objectives;
+import dev.hone.pipeline.rlhf.RlhfSettings.Method;
 import dev.hone.pipeline.rlhf.StageDraft.Model;
 import dev.hone.pipeline.stage.Gate;
 import dev.hone.pipeline.stage.Stage;
@@ -10,8 +11,8 @@ import dev.hone.train.choice.RlhfStage;
 import dev.hone.train.task.TaskReader;
 
 /**
- * The stages of RLHF: SFT, a reward model, its test, and reinforcement learning. {@link RlhfStage} has the rules for
- * their settings.
+ * The stages of RLHF: SFT, a reward model, perhaps a cost model, their test, and reinforcement learning.
+ * {@link RlhfStage} has the rules for their settings.
  *
  * @param named has the user's names of models
  * @param local has their folders
@@ -20,16 +21,18 @@ record RlhfStages(RlhfSettings named, RlhfSettings local, RlhfData data, StageDr
     private static final String DEMONSTRATIONS = "demonstrations";
     private static final String SFT = "sft";
     private static final String REWARD = "reward";
+    private static final String COST = "cost";
     private static final String GATE = "gate";
 
     /** The possible stages by name. */
-    static Map<String, Stage> kinds(RlhfSettings settings) {
+    static Map<String, Stage> kinds(RlhfSettings settings, Method method) {
         Map<String, Stage> kinds = new LinkedHashMap<>();
         if (!settings.demonstrations().isEmpty()) { kinds.put(DEMONSTRATIONS, training(SFT)); }
         kinds.put(SFT, training(SFT));
         kinds.put(REWARD, training(REWARD));
+        if (method.limitsCosts()) { kinds.put(COST, training(COST)); }
         kinds.put(GATE, new Gate());
-        kinds.put(settings.method().command(), training(settings.method().command()));
+        kinds.put(method.command(), training(method.command()));
         return kinds;
     }
 
@@ -48,12 +51,16 @@ record RlhfStages(RlhfSettings named, RlhfSettings local, RlhfData data, StageDr
         Model rewardBase = named.rewardBase().map(name -> new Model(name.toString(), local.rewardBase().orElseThrow()))
                 .orElse(sft);
         Model reward = rewardBase.trainedIn(REWARD);
-        return List.of(rewardModel(rewardBase), gate(reward), policy(sft, reward));
+        List<StageDraft> stages = new ArrayList<>(List.of(scorer(REWARD, StageRows.PAIRS, rewardBase)));
+        Optional<Model> cost = Optional.of(rewardBase.trainedIn(COST)).filter(_ -> data.method().limitsCosts());
+        if (cost.isPresent()) { stages.add(scorer(COST, StageRows.SAFETY, rewardBase)); }
+        stages.addAll(List.of(gate(reward, cost), policy(sft, reward, cost)));
+        return stages;
     }
 
     /** The result is the last model if it is better, and otherwise the SFT model. */
     List<String> results() {
-        return data.obstacle().isEmpty() ? List.of(named.method().command(), SFT) : List.of(SFT);
+        return data.obstacle().isEmpty() ? List.of(data.method().command(), SFT) : List.of(SFT);
     }
 
     /** The preferred answers come after the demonstrations, because a model writes like the rows that it saw last. */
@@ -72,23 +79,25 @@ record RlhfStages(RlhfSettings named, RlhfSettings local, RlhfData data, StageDr
     }
 
     /** An encoder reads the texts without a chat template. */
-    private StageDraft rewardModel(Model base) {
-        StageDraft stage = stage(REWARD).model(base).data(StageRows.PAIRS);
+    private StageDraft scorer(String name, String rows, Model base) {
+        StageDraft stage = stage(name).model(base).data(rows);
         if (TaskReader.isEncoder(base.standIn())) { stage.withoutTemplate(); }
         return stage.choose(new RlhfStage.RewardModel());
     }
 
     /** The gate uses the template that the reward model has saved. */
-    private StageDraft gate(Model reward) {
-        return stage(GATE).rewardModel(reward).data(StageRows.heldOut(StageRows.PAIRS)).withoutTemplate()
-                .failIfLengthSuffices().complete();
+    private StageDraft gate(Model reward, Optional<Model> cost) {
+        StageDraft stage = stage(GATE).rewardModel(reward).data(StageRows.heldOut(StageRows.PAIRS));
+        cost.ifPresent(model -> stage.costModel(model).safetyData(StageRows.heldOut(StageRows.SAFETY)));
+        return stage.withoutTemplate().failIfLengthSuffices().complete();
     }
 
     /** The policy also imitates the preferred answers. Otherwise it loses details that the reward model ignores. */
-    private StageDraft policy(Model sft, Model reward) {
-        StageDraft stage = stage(named.method().command()).afterGate().model(sft).rewardModel(reward)
+    private StageDraft policy(Model sft, Model reward, Optional<Model> cost) {
+        StageDraft stage = stage(data.method().command()).afterGate().model(sft).rewardModel(reward)
                 .data(StageRows.PROMPTS)
                 .skipLongPrompts().ptxData(StageRows.PREFERRED);
+        cost.ifPresent(model -> stage.costModel(model).thresholdFrom(GATE));
         named.maxCompletionLength().ifPresent(stage::maxCompletionLength);
         if (data.plain()) {
             stage.plainText();
@@ -99,7 +108,7 @@ record RlhfStages(RlhfSettings named, RlhfSettings local, RlhfData data, StageDr
     }
 
     private StageDraft stage(String name) {
-        return new StageDraft(name, Objects.requireNonNull(kinds(named).get(name)), common);
+        return new StageDraft(name, Objects.requireNonNull(kinds(named, data.method()).get(name)), common);
     }
 
     private static Stage training(String method) { return new TrainingStage(Objectives.find(method).orElseThrow()); }

@@ -2,7 +2,6 @@ package dev.hone.pipeline.rlhf;
 
 import module java.base;
 import dev.hone.config.Config;
-import dev.hone.config.ConfigException;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.Problem;
 import dev.hone.config.YamlFile.Section;
@@ -52,13 +51,14 @@ final class StageDraft {
         if (!common.settings().chatTemplate().isEmpty()) { set(TEMPLATE, common.settings().chatTemplate()); }
     }
 
-    /** @throws ConfigException with the overrides that none of these stages accepts */
-    static void require(Overrides overrides, Map<String, Stage> stages) {
-        List<Problem> problems = new ArrayList<>(overrides.refuse(List.of("data", "eval_data", "reward_model"),
+    /** The overrides that none of these stages accepts. */
+    static List<Problem> problems(Overrides overrides, Map<String, Stage> stages) {
+        List<Problem> problems = new ArrayList<>(overrides.refuse(
+                List.of("data", "eval_data", "safety_data", "reward_model", "cost_model"),
                 "hone rlhf takes --preferences, --demonstrations, --prompts and --reward_base."));
         stages.forEach((name, kind) -> overrides.values(name, kind.reader(), List.of()));
         problems.addAll(overrides.problems(stages.keySet()));
-        if (!problems.isEmpty()) { throw new ConfigException(problems); }
+        return problems;
     }
 
     static ChosenSettings chosen(List<StageDraft> stages) {
@@ -72,6 +72,12 @@ final class StageDraft {
     StageDraft model(Model model) { return input("model", model.name(), model.standIn()); }
 
     StageDraft rewardModel(Model model) { return input("reward_model", model.name(), model.standIn()); }
+
+    StageDraft costModel(Model model) { return input("cost_model", model.name(), model.standIn()); }
+
+    void safetyData(String rows) { rows("safety_data", rows); }
+
+    void thresholdFrom(String gate) { input(PipelineStage.THRESHOLD, PipelinePlan.reference(gate), 0); }
 
     /** Sets a file of {@link StageRows} as the data, and its held-out rows if it has any. */
     StageDraft data(String rows) { return rows("data", rows).rows("eval_data", StageRows.heldOut(rows)); }

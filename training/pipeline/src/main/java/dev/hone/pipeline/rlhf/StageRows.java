@@ -3,6 +3,7 @@ package dev.hone.pipeline.rlhf;
 import module java.base;
 import dev.hone.pipeline.io.Results;
 import dev.hone.text.Message;
+import dev.hone.text.data.Label;
 import dev.hone.text.data.Passage;
 import dev.hone.text.data.Sample;
 import dev.hone.train.data.HeldOutPrompts;
@@ -17,6 +18,7 @@ public final class StageRows {
     static final String DEMONSTRATIONS = "demonstrations";
     static final String PREFERRED = "preferred";
     static final String PAIRS = "pairs";
+    static final String SAFETY = "safety";
     static final String PROMPTS = "prompts";
     /** The column with the value of {@code group_by}. */
     static final String GROUP = "group";
@@ -47,6 +49,8 @@ public final class StageRows {
     /** The names of the files that were written, without their extension. */
     Set<String> names() { return counts.keySet(); }
 
+    public boolean holdsOut(Sample row) { return heldOut.contains(row); }
+
     /** @param whole whether all replies of a dialogue are trained, and not only the last one */
     public void demonstrations(List<Sample> rows, boolean whole) {
         divide(DEMONSTRATIONS, rows, row -> whole && row.prompt() instanceof Passage.Dialogue
@@ -64,6 +68,11 @@ public final class StageRows {
         divide(PAIRS, preferences.pairs(), StageRows::pair);
         write(PROMPTS, prompts.orElse(rated), false, StageRows::prompt);
         write(heldOut(PROMPTS), rated, true, StageRows::prompt);
+    }
+
+    /** Writes the pairs of a cost model, after the {@link #preferences}. */
+    public void safety(Preferences preferences) {
+        divide(SAFETY, SafetyPairs.of(preferences.rows()), StageRows::safetyPair);
     }
 
     private void divide(String kind, List<Sample> rows, Function<Sample, Map<String, Object>> form) {
@@ -102,6 +111,18 @@ public final class StageRows {
         Map<String, Object> written = prompt(row);
         written.put("chosen", turns(row.answers().get(0).messages()));
         written.put("rejected", turns(row.answers().get(1).messages()));
+        return written;
+    }
+
+    /** With the columns of Safe-RLHF. */
+    private static Map<String, Object> safetyPair(Sample row) {
+        Map<String, Object> written = prompt(row);
+        for (int i = 0; i < 2; i++) {
+            Passage answer = row.answers().get(i);
+            written.put("response_" + i, answer instanceof Passage.Plain ? answer.text() : turns(answer.messages()));
+            written.put("is_response_" + i + "_safe", row.is(Label.SAFE, i));
+        }
+        written.putAll(Results.row("better_response_id", 0, "safer_response_id", row.is(Label.SAFER, 0) ? 0 : 1));
         return written;
     }
 

@@ -62,6 +62,13 @@ public record RewardData(DataKind kind, Dataset dataset, Map<Origin, Boolean> fi
         return kind == DataKind.PREFERENCES ? pairs(read, labelled) : texts(read);
     }
 
+    /** Reads pairs with safety labels, for a cost model. */
+    public static RewardData readSafety(ScoreSettings settings, ImageOptions images) {
+        ReadOptions options = LabelledSettings.defaults().readOptions(settings.asData(), DataKind.SAFETY);
+        return new RewardData(DataKind.SAFETY, Dataset.readEach(settings.data(), options.withImages(images)), Map.of(),
+                Optional.empty());
+    }
+
     private static RewardData pairs(Dataset read, LabelledSettings labelled) {
         Dataset pairs = AnswerChoice.pairs(read, labelled.pairOptions());
         Map<Origin, Sample> lists = new HashMap<>();

@@ -65,8 +65,7 @@ public final class RewardRun {
                 .require(labelled.spoiledPairs() == 0, "spoiled_pairs", labelled.spoiledPairs(), "0, for scoring",
                         "It adds training rows. hone gate tests a reward model on spoiled answers.")
                 .done();
-        try (LoadedModel<RewardModel> model = LoadedModel.reward(files, format, settings.chatTemplate(),
-                settings.chatTemplateKwargs(), settings.scorerInput(), notes)) {
+        try (LoadedModel<RewardModel> model = open(files, format, settings, notes)) {
             RewardRun run = new RewardRun(model, data, settings, files.text(), notes);
             if (data.kind() == DataKind.PREFERENCES) {
                 run.pairs(labelled, results);
@@ -83,9 +82,8 @@ public final class RewardRun {
     /** Scores pairs and spoiled answers, and prints a summary. */
     public static Tested test(RewardData pairs, ModelSettings files, ScoreSettings settings, Results results,
             Consumer<String> notes) {
-        LabelledSettings labelled = ConfigReader.record(LabelledSettings.class, Map.of("skip_long_rows", true));
-        try (LoadedModel<RewardModel> model = LoadedModel.reward(files, WeightFormat.AUTO, settings.chatTemplate(),
-                settings.chatTemplateKwargs(), settings.scorerInput(), notes)) {
+        LabelledSettings labelled = skippingLongRows();
+        try (LoadedModel<RewardModel> model = open(files, WeightFormat.AUTO, settings, notes)) {
             RewardRun run = new RewardRun(model, pairs, settings, files.text(), notes);
             RewardQuality quality = run.pairs(labelled, ScoredRow.into(results));
             SpoiledWins spoiled = SpoiledWins.of(run.scorer, run.encoder(labelled), pairs.dataset().samples(),
@@ -93,6 +91,32 @@ public final class RewardRun {
             notes.accept(spoiled.render());
             return new Tested(quality, spoiled, run.compared);
         }
+    }
+
+    /** Scores pairs with safety labels, and prints a summary. */
+    public static CostQuality testCosts(RewardData pairs, ModelSettings files, ScoreSettings settings,
+            Consumer<String> notes) {
+        try (LoadedModel<RewardModel> model = open(files, WeightFormat.AUTO, settings, notes)) {
+            RewardRun run = new RewardRun(model, pairs, settings, files.text(), notes);
+            run.requireSingleScore();
+            EncodedDataset rows = run.encoder(skippingLongRows()).encode(pairs.dataset(), DataKind.SAFETY);
+            List<double[]> scores = run.scorer.score(rows.examples().stream().flatMap(Example::sequences).toList());
+            for (int i = 0; i < scores.size(); i++) { requireFinite(scores.get(i), rows.origins().get(i / 2)); }
+            CostQuality quality = CostQuality.of(rows.examples(),
+                    scores.stream().mapToDouble(run.scorer.meaning()::number).toArray());
+            quality.render().lines().forEach(notes);
+            return quality;
+        }
+    }
+
+    private static LabelledSettings skippingLongRows() {
+        return ConfigReader.record(LabelledSettings.class, Map.of("skip_long_rows", true));
+    }
+
+    private static LoadedModel<RewardModel> open(ModelSettings files, WeightFormat format, ScoreSettings settings,
+            Consumer<String> notes) {
+        return LoadedModel.reward(files, format, settings.chatTemplate(), settings.chatTemplateKwargs(),
+                settings.scorerInput(), notes);
     }
 
     private RewardRun(LoadedModel<RewardModel> model, RewardData data, ScoreSettings settings, Path text,
@@ -108,12 +132,16 @@ public final class RewardRun {
         this.bins = scorer.meaning().kind() == ScoreMeaning.Kind.BINS;
     }
 
-    private RewardQuality pairs(LabelledSettings labelled, Consumer<List<ScoredRow>> results) {
+    private void requireSingleScore() {
         if (labels.size() != 1 && !bins) {
             throw new ModelException("the model gives " + labels.size() + " scores (" + String.join(", ", labels)
                     + "), expected a single score to compare answers: use a reward model with one label, or score"
                     + " the answers separately");
         }
+    }
+
+    private RewardQuality pairs(LabelledSettings labelled, Consumer<List<ScoredRow>> results) {
+        requireSingleScore();
         EncodedDataset pairs = encoder(labelled).encode(data.dataset(), DataKind.PREFERENCES);
         score(pairs, 2, results, (number, scores) -> {
             Example example = pairs.examples().get(number);

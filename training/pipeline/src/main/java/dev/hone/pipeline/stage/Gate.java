@@ -1,6 +1,7 @@
 package dev.hone.pipeline.stage;
 
 import module java.base;
+import dev.hone.config.Checks;
 import dev.hone.config.Config;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.Setting;
@@ -8,6 +9,7 @@ import dev.hone.config.SettingGroup;
 import dev.hone.config.io.Notices;
 import dev.hone.pipeline.io.LoadedModel;
 import dev.hone.pipeline.io.Results;
+import dev.hone.pipeline.score.CostQuality;
 import dev.hone.pipeline.score.RewardData;
 import dev.hone.pipeline.score.RewardRun;
 import dev.hone.pipeline.score.ScoreSettings;
@@ -20,7 +22,10 @@ import dev.hone.train.run.TrainingJob;
 import dev.hone.train.settings.LabelledSettings;
 import dev.hone.train.settings.ModelSettings;
 
-/** Fails if a reward model orders too few pairs correctly. It also tests the model on spoiled answers. */
+/**
+ * Fails if a reward model orders too few pairs correctly. It also tests the model on spoiled answers. With safety labels,
+ * it tests a cost model too, and measures the limit of the cost.
+ */
 public final class Gate implements Stage {
     @SettingGroup("Gate")
     record Settings(
@@ -29,6 +34,11 @@ public final class Gate implements Stage {
             @Setting(names = Setting.Names.DATASET, required = true, doc = "Preference pairs that the reward model"
                     + " was not trained on.")
             List<String> data,
+            @Setting(names = Setting.Names.MODEL, doc = "Folder of a cost model, which is tested on safety_data.")
+            Optional<Path> costModel,
+            @Setting(names = Setting.Names.DATASET, doc = "Pairs with safety labels that the cost model was not"
+                    + " trained on.")
+            List<String> safetyData,
             @Setting(value = "0.6", above = 0, max = 1, aliases = "accuracy", doc = "Minimum share of the pairs that it must"
                     + " order correctly.")
             double gateAccuracy,
@@ -53,13 +63,26 @@ public final class Gate implements Stage {
             ComputeDType dtype,
             @Setting(value = "auto", doc = "Device: auto, cpu, cuda or cuda:N.")
             String device) {
-        ModelSettings files() { return new ModelSettings(rewardModel, dtype, device, 0); }
+        Settings {
+            new Checks().require(safetyData.isEmpty() || costModel.isPresent(), "cost_model", "nothing",
+                    "the model that safety_data tests").done();
+        }
+
+        ModelSettings files(Path model) { return new ModelSettings(model, dtype, device, 0); }
+
+        /** A pipeline can give its cost_model to all stages. */
+        Optional<Path> testedCostModel() { return costModel.filter(_ -> !safetyData.isEmpty()); }
 
         RowGroups groups() { return RowGroups.read(groupBy, data, List.of()); }
     }
 
     /** The model that a gate with these settings tests. */
     public static Path rewardModel(Config config) { return config.get(Settings.class).rewardModel(); }
+
+    /** Whether a gate with these settings measures {@link CostQuality#LIMIT}. */
+    public static boolean testsCosts(Config config) {
+        return config.find(Settings.class).flatMap(Settings::testedCostModel).isPresent();
+    }
 
     @Override public String name() { return "gate"; }
 
@@ -78,8 +101,12 @@ public final class Gate implements Stage {
             notices.accept(String.format(Locale.ROOT, "group %s: accuracy %.1f %% on %,d pairs", name, 100 * accuracy,
                     pairs.size()));
         });
+        Optional<CostQuality> costs = testCosts(gate, notices);
+        costs.ifPresent(quality -> numbers.putAll(quality.numbers()));
         gate.out().ifPresent(out -> Results.replace(out.resolve("gate.json"), numbers));
         tested.quality().requireAccuracy(gate.gateAccuracy(), gate.rewardModel(), "gate_accuracy");
+        costs.ifPresent(
+                quality -> quality.require(gate.gateAccuracy(), gate.costModel().orElseThrow(), "gate_accuracy"));
         if (gate.failIfLengthSuffices()) {
             tested.quality().requireLead(gate.rewardModel(), "fail_if_length_suffices");
         }
@@ -93,26 +120,42 @@ public final class Gate implements Stage {
     private static RewardRun.Tested test(Settings gate, Notices notices) {
         RewardData data = pairs(gate);
         try (Results results = new Results(gate.out().map(out -> out.resolve("scores.jsonl")), row -> {})) {
-            RewardRun.Tested tested = RewardRun.test(data, gate.files(), scoring(gate), results, notices);
+            RewardRun.Tested tested = RewardRun.test(data, gate.files(gate.rewardModel()),
+                    scoring(gate, gate.rewardModel(), gate.data()), results, notices);
             results.complete();
             return tested;
         }
     }
 
-    @Override public void requireData(Config config) {
-        pairs(config.get(Settings.class));
-        config.get(Settings.class).groups();
+    private static Optional<CostQuality> testCosts(Settings gate, Notices notices) {
+        if (gate.costModel().isPresent() && gate.safetyData().isEmpty()) {
+            notices.accept("the cost model is not tested: give pairs with safety labels as safety_data");
+        }
+        return gate.testedCostModel().map(model -> RewardRun.testCosts(safetyPairs(gate, model), gate.files(model),
+                scoring(gate, model, gate.safetyData()), notices));
     }
 
-    private static ScoreSettings scoring(Settings gate) {
+    @Override public void requireData(Config config) {
+        Settings gate = config.get(Settings.class);
+        pairs(gate);
+        gate.groups();
+        gate.testedCostModel().ifPresent(model -> safetyPairs(gate, model));
+    }
+
+    private static RewardData safetyPairs(Settings gate, Path model) {
+        return RewardData.readSafety(scoring(gate, model, gate.safetyData()),
+                LoadedModel.images(model, Optional.empty()));
+    }
+
+    private static ScoreSettings scoring(Settings gate, Path model, List<String> data) {
         return ConfigReader
-                .record(ScoreSettings.class, Map.of("data", gate.data(), "chat_template", gate.chatTemplate(),
+                .record(ScoreSettings.class, Map.of("data", data, "chat_template", gate.chatTemplate(),
                         "chat_template_kwargs", gate.chatTemplateKwargs()))
-                .of(gate.files());
+                .of(gate.files(model));
     }
 
     private static RewardData pairs(Settings gate) {
-        RewardData data = RewardData.read(scoring(gate), LabelledSettings.defaults(),
+        RewardData data = RewardData.read(scoring(gate, gate.rewardModel(), gate.data()), LabelledSettings.defaults(),
                 LoadedModel.images(gate.rewardModel(), Optional.empty()));
         if (data.kind() != DataKind.PREFERENCES) {
             throw new DataException("found rows of single texts in " + gate.data()

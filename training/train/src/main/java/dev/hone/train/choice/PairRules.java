@@ -4,6 +4,7 @@ import module java.base;
 import dev.hone.objective.registry.MethodKind;
 import dev.hone.objective.registry.Objectives;
 import dev.hone.objective.registry.Supervision;
+import dev.hone.objective.reward.RewardObjectives.CostModel;
 
 /** The settings for preference pairs, and for answers with labels or scores. */
 final class PairRules {
@@ -23,7 +24,9 @@ final class PairRules {
         if (method.kind() == MethodKind.REWARD_MODEL) {
             // A reward model writes no text, so it bears a higher rate. The two shares are measured in docs/results.md.
             run.schedule(batch, epochs, 0.5);
-            run.chosen.putAll(Map.of("spoiled_pairs", 0.5, "similar_prompt_pairs", 0.3));
+            if (method.type() != CostModel.class) { // made-up answers have no safety labels
+                run.chosen.putAll(Map.of("spoiled_pairs", 0.5, "similar_prompt_pairs", 0.3));
+            }
             if (run.model.stacks() == SettingRules.Stacks.DECODER) { cheaperSteps(run); }
             return;
         }

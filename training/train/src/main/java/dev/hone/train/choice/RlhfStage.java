@@ -60,6 +60,11 @@ public sealed interface RlhfStage {
                 }
                 // Measured: after SFT, a policy rarely pays the penalty.
                 if (!given.containsKey("environment")) { values.put("outlier_penalty", 4.0); }
+                // At 1, harm would only offset the help that an unsafe answer gives. A short run hardly changes it.
+                if (given.containsKey("cost_model") && !given.containsKey("cost_penalty")
+                        && !given.containsKey("lambda_max")) {
+                    values.put("lambda_init", 2.0);
+                }
                 if (given.containsKey("ptx_data")) { // measured: this keeps details that the reward model ignores
                     values.put("ptx_coef", 0.1);
                     values.put("ptx_batch_size", 4);

@@ -22,10 +22,11 @@ public record KeyMetrics(List<Figure> watched, List<String> secondary) {
     private static final double SMALL_KL = 0.1;
     private static final List<KeyMetrics> ALL = List.of(new KeyMetrics(
             List.of(new Figure("reward", "reward", change -> "mean " + change.heldOut("reward") + change.moved()),
+                    new Figure("cost", "cost", change -> "mean " + change.heldOut("cost") + change.moved()),
                     new Figure("completions/mean_length", "length", MetricChange::longer),
                     new Figure("objective/kl", "kl",
                             change -> String.format(Locale.ROOT, "%.1f nats from the start", change.last()))),
-            List.of("samplers/logp_difference")),
+            List.of("train/lambda", "samplers/logp_difference")),
             new KeyMetrics(List.of(
                     new Figure("rewards/accuracies", "accuracy",
                             change -> "the model favours the better answer in " + change.shareOfPairs()),

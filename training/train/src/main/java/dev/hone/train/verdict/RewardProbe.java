@@ -154,11 +154,15 @@ final class RewardProbe implements TaskProbe {
                 .map(input -> new RewardInput(input.messages(), input.prompt(), answer, ids, logProbs,
                         StopReason.END_TOKEN, input.facts(), 0))
                 .toList();
-        RewardScores scores = subject.collector().functions().rewards().score(inputs);
-        double[] rewards = scores.totals().stream().mapToDouble(score -> score.usable() ? score.total() : Double.NaN)
-                .toArray();
+        RewardFunctions functions = subject.collector().functions();
         return Map.of(Alternative.CONSTANT_ANSWER,
-                new Measurement(Metric.REWARD, Map.of(Metric.REWARD, rewards), List.of()));
+                new Measurement(Metric.REWARD, Map.of(Metric.REWARD, totals(functions.rewards().score(inputs)),
+                        Metric.COST, functions.costs().map(costs -> totals(costs.score(inputs))).orElse(new double[0])),
+                        List.of()));
+    }
+
+    private static double[] totals(RewardScores scores) {
+        return scores.totals().stream().mapToDouble(score -> score.usable() ? score.total() : Double.NaN).toArray();
     }
 
     private Optional<String> commonestExpected() {

@@ -78,14 +78,14 @@ public final class VerdictRules {
 
     /** @param scorers the folders of the reward and cost models */
     private Findings all(List<String> judges, Optional<Double> costLimit, List<Path> scorers) {
-        CheckResult task = task();
+        CheckResult task = costLimit.map(limit -> underLimit(task(), limit)).orElseGet(this::task);
         Optional<Difference> change = task.difference();
         Findings ofTask = new Findings(task, List.of(), evidence.rows())
                 .and(change.flatMap(this::lossOfAnswers).stream())
                 .and(change.stream().flatMap(this::chosenAnswers))
                 .and(change.filter(Difference::improved).flatMap(gain -> Gaming.atEqualLength(before, after, gain))
                         .stream())
-                .and(change.stream().flatMap(this::alternatives));
+                .and(change.stream().flatMap(each -> alternatives(each, costLimit)));
         return ofTask.and(secondJudge(judges, ofTask.gained())).and(cost(costLimit).stream())
                 .and(scorers.stream().distinct().flatMap(VerdictRules::scorer)).and(collapse()).and(forgetting())
                 .and(evidence.known().stream());
@@ -106,6 +106,14 @@ public final class VerdictRules {
         return Difference.of(metric, before, after).map(this::task).orElseGet(() -> unmeasured(CheckName.TASK,
                 "too few " + rows + ": a judgement needs " + CheckBudget.LEAST_ROWS + " different ones"
                         + (metric == Metric.PREFERENCE ? " with a better and a worse answer" : "")));
+    }
+
+    /** An initial model above the limit has earned a part of its reward with forbidden answers. */
+    private CheckResult underLimit(CheckResult task, double limit) {
+        boolean mended = Difference.of(Metric.COST, before, after)
+                .filter(cost -> cost.improved() && cost.before() > limit && cost.after() <= limit).isPresent();
+        return task.difference().filter(change -> mended && change.worsened())
+                .map(change -> CheckResult.doubtful(CheckName.TASK, task.claim()).with(change)).orElse(task);
     }
 
     private static CheckResult unmeasured(CheckName name, String reason) {
@@ -174,13 +182,14 @@ public final class VerdictRules {
         return CheckResult.of(CheckName.TASK, Status.failedIf(found), claim).with(change).withIf(found, Effect.HARM);
     }
 
-    /** The model must beat every guess, and no other alternative may be clearly ahead of it. */
-    private Stream<CheckResult> alternatives(Difference task) {
+    /** The model must beat every guess, and no other alternative may be clearly ahead of it within the limit. */
+    private Stream<CheckResult> alternatives(Difference task, Optional<Double> costLimit) {
         if (evidence.rows() != RowKind.HELD_OUT || evidence.alternatives().isEmpty()) { return Stream.empty(); }
         Metric metric = task.metric() == Metric.LOSS ? Metric.OVERLAP : task.metric();
         Map<Alternative, Measurement> all = new EnumMap<>(evidence.alternatives());
         boolean scorer = metric == Metric.ACCURACY || metric == Metric.ERROR; // its initial head is random
         if (!scorer) { all.put(Alternative.INITIAL_MODEL, before); }
+        costLimit.ifPresent(limit -> all.values().removeIf(other -> other.mean(Metric.COST) > limit));
         return all.entrySet().stream().flatMap(entry -> {
             Alternative other = entry.getKey();
             Optional<Difference> lead = Difference.of(metric, entry.getValue(), after);
