@@ -234,6 +234,8 @@ rlhf:
     is tested on held-out pairs and on spoiled answers. The policy then learns from this reward. All stages hold out the
     same prompts. DIR/model is the last stage's model if its verdict is better, and otherwise the SFT model.
 
+    If the preferences have safety labels, a cost model learns them, and ppo-lag limits the cost of the policy's answers.
+
     The settings of each stage are chosen as by hone train, and written into DIR/pipeline.yaml, which you can edit.
     --key value sets a key in all stages, --STAGE.key value in one. docs/rlhf.md has the details.
   examples:
@@ -265,6 +267,8 @@ gate:
 
     It also spoils the chosen completions: it repeats or appends a sentence, cuts them, or swaps them between prompts.
     If one kind wins significantly more than half, the command warns, or fails with --fail_if_exploitable true.
+
+    With --cost_model and --safety_data, it also tests a cost model, and prints a threshold for hone ppo-lag.
   examples:
     - hone gate --reward_model runs/reward/model --data held-out-pairs.jsonl --gate_accuracy 0.65
 
@@ -331,7 +335,7 @@ recipe:
   summary: run a classic RLHF recipe on a published model, or list the recipes
   usage: '[NAME] [--size paper] [--key value …]'
   purpose: |
-    Writes a commented pipeline file into the current folder and runs it. Models and data sets come from the hub.
+    Writes a commented pipeline file into the current folder and runs it. Models come from the hub, and data from its authors.
     Each recipe ends with an evaluation before and after training, and a report. The flags of hone pipeline apply:
     --key value overrides the file in all stages, --STAGE.key value in one. An existing file is never overwritten.
     See docs/recipes.md.
@@ -724,7 +728,7 @@ methods:
       With a text and the name of its class in each row, it trains a classifier.
   cost:
     data: safety
-    result: results.md#demonstrations
+    result: results.md#xstest
     use: |-
       Use it if you need a cost model for hone ppo-lag, and have pairs with safety labels.
   prm:
@@ -740,13 +744,14 @@ methods:
       hone grpo or hone rloo.
   ppo-lag:
     data: questions
-    result: results.md#demonstrations
+    result: results.md#xstest
     optimum: true
     flags: ' --cost_model runs/cost/model'
     use: |-
       Use it if you have a reward to increase and a cost, such as harm, that must stay below a limit.
   nlpo:
     data: questions
+    result: results.md#commongen
     use: |-
       Use it instead of ppo if the policy starts to write unnatural text.
   grpo:

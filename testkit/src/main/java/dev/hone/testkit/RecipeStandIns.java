@@ -40,7 +40,7 @@ public final class RecipeStandIns {
     /** Settings that only some recipes have, with their small values. */
     private static final Map<String, String> SMALL = Map.of("num_generations", "4", "min_new_tokens", "4",
             "shortest_limit", "4", "num_mini_batches", "1", "ptx_batch_size", "1", "acceptance_ratio", "0.25",
-            "max_length", "120");
+            "max_length", "120", "lora_layers_to_transform", "1");
 
     private final Path folder;
 
@@ -91,6 +91,9 @@ public final class RecipeStandIns {
         });
         text = text.replaceAll("path=[\\w-]+/[\\w.-]+", Matcher.quoteReplacement("path=" + classifier()));
         text = text.replace("cls_token", "''").replace("sep_token", "eos_token"); // the tiny model is no encoder
+        text = text.replace("num_layers_unfrozen: 6", "num_layers_unfrozen: 1").replace("head_fit: first",
+                "head_fit: none");
+        text = text.replaceAll("(?m)^( +- )cider\\(", "$1length(target=40,unit=characters)\n$0"); // no word is right
         List<String> words = new ArrayList<>(List.of("pipeline",
                 Files.writeString(out.resolve("recipe.yaml"), text).toString(), "--out=" + out, "--max_steps=2",
                 "--per_device_train_batch_size=4", "--gradient_accumulation_steps=1", "--max_completion_length=4",

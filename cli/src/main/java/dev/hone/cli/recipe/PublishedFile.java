@@ -6,16 +6,31 @@ import dev.hone.config.io.Http;
 import dev.hone.config.io.Notice;
 import dev.hone.model.HubFolder;
 import dev.hone.text.DataException;
+import dev.hone.text.data.file.DataFiles;
+import dev.hone.text.data.file.Row;
+import dev.hone.text.data.file.RowReader;
+import dev.hone.train.checkpoint.FileDigest;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import dev.hone.train.checkpoint.FileDigest;
 
-/** A small table that its authors have published, at an address that names a commit. */
+/** A small file that its authors have published, at an address that names a commit. */
 record PublishedFile(URI address, String sha256) {
     private static final long MOST_BYTES = 64L << 20;
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
+    /** @param path the owner, the repository, the commit and the file's path */
+    static PublishedFile onGitHub(String path, String sha256) {
+        return new PublishedFile(URI.create("https://raw.githubusercontent.com/" + path), sha256);
+    }
+
     String name() { return address.getPath().substring(address.getPath().lastIndexOf('/') + 1); }
+
+    /** Reads the rows of this file in a folder. */
+    void read(Path folder, Consumer<Row> each) {
+        try (RowReader rows = DataFiles.open(folder.resolve(name()), false)) {
+            for (Optional<Row> row = rows.next(); row.isPresent(); row = rows.next()) { each.accept(row.get()); }
+        }
+    }
 
     /**
      * Lets a reader use a folder with some files. Fetched files are removed afterwards, because they may have columns

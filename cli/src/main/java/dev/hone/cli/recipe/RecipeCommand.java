@@ -34,7 +34,7 @@ public final class RecipeCommand extends Command {
             @Setting(doc = "Write the file, estimate the memory of each stage on this type of device, and stop: cpu,"
                     + " a100-40, a100-80, h100, h200, l40s or rtx4090.")
             Optional<DeviceKind> plan,
-            @Setting(doc = "Folder with the published files of the recipe restaurants. Default: fetch them.")
+            @Setting(doc = "Folder with the published files that the recipe reads. Default: fetch them.")
             Optional<Path> sources) {
         Settings {
             List<String> names = RecipeFile.ALL.stream().map(RecipeFile::name).toList();
@@ -87,10 +87,15 @@ public final class RecipeCommand extends Command {
 
     private static int list(Terminal terminal) {
         String format = "%-14s%-14s%-8s%-13s%s";
-        terminal.result(format.formatted("recipe", "laptop time", "memory", "paper", "stages"));
-        RecipeFile.ALL.forEach(recipe -> terminal.result(format.formatted(recipe.name(),
-                recipe.time().orElse("not measured"), recipe.memory(), recipe.gpus(), recipe.summary())));
-        terminal.result("\nWithout a time, the memory is an estimate. docs/results.md shows what they learn."
+        for (boolean real : List.of(true, false)) {
+            terminal.result(real ? "On people's data:" : "Demonstrations of methods, on easy tasks:");
+            terminal.result(format.formatted("recipe", "laptop time", "memory", real ? "" : "paper", "stages"));
+            RecipeFile.ALL.stream().filter(recipe -> recipe.hasSources() == real)
+                    .forEach(recipe -> terminal.result(format.formatted(recipe.name(),
+                            recipe.time().orElse("not measured"), recipe.memory(), recipe.gpus(), recipe.summary())));
+            terminal.result("");
+        }
+        terminal.result("Without a time, the memory is an estimate. docs/results.md shows what they learn."
                 + "\nStart one with hone recipe NAME, or hone recipe NAME --size paper.");
         return 0;
     }

@@ -24,10 +24,9 @@ record RecipeFile(String name, String summary, Optional<String> time, String mem
             "instruct-gpt", Advice::writeRankings, "safe-rlhf", Advice::writeComparisons);
 
     /** Recipes that make their data from published files. */
-    private static final Map<String, Sources> SOURCES = Map.of("restaurants",
-            new Sources(Restaurants.FILES, Restaurants::write));
-
-    private record Sources(List<PublishedFile> files, BiConsumer<Path, Path> writer) {}
+    private static final Map<String, PublishedData> SOURCES = Map.of("restaurants", Restaurants.DATA, "safety",
+            XsTest.DATA, "harmless", HarmlessDialogues.DATA, "commongen", CommonGen.DATA, "chinese",
+            PhoneComments.DATA);
 
     enum Size {
         LAPTOP, PAPER
@@ -46,11 +45,12 @@ record RecipeFile(String name, String summary, Optional<String> time, String mem
      */
     void writeData(Path parent, Optional<Path> sources, Consumer<String> notes) {
         Path folder = parent.resolve(name + "-data");
-        Sources published = SOURCES.get(name);
+        PublishedData published = SOURCES.get(name);
+        if (published != null) { published.describe(notes); }
         Consumer<Path> writer = published == null
                 ? DATA.get(name)
-                : place -> PublishedFile.use(published.files, sources,
-                        parent.resolve(name + "-sources.tmp"), notes, files -> published.writer.accept(files, place));
+                : place -> PublishedFile.use(published.files(), sources,
+                        parent.resolve(name + "-sources.tmp"), notes, files -> published.writer().accept(files, place));
         if (writer == null || Files.exists(folder, LinkOption.NOFOLLOW_LINKS)) { return; }
         Path unfinished = parent.resolve(name + "-data.tmp");
         writer.accept(unfinished);

@@ -1,33 +1,28 @@
 package dev.hone.cli.recipe;
 
 import module java.base;
-import dev.hone.config.ConfigReader;
 import dev.hone.pipeline.io.Results;
 import dev.hone.pipeline.rlhf.Preferences;
 import dev.hone.pipeline.rlhf.StageRows;
 import dev.hone.text.data.Passage;
 import dev.hone.text.data.Sample;
-import dev.hone.text.data.file.DataFiles;
 import dev.hone.text.data.file.Row;
-import dev.hone.text.data.file.RowReader;
-import dev.hone.train.data.HeldOutPrompts;
-import dev.hone.train.data.RowGroups;
-import dev.hone.train.settings.DataSettings;
 
 /**
- * The data of the recipe {@code restaurants}: descriptions of restaurants from the E2E data set (Novikova, Dušek and
- * Rieser, arXiv 1706.09254; CC BY-SA 4.0), and people's ratings of the systems in its challenge (Dušek,
- * Novikova and Rieser, arXiv 1901.07931). The columns about the raters are never written.
+ * The data of the recipe {@code restaurants}: descriptions of restaurants, and people's ratings of generated ones. The
+ * columns about the raters are never written.
  */
 final class Restaurants {
-    private static final String AUTHORS = "https://raw.githubusercontent.com/tuetschek/";
-    private static final PublishedFile DESCRIPTIONS = new PublishedFile(
-            URI.create(AUTHORS + "e2e-dataset/ab0d967dd5729ce455ef14ba9ffafc456a335264/devset.csv"),
+    private static final PublishedFile DESCRIPTIONS = PublishedFile.onGitHub(
+            "tuetschek/e2e-dataset/ab0d967dd5729ce455ef14ba9ffafc456a335264/devset.csv",
             "fc26b78cdb849c80545f513b223d1e051138b43882eeb79e3eb153e689c864f9");
-    private static final PublishedFile RATINGS = new PublishedFile(
-            URI.create(AUTHORS + "e2e-eval/412dcfd59a6152161228077b351ec8eeed2b439e/human_ratings/quality.csv"),
+    private static final PublishedFile RATINGS = PublishedFile.onGitHub(
+            "tuetschek/e2e-eval/412dcfd59a6152161228077b351ec8eeed2b439e/human_ratings/quality.csv",
             "677bf7e1580ff83959edcef5a04364fd2266843ddf9d536946b6eeea365f4fea");
-    static final List<PublishedFile> FILES = List.of(DESCRIPTIONS, RATINGS);
+    static final PublishedData DATA = new PublishedData(List.of(DESCRIPTIONS, RATINGS),
+            "E2E, by Novikova, Dušek and Rieser, arXiv 1706.09254; the ratings are from their arXiv 1901.07931",
+            "CC BY-SA 4.0 for the descriptions. Cite the second paper if you use the ratings", Optional.empty(),
+            Restaurants::write);
 
     private static final int DEMONSTRATIONS = 600;
     private static final int PAIRS = 1000;
@@ -42,23 +37,20 @@ final class Restaurants {
     private Restaurants() {}
 
     /** Writes the rows of the stages, and test prompts that none of them has. */
-    static void write(Path sources, Path folder) {
+    private static void write(Path sources, Path folder) {
         RecipeRows draws = new RecipeRows(folder);
         Set<Sample> rated = new LinkedHashSet<>();
-        read(sources.resolve(RATINGS.name()), row -> rated.addAll(pairs(row)));
+        RATINGS.read(sources, row -> rated.addAll(pairs(row)));
         List<Passage> prompts = rated.stream().map(Sample::prompt).distinct().toList();
         List<Passage> test = draws.sample(prompts, Math.min(TEST_PROMPTS, prompts.size() / 4));
-        draws.write("test", test, test.size(),
+        draws.writeAll("test", test,
                 prompt -> Results.row("prompt", prompt.text(), "check", RestaurantCheck.of(prompt.text())));
 
         List<Sample> written = new ArrayList<>();
-        read(sources.resolve(DESCRIPTIONS.name()),
-                row -> written
-                        .add(new Sample(prompt(row), List.of(Passage.assistant(row.text("ref").strip())), Map.of())));
+        DESCRIPTIONS.read(sources, row -> written
+                .add(new Sample(prompt(row), List.of(Passage.assistant(row.text("ref").strip())), Map.of())));
         List<Sample> pairs = draws.sample(without(rated, test), PAIRS);
-        DataSettings split = ConfigReader.record(DataSettings.class,
-                Map.of("data", List.of(RATINGS.name()), "eval_split", Math.min(HELD_OUT_PAIRS, pairs.size() / 5)));
-        StageRows rows = new StageRows(folder, RowGroups.NONE, new HeldOutPrompts(pairs, split));
+        StageRows rows = draws.forStages(pairs, HELD_OUT_PAIRS);
         rows.demonstrations(draws.sample(without(written, test), DEMONSTRATIONS), false);
         rows.preferences(new Preferences(pairs, pairs), Optional.empty());
     }
@@ -66,12 +58,6 @@ final class Restaurants {
     private static List<Sample> without(Collection<Sample> rows, List<Passage> prompts) {
         Set<Passage> excluded = Set.copyOf(prompts);
         return rows.stream().filter(row -> !excluded.contains(row.prompt())).toList();
-    }
-
-    private static void read(Path file, Consumer<Row> each) {
-        try (RowReader rows = DataFiles.open(file, false)) {
-            for (Optional<Row> row = rows.next(); row.isPresent(); row = rows.next()) { each.accept(row.get()); }
-        }
     }
 
     /** A line break separates the facts from their description. */

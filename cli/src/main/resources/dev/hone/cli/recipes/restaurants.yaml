@@ -1,5 +1,5 @@
 # RLHF on people's ratings: a model learns to describe a restaurant from a list of facts.
-# The stages have the settings that hone rlhf chooses for these rows. hone recipe writes the rows into restaurants-data.
+# These are the stages of hone rlhf, with a small encoder as reward_base. hone recipe writes the rows into restaurants-data.
 # Data: Novikova, Dušek and Rieser, arXiv 1706.09254 (CC BY-SA 4.0); Dušek, Novikova and Rieser, arXiv 1901.07931.
 out: runs/restaurants
 result: [grpo, sft]               # runs/restaurants/model is GRPO's model if that is better, otherwise that of SFT
@@ -20,6 +20,7 @@ stages:
     per_device_train_batch_size: 4
     num_train_epochs: 1
     warmup_ratio: 0.05
+    rehearsal_rows: 1             # the initial model's answers to general questions
     eval_split: 0.05
     verdict: false
   - command: sft                  # the answers that raters preferred
@@ -34,7 +35,7 @@ stages:
     per_device_train_batch_size: 4
     num_train_epochs: 1
     warmup_ratio: 0.05
-    update_share: auto
+    rehearsal_rows: 1
   - command: reward
     model: cross-encoder/ms-marco-MiniLM-L6-v2 # an encoder of 23M parameters
     data: restaurants-data/pairs.jsonl
@@ -64,11 +65,12 @@ stages:
     beta: 0.05
     outlier_penalty: 4            # keeps answers like those that the reward model knows
     stop_on_collapse: true
-    update_share: auto
+    rehearsal_rows: 4
+    verdict_answers: restaurants-data/preferred-held-out.jsonl
     ptx_data: restaurants-data/preferred.jsonl # keeps the details that the reward model ignores
     ptx_coef: 0.1
     ptx_batch_size: 4
-    eval_steps: 0.5
+    eval_steps: 24
     load_best_model_at_end: false
     logging_steps: 1
   - command: evaluate             # samples for new prompts, beside those of the SFT model

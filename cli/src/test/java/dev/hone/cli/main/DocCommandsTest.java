@@ -73,7 +73,8 @@ class DocCommandsTest {
     private static final Pattern FILE = Pattern.compile("[\\w./-]*(/[\\w./-]*|\\.(jsonl|yaml|json|csv|gz|java))");
 
     /** Names on the hub, which is one of this test's own, and what the pages call a reader's. */
-    private static final Pattern NAME = Pattern.compile("(HuggingFaceTB|sentence-transformers|your-name|org)/[^/]*");
+    private static final Pattern NAME = Pattern
+            .compile("(HuggingFaceTB|ibm-granite|sentence-transformers|your-name|org)/[^/]*");
 
     @TempDir
     Path folder;
@@ -92,6 +93,7 @@ class DocCommandsTest {
                 .getBytes(StandardCharsets.UTF_8)); // descriptions of tools are long
         model.put("chat_template.jinja", ChatTemplate.named("chatml").source().getBytes(StandardCharsets.UTF_8));
         hub.put("models/HuggingFaceTB/SmolLM2-135M-Instruct", HubServer.Access.ALL, model);
+        hub.put("models/ibm-granite/granite-4.0-350m", HubServer.Access.ALL, model);
         Map<String, byte[]> encoder = new HashMap<>();
         try (Stream<Path> files = Files.list(TinyEncoder.write(folder.resolve("encoder")))) {
             for (Path file : files.toList()) { encoder.put(file.getFileName().toString(), Files.readAllBytes(file)); }

@@ -66,13 +66,14 @@ class RecipeCommandTest {
     @ParameterizedTest
     @MethodSource("files")
     void runsTwoStepsOfEachStage(String name, Size size) throws IOException {
-        recipe(name).writeData(folder, Optional.of(RestaurantsTest.sources(folder)), note -> {});
+        recipe(name).writeData(folder, Optional.of(SourceFiles.write(folder)), note -> {});
         List<String> words = standIns.command(recipe(name).text(size), folder);
         Path file = Path.of(words.get(1));
         Files.writeString(file, Files.readString(file).replace(name + "-data/", folder.resolve(name + "-data") + "/"));
         words.addAll(List.of("--dtype=fp32", "--devices=1", "--sharding=none"));
-        if (recipe(name).hasSources()) {
-            words.addAll(List.of("--gate_accuracy=1e-9", "--fail_if_length_suffices=false", "--update_share=1"));
+        if (recipe(name).text(size).contains("fail_if_length_suffices")) {
+            words.addAll(List.of("--gate_accuracy=1e-9", "--fail_if_length_suffices=false",
+                    "--reward.max_steps=12", "--reward.learning_rate=3e-3"));
         }
         assertThat(succeeds(words).out().lines().filter(line -> line.contains(" ran ")))
                 .hasSameSizeAs(new PipelinePlan(file, Main.COMMANDS.stages()).stages());
@@ -205,5 +206,8 @@ class RecipeCommandTest {
     }
 
     @Test
-    void listsAllRecipes() { assertThat(Cli.run("recipe").out()).contains(names().toList()); }
+    void listsAllRecipesAndTheDemonstrationsLast() {
+        assertThat(Cli.run("recipe").out()).containsSubsequence(names().toList()).containsSubsequence("\nchinese",
+                "Demonstrations", "\nsentiment");
+    }
 }

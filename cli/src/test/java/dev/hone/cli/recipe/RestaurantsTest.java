@@ -23,31 +23,16 @@ class RestaurantsTest {
     @TempDir
     Path folder;
 
-    /** Writes files of our own with the columns of the published ones. */
-    static Path sources(Path folder) throws IOException {
-        Path sources = Files.createDirectories(folder.resolve("sources"));
-        Files.writeString(sources.resolve("devset.csv"), IntStream.range(0, 40)
-                .mapToObj(i -> "\"name[N%d], eatType[pub]\",N%d is a pub.\n".formatted(i, i))
-                .collect(Collectors.joining("", "mr,ref\n", "")));
-        Files.writeString(sources.resolve("quality.csv"), IntStream.range(0, 40)
-                .mapToObj(
-                        i -> "Nowhere,\"name[N%d], eatType[pub]\",N%d is a pub.,A pub.,A bar.,Extreme.,,100,90,75,111111,\n"
-                                .formatted(i, i))
-                .collect(Collectors.joining("",
-                        "_city,mr,ref1,ref2,ref3,ref4,ref5,quality1,quality2,quality3,quality4,quality5\n", "")));
-        return sources;
-    }
-
     @Test
     void theRowsHaveNoTestPromptNoExtremeRatingAndNothingAboutRaters() throws IOException {
         List<String> notes = new ArrayList<>();
-        RecipeFile.ALL.getFirst().writeData(folder, Optional.of(sources(folder)), notes::add);
+        RecipeFile.ALL.getFirst().writeData(folder, Optional.of(SourceFiles.write(folder)), notes::add);
 
         Path data = folder.resolve("restaurants-data");
         List<String> names = Results.rows(data.resolve("test.jsonl"), 100).stream()
                 .map(row -> row.path("prompt").asString().replaceFirst("(?s),.*", "")).toList();
         assertThat(names).hasSize(10);
-        assertThat(notes.getFirst()).contains("devset.csv differs from https://");
+        assertThat(notes).asString().contains("licence: CC BY-SA", "devset.csv differs from https://");
         assertThat(Results.rows(data.resolve("pairs.jsonl"), 100)).hasSize(24)
                 .allMatch(pair -> pair.path("rejected").toString().contains("A bar."));
         try (Stream<Path> files = Files.list(data)) {
