@@ -66,7 +66,7 @@ public record DataReport(Schema schema, Map<String, String> facts, Map<String, D
                 .mapToObj(i -> found.rows.get((int) ((long) i * (encoded.size() - 1) / Math.max(1, count - 1))))
                 .flatMap(row -> named(row, kind).stream())
                 .forEach(each -> found.rowViews.add(
-                        new Shown(each.getKey(), TokenView.of(each.getValue(), tokenizer))));
+                        new Shown(each.getKey(), TokenView.ofWholeCharacters(each.getValue(), tokenizer))));
         return new DataReport(dataset.schema(), found.facts, found.shares, found.lengths, found.rowViews,
                 found.warnings);
     }

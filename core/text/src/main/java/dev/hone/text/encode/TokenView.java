@@ -9,6 +9,7 @@ import dev.hone.text.tokenizer.Tokenizer;
 public record TokenView(List<Shown> tokens) {
     private static final int HEAD = 160;
     private static final int TAIL = 80;
+    private static final int MOST_JOINED = 8;
     private static final String LOSS = "\u001B[1;32m";
     private static final String NO_LOSS = "\u001B[2m";
     private static final String RESET = "\u001B[0m";
@@ -22,28 +23,49 @@ public record TokenView(List<Shown> tokens) {
      */
     public record Shown(String text, boolean trained) {}
 
-    /** The tokens of a row. */
-    public static TokenView of(Encoded row, Tokenizer tokenizer) {
+    /** One entry for each token of a row. */
+    public static TokenView of(Encoded row, Tokenizer tokenizer) { return of(row, tokenizer, 1); }
+
+    /** Joins the tokens that share a character. Otherwise nobody can read Chinese text. */
+    static TokenView ofWholeCharacters(Encoded row, Tokenizer tokenizer) { return of(row, tokenizer, MOST_JOINED); }
+
+    private static TokenView of(Encoded row, Tokenizer tokenizer, int mostJoined) {
         List<Shown> tokens = new ArrayList<>();
-        for (int i = 0; i < row.length(); i++) {
-            if (ImageTokens.isImage(row.ids()[i])) {
-                tokens.add(new Shown(TileIndex.tileAt(row.ids(), i)
+        int[] ids = row.ids();
+        for (int previous = 0, from = 0; from < ids.length;) {
+            int to = from + 1;
+            if (ImageTokens.isImage(ids[from])) {
+                tokens.add(new Shown(TileIndex.tileAt(ids, from)
                         .map(tile -> "[" + tile.grid().tokens() + " image tokens]").orElse(""), false));
             } else {
-                tokens.add(new Shown(text(row.ids(), i, tokenizer), row.weight()[i] > 0));
+                String text = tokenizer.vocabulary().token(ids[from]).orElse("<" + ids[from] + ">");
+                for (int end = to; end <= Math.min(from + mostJoined, ids.length)
+                        && isText(ids[end - 1], tokenizer); end++) {
+                    Optional<String> added = added(ids, previous, from, end, tokenizer);
+                    if (added.isPresent()) {
+                        text = added.get();
+                        to = end;
+                        break;
+                    }
+                }
+                tokens.add(new Shown(text, row.weight()[to - 1] > 0));
             }
+            previous = from;
+            from = to;
         }
         return new TokenView(tokens);
     }
 
-    /** The text that a token adds after the previous one, because some decoders remove the blank of a single token. */
-    private static String text(int[] ids, int at, Tokenizer tokenizer) {
-        String raw = tokenizer.vocabulary().token(ids[at]).orElse("<" + ids[at] + ">");
-        if (tokenizer.vocabulary().isSpecial(ids[at])) { return raw; }
-        String before = at == 0 ? "" : tokenizer.decode(new int[]{ids[at - 1]});
-        String both = tokenizer.decode(at == 0 ? new int[]{ids[at]} : new int[]{ids[at - 1], ids[at]});
+    private static boolean isText(int id, Tokenizer tokenizer) {
+        return !ImageTokens.isImage(id) && !tokenizer.vocabulary().isSpecial(id);
+    }
+
+    /** The text that some tokens add after the previous ones, because some decoders remove a leading blank. */
+    private static Optional<String> added(int[] ids, int previous, int from, int to, Tokenizer tokenizer) {
+        String before = previous == from ? "" : tokenizer.decode(Arrays.copyOfRange(ids, previous, from));
+        String both = tokenizer.decode(Arrays.copyOfRange(ids, previous, to));
         boolean clear = both.startsWith(before) && both.length() > before.length() && both.indexOf('\uFFFD') < 0;
-        return clear ? both.substring(before.length()) : raw;
+        return clear ? Optional.of(both.substring(before.length())) : Optional.empty();
     }
 
     /**

@@ -49,6 +49,13 @@ class DataReportTest {
     }
 
     @Test
+    void tokensThatShareACharacterAreJoined() {
+        DataReport report = report(good(), EncodeOptions.of(LossMode.ASSISTANT_ONLY, 1000),
+                Sample.dialogue(Message.user("Hi"), Message.assistant("屏幕很好 😀")));
+        assertThat(report.render(false).replace("|", "")).contains("屏幕很好 😀");
+    }
+
+    @Test
     void dataThatNeverEndsATurnIsSaid() {
         TestRenderer endless = new TestRenderer("", TestRenderer.Marks.WITH_END);
         DataReport report = report(endless, EncodeOptions.of(LossMode.ASSISTANT_ONLY, 1000), SHORT, SHORT);
