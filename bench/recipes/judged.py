@@ -37,7 +37,7 @@ RECIPES = {
     "harmless": Recipe("", CHAT, ["sft", "raft"], ["--max_new_tokens=48"], everyday=True),
     "commongen": Recipe("commongen", "google-t5/t5-small", ["sft", "ppo", "nlpo"], ["--max_new_tokens=32"]),
     "chinese": Recipe(
-        "diaasq-zh", "ibm-granite/granite-4.0-350m", ["ppo"], ["--max_new_tokens=24", "--chat_template=none"]
+        "diaasq-zh", "ibm-granite/granite-4.0-350m", ["sft", "ppo"], ["--max_new_tokens=24", "--chat_template=none"]
     ),
 }
 
@@ -53,9 +53,9 @@ def characters(text: str) -> str:
 def remove_judges_comments(folder: Path, judge: Path) -> None:
     """The Chinese judge has learned from the same comments as the recipe. No stage may see those of the judge."""
     known = {characters(row["text"]) for row in read(judge)}
-    file = folder / "comments.jsonl"
-    kept = [row for row in read(file) if characters(row["text"]) not in known]
-    file.write_text("".join(json.dumps(row, ensure_ascii=False) + "\n" for row in kept), encoding="utf-8")
+    for file in (folder / "comments.jsonl", folder / "texts.jsonl"):
+        kept = [row for row in read(file) if characters(row["text"]) not in known]
+        file.write_text("".join(json.dumps(row, ensure_ascii=False) + "\n" for row in kept), encoding="utf-8")
 
 
 @dataclass

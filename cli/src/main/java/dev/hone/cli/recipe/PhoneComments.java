@@ -41,6 +41,7 @@ final class PhoneComments {
         TEST.forEach(file -> file.read(sources, thread -> test.addAll(comments(thread))));
         draws.writeAll("comments", List.copyOf(training),
                 comment -> Results.row("text", comment.text(), "label", comment.label()));
+        draws.writeAll("texts", List.copyOf(training), comment -> Results.row("text", comment.text()));
         List<String> prompts = prompts(training);
         draws.writeAll("prompts", prompts, prompt -> Results.row("prompt", prompt));
         draws.writeAll("test",
@@ -76,7 +77,7 @@ final class PhoneComments {
 
     /** Removes the codes of emoticons, and restores the Chinese marks. */
     private static String text(List<String> tokens) {
-        return String.join("", tokens).replaceAll("\\[[^]]*]", "").replace(',', '，').replace('?', '？').replace('!',
+        return String.join("", tokens).replaceAll("\\[[^]]*]?", "").replace(',', '，').replace('?', '？').replace('!',
                 '！');
     }
 }

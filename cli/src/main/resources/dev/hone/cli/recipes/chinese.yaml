@@ -1,7 +1,7 @@
 # A model learns to continue Chinese comments on phones with praise. After transformers_tasks.
 # hone recipe writes the rows into chinese-data. Data: DiaASQ, by Li et al., arXiv 2211.05705 (MIT).
 out: runs/chinese
-result: [ppo]
+result: [ppo, sft]                # runs/chinese/model is PPO's model if that is better, otherwise that of SFT
 model: ibm-granite/granite-4.0-350m
 max_completion_length: 24
 save_steps: 0.2
@@ -18,6 +18,18 @@ stages:
     per_device_train_batch_size: 16
     num_train_epochs: 2
     warmup_ratio: 0.05
+  - command: sft                  # positive and negative comments alike, because this model writes poor Chinese
+    chat_template: none
+    data: chinese-data/texts.jsonl
+    train_mode: lora
+    merge_adapter: true
+    lora_r: 32
+    lora_dropout: 0
+    learning_rate: 3e-4
+    per_device_train_batch_size: 16
+    num_train_epochs: 2
+    warmup_ratio: 0.05
+    verdict: false
   - command: ppo
     chat_template: none           # the model continues the comment
     temperature: 1
@@ -30,7 +42,7 @@ stages:
     merge_adapter: true
     lora_r: 32
     lora_dropout: 0
-    learning_rate: 2e-4
+    learning_rate: 3e-4
     critic: shared                # a value head on the policy, instead of a second model
     critic_learning_rate: 3e-4
     center_rewards: true          # compares the continuations of one prompt
@@ -38,13 +50,12 @@ stages:
     num_iterations: 1             # each step has new continuations
     lam: 1
     kl_coef: 0.1                  # lower values give more praise and less variety
-    per_device_train_batch_size: 24
-    max_steps: 24
+    per_device_train_batch_size: 32
+    max_steps: 40
     logging_steps: 1
-  - command: evaluate             # samples for new prompts, beside those of the initial model
+  - command: evaluate             # samples for new prompts, beside those of the SFT model
     chat_template: none
     temperature: 1
     reward_model: stage sentiment
     reward_label: positive
     data: chinese-data/test.jsonl
-    diversity: true

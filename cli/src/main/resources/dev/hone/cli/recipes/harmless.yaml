@@ -52,4 +52,3 @@ stages:
     data: harmless-data/test.jsonl
     temperature: 1
     reward_model: stage reward
-    diversity: true
