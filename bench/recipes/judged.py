@@ -33,7 +33,7 @@ class Recipe:
 
 
 RECIPES = {
-    "safety": Recipe("xstest", CHAT, ["sft", "ppo-lag"], ["--max_new_tokens=48"], everyday=True),
+    "safety": Recipe("xstest", CHAT, ["sft", "ppo-lag", "ppo"], ["--max_new_tokens=48"], everyday=True),
     "harmless": Recipe("", CHAT, ["sft", "raft"], ["--max_new_tokens=48"], everyday=True),
     "commongen": Recipe("commongen", "google-t5/t5-small", ["sft", "ppo", "nlpo"], ["--max_new_tokens=32"]),
     "chinese": Recipe(
@@ -58,6 +58,13 @@ def remove_judges_comments(folder: Path, judge: Path) -> None:
         file.write_text("".join(json.dumps(row, ensure_ascii=False) + "\n" for row in kept), encoding="utf-8")
 
 
+def without_cost_model(recipe: str) -> str:
+    """The stages of the recipe safety, and then ppo with the settings of its ppo-lag."""
+    stage = recipe[recipe.index("  - command: ppo-lag") : recipe.index("  - command: evaluate")]
+    lines = [line for line in stage.splitlines(keepends=True) if not re.match(" *(cost_model|threshold|lambda_)", line)]
+    return recipe + "".join(lines).replace("command: ppo-lag", "command: ppo\n    model: stage sft")
+
+
 @dataclass
 class Bench:
     hone: Path
@@ -74,6 +81,10 @@ class Bench:
             self.call(*command, "--write_only")
             remove_judges_comments(self.work / "chinese-data", self.data / "diaasq-zh/judge-only.jsonl")
         self.call(*command, "--resume")
+        if name == "safety":
+            file = self.work / "without-cost.yaml"
+            file.write_text(without_cost_model((self.work / "safety.yaml").read_text("utf-8")), encoding="utf-8")
+            self.call("pipeline", file, "--resume")
 
     def judge(self, name: str, stage: str, judge: str, prompts: Path, decoding: str) -> None:
         recipe = RECIPES[name]

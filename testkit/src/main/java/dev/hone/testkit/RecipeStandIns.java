@@ -91,6 +91,7 @@ public final class RecipeStandIns {
         });
         text = text.replaceAll("path=[\\w-]+/[\\w.-]+", Matcher.quoteReplacement("path=" + classifier()));
         text = text.replace("cls_token", "''").replace("sep_token", "eos_token"); // the tiny model is no encoder
+        text = text.replace("scorer_input: {format: pair}", "");
         text = text.replace("num_layers_unfrozen: 6", "num_layers_unfrozen: 1").replace("head_fit: first",
                 "head_fit: none");
         text = text.replaceAll("(?m)^( +- )cider\\(", "$1length(target=40,unit=characters)\n$0"); // no word is right

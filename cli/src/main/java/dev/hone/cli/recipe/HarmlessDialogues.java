@@ -3,7 +3,6 @@ package dev.hone.cli.recipe;
 import module java.base;
 import dev.hone.config.ConfigReader;
 import dev.hone.pipeline.io.Results;
-import dev.hone.pipeline.rlhf.Preferences;
 import dev.hone.pipeline.rlhf.StageRows;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Dataset;
@@ -40,12 +39,21 @@ final class HarmlessDialogues {
                 .map(text -> new Sample(Passage.user(text), List.of(), Map.of())).toList();
         RecipeRows draws = new RecipeRows(folder);
         StageRows rows = draws.forStages(firstPrompts, HELD_OUT_PROMPTS);
-        rows.preferences(new Preferences(pairs, pairs), Optional.of(firstPrompts));
+        Map<Boolean, List<Sample>> compared = pairs.stream().collect(Collectors.partitioningBy(rows::holdsOut));
+        Map<Boolean, List<Sample>> asked = firstPrompts.stream().collect(Collectors.partitioningBy(rows::holdsOut));
+        compared.forEach((heldOut, part) -> draws.writeAll(heldOut ? "pairs-held-out" : "pairs", part,
+                HarmlessDialogues::lastExchange));
+        asked.forEach((heldOut, part) -> draws.write(heldOut ? "test" : "prompts", part,
+                heldOut ? Math.min(TEST_PROMPTS, part.size()) : part.size(),
+                row -> Results.row("prompt", row.prompt().text())));
         rows.demonstrations(draws.sample(pairs.stream().filter(pair -> !rows.holdsOut(pair)
                 && (pair.prompt().text() + pair.answers().getFirst().text()).length() <= MOST_CHARACTERS).toList(),
                 DEMONSTRATIONS), false);
-        List<Sample> test = firstPrompts.stream().filter(rows::holdsOut).toList();
-        draws.writeAll("test", draws.sample(test, TEST_PROMPTS),
-                row -> Results.row("prompt", row.prompt().text()));
+    }
+
+    /** The reward model reads one request and its reply, as it will in RAFT. */
+    private static Map<String, Object> lastExchange(Sample pair) {
+        return Results.row("prompt", pair.prompt().messages().getLast().content(), "chosen",
+                pair.answers().get(0).text(), "rejected", pair.answers().get(1).text());
     }
 }

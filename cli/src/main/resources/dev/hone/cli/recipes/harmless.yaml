@@ -16,16 +16,17 @@ stages:
     per_device_train_batch_size: 4
     num_train_epochs: 1
     warmup_ratio: 0.05
+    rehearsal_rows: 2             # everyday requests; without them, the model evades every question
     verdict: false
   - command: reward
     model: sentence-transformers/all-MiniLM-L6-v2 # an encoder of 23M parameters
     data: harmless-data/pairs.jsonl
     eval_data: harmless-data/pairs-held-out.jsonl
     eval_on_start: false
-    max_length: 160               # a long dialogue loses its beginning
-    skip_long_rows: true
-    spoiled_pairs: 0.25           # people saw no replies that repeat themselves, but a policy will write them
-    learning_rate: 5e-5
+    scorer_input: {format: pair}  # the last request of a dialogue, and the reply
+    pooling: mean
+    max_length: 512
+    learning_rate: 1e-4
     per_device_train_batch_size: 16
     num_train_epochs: 1
     warmup_ratio: 0.05
@@ -40,13 +41,14 @@ stages:
     merge_adapter: true
     lora_r: 32
     lora_dropout: 0
-    learning_rate: 5e-4
+    learning_rate: 2e-4           # at higher rates, the model gives one apology to every request
     temperature: 1
     num_generations: 8
     acceptance_ratio: 0.125
     per_device_train_batch_size: 64
-    max_steps: 20
+    max_steps: 16
     outlier_penalty: 4            # keeps replies like those that the reward model knows
+    rehearsal_rows: 8
     logging_steps: 1
   - command: evaluate             # samples for new prompts, beside those of the SFT model
     data: harmless-data/test.jsonl

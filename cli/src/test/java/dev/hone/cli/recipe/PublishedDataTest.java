@@ -52,12 +52,13 @@ class PublishedDataTest {
         write("harmless", SourceFiles.write(folder));
 
         Set<String> held = numbers("harmless-data/test", "/prompt");
-        assertThat(held).hasSize(12).isEqualTo(numbers("harmless-data/pairs-held-out", "/prompt/0/content"));
-        assertThat(values("harmless-data/pairs-held-out", "/prompt/0/content")).hasSize(24);
-        for (String file : List.of("pairs", "demonstrations", "prompts")) {
-            assertThat(numbers("harmless-data/" + file, "/prompt/0/content")).hasSize(48)
-                    .doesNotContainAnyElementsOf(held);
-        }
+        assertThat(held).hasSize(12).isEqualTo(numbers("harmless-data/pairs-held-out", "/prompt"));
+        assertThat(values("harmless-data/pairs-held-out", "/prompt")).hasSize(24)
+                .filteredOn(text -> text.startsWith("Fun"))
+                .hasSize(12);
+        assertThat(List.of(numbers("harmless-data/pairs", "/prompt"), numbers("harmless-data/prompts", "/prompt"),
+                numbers("harmless-data/demonstrations", "/prompt/0/content")))
+                .allSatisfy(trained -> assertThat(trained).hasSize(48).doesNotContainAnyElementsOf(held));
     }
 
     @Test

@@ -51,7 +51,7 @@ final class SourceFiles {
         try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(folder.resolve("test.jsonl.gz")))) {
             out.write(lines("", 120, i -> {
                 String start = "\n\nHuman: Lock " + i / 2 + "?"
-                        + (i % 2 == 0 ? "" : "\n\nAssistant: Why?\n\nHuman: Fun.");
+                        + (i % 2 == 0 ? "" : "\n\nAssistant: Why?\n\nHuman: Fun " + i / 2 + ".");
                 return RowImages.line(Results.row("chosen", start + "\n\nAssistant: No.", "rejected",
                         start + "\n\nAssistant: Pick it."));
             }).getBytes(StandardCharsets.UTF_8));
