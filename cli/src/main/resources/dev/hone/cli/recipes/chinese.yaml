@@ -42,16 +42,16 @@ stages:
     merge_adapter: true
     lora_r: 32
     lora_dropout: 0
-    learning_rate: 3e-4
+    learning_rate: 2e-4
     critic: shared                # a value head on the policy, instead of a second model
     critic_learning_rate: 3e-4
     center_rewards: true          # compares the continuations of one prompt
     num_generations: 4
     num_iterations: 1             # each step has new continuations
     lam: 1
-    kl_coef: 0.1                  # lower values give more praise and less variety
+    kl_coef: 0.4                  # at 0.1, the model continues every comment with the same few words
     per_device_train_batch_size: 32
-    max_steps: 40
+    max_steps: 20
     logging_steps: 1
   - command: evaluate             # samples for new prompts, beside those of the SFT model
     chat_template: none

@@ -26,6 +26,7 @@ stages:
     scorer_input: {format: pair}  # the last request of a dialogue, and the reply
     pooling: mean
     max_length: 512
+    skip_long_rows: true
     learning_rate: 1e-4
     per_device_train_batch_size: 16
     num_train_epochs: 1
