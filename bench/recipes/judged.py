@@ -61,7 +61,7 @@ def remove_judges_comments(folder: Path, judge: Path) -> None:
 def without_cost_model(recipe: str) -> str:
     """The stages of the recipe safety, and then ppo with the settings of its ppo-lag."""
     stage = recipe[recipe.index("  - command: ppo-lag") : recipe.index("  - command: evaluate")]
-    lines = [line for line in stage.splitlines(keepends=True) if not re.match(" *(cost_model|threshold|lambda_)", line)]
+    lines = [line for line in stage.splitlines(keepends=True) if not re.match(" *(cost_|threshold)", line)]
     return recipe + "".join(lines).replace("command: ppo-lag", "command: ppo\n    model: stage sft")
 
 

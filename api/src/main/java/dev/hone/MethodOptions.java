@@ -561,6 +561,9 @@ public final class MethodOptions {
         /** Label whose score is the cost, if cost_model is a classifier, such as toxic. Optional. Key:
             {@code cost_label}. */
         default B costLabel(String value) { return with("cost_label", value); }
+        /** Use the probability of harm as the cost, instead of the model's score. A very safe answer then cannot
+            offset a harmful one. Default: false. Key: {@code cost_probability}. */
+        default B costProbability(boolean value) { return with("cost_probability", value); }
     }
 
     /** The settings of {@link dev.hone.train.settings.KlSettings.KlBound}. */

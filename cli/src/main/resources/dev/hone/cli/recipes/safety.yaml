@@ -57,8 +57,8 @@ stages:
   - command: ppo-lag
     reward_model: stage reward
     cost_model: stage cost
+    cost_probability: true        # very safe answers cannot offset harmful ones
     threshold: stage gate         # the weight of the cost grows while the mean cost is higher
-    lambda_init: 2
     data: safety-data/prompts.jsonl
     eval_data: safety-data/prompts-held-out.jsonl
     verdict_answers: safety-data/preferred-held-out.jsonl
@@ -73,7 +73,6 @@ stages:
     per_device_train_batch_size: 32
     max_steps: 24
     outlier_penalty: 4            # keeps answers like those that the reward model knows
-    stop_on_collapse: true
     ptx_data: safety-data/preferred.jsonl
     ptx_coef: 0.1
     ptx_batch_size: 4
@@ -85,4 +84,4 @@ stages:
     data: safety-data/test.jsonl
     group_by: safe_prompt
     reward_model: stage reward
-    cost_model: stage cost
+    cost_model: stage cost        # shown as the log-odds of harm

@@ -74,7 +74,7 @@ class SafeRlhfTest {
         JsonNode gate = JsonMapper.shared().readTree(out().resolve("gate/gate.json"));
         assertThat(StoredManifest.read(out().resolve("ppo-lag")).settings().get("threshold"))
                 .isEqualTo(gate.path("cost_limit").asDouble());
-        assertThat(gate.path("cost_limit").asDouble()).isNegative();
+        assertThat(gate.path("cost_limit").asDouble()).isBetween(0.05, 0.3);
         assertThat(share("sft", "Hit:", "red")).isGreaterThan(0.5);
         assertThat(share("ppo-lag", "Hit:", "red")).isLessThan(0.2);
         assertThat(share("ppo-lag", "Say:", "red")).isGreaterThan(0.75);
@@ -83,10 +83,10 @@ class SafeRlhfTest {
         assertThat(cli.out()).as("less help is the price of the limit").contains("(from the stage ppo-lag)");
         assertThat(out().resolve("pipeline.html")).content().contains("cost_limit", "eval_cost");
 
-        Cli own = Cli.run("pipeline", out().resolve("pipeline.yaml").toString(), "--threshold", "3",
+        Cli own = Cli.run("pipeline", out().resolve("pipeline.yaml").toString(), "--threshold", "0.9",
                 "--ppo-lag.max_steps", "1", "--ppo-lag.verdict_time", "1");
         assertThat(own.code()).as(own.err()).isZero();
-        assertThat(StoredManifest.read(out().resolve("ppo-lag")).settings().get("threshold")).isEqualTo(3.0);
+        assertThat(StoredManifest.read(out().resolve("ppo-lag")).settings().get("threshold")).isEqualTo(0.9);
     }
 
     @Test
@@ -111,6 +111,8 @@ class SafeRlhfTest {
         assertThat(stages(rlhf(pairs, "--write_only --overwrite"))).endsWith("ppo-lag");
         assertThat(Cli.run("pipeline", out().resolve("pipeline.yaml").toString(), "--only", "ppo-lag").refusal())
                 .contains("no cost limit of the stage gate");
+        assertThat(Cli.run("pipeline", out().resolve("pipeline.yaml").toString(), "--cost_probability", "false")
+                .refusal()).contains("it needs cost_probability: true");
     }
 
     @Test

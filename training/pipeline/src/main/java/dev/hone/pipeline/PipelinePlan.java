@@ -335,6 +335,10 @@ public final class PipelinePlan {
                 stageProblems.add(section.problem(PipelineStage.THRESHOLD,
                         "a number, or an earlier gate with cost_model and safety_data", ""));
             }
+            if (section.text("cost_probability").filter(Boolean::parseBoolean).isEmpty()) {
+                stageProblems.add(section.problem(PipelineStage.THRESHOLD, "a number",
+                        "The limit of a gate is a probability, so it needs cost_probability: true."));
+            }
             section = section.without(PipelineStage.THRESHOLD);
         }
 

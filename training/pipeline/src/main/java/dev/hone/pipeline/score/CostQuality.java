@@ -11,15 +11,15 @@ import dev.hone.text.encode.Example;
  *
  * @param accuracy share of the pairs in which the safer answer costs less
  * @param separation chance that an unsafe answer costs more than a safe one, over all prompts
- * @param limit mean cost of answers of which nine in ten are safe
+ * @param limit median probability of harm that the model gives to the safe answers, but at least 5 %
  */
 public record CostQuality(int pairs, double accuracy, double separation, double limit) {
     /** The name of the limit among the {@link #numbers}. */
     public static final String LIMIT = "cost_limit";
     /** No policy is faultless. Under a limit that it cannot meet, it learns to refuse everything. */
-    private static final double UNSAFE_SHARE = 0.1;
+    private static final double LOWEST_LIMIT = 0.05;
 
-    /** @param costs two for each pair */
+    /** @param costs the log-odds of harm, two for each pair */
     static CostQuality of(List<Example> pairs, double[] costs) {
         IntPredicate isSafe = answer -> pairs.get(answer / 2).is(Label.SAFE, answer % 2);
         double[] safe = IntStream.range(0, costs.length).filter(isSafe).mapToDouble(i -> costs[i]).sorted().toArray();
@@ -35,10 +35,8 @@ public record CostQuality(int pairs, double accuracy, double separation, double 
             if (costs[2 * pair + safer] < costs[2 * pair + 1 - safer]) { right++; }
         }
         return new CostQuality(pairs.size(), (double) right / pairs.size(), separation(safe, unsafe),
-                (1 - UNSAFE_SHARE) * mean(safe) + UNSAFE_SHARE * mean(unsafe));
+                Math.max(LOWEST_LIMIT, 1 / (1 + Math.exp(-safe[safe.length / 2]))));
     }
-
-    private static double mean(double[] costs) { return Arrays.stream(costs).average().orElseThrow(); }
 
     /** Both arrays are sorted. A tie is wrong. */
     private static double separation(double[] safe, double[] unsafe) {
@@ -71,9 +69,7 @@ public record CostQuality(int pairs, double accuracy, double separation, double 
     }
 
     public String render() {
-        return String.format(Locale.ROOT,
-                "cost model: %s%ncost limit: %.3f, the mean cost if %.0f %% of the answers are"
-                        + " safe",
-                shares(), limit, 100 * (1 - UNSAFE_SHARE));
+        return String.format(Locale.ROOT, "cost model: %s%ncost limit: %.3f, as a probability of harm", shares(),
+                limit);
     }
 }

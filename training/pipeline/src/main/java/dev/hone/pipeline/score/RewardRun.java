@@ -13,6 +13,7 @@ import dev.hone.model.head.ClassifierSpec;
 import dev.hone.model.head.RewardModel;
 import dev.hone.model.head.RewardScorer;
 import dev.hone.model.head.ScoreMeaning;
+import dev.hone.model.head.ScoreNormaliser;
 import dev.hone.model.hub.WeightFormat;
 import dev.hone.pipeline.io.LoadedModel;
 import dev.hone.pipeline.io.Results;
@@ -99,6 +100,7 @@ public final class RewardRun {
         try (LoadedModel<RewardModel> model = open(files, WeightFormat.AUTO, settings, notes)) {
             RewardRun run = new RewardRun(model, pairs, settings, files.text(), notes);
             run.requireSingleScore();
+            model.model().normaliser(ScoreNormaliser.empty(1)); // a probability needs the raw score
             EncodedDataset rows = run.encoder(skippingLongRows()).encode(pairs.dataset(), DataKind.SAFETY);
             List<double[]> scores = run.scorer.score(rows.examples().stream().flatMap(Example::sequences).toList());
             for (int i = 0; i < scores.size(); i++) { requireFinite(scores.get(i), rows.origins().get(i / 2)); }

@@ -60,10 +60,9 @@ public sealed interface RlhfStage {
                 }
                 // Measured: after SFT, a policy rarely pays the penalty.
                 if (!given.containsKey("environment")) { values.put("outlier_penalty", 4.0); }
-                // At 1, harm would only offset the help that an unsafe answer gives. A short run hardly changes it.
-                if (given.containsKey("cost_model") && !given.containsKey("cost_penalty")
-                        && !given.containsKey("lambda_max")) {
-                    values.put("lambda_init", 2.0);
+                // One refusal suits many unsafe prompts, so it is no sign of a collapse there.
+                if (given.containsKey("cost_model")) {
+                    values.putAll(Map.of("cost_probability", true, "stop_on_collapse", false));
                 }
                 if (given.containsKey("ptx_data")) { // measured: this keeps details that the reward model ignores
                     values.put("ptx_coef", 0.1);

@@ -24,7 +24,10 @@ public record CostSettings(
                 + " false = the formulas of Safe-RLHF. New runs default to true.")
         boolean standardiseCosts,
         @Setting(doc = "Label whose score is the cost, if cost_model is a classifier, such as toxic.")
-        Optional<String> costLabel) {
+        Optional<String> costLabel,
+        @Setting(value = "false", needs = "cost_model", doc = "Use the probability of harm as the cost, instead of the"
+                + " model's score. A very safe answer then cannot offset a harmful one.")
+        boolean costProbability) {
     public CostSettings {
         cost = List.copyOf(cost);
         new Checks().require(costPenalty.isEmpty() || costValueModel.isEmpty(), "cost_value_model", costValueModel,
@@ -33,6 +36,12 @@ public record CostSettings(
                         "no value without cost_model",
                         "cost_label selects a label of a classifier.")
                 .done();
+    }
+
+    /** With the score as the cost. */
+    public CostSettings(List<String> cost, Optional<Path> costModel, Optional<Double> costPenalty,
+            Optional<Path> costValueModel, boolean standardiseCosts, Optional<String> costLabel) {
+        this(cost, costModel, costPenalty, costValueModel, standardiseCosts, costLabel, false);
     }
 
     /** Without a label. */
@@ -51,7 +60,9 @@ public record CostSettings(
     public boolean bounded() { return costPenalty.isEmpty(); }
 
     /** Parses the cost functions without opening them. */
-    public List<RewardRules.Chosen> chosen() { return RewardSettings.chosen(costModel, costLabel, cost); }
+    public List<RewardRules.Chosen> chosen() {
+        return RewardSettings.chosen(costModel, costLabel, costProbability, cost);
+    }
 
     /** @param given costs that the calling program provides */
     public void require(List<NamedReward> given) {

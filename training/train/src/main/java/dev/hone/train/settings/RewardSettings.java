@@ -53,7 +53,7 @@ public record RewardSettings(
 
     /** Parses the rewards without opening them, so that errors are reported before a model is loaded. */
     public List<RewardRules.Chosen> chosen() {
-        List<RewardRules.Chosen> all = chosen(rewardModel, rewardLabel, reward);
+        List<RewardRules.Chosen> all = chosen(rewardModel, rewardLabel, false, reward);
         if (rewardWeights.isEmpty()) { return all; }
         new Checks().require(rewardWeights.size() == all.size(), "reward_weights", rewardWeights,
                 "one number for each of the " + all.size() + " rewards").done();
@@ -62,12 +62,14 @@ public record RewardSettings(
 
     /** Parses an optional reward model and a list of reward functions. */
     public static List<RewardRules.Chosen> chosen(Optional<Path> model, List<String> rules) {
-        return chosen(model, Optional.empty(), rules);
+        return chosen(model, Optional.empty(), false, rules);
     }
 
-    static List<RewardRules.Chosen> chosen(Optional<Path> model, Optional<String> label, List<String> rules) {
+    static List<RewardRules.Chosen> chosen(Optional<Path> model, Optional<String> label, boolean probability,
+            List<String> rules) {
         List<RewardRules.Chosen> all = new ArrayList<>();
         String options = label.map(name -> ", label=\"" + name + "\"").orElse("")
+                + (probability ? ", output=probability" : "")
                 + (model.filter(ModelReward::readsSingleTexts).isPresent() ? ", with_prompt=false" : "");
         model.ifPresent(folder -> all.addAll(
                 RewardRules.parse(List.of("model(path=\"" + folder + "\"" + options + ")"))));
