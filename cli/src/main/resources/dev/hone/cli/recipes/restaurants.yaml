@@ -38,6 +38,7 @@ stages:
     rehearsal_rows: 1
   - command: reward
     model: cross-encoder/ms-marco-MiniLM-L6-v2 # an encoder of 23M parameters
+    chat_template: ""             # it reads the facts and the description as a pair of texts
     data: restaurants-data/pairs.jsonl
     eval_data: restaurants-data/pairs-held-out.jsonl
     spoiled_pairs: 0.5            # people rated no answers that repeat themselves, but a policy will write them
@@ -47,6 +48,7 @@ stages:
     num_train_epochs: 1
     warmup_ratio: 0.05
   - command: gate
+    chat_template: ""
     reward_model: stage reward
     data: restaurants-data/pairs-held-out.jsonl
     fail_if_length_suffices: true

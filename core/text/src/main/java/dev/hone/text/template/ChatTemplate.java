@@ -263,7 +263,7 @@ public final class ChatTemplate {
 
     /** Removes the templates of a model folder, for a model that reads plain text. */
     @Internal
-    public static void remove(Path folder) { new ChatTemplateFolder(folder).remove(); }
+    public static void remove(Path folder) { new ChatTemplateFolder(folder).removeAll(); }
 
     /** Whether {@link #withVariables} has set a variable. */
     boolean hasVariable(String name) { return defaults.containsKey(name); }

@@ -26,6 +26,8 @@ record ChatTemplateFolder(Path folder) {
     private static final String TOKENS = "special_tokens_map.json";
     private static final String OTHERS = "additional_chat_templates/";
     private static final String KEY = "chat_template";
+    /** True in {@code tokenizer_config.json} if the model was trained without the template that such models have. */
+    private static final String PLAIN = "hone_plain_text";
     private static final String JINJA = ".jinja";
     private static final String DEFAULT = "default";
     private static final String TOOLS = "tool_use";
@@ -55,6 +57,7 @@ record ChatTemplateFolder(Path folder) {
 
     /** The default template for encoder-decoder models, the scorers of Safe-RLHF and cross-encoders. */
     private Optional<String> usual() {
+        if (object(CONFIG).path(PLAIN).asBoolean(false)) { return Optional.empty(); }
         JsonNode config = object("config.json");
         if (config.path("is_encoder_decoder").asBoolean(false)) {
             return Optional.of(ChatTemplate.named("t5").source());
@@ -91,7 +94,13 @@ record ChatTemplateFolder(Path folder) {
         writeConfig(config);
     }
 
-    void remove() {
+    /** Leaves the folder without a template, and without a default one. */
+    void removeAll() {
+        remove();
+        if (usual().isPresent()) { writeConfig(JsonNodes.object(object(CONFIG)).put(PLAIN, true)); }
+    }
+
+    private void remove() {
         AtomicFiles.writing(folder, () -> {
             Files.deleteIfExists(folder.resolve(KEY + JINJA));
             Files.deleteIfExists(folder.resolve(KEY + ".json"));

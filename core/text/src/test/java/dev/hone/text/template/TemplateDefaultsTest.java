@@ -45,6 +45,18 @@ class TemplateDefaultsTest {
     }
 
     @Test
+    void aModelThatHasLearnedPlainTextGetsNoDefaultTemplate(@TempDir Path folder) throws IOException {
+        Files.writeString(folder.resolve("tokenizer_config.json"), "{\"sep_token\": \"[SEP]\"}");
+        for (String key : List.of("sbert_ce_default_activation_function", "is_encoder_decoder")) {
+            Files.writeString(folder.resolve("config.json"), "{\"" + key + "\": true}");
+            assertThat(ChatTemplate.ofModelFolder(folder)).isPresent();
+            ChatTemplate.remove(folder);
+            assertThat(ChatTemplate.ofModelFolder(folder)).isEmpty();
+            Files.writeString(folder.resolve("tokenizer_config.json"), "{\"sep_token\": \"[SEP]\"}");
+        }
+    }
+
+    @Test
     void aSeparateTemplateForToolsIsSavedToo(@TempDir Path folder) throws IOException {
         Files.writeString(folder.resolve("tokenizer_config.json"), """
                 {"chat_template": {"default": "plain", "tool_use": "tools {{ messages[0].content }}"}}""");
