@@ -33,10 +33,16 @@ record FormerStage(PipelineStage stage, PipelineState.Entry entry) {
         return changed;
     }
 
-    /** Integers equal their decimal form: 500 and 500.0. */
+    /** Integers equal their decimal form: 500 and 500.0. The order of a map's entries can differ in each process. */
     static boolean same(String value, String other) {
         double number = TryParse.number(value).orElse(Double.NaN);
-        return value.equals(other) || number == TryParse.number(other).orElse(Double.NaN);
+        return entries(value).equals(entries(other)) || number == TryParse.number(other).orElse(Double.NaN);
+    }
+
+    private static List<String> entries(String value) {
+        return value.matches("\\{\\w[^{}]*}")
+                ? Stream.of(value.substring(1, value.length() - 1).split(", ", -1)).sorted().map("{"::concat).toList()
+                : List.of(value);
     }
 
     /**
