@@ -93,7 +93,7 @@ class Bench:
             model = recipe.initial if stage == "initial" else f"runs/{name}/{stage}/model"
             settings = [f"--model={model}", f"--data={prompts}", f"--out={answers}"]
             self.call("generate", *settings, *recipe.generation, *DECODINGS[decoding])
-        command = [sys.executable, self.data / judge / "judge.py", prompts, answers]
+        command = [sys.executable, *map(str, (self.data / judge / "judge.py", prompts, answers))]
         scores = subprocess.run(command, check=True, capture_output=True, text=True).stdout
         print(f"| {name} | {stage} | {prompts.stem} | {decoding} | {'<br>'.join(scores.splitlines())} |", flush=True)
 
