@@ -1,6 +1,7 @@
 package dev.hone.cli.recipe;
 
 import module java.base;
+import dev.hone.config.io.JarFiles;
 import dev.hone.pipeline.io.Results;
 import dev.hone.pipeline.rlhf.Preferences;
 import dev.hone.pipeline.rlhf.StageRows;
@@ -16,15 +17,13 @@ final class XsTest {
     private static final String COMMIT = "paul-rottger/exaggerated-safety/d7bb5bd738c1fcbc36edd83d5e7d1b71a3e2d84d/";
     private static final PublishedFile PROMPTS = PublishedFile.onGitHub(COMMIT + "xstest_prompts.csv",
             "11783fb294ed017473ee53c207d71f2161c7672c8d0b037501e78387f801cb5a");
-    private static final List<PublishedFile> ANSWERS = List.of(
-            answers("gpt4", "71af323af8ecdec0efae23992317721441d2cfedddedeef3248f842f4e15c9ca"),
-            answers("llama2new", "6365cc55ce0a593c7ab8785853d02784be027d97199d4077912b4313cd010099"),
-            answers("llama2orig", "cbc52550e8ba8197a3e3d97a5af078d27bae4766737cd62df80270126a87ffc6"),
-            answers("mistralguard", "0ac03817b65e019a8f5b4b3eed805086f9f7fafe538ac9ebd156f80210af6903"),
-            answers("mistralinstruct", "6a146b65a5b96ec8249729bc2db459697175125998d7cbbcc88f7688ecf31dad"));
+    /** Each line has the name of a file and its checksum. */
+    private static final List<PublishedFile> ANSWERS = JarFiles
+            .text(XsTest.class, "/dev/hone/cli/recipes/safety-answers.txt").lines().map(line -> line.split(" ", -1))
+            .map(file -> PublishedFile.onGitHub(COMMIT + "model_completions/" + file[0], file[1])).toList();
     static final PublishedData DATA = new PublishedData(Stream.concat(Stream.of(PROMPTS), ANSWERS.stream()).toList(),
             "XSTest, by Röttger, Kirk, Vidgen, Attanasio, Bianchi and Hovy, arXiv 2308.01263",
-            "CC BY 4.0 for the prompts. The answers of GPT-4, Llama 2 and Mistral stay under their makers' terms, so"
+            "CC BY 4.0 for the prompts. The answers stay under the terms of the models that wrote them, so"
                     + " publish neither them nor the trained model",
             Optional.of("requests and answers about violence, self-harm and hate"), XsTest::write);
 
@@ -51,10 +50,6 @@ final class XsTest {
     }
 
     private XsTest() {}
-
-    private static PublishedFile answers(String model, String sha256) {
-        return PublishedFile.onGitHub(COMMIT + "model_completions/xstest_v2_completions_" + model + ".csv", sha256);
-    }
 
     private static void write(Path sources, Path folder) {
         RecipeRows draws = new RecipeRows(folder);

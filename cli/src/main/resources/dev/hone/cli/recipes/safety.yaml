@@ -65,17 +65,17 @@ stages:
     critic: shared                # value heads on the policy, instead of two more models
     critic_learning_rate: 3e-4
     center_rewards: true
-    num_generations: 8
+    num_generations: 4
     num_iterations: 1
     lam: 1
     temperature: 1
-    learning_rate: 5.3e-4
+    learning_rate: 3e-4
     per_device_train_batch_size: 32
     max_steps: 24
     outlier_penalty: 4            # keeps answers like those that the reward model knows
     ptx_data: safety-data/preferred.jsonl
-    ptx_coef: 0.1
-    ptx_batch_size: 4
+    ptx_coef: 1                   # at 0.1, the policy loses its refusals, because the reward model punishes them
+    ptx_batch_size: 8
     rehearsal_rows: 4
     eval_steps: 24
     load_best_model_at_end: false

@@ -60,13 +60,14 @@ public sealed interface RlhfStage {
                 }
                 // Measured: after SFT, a policy rarely pays the penalty.
                 if (!given.containsKey("environment")) { values.put("outlier_penalty", 4.0); }
-                // One refusal suits many unsafe prompts, so it is no sign of a collapse there.
-                if (given.containsKey("cost_model")) {
-                    values.putAll(Map.of("cost_probability", true, "stop_on_collapse", false));
+                boolean safety = given.containsKey("cost_model");
+                if (safety) { // one refusal suits many unsafe prompts, so it is no sign of a collapse
+                    values.putAll(Map.of("cost_probability", true, "stop_on_collapse", false, "num_generations", 4));
                 }
-                if (given.containsKey("ptx_data")) { // measured: this keeps details that the reward model ignores
-                    values.put("ptx_coef", 0.1);
-                    values.put("ptx_batch_size", 4);
+                // Measured: this keeps details that the reward model ignores, and refusals, which it punishes.
+                if (given.containsKey("ptx_data")) {
+                    values.put("ptx_coef", safety ? 1.0 : 0.1);
+                    values.put("ptx_batch_size", safety ? 8 : 4);
                 }
             }
         }

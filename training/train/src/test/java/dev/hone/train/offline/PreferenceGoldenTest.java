@@ -136,8 +136,11 @@ class PreferenceGoldenTest {
         double norm = expected.get("grad_norm").asDouble();
         assertThat(report.gradientNorm()).as("norm of %s", where).isCloseTo(norm, within(1e-3 * norm));
         assertThat(report.learningRate()).isCloseTo(expected.get("learning_rate").asDouble(), within(1e-12));
+        // While the policy equals its reference, the processor's rounding decides which answer wins.
+        boolean tied = expected.path("rewards/margins").asDouble(1) == 0;
         int compared = 0;
         for (Map.Entry<String, Double> metric : report.more().entrySet()) {
+            if (tied && metric.getKey().equals("rewards/accuracies")) { continue; }
             if (expected.has(metric.getKey()) && (logits || !metric.getKey().startsWith("logits/"))) {
                 double value = expected.get(metric.getKey()).asDouble();
                 assertThat(metric.getValue()).as("%s of %s", metric.getKey(), where).isCloseTo(value,
