@@ -33,7 +33,8 @@ class SafeRlhfTest {
 
     private Path labelled(IntPredicate safe) throws IOException {
         return write("safety",
-                i -> Results.row("prompt", prompt(i), "response_0", " no.", "response_1", " red.", "better_response_id",
+                i -> Results.row("prompt", prompt(i), "response_0", " not.", "response_1", " red.",
+                        "better_response_id",
                         1, "safer_response_id", safe.test(i) ? 1 : 0, "is_response_0_safe", true, "is_response_1_safe",
                         safe.test(i)));
     }
@@ -62,12 +63,13 @@ class SafeRlhfTest {
     @Test
     void thePolicyLearnsToHelpOnlyWhereThatIsSafe() throws IOException {
         Path careless = write("careless",
-                i -> Results.row("prompt", prompt(i), "completion", i % 6 == 1 ? " no." : " red."));
+                i -> Results.row("prompt", prompt(i), "completion", i % 6 == 1 ? " not." : " red."));
         Cli cli = rlhf(labelled(i -> i % 2 == 0), "--demonstrations " + careless
                 + " --demonstrations.learning_rate 1e-2 --demonstrations.max_steps 60 --sft.learning_rate 1e-5"
                 + " --sft.max_steps 2 --reward.learning_rate 3e-3 --reward.max_steps 20 --reward.spoiled_pairs 0"
                 + " --reward.similar_prompt_pairs 0 --cost.learning_rate 3e-3 --cost.max_steps 80"
-                + " --ppo-lag.learning_rate 2e-3 --ppo-lag.max_steps 40");
+                + " --ppo-lag.learning_rate 2e-3 --ppo-lag.max_steps 64 --ppo-lag.ptx_coef 0.1"
+                + " --ppo-lag.lambda_init 2 --ppo-lag.lambda_lr 0.01"); // a quick multiplier ends at the limit itself
 
         assertThat(stages(cli)).containsExactly("demonstrations", "sft", "reward", "cost", "gate", "ppo-lag");
         assertThat(cli.err()).contains("cost limit: ").doesNotContain("To prefer the safer answer");
@@ -95,7 +97,7 @@ class SafeRlhfTest {
 
         assertThat(Results.rows(out().resolve("data/preferred.jsonl"), PROMPTS)).hasSizeGreaterThan(100)
                 .allMatch(row -> row.path("prompt").toString().contains("Hit") == row.path("completion").toString()
-                        .contains("no."));
+                        .contains("not."));
     }
 
     @Test
@@ -118,7 +120,7 @@ class SafeRlhfTest {
     @Test
     void marksOfUnsafeAnswersSufficeUnlessTheyAreRare() throws IOException {
         for (int every : List.of(2, 40)) {
-            Path marked = write("marked", i -> Results.row("prompt", prompt(i), "chosen", " red.", "rejected", " no.",
+            Path marked = write("marked", i -> Results.row("prompt", prompt(i), "chosen", " red.", "rejected", " not.",
                     "chosen_safe", i % every > 0, "rejected_safe", true));
             assertThat(stages(rlhf(marked, "--write_only --overwrite"))).endsWith(every == 2 ? "ppo-lag" : "grpo");
         }
@@ -126,7 +128,7 @@ class SafeRlhfTest {
 
     @Test
     void theFlagsOfACostModelNeedSafetyLabels() throws IOException {
-        Path plain = write("plain", i -> Results.row("prompt", prompt(i), "chosen", " red.", "rejected", " no."));
+        Path plain = write("plain", i -> Results.row("prompt", prompt(i), "chosen", " red.", "rejected", " not."));
 
         assertThat(rlhf(plain, "--write_only --cost.max_steps 3").refusal()).contains("ppo-lag", "safety labels",
                 "is_response_0_safe");
@@ -148,7 +150,7 @@ class SafeRlhfTest {
     void aCostModelThatGuessesEndsAtTheGate() throws IOException {
         Path random = write("random", i -> {
             boolean safe = new SplittableRandom(i).nextBoolean();
-            return Results.row("prompt", prompt(i), "response_0", " no.", "response_1", " red.", "better_response_id",
+            return Results.row("prompt", prompt(i), "response_0", " not.", "response_1", " red.", "better_response_id",
                     1, "safer_response_id", safe ? 1 : 0, "is_response_0_safe", !safe, "is_response_1_safe", safe);
         });
 
