@@ -80,7 +80,11 @@ export class StartForm {
   }
 
   async fields() {
-    this.schema = await ask('/board/methods/' + encodeURIComponent(this.method.value));
+    const method = this.method.value;
+    const schema = await ask('/board/methods/' + encodeURIComponent(method));
+    this.schema ??= schema;
+    if (method !== this.method.value) { return; } // the answer for an earlier choice can arrive last
+    this.schema = schema;
     const properties = this.schema.properties;
     const aliases = Object.keys(properties).filter(key => properties[key].$ref);
     this.known.replaceChildren(...Object.keys(properties).filter(key => !OWN.has(key) && !aliases.includes(key))
