@@ -33,27 +33,27 @@ public record TokenView(List<Shown> tokens) {
         List<Shown> tokens = new ArrayList<>();
         int[] ids = row.ids();
         for (int previous = 0, from = 0; from < ids.length;) {
-            int to = from + 1;
-            if (ImageTokens.isImage(ids[from])) {
-                tokens.add(new Shown(TileIndex.tileAt(ids, from)
-                        .map(tile -> "[" + tile.grid().tokens() + " image tokens]").orElse(""), false));
-            } else {
-                String text = tokenizer.vocabulary().token(ids[from]).orElse("<" + ids[from] + ">");
-                for (int end = to; end <= Math.min(from + mostJoined, ids.length)
-                        && isText(ids[end - 1], tokenizer); end++) {
-                    Optional<String> added = added(ids, previous, from, end, tokenizer);
-                    if (added.isPresent()) {
-                        text = added.get();
-                        to = end;
-                        break;
-                    }
-                }
-                tokens.add(new Shown(text, row.weight()[to - 1] > 0));
-            }
+            Piece piece = piece(ids, previous, from, Math.min(from + mostJoined, ids.length), tokenizer);
+            tokens.add(new Shown(piece.text(), !ImageTokens.isImage(ids[from]) && row.weight()[piece.end() - 1] > 0));
             previous = from;
-            from = to;
+            from = piece.end();
         }
         return new TokenView(tokens);
+    }
+
+    private record Piece(String text, int end) {}
+
+    /** The fewest tokens from an index on that give whole characters; otherwise one token in its raw form. */
+    private static Piece piece(int[] ids, int previous, int from, int limit, Tokenizer tokenizer) {
+        if (ImageTokens.isImage(ids[from])) {
+            Optional<String> tile = TileIndex.tileAt(ids, from).map(at -> "[" + at.grid().tokens() + " image tokens]");
+            return new Piece(tile.orElse(""), from + 1);
+        }
+        for (int end = from + 1; end <= limit && isText(ids[end - 1], tokenizer); end++) {
+            Optional<String> text = added(ids, previous, from, end, tokenizer);
+            if (text.isPresent()) { return new Piece(text.get(), end); }
+        }
+        return new Piece(tokenizer.vocabulary().token(ids[from]).orElse("<" + ids[from] + ">"), from + 1);
     }
 
     private static boolean isText(int id, Tokenizer tokenizer) {
