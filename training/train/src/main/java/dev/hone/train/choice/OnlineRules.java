@@ -34,7 +34,8 @@ final class OnlineRules {
                 "stop_on_collapse", true));
         if (run.heldOut() > 0) { run.chosen.put(SettingRules.BEST, false); }
         // LoRA's factor is measured. A policy learns from its own drift, so a step counts as ten supervised ones.
-        double adapter = run.gives("cost_probability") ? 0.2 : 0.35; // a faster policy forgets its refusals
+        boolean safety = Boolean.parseBoolean(String.valueOf(run.given.get("cost_probability")));
+        double adapter = safety ? 0.2 : 0.35; // a faster policy forgets its refusals
         LearningRate.choose(run, run.isFull() ? 0.1 : adapter, 10.0 * steps);
         if (learned) { // the policy must stay near the answers that the reward knows
             run.chosen.put("beta", 0.05);
