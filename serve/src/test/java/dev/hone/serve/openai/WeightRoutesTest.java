@@ -93,6 +93,7 @@ class WeightRoutesTest {
 
     @Test
     void onlyFoldersBelowTheChosenOneAreOpened() throws IOException {
+        completion(); // later answers use the cached prompt, which can change the last bit
         JsonNode before = completion().get("logprobs");
         Path outside = otherWeights(folder.resolve("shared-too"));
         Path linkedFile = otherWeights(shared.resolve("files"));
@@ -116,6 +117,7 @@ class WeightRoutesTest {
 
     @Test
     void badRequestsChangeNothing() throws IOException {
+        completion(); // later answers use the cached prompt, which can change the last bit
         JsonNode before = completion().get("logprobs");
         Path cut = otherWeights(shared.resolve("cut")).resolve("model.safetensors");
         Files.write(cut, Arrays.copyOf(Files.readAllBytes(cut), 5000));
