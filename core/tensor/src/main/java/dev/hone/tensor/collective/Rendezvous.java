@@ -149,27 +149,33 @@ final class Rendezvous {
                 Optional<Place> place = published.get();
                 Optional<TCPStore> store = place
                         .flatMap(each -> reach(each.host(), each.port(), rank.size(), left(end)));
-                if (store.isPresent()) {
-                    String id = place.get().id();
-                    boolean ours = id.isEmpty() || get(store.get(), ID).filter(id::equals).isPresent();
-                    if (ours && store.get().add(JOINED + rank.rank(), 1) == 1) { return store.get(); }
-                    awaitEnd(store.get(), () -> ours && published.get().equals(place));
+                if (store.isPresent() && enter(store.get(), place.get().id(), () -> published.get().equals(place))) {
+                    return store.get();
                 }
                 pause(end, "the first rank has not joined");
             }
         }
     }
 
-    /** Waits until a store that this rank has joined before is closed. It belongs to an earlier start that failed. */
-    private void awaitEnd(TCPStore earlier, BooleanSupplier isLatest) {
-        try (earlier) {
-            while (isLatest.getAsBoolean() && left(end) > 0) {
-                earlier.add(JOINED + rank.rank(), 0);
+    /**
+     * Registers this rank in a store. If the rank has joined it before, the store belongs to an earlier start that failed.
+     * The rank then waits for the store's end, which can come during any of these calls.
+     *
+     * @return whether the rank has joined; otherwise the connection is closed
+     */
+    private boolean enter(TCPStore store, String id, BooleanSupplier isLatest) {
+        try {
+            boolean ours = id.isEmpty() || get(store, ID).filter(id::equals).isPresent();
+            if (ours && store.add(JOINED + rank.rank(), 1) == 1) { return true; }
+            while (ours && isLatest.getAsBoolean() && left(end) > 0) {
+                store.add(JOINED + rank.rank(), 0);
                 LockSupport.parkNanos(BETWEEN.toNanos());
             }
         } catch (RuntimeException ended) {
             // the next store belongs to the new start
         }
+        store.close();
+        return false;
     }
 
     /** If the launcher's host name resolves to a loopback address, other hosts must use the name. */
