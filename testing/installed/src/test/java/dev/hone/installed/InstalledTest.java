@@ -14,6 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Every way to install Hone that {@code docs/install.md} names, tried as a user would: a clone from a git URL, its
@@ -77,13 +78,38 @@ class InstalledTest {
 
     @Test
     void archiveHasTheFilesThatItsHelpNames() throws Exception {
-        List<String> hone = unpackedHone();
-        Path folder = Path.of(hone.getFirst()).resolveSibling("");
+        Path folder = Path.of(unpackedHone().getFirst()).resolveSibling("");
         String texts = Files.readString(CLONE.resolve("cli/src/main/resources/dev/hone/cli/manuals.yaml"))
                 + Files.readString(folder.resolve("README.md"));
         assertThat(Pattern.compile("\\b(docs|examples)/[\\w/-]+\\.\\w+").matcher(texts).results().map(MatchResult::group))
                 .contains("examples/faq.csv").allSatisfy(name -> assertThat(folder.resolve(name)).exists());
-        run(folder, command(hone, "data", "examples/faq.csv"));
+    }
+
+    /** These examples download their models. The others name the reader's own files. */
+    @Test
+    @Timeout(value = 30, unit = TimeUnit.MINUTES)
+    void archiveRunsTheExamplesOfItsHelp(@TempDir Path outside) throws Exception {
+        project = outside;
+        List<String> hone = unpackedHone();
+        Path folder = Path.of(hone.getFirst()).resolveSibling("");
+        String help = Files.readString(CLONE.resolve("cli/src/main/resources/dev/hone/cli/manuals.yaml"));
+        List<String> examples = Pattern.compile("(?:Example:|-) hone (.* examples/.*)")
+                .matcher(help.replace("\\\n", "")).results().map(found -> found.group(1)).toList();
+        assertThat(examples).map(line -> line.split(" ")[0]).contains("train", "pipeline", "score");
+        for (String example : examples) { run(folder, command(hone, example.split(" +"))); }
+    }
+
+    @Test
+    void archiveRunsRlhf(@TempDir Path outside) throws Exception {
+        copy(project.resolve("model"), outside.resolve("model"));
+        project = outside;
+        String pair = "{\"prompt\": \"Say %d:\", \"chosen\": \" red.\", \"rejected\": \" cow.\"}";
+        Files.write(project.resolve("pairs.jsonl"), IntStream.range(0, 80).mapToObj(pair::formatted).toList());
+        run(project, command(unpackedHone(), "rlhf", "--model", "model", "--preferences", "pairs.jsonl",
+                "--chat_template", "none", "--grpo.max_steps", "2", "--out", "run"));
+        for (String file : List.of("grpo/verdict.json", "model/model.safetensors", "pipeline.html")) {
+            assertThat(project.resolve("run", file)).isNotEmptyFile();
+        }
     }
 
     @Test
