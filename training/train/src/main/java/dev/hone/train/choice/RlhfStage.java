@@ -56,13 +56,16 @@ public sealed interface RlhfStage {
                 values.put(SettingRules.BEST, false); // the verdict needs prompts that have not chosen the model
                 // A short run is evaluated at its start and its end, where the verdict has the completions.
                 if (!sized && parameters < OnlineRules.SMALL_POLICY) {
-                    values.putAll(Map.of(SettingRules.STEPS, Policy.STEPS, "eval_steps", Policy.STEPS));
+                    values.put(SettingRules.STEPS, Policy.STEPS);
+                    values.put("eval_steps", Policy.STEPS);
                 }
                 // Measured: after SFT, a policy rarely pays the penalty.
                 if (!given.containsKey("environment")) { values.put("outlier_penalty", 4.0); }
                 boolean safety = given.containsKey("cost_model");
                 if (safety) { // one refusal suits many unsafe prompts, so it is no sign of a collapse
-                    values.putAll(Map.of("cost_probability", true, "stop_on_collapse", false, "num_generations", 4));
+                    values.put("cost_probability", true);
+                    values.put("stop_on_collapse", false);
+                    values.put("num_generations", 4);
                 }
                 // Measured: this keeps details that the reward model ignores, and refusals, which it punishes.
                 if (given.containsKey("ptx_data")) {
