@@ -109,6 +109,7 @@ class RlhfCommandTest {
             assertThat(verdict("whole/" + stage).lines()).anyMatch(line -> line.contains("in the group odd"));
         }
         assertThat(verdict("whole/grpo").lines()).anyMatch(line -> line.contains("shortcut: no sign"));
+        assertThat(whole.out() + whole.err()).doesNotContain("does not use the column", "not used: ");
 
         assertThat(rlhf("ungrouped", pairs, "--group_by", "topic").refusal()).contains("column topic", "parity");
         assertThat(folder.resolve("ungrouped/demonstrations")).doesNotExist();

@@ -80,6 +80,13 @@ public record Schema(Shape shape, Map<String, String> fields, List<String> unuse
                 .findFirst();
     }
 
+    /** Marks a column as used, because another part of a run reads it. */
+    @Internal
+    public Schema withUsed(String column) {
+        List<String> rest = unused.stream().filter(name -> !Part.normal(name).equals(Part.normal(column))).toList();
+        return new Schema(shape, fields, rest, dialogues, others, prompt, notes, warnings);
+    }
+
     /** Whether some files have different columns. */
     @Internal
     public boolean hasOtherFiles() { return others.size() > feedback().stream().count(); }

@@ -1,6 +1,7 @@
 package dev.hone.text.encode;
 
 import module java.base;
+import dev.hone.config.Internal;
 import dev.hone.config.io.Notice;
 import dev.hone.text.Image;
 import dev.hone.text.data.DataKind;
@@ -92,6 +93,15 @@ public record DataReport(Schema schema, Map<String, String> facts, Map<String, D
     public DataReport warning(String more) {
         return new DataReport(schema, facts, shares, lengths, rows,
                 Stream.concat(warnings.stream(), Stream.of(more)).toList());
+    }
+
+    /** Removes a column from the unused ones, and from their warning. */
+    @Internal
+    public DataReport withUsed(String column) {
+        Schema used = schema.withUsed(column);
+        String outdated = schema.unusedColumns().orElse("");
+        return new DataReport(used, facts, shares, lengths, rows, warnings.stream()
+                .flatMap(each -> each.equals(outdated) ? used.unusedColumns().stream() : Stream.of(each)).toList());
     }
 
     /** Adds a fact. */

@@ -55,7 +55,7 @@ record RlhfData(StageRows rows, Method method, int longestAnswer, boolean plain,
         Dataset read = earlier
                 ? Preferences.readOneKind(judged, labelled, text)
                 : Preferences.read(judged, labelled, text);
-        Method method = method(methods, read, notes);
+        Method method = method(methods, grouped(read, settings), notes);
         Preferences preferences = Preferences.of(read);
         SingleAnswers singles = earlier ? SingleAnswers.NONE : preferences.singles();
 
@@ -64,13 +64,14 @@ record RlhfData(StageRows rows, Method method, int longestAnswer, boolean plain,
         if (!settings.demonstrations().isEmpty()) {
             DataSettings data = data(settings, settings.demonstrations(),
                     Map.of("prompt_field", settings.promptField(), "completion_field", settings.completionField()));
-            Dataset shown = read("demonstrations", data, data.forModel(data.readOptions(), text), notes);
+            Dataset shown = read("demonstrations", data, data.forModel(data.readOptions(), text), settings, notes);
             demonstrations = shown.samples();
             wholeDialogues = LossMode.defaultFor(shown) == LossMode.ASSISTANT_ONLY;
         }
         Optional<List<Sample>> prompts = Optional.of(settings.prompts()).filter(files -> !files.isEmpty())
                 .map(files -> data(settings, files, Map.of()))
-                .map(data -> read("prompts", data, data.forModel(data.promptOptions(), text), notes).samples());
+                .map(data -> read("prompts", data, data.forModel(data.promptOptions(), text), settings, notes))
+                .map(Dataset::samples);
 
         HeldOutPrompts drawn = heldOut(settings, new TaskReader(judged, labelled, false), preferences.pairs(), singles);
         HeldOutPrompts heldOut = earlier
@@ -167,10 +168,15 @@ record RlhfData(StageRows rows, Method method, int longestAnswer, boolean plain,
         return data;
     }
 
-    private static Dataset read(String name, DataSettings data, ReadOptions options, Consumer<String> notes) {
+    private static Dataset read(String name, DataSettings data, ReadOptions options, RlhfSettings settings,
+            Consumer<String> notes) {
         Dataset read = Dataset.read(DataFolder.forTraining(data.inputs()), options);
-        report(name, read, _ -> true, notes);
+        report(name, grouped(read, settings), _ -> true, notes);
         return read;
+    }
+
+    private static Dataset grouped(Dataset read, RlhfSettings settings) {
+        return new Dataset(read.samples(), read.schema().withUsed(settings.groupBy()), read.skipped());
     }
 
     private static void report(String name, Dataset read, Predicate<String> shown, Consumer<String> notes) {

@@ -15,6 +15,7 @@ import dev.hone.pipeline.stage.TrainingStage;
 import dev.hone.train.choice.PipelineEstimate;
 import dev.hone.train.choice.RlhfStage;
 import dev.hone.train.choice.TrainingChoice;
+import dev.hone.train.data.RowGroups;
 import dev.hone.train.verdict.ReplacedModel;
 
 /** Builds one stage of a pipeline file. The user's values come before those set here, and those before chosen ones. */
@@ -164,7 +165,7 @@ final class StageDraft {
 
     /** Checks and adds the user's values. Keys of other tools stay text. */
     private StageDraft complete(ConfigReader reader) {
-        if (!common.settings().groupBy().isEmpty() && isChecked()) { set("group_by", StageRows.GROUP); }
+        if (!common.settings().groupBy().isEmpty() && isChecked()) { set("group_by", RowGroups.COLUMN); }
         Map<String, Object> values = read(reader).toMap();
         given.without(PipelineStage.DEVICES).keys()
                 .forEach(key -> set(key, values.getOrDefault(key, String.join(",", given.texts(key)))));

@@ -20,8 +20,6 @@ public final class StageRows {
     static final String PAIRS = "pairs";
     static final String SAFETY = "safety";
     static final String PROMPTS = "prompts";
-    /** The column with the value of {@code group_by}. */
-    static final String GROUP = "group";
     private static final String HELD_OUT = "-held-out";
 
     private final Path folder;
@@ -86,7 +84,7 @@ public final class StageRows {
                 if (heldOut.contains(row) != held) { continue; }
                 Map<String, Object> written = form.apply(row);
                 if (!groups.isEmpty()) {
-                    written.put(GROUP,
+                    written.put(RowGroups.COLUMN,
                             judged.getOrDefault(PromptGroups.digest(row.prompt()), groups.name(row.origin())));
                 }
                 results.write(written);

@@ -16,6 +16,8 @@ import tools.jackson.databind.JsonNode;
 /** The values of the column {@code group_by}, by the place of each row. Letter case and outer blanks do not count. */
 public final class RowGroups {
     public static final RowGroups NONE = new RowGroups();
+    /** The column of the groups in the rows that Hone writes. It causes no warning in a stage without a verdict. */
+    public static final String COLUMN = "group";
     private static final int MOST = 50;
 
     private final Map<Origin, String> groups = new HashMap<>();

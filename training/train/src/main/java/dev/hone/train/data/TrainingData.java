@@ -12,6 +12,7 @@ import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Dataset;
 import dev.hone.text.data.ReadOptions;
 import dev.hone.text.data.Sample;
+import dev.hone.text.data.Schema;
 import dev.hone.text.encode.AnswerPrompt;
 import dev.hone.text.encode.DataReport;
 import dev.hone.text.encode.EncodeOptions;
@@ -98,8 +99,8 @@ public record TrainingData(DataKind kind, ModelText modelText, EncodedDataset tr
 
     /** How the rows were read, in one line. */
     @Internal
-    public String describe() {
-        return report.schema().describe() + report.schema().feedback().map("; "::concat).orElse("")
+    public String describe(Schema columns) {
+        return columns.describe() + columns.feedback().map("; "::concat).orElse("")
                 + order.mixture().map(mixture -> "; " + mixture).orElse("")
                 + defaults.describe().map(text -> "; " + text).orElse("");
     }

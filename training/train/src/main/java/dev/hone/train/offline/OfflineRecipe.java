@@ -8,7 +8,9 @@ import dev.hone.model.head.PrefixSharing;
 import dev.hone.rollout.sampling.LogitsProcessor;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Shape;
+import dev.hone.text.encode.DataReport;
 import dev.hone.text.encode.Example;
+import dev.hone.train.data.RowGroups;
 import dev.hone.train.data.SampleOrder;
 import dev.hone.train.data.TrainingData;
 import dev.hone.train.loop.Recipe;
@@ -34,8 +36,10 @@ public abstract class OfflineRecipe<M extends Model> implements Recipe<M> {
     }
 
     @Override public Reading reading() {
-        return new Reading(data.tokenizer(), data.template(), data.describe(),
-                data.report().warnings(), data.report().schema().shape() == Shape.TEXT);
+        String groupBy = settings.run().groupBy();
+        DataReport report = data.report().withUsed(groupBy.isEmpty() ? RowGroups.COLUMN : groupBy);
+        return new Reading(data.tokenizer(), data.template(), data.describe(report.schema()), report.warnings(),
+                report.schema().shape() == Shape.TEXT);
     }
 
     @Override public boolean hasImages() { return data.hasImages(); }
