@@ -125,7 +125,7 @@ class RlhfCommandTest {
             assertThat(cli.out()).contains("from the stage sft; the verdict of " + method + " is ");
             assertThat(cli.out().contains("already done")).isEqualTo(!method.equals("ppo"));
             assertThat(weights("idle")).hasSameBinaryContentAs(weights("idle/sft"));
-            assertThat(verdict("idle").headline()).contains("in sft");
+            assertThat(verdict("idle").headline()).contains("in sft", "(first model)");
         }
     }
 

@@ -190,8 +190,7 @@ public final class Pipeline {
         long begun = System.nanoTime();
         Map<String, Object> added = new LinkedHashMap<>(Map.of(resumes ? "resume" : "overwrite", true));
         if (stage.values(List.of(PipelineVerdict.BASELINE)).findAny().isEmpty()) {
-            PipelineVerdict.firstModel(stage, plan.stages())
-                    .ifPresent(model -> added.put(PipelineVerdict.BASELINE, model));
+            PipelineVerdict.firstModel(stage, plan).ifPresent(model -> added.put(PipelineVerdict.BASELINE, model));
         }
         firstAnswers(stage).ifPresent(file -> added.put("rehearsal_answers", file.toString()));
         plan.thresholdGate(stage)

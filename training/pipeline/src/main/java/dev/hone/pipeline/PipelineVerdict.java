@@ -23,10 +23,12 @@ final class PipelineVerdict {
         return Stream.of(names).map(CheckName::key).collect(Collectors.toSet());
     }
 
-    /** The model from which a chain of trainings began, if this stage ends such a chain. */
-    static Optional<String> firstModel(PipelineStage stage, List<PipelineStage> stages) {
+    /** The model from which a chain of trainings began, if this stage ends the chain or can become the result. */
+    static Optional<String> firstModel(PipelineStage stage, PipelinePlan plan) {
+        List<PipelineStage> stages = plan.stages();
         List<PipelineStage> earlier = earlier(stage, stages);
-        boolean last = stages.stream().noneMatch(other -> earlier(other, stages).contains(stage));
+        boolean last = plan.results().contains(stage.name())
+                || stages.stream().noneMatch(other -> earlier(other, stages).contains(stage));
         return last && !earlier.isEmpty() ? earlier.getLast().values(List.of("model")).findFirst() : Optional.empty();
     }
 
