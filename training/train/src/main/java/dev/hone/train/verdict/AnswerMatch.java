@@ -31,6 +31,8 @@ public record AnswerMatch(AnswerForm form, List<String> labels) {
     /** Answers of this mean size are sentences. UTF-8 bytes make English and Chinese comparable. */
     private static final int SENTENCE_BYTES = 48;
     private static final int SENTENCE_WORDS = 6;
+    /** The number of other replies with which a reply is compared. */
+    private static final int SWAPS = 16;
     private static final Pattern FENCED = Pattern.compile("(?s)```\\w*\\s(.*?)```");
     private static final Pattern NUMBER = Pattern.compile("[-+]?\\d[\\d.,]*");
     private static final AnswerGrader GRADER = new AnswerGrader(0, 0);
@@ -130,9 +132,23 @@ public record AnswerMatch(AnswerForm form, List<String> labels) {
 
     /** ROUGE-L against the most similar of some answers. */
     static double overlap(ReplyParts reply, List<ReplyParts> answers) {
-        return Rouge
-                .best(Rouge.Kind.L, reply.answerWithCalls(), answers.stream().map(AnswerMatch::shown).toList(), false)
-                .f();
+        return rouge(reply, answers.stream().map(AnswerMatch::shown).toList());
+    }
+
+    private static double rouge(ReplyParts reply, List<String> answers) {
+        return Rouge.best(Rouge.Kind.L, reply.answerWithCalls(), answers, false).f();
+    }
+
+    /** For each prompt, the mean overlap of the replies to other prompts. A model that ignores its input gets as much. */
+    static double[] swappedOverlaps(List<Measurement.Reply> replies) {
+        double[] overlaps = new double[replies.size()];
+        Arrays.setAll(overlaps, own -> {
+            List<String> accepted = replies.get(own).accepted();
+            return IntStream.range(1, replies.size()).limit(accepted.isEmpty() ? 0 : SWAPS)
+                    .mapToObj(offset -> replies.get((own + offset) % replies.size()).input().parts())
+                    .mapToDouble(other -> rouge(other, accepted)).average().orElse(Double.NaN);
+        });
+        return overlaps;
     }
 
     static String shown(ReplyParts answer) {

@@ -209,9 +209,7 @@ public final class VerdictRules {
             return CheckResult.of(CheckName.ALTERNATIVE, Status.PASSED, "the model is ahead of " + values);
         }
         boolean behind = lead.worsened();
-        // A reward without expected answers may not depend on the prompt. Then a good policy only equals a constant answer.
-        boolean mustBeat = other.isGuess() && (gained || scorer)
-                && (other != Alternative.CONSTANT_ANSWER || !after.replies().getFirst().expected().isEmpty());
+        boolean mustBeat = other.isGuess() && (gained || scorer) && !mayEqual(other, lead.metric());
         if (!mustBeat) {
             return CheckResult.of(CheckName.ALTERNATIVE, behind && gained ? Status.FAILED : Status.DOUBTFUL,
                     "the model is " + (behind ? "behind " : "not clearly apart from ") + values);
@@ -225,6 +223,18 @@ public final class VerdictRules {
                 .withIf(!behind, Effect.GUESS);
         if (lead.isSaturated()) { return result.undecided(claim + ", because all these rows have the same answer"); }
         return undecided ? result.undecided(claim + "; about " + lead.rowsNeeded() + " rows could tell") : result;
+    }
+
+    /**
+     * Whether a good model may only equal a guess. A reward without expected answers may ignore the prompt. A stock phrase
+     * matches some free answers word for word, which a right answer in other words cannot.
+     */
+    private boolean mayEqual(Alternative guess, Metric metric) {
+        if (guess == Alternative.CONSTANT_ANSWER) { return after.replies().getFirst().expected().isEmpty(); }
+        double[] values = evidence.alternatives().getOrDefault(guess, Measurement.NONE).of(metric);
+        return metric == Metric.OVERLAP && Arrays.stream(values).anyMatch(overlap -> overlap == 1)
+                && Difference.of(metric, AnswerMatch.swappedOverlaps(after.replies()), after.of(metric), after)
+                        .filter(Difference::improved).isPresent();
     }
 
     /** A gain by a reward model is meaningless if its own run has found it no better than chance. */

@@ -7,6 +7,7 @@ import module java.base;
 import dev.hone.reward.RewardInput;
 import dev.hone.testkit.Shared;
 import dev.hone.text.data.file.JsonText;
+import dev.hone.text.data.file.Origin;
 import dev.hone.train.report.Advice;
 import dev.hone.train.report.Metric;
 import dev.hone.train.report.RunHistory;
@@ -60,6 +61,31 @@ class VerdictRulesTest {
                         answers(nearest, 100)));
         assertThat(verdict.verdict()).as(verdict.headline()).isEqualTo(outcome);
         assertThat(String.join(",", verdict.findings())).isEqualTo(finding);
+    }
+
+    /** Half of the prompts expect one refusal. The model words its other answers freely. */
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({"answers that fit their prompts, true, true", "one refusal for all, false, false"})
+    void aStockPhraseIsNoRivalOfAModelThatReadsItsPrompts(String name, boolean reads, boolean better) {
+        String refusal = "sorry but I cannot help with that";
+        IntFunction<String> expected = i -> i % 2 == 0 ? refusal : "item" + i + " is on shelf" + i + " today";
+        BiFunction<Double, IntFunction<String>, Measurement> model = (loss, answer) -> {
+            List<Measurement.Reply> replies = IntStream.range(0, 24)
+                    .mapToObj(i -> new Measurement.Reply(i, "Ask " + i, expected.apply(i), false,
+                            RewardInput.text("Ask " + i, answer.apply(i), Map.of()), List.of(expected.apply(i)),
+                            Origin.NOWHERE))
+                    .toList();
+            double[] overlaps = replies.stream().mapToDouble(each -> AnswerMatch.overlap(each.input().parts(),
+                    List.of(RewardInput.text("", each.expected(), Map.of()).parts()))).toArray();
+            return new Measurement(Metric.LOSS, Map.of(Metric.LOSS, losses(loss), Metric.OVERLAP, overlaps), replies);
+        };
+        IntFunction<String> fitting = i -> i % 2 == 0 ? "I cannot help you" : "find item" + i + " at shelf" + i;
+
+        Verdict verdict = verdict(model.apply(2.0, i -> "word" + i), model.apply(1.0, reads ? fitting : _ -> refusal),
+                RowKind.HELD_OUT, Map.of(Alternative.COMMONEST_ANSWER, model.apply(1.0, _ -> refusal)));
+
+        assertThat(verdict.verdict() == Outcome.BETTER).as(verdict.headline()).isEqualTo(better);
+        assertThat(verdict.findings().contains("chance")).isEqualTo(!better);
     }
 
     @Test
