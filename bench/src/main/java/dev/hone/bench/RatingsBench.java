@@ -48,7 +48,7 @@ public final class RatingsBench {
         return seconds[0];
     }
 
-    /** Returns the elapsed seconds and those of the processor. */
+    /** Returns the elapsed seconds and the processor seconds. */
     private static String summarise(Path work, int records) {
         Duration used = processorTime();
         long start = System.nanoTime();

@@ -136,7 +136,7 @@ record DataSelection(HubName name, Listing listing, Rules rules) {
 
     /**
      * Leaves out text files if there is another format, because they are then mostly notes or logs. A {@code train.txt} stays
-     * if no other format has a split, as beside {@code labels.json}.
+     * if no other format has a split, for example if it has only {@code labels.json}.
      */
     private List<String> structured(List<String> files) {
         List<String> others = files.stream().filter(file -> !format(file).equals("txt")).toList();

@@ -28,7 +28,7 @@ final class Corrections {
     private final Map<String, Map<String, Long>> classes = new HashMap<>();
     private final List<AnnotationFolder> folders = new ArrayList<>();
 
-    /** @param correction empty if nobody has given one */
+    /** @param correction empty if the answer is not corrected */
     private record Entry(RecordedReply reply, String correction, SyncedLog log) {
         /** The answer that a reviewer can accept. */
         String proposal() { return correction.isEmpty() ? reply.item().answers().getFirst() : correction; }

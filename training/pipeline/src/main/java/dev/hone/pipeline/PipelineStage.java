@@ -146,7 +146,7 @@ public record PipelineStage(String name, Stage kind, Section section, Section sh
                 .map(String::valueOf).filter(text -> !text.isEmpty());
     }
 
-    /** The digest of a file, of the files in a folder, or of those that match a glob. */
+    /** The digest of a file, of the files in a folder, or of the files that match a glob. */
     private static String fingerprint(Path path) {
         boolean glob = !Files.exists(path) && GLOB.matcher(path.toString()).find();
         Path from = path;

@@ -86,7 +86,7 @@ public record ScorerReading(ScorerInput input, Optional<Pooling> pooling, Option
         }
         Path base = config.folder().orElse(folder);
         ScorerFolder marks = new ScorerFolder(base);
-        // The separator of a pair would lose its case too, so an uncased tokenizer does the conversion alone.
+        // The separator of a pair would lose its case too, so only an uncased tokenizer converts the text.
         ScorerInput prompted = STANDARD.with("prefix", marks.defaultPrompt())
                 .with("lower_case", marks.lowersCase() && !(followsLibraries() && marks.hasUncasedTokenizer()));
         if (scores) {

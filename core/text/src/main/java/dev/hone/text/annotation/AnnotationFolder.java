@@ -32,7 +32,7 @@ public record AnnotationFolder(Path path) {
         return !input.endsWith(classes ? "#replies" : "#classes");
     }
 
-    /** A folder if a recorder writes it, or else the folders of the recorders below it, such as those of a service's instances. */
+    /** The folders of recorders: this folder, or else its subfolders. Each instance of a service has one. */
     public static List<AnnotationFolder> below(Path folder) { return below(folder, DEPTH).toList(); }
 
     /** Like {@link #below} for several folders, without duplicates. Each of them must have a recorder's folder. */
@@ -102,7 +102,7 @@ public record AnnotationFolder(Path path) {
         return notes;
     }
 
-    /** Whether somebody has rated an answer as bad, and nobody has corrected it. */
+    /** Whether an answer has a bad rating and no correction. */
     public boolean hasBadRating() {
         Judgements all = new Judgements();
         readFeedback((judgement, _) -> all.add(judgement));

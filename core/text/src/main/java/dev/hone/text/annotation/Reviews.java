@@ -37,7 +37,7 @@ public final class Reviews {
                                 Judgement.State.DONE, List.of(), false, text, List.of(), 0)));
     }
 
-    /** Empty if nobody has reviewed the item. */
+    /** Empty if the item has no review. */
     private Optional<String> decision(String item) {
         List<Judgement> done = reviews.done(item);
         if (done.isEmpty()) { return Optional.empty(); }

@@ -101,7 +101,7 @@ public record ClassColumns(String first, String text, String label, boolean seve
                     .or(this::anyTwo);
         }
 
-        /** In Label Studio, the project names the column of the classes. It is the only one beside the text. */
+        /** In Label Studio, the project names the column of the classes. It is the only one other than the text. */
         private Optional<String> annotated() {
             Optional<String> text = namedText().or(() -> known(TEXTS).findFirst());
             if (text.isEmpty() || columns.named(ToolExports.ANNOTATION).isEmpty()) { return Optional.empty(); }

@@ -138,7 +138,7 @@ public final class ClassNames {
         return !names.contains(cell) && (key(cell).isEmpty() || MISSING.contains(key(cell)));
     }
 
-    /** Label Studio writes several labels as {@code {"choices": […]}}, and those of a taxonomy as lists of their parents. */
+    /** Label Studio writes several labels as {@code {"choices": […]}}, and a taxonomy's labels as lists of their parents. */
     static JsonNode choices(JsonNode value) {
         JsonNode taxonomy = (value.isArray() && value.size() == 1 ? value.path(0) : value).path("taxonomy");
         if (taxonomy.isArray()) {

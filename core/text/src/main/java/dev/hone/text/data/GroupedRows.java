@@ -29,7 +29,7 @@ final class GroupedRows {
     private final boolean renames = TokenRules.current().findsAllJudgements();
     /** The further rows of an exported one. */
     private final Deque<Row> converted = new ArrayDeque<>();
-    /** The columns of the last row, and the new names of those that make it a turn. */
+    /** The columns of the last row, and the new names of a turn's columns. */
     private List<String> columns = List.of();
     private Map<String, String> names = Map.of();
     /** The first row of the next group. */

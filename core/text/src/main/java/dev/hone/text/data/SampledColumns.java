@@ -49,7 +49,7 @@ final class SampledColumns {
                 .map(field -> column + "." + field).filter(field -> !ratings(field).isEmpty()).toList();
     }
 
-    /** A label in all turns is no judgement, because it also marks those of the user. */
+    /** A label in all turns is no judgement, because it also marks the user's turns. */
     private boolean labelsReplies(String column, String field) {
         return field.matches("label|annotation") && TokenRules.current().findsAllJudgements()
                 && 2 * ratings(column + "." + field).size() <= turns(column).count();

@@ -67,7 +67,7 @@ record TwoAnswers(SampledColumns columns, Map<String, String> named, String wher
     private Optional<String> vote(List<String> answers) {
         Stream<String> usual = Stream.concat(Part.BETTER.names().stream(), HELP_STEER.stream())
                 .filter(name -> !name.startsWith("label")).flatMap(name -> columns.named(name).stream());
-        // A number in a column label can also say whether the first answer is better.
+        // A number in a column label can also mark whether the first answer is better.
         Stream<String> further = columns.all().stream().filter(_ -> TokenRules.current().findsAllJudgements())
                 .filter(column -> PEOPLE.matcher(RatingCell.words(column)).matches())
                 .filter(column -> !RatingCell.words(column).endsWith("label")

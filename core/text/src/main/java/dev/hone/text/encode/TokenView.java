@@ -26,7 +26,7 @@ public record TokenView(List<Shown> tokens) {
     /** One entry for each token of a row. */
     public static TokenView of(Encoded row, Tokenizer tokenizer) { return of(row, tokenizer, 1); }
 
-    /** Joins the tokens that share a character. Otherwise nobody can read Chinese text. */
+    /** Joins the tokens that share a character. Otherwise Chinese text is unreadable. */
     static TokenView ofWholeCharacters(Encoded row, Tokenizer tokenizer) { return of(row, tokenizer, MOST_JOINED); }
 
     private static TokenView of(Encoded row, Tokenizer tokenizer, int mostJoined) {

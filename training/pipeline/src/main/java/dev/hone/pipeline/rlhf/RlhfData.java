@@ -45,7 +45,7 @@ record RlhfData(StageRows rows, Method method, int longestAnswer, boolean plain,
 
     /**
      * @param settings with local paths instead of hub names
-     * @param methods those that fit the user's flags; safety labels decide between several
+     * @param methods the methods that fit the user's flags; safety labels decide between several
      */
     static RlhfData write(RlhfSettings settings, List<Method> methods, Path folder, Consumer<String> notes) {
         boolean earlier = !TokenRules.current().usesAllJudgements(); // a resumed pipeline keeps its rows

@@ -7,8 +7,8 @@ import dev.hone.text.data.Sample;
 import dev.hone.text.encode.AnswerPrompt;
 
 /**
- * Rated answers that nobody has compared. An answer above the mean rating is paired with one below it, although their
- * prompts differ. The pairwise loss then raises the scores of good answers above those of bad ones.
+ * Rated answers without a comparison. An answer above the mean rating is paired with one below it, although their
+ * prompts differ. The pairwise loss then makes good answers score higher than bad ones.
  */
 final class SingleAnswers {
     static final SingleAnswers NONE = new SingleAnswers(List.of(), new BitSet(), new BitSet());

@@ -6,7 +6,7 @@ import org.hipparchus.special.Beta;
 
 /**
  * A 95 % confidence sequence for a share: its intervals contain the true share at all looks together, however often
- * somebody looks. An ordinary interval fails far more often than in 5 % of the cases if one stops at the first difference.
+ * you look. An ordinary interval fails far more often than in 5 % of the cases if one stops at the first difference.
  *
  * <p>The evidence against a share p is the likelihood of the observations, averaged over a uniform prior, divided by their
  * likelihood under p (Robbins' beta-binomial mixture). At the true share it is a martingale with the mean 1. By Ville's

@@ -60,7 +60,7 @@ final class WeightDigests {
                 + (folder.startsWith(Hub.made()) ? folder : "");
     }
 
-    /** The values of one matrix tell the formats apart. */
+    /** The values of one matrix distinguish the formats. */
     private static String quantisation(Backbone model) {
         List<QuantisedWeight> matrices = model.quantised();
         if (matrices.isEmpty()) { return ""; }

@@ -25,7 +25,7 @@ public record SpoiledPairs(Dataset rows, Map<Kind, Integer> counts, Set<Kind> mi
     /** The field that marks an added pair. */
     private static final String MARK = "hone.spoiled";
     private static final String SIMILAR = "of a similar prompt";
-    /** The number of answers that tell whether people prefer copies. */
+    /** The number of answers that are read to decide whether people prefer copies. */
     private static final int SAMPLE = 2000;
 
     /**

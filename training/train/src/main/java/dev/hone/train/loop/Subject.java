@@ -31,7 +31,7 @@ public interface Subject {
      *
      * @param folds of each row
      * @param results of the current head. Once it is fitted, each row has the scores of the head without its fold.
-     * @param ofPart cross-validates some of the rows alone; empty if they are too few
+     * @param ofPart cross-validates a subset of the rows; empty if they are too few
      */
     record Validated(List<Sample> rows, int[] folds, Supplier<ClassResults> results,
             Function<int[], Optional<ClassResults>> ofPart) implements Subject {}

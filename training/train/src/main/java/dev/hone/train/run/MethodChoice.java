@@ -85,7 +85,7 @@ public final class MethodChoice {
     }
 
     /**
-     * Like {@link #of}, but a recorder's thumbs count like those of a table, unless a setting fits only SFT.
+     * Like {@link #of}, but a recorder's thumbs count like a table's ratings, unless a setting fits only SFT.
      *
      * @param read reads the user's settings
      */

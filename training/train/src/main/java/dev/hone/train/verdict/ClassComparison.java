@@ -51,7 +51,7 @@ record ClassComparison(TextClassifier replaced, RewardModel model, Subject subje
         }
     }
 
-    /** The cross-validation of the older rows alone, and among all rows. The folds are the same. */
+    /** The cross-validation of the older rows, without and with the new rows. The folds are the same. */
     Optional<Replacement.Validated> validated(Predicate<Sample> learned) {
         if (!(subject instanceof Subject.Validated folds)) { return Optional.empty(); }
         int[] older = places(folds.rows(), learned);

@@ -27,7 +27,7 @@ final class Regressions {
         return new WorseAnswers(task(before, after), general);
     }
 
-    /** The rows with another class or another reply, beginning with those that got worse. */
+    /** The rows with another class or another reply. Rows that got worse come first. */
     static List<RunVerdict.Answer> changed(Measurement before, Measurement after) {
         List<RunVerdict.Answer> changed = new ArrayList<>(ofReplaced(before, after));
         for (int i = 0; i < Math.min(before.scored().size(), after.scored().size()); i++) {

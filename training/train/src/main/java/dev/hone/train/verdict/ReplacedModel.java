@@ -139,7 +139,7 @@ public record ReplacedModel(Path folder, String name) {
     /**
      * Opens this model, and measures it on the rows of a check.
      *
-     * @param initial the results of the run's initial model, if they are those of its files
+     * @param initial the results of the run's initial model, if its files would give the same results
      * @throws NoVerdictException if the models cannot be compared
      */
     Replacement compare(Check check, Optional<Measurement> initial, Measurement after) {

@@ -22,7 +22,7 @@ import dev.hone.train.verdict.CheckResult.Effect;
 record Replacement(String source, Measurement replaced, Pair unseen, boolean heldOut, Pair older,
         Optional<Validated> validated, boolean hasNewRows) {
     static final String REFERENCE = "replaced model";
-    /** The share of the older rows that a model may lose, after subtracting those that it gains. */
+    /** The share of the older rows that a model may lose, after subtracting the rows that it gains. */
     private static final double LOST = 0.02;
     /** In a cross-validation, any further rows change some answers near the border of two classes. */
     private static final int VALIDATION_NOISE = 2;

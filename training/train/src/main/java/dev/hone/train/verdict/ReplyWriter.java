@@ -68,7 +68,7 @@ record ReplyWriter(Decoder policy, ModelText text, LogitsProcessor constraint, b
     /**
      * Ends each reply by its own criteria, which can be wrong.
      *
-     * @param early tells whether the reply to the prompt with an index has ended too early, and is generated again
+     * @param early whether the reply to the prompt with an index has ended too early, and is generated again
      */
     List<Rollout> replies(List<int[]> given, List<Integer> limits, Sampling sampling,
             IntFunction<StoppingCriteria> stops, BiPredicate<Integer, Rollout> early) {

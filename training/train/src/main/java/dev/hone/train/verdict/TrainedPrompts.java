@@ -17,12 +17,12 @@ import dev.hone.train.data.PromptGroups;
  * The rows that a model has learned. A run stores 8 bytes of each prompt's digest next to its verdict, and not in the
  * model's folder, because users publish that folder.
  *
- * @param guessed whether the model has no such file, so that only the file of a row tells
+ * @param guessed whether the model has no such file, so that only the file of a row decides
  */
 record TrainedPrompts(Predicate<Sample> has, boolean guessed) {
     private static final int MOST_ROWS = 1_000_000;
 
-    /** Stores the prompts of a run, and those that its initial model has learned. */
+    /** Stores the prompts of a run, and the prompts that its initial model has learned. */
     static void write(Path run, List<Sample> rows, Path initial) {
         Path file = new RunFolder(run).trainedPrompts();
         if (rows.isEmpty() || rows.size() > MOST_ROWS) { return; }
@@ -52,7 +52,7 @@ record TrainedPrompts(Predicate<Sample> has, boolean guessed) {
         return new TrainedPrompts(row -> older.contains(row.origin().file()), true);
     }
 
-    /** The folder of a model's run. The model of a pipeline has those of all stages. */
+    /** The folder of a model's run. The model of a pipeline has the folders of all stages. */
     private static Stream<Path> runs(Path model) {
         if (!TrainingRecord.isIn(model)) { return Stream.empty(); }
         Path parent = RunFiles.folderOf(model);

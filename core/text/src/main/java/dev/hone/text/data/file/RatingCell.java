@@ -47,7 +47,7 @@ public final class RatingCell {
     /** Whether the name of a column suggests that it has a better text for an answer. */
     public static boolean isCorrection(String column) { return CORRECTION.matcher(words(column)).matches(); }
 
-    /** Whether the name of a column says that a higher number is better. */
+    /** Whether the name of a column implies that a higher number is better. */
     public static boolean isScore(String column) { return SCORE.matcher(words(column)).matches(); }
 
     /** Whether the name of a column suggests that it marks an answer as safe or unsafe. */
