@@ -118,8 +118,12 @@ public final class PipelineRun {
             reports.put(out.toAbsolutePath().relativize(report.toAbsolutePath()),
                     stage.name() + Verdict.read(stage.folder()).map(each -> " · " + each.headline()).orElse(""));
         }
-        ReportPage page = verdict.page("Pipeline", verdict.headline()).subtitle("The stages of " + out)
-                .links("Reports", reports).table("Stages", table()).table("Time in seconds", time().table());
+        ReportPage page = verdict.page("Pipeline", verdict.headline())
+                .subtitle(origin().map(origin -> model() + " is " + origin).orElse("The stages of " + out))
+                .links("Reports", reports).table("Stages", table());
+        result().map(each -> each.stage().folder())
+                .flatMap(folder -> Verdict.readOfBaseline(folder).or(() -> Verdict.read(folder)))
+                .ifPresent(ofResult -> ofResult.addAnswers(page));
         stages.forEach(stage -> WorseAnswers.read(stage.folder()).addTask(page, " in " + stage.name()));
         Map<String, Map<String, Curve>> curves = new LinkedHashMap<>();
         for (PipelineStage stage : stages) {
@@ -135,7 +139,7 @@ public final class PipelineRun {
         }
         stages.forEach(stage -> WorseAnswers.read(stage.folder()).addGeneral(page, " in " + stage.name()));
         curves.forEach(page::runs);
-        return page;
+        return page.folded().table("Time in seconds", time().table());
     }
 
     private static ReportPage.Answers answers(JsonNode row) {

@@ -28,6 +28,7 @@ import dev.hone.text.data.file.Origin;
 import dev.hone.text.encode.EncodedDataset;
 import dev.hone.text.encode.Example;
 import dev.hone.text.encode.ExampleEncoder;
+import dev.hone.train.data.RowGroups;
 import dev.hone.train.loop.NonFiniteException;
 import dev.hone.train.offline.RankingQuality;
 import dev.hone.train.offline.RewardQuality;
@@ -335,7 +336,8 @@ public final class RewardRun {
 
     private String left(long rows, String remarks) {
         Dataset read = data.dataset();
-        return String.format(Locale.ROOT, "%,d rows (%s)", rows, read.schema().describe()) + remarks + Results.remark(
+        String columns = read.schema().withUsed(RowGroups.COLUMN).describe();
+        return String.format(Locale.ROOT, "%,d rows (%s)", rows, columns) + remarks + Results.remark(
                 read.skipped().rows(),
                 "rows were skipped: " + read.skipped().examples().stream().findFirst().orElse(""));
     }

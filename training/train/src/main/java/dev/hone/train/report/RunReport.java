@@ -53,7 +53,7 @@ public record RunReport(RunHistory history, RunManifest manifest, List<String> w
         settings.replaceAll((key, value) -> Hub.withNames(value));
         ReportPage page = verdict.page(title, headline).subtitle(Hub.withNames(subtitle) + size())
                 .warnings(allWarnings);
-        worse.addTask(page, "").answers("Before and after", cards(verdict.answers()));
+        verdict.addAnswers(worse.addTask(page, ""));
         tables.forEach(page::table);
         worse.addGeneral(page, "");
         return page.charts("Training curves", MetricChart.key(history))

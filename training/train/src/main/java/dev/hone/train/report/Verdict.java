@@ -162,4 +162,7 @@ public record Verdict(Outcome verdict, String reason, List<Check> checks, Advice
                 .section("half", "Checks", view.checksMarkup())
                 .bars("The model beside its alternatives", "rivals", view.measure(), view.bars());
     }
+
+    /** Adds the answers of both compared models to a page. */
+    public ReportPage addAnswers(ReportPage page) { return page.answers("Before and after", RunReport.cards(answers)); }
 }
