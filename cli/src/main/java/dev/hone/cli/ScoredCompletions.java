@@ -90,8 +90,8 @@ public record ScoredCompletions(List<Sample> prompts, List<List<Scored>> groups,
         notes.accept(rows.size() + " pairs"
                 + Results.remark(groups.size() - rows.size(), "prompts without different rewards were left out"));
         if (truncated > 0) {
-            Notice.warning("truncated", truncated + " chosen completions reach the length limit, and a model that is"
-                    + " trained on them learns to stop early: raise max_new_tokens").sendTo(notes);
+            Notice.warning("truncated", "the length limit has cut " + truncated + " of the chosen completions. A model"
+                    + " that is trained on them learns to stop early: raise max_new_tokens").sendTo(notes);
         }
         return rows;
     }

@@ -86,6 +86,9 @@ class ExportCommandTest {
         assertThat(trained.code()).as(trained.err()).isZero();
         assertThat(run.resolve("model/adapter_config.json")).content().contains(file.toRealPath().toString());
         assertThat(answer(run.resolve("model"))).isNotEmpty();
+        assertThat(Cli.run("evaluate", "--model", file.toString(), "--data", data.toString(), "--reward", "exact_match",
+                "--max_completion_length", "2", "--out", folder.resolve("check").toString()).err())
+                .contains("base.gguf answers");
     }
 
     /** The weights are large, so that rounding them to 4 bits changes the log-probs. */

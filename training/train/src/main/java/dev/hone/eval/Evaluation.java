@@ -9,6 +9,7 @@ import dev.hone.eval.judge.JudgeSettings;
 import dev.hone.eval.judge.PairJudge;
 import dev.hone.eval.statistics.Sample;
 import dev.hone.hub.Hub;
+import dev.hone.model.GgufFolder;
 import dev.hone.reward.NamedReward;
 import dev.hone.reward.References;
 import dev.hone.reward.RewardFunction;
@@ -402,10 +403,11 @@ public final class Evaluation {
     /** Whether the weighted sum is a separate score. */
     private boolean hasSum(int checks) { return checks > 1 || !penalties.isEmpty(); }
 
-    /** Returns the hub name of a cached model, otherwise its folder. */
+    /** Returns the hub name of a cached model, otherwise its folder or its GGUF file. */
     static String name(Path folder) {
-        return Hub.nameOf(folder).map(found -> found.toString().replaceFirst("@.*", ""))
-                .orElse(folder.toString().replaceFirst("@[0-9a-f]{40}$", ""));
+        Path source = GgufFolder.weights(folder).orElse(folder);
+        return Hub.nameOf(source).map(found -> found.toString().replaceFirst("@[^:]*", ""))
+                .orElse(source.toString().replaceFirst("@[0-9a-f]{40}$", ""));
     }
 
     private static void close(AutoCloseable opened) {
