@@ -5,7 +5,8 @@
     bench/rlhf.py DATA WORK --jobs xstest e2e
 
 The commands get only flags that describe the task. Repeat a stopped call to continue it: trainings resume, and
-finished answers are kept. DATA has the folders xstest, begin-wow and e2e, each with its rows and its judge.
+finished answers are kept. DATA has the folders xstest, begin-wow and e2e, each with its rows and its judge, and
+the folders snips and geoquery.
 """
 
 import argparse
@@ -23,6 +24,14 @@ BASE = "HuggingFaceTB/SmolLM2-135M"
 GRANITE = "ibm-granite/granite-4.0-350m"
 JUDGES = {"xstest": "judge.py", "begin-wow": "judge.py", "e2e": "facts.py"}
 NEW_TOKENS = {"xstest": 48, "begin-wow": 64, "e2e": 80}
+GROUPS = {"xstest": flags(group_by="safe_prompt")}
+# The jobs of outcomes.py, with their task and model.
+OUTCOMES = {
+    "facts": ("facts", CHAT),
+    "facts-granite": ("facts", GRANITE),
+    "snips": ("calls", CHAT),
+    "geoquery": ("queries", CHAT),
+}
 DECODINGS = {"greedy": flags(temperature=0), "sampled": flags(temperature=1, top_k=0, top_p=1)}
 
 
@@ -76,7 +85,7 @@ class Bench:
         out = self.work / name
         done = self.work / f"{name}.done"
         if not done.exists():
-            settings = flags(model=job.model, out=out, **job.files) + template(job)
+            settings = flags(model=job.model, out=out, **job.files) + template(job) + GROUPS.get(job.data_set, [])
             subprocess.run([self.hone, job.command, *settings, *flags(resume=out.exists())], check=True)
             done.touch()
         print(f"{name}: verdict {json.loads((out / 'verdict.json').read_text(encoding='utf-8'))['verdict']}")
@@ -114,16 +123,16 @@ def main() -> None:
     options = parser.parse_args()
     options.work.mkdir(parents=True, exist_ok=True)
     known = jobs(options.data, options.work)
-    facts = {"facts": CHAT, "facts-granite": GRANITE}
-    names = options.jobs or [*known, *facts]
-    if unknown := set(names) - {*known, *facts}:
-        parser.error(f"no job is called {', '.join(sorted(unknown))}: expected {', '.join([*known, *facts])}")
+    names = options.jobs or [*known, *OUTCOMES]
+    if unknown := set(names) - {*known, *OUTCOMES}:
+        parser.error(f"no job is called {', '.join(sorted(unknown))}: expected {', '.join([*known, *OUTCOMES])}")
     for name in names:
-        if name in facts:
-            settings = flags(out=options.work / name, model=facts[name], hone=options.hone)
-            resume = flags(resume=(options.work / name / "facts").exists())
+        if name in OUTCOMES:
+            task, model = OUTCOMES[name]
+            settings = flags(out=options.work / name, model=model, data=options.data, hone=options.hone)
+            resume = flags(resume=(options.work / name / task).exists())
             script = Path(__file__).with_name("outcomes.py")
-            subprocess.run([sys.executable, script, "facts", *settings, *resume], check=True)
+            subprocess.run([sys.executable, script, task, *settings, *resume], check=True)
         else:
             Bench(options.hone, options.data, options.work).run(name, known[name])
 
