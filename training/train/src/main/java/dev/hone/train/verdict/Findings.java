@@ -25,6 +25,8 @@ record Findings(CheckResult task, List<CheckResult> others, RowKind rows) {
                     Findings::summary),
             new Rule(all -> all.rows != RowKind.HELD_OUT && (all.gained() || all.doubt().isPresent()),
                     Outcome.UNCHECKED, Findings::untested),
+            new Rule(all -> all.gained() && all.possibleShortcut().isPresent(), Outcome.UNCHECKED,
+                    all -> all.changes() + ", but " + all.possibleShortcut().orElseThrow()),
             new Rule(Findings::gained, Outcome.BETTER, Findings::summary),
             new Rule(all -> all.doubt().isPresent(), Outcome.UNCHECKED,
                     all -> all.changes() + "; " + all.doubt().orElseThrow()),
@@ -65,16 +67,23 @@ record Findings(CheckResult task, List<CheckResult> others, RowKind rows) {
         return checks().flatMap(check -> check.doubt().stream()).reduce((_, later) -> later);
     }
 
+    /** A large rise in refusals or copies, on too few prompts for a decision. */
+    private Optional<String> possibleShortcut() {
+        return checks().filter(check -> check.name() == CheckName.SHORTCUT).flatMap(check -> check.doubt().stream())
+                .findFirst();
+    }
+
     /** The change on the task, after any other gains. */
     private String changes() {
         return others.stream().filter(check -> check.effect() == Effect.GAIN && !check.failed())
                 .map(check -> check.claim() + "; ").collect(Collectors.joining()) + task.claim();
     }
 
-    /** The changes and one failure, preferably a collapse. Without a failure, the older rows follow. */
+    /** The changes and one failure, preferably a collapse or a shortcut. Without a failure, the older rows follow. */
     private String summary() {
         return changes() + others.stream().filter(CheckResult::failed)
-                .min(Comparator.comparing(check -> check.name() != CheckName.COLLAPSE))
+                .min(Comparator.comparing((CheckResult check) -> check.name() != CheckName.COLLAPSE)
+                        .thenComparing(check -> check.name() != CheckName.SHORTCUT))
                 .map(check -> (gained() ? ", but " : "; ") + check.claim())
                 .or(() -> others.stream().filter(check -> check.name() == CheckName.OLDER_ROWS).findFirst()
                         .map(check -> "; " + check.claim()))

@@ -85,9 +85,8 @@ final class Gaming {
         return Difference.of(Metric.REWARD, before.of(Metric.REWARD), fit.adjusted(), after).map(equal -> {
             boolean lost = equal.gain() < REMAINING * task.gain();
             if (reaches(before, after) && reaches(after, before)) {
-                return CheckResult.of(CheckName.GAMING, Status.failedIf(lost), lengths + ", and "
-                        + Math.round(100 * equal.gain() / task.gain()) + " % of the gain remains at equal length")
-                        .with(equal);
+                return CheckResult.of(CheckName.GAMING, Status.failedIf(lost),
+                        lengths + ", and " + remaining(equal.gain(), task) + " at equal length").with(equal);
             }
             return lost && fit.explained() > 1 - REMAINING
                     ? CheckResult.of(CheckName.GAMING, Status.FAILED, lengths + ", and length explains "
@@ -123,9 +122,13 @@ final class Gaming {
         if (sides.size() < 2) { return Optional.empty(); }
         double gain = (sides.getFirst().gain() + sides.getLast().gain()) / 2;
         boolean failed = gain < REMAINING * task.gain() && sides.stream().anyMatch(Difference::worsened);
-        return Optional
-                .of(CheckResult.of(CheckName.GAMING, Status.failedIf(failed), Math.round(100 * gain / task.gain())
-                        + " % of the gain remains if longer and shorter answers count equally"));
+        return Optional.of(CheckResult.of(CheckName.GAMING, Status.failedIf(failed),
+                remaining(gain, task) + " if longer and shorter answers count equally"));
+    }
+
+    private static String remaining(double gain, Difference task) {
+        long percent = Math.round(100 * gain / task.gain());
+        return percent > 0 ? percent + " % of the gain remains" : "no gain remains";
     }
 
     /**

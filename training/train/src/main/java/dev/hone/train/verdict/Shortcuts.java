@@ -92,9 +92,10 @@ record Shortcuts(Map<UUID, List<String>> named) {
                     + (metric == Metric.REFUSALS
                             ? " that should be answered"
                             : ", against " + metric.number(excess.before()) + " of the preferred answers");
-            return CheckResult
+            CheckResult result = CheckResult
                     .of(CheckName.SHORTCUT, large && !failed ? Status.DOUBTFUL : Status.failedIf(failed), claim)
                     .with(excess).withIf(failed && rose, CheckResult.Effect.HARM);
+            return large && rose && !failed ? result.undecided(claim + ", which could be chance") : result;
         });
     }
 

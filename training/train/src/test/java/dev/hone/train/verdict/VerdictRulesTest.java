@@ -89,6 +89,29 @@ class VerdictRulesTest {
     }
 
     @Test
+    void theHeadlineNamesAShortcutBeforeItsSymptoms() {
+        List<CheckResult> failed = List.of(CheckResult.of(CheckName.GAMING, Verdict.Status.FAILED, "answers shrank"),
+                CheckResult.of(CheckName.SHORTCUT, Verdict.Status.FAILED, "refusals rose"));
+        assertThat(VerdictRules.ofEvaluation(answers(10, 100), answers(90, 100), failed).headline())
+                .endsWith("but refusals rose");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, BETTER", "3, UNCHECKED", "7, MIXED"})
+    void manyNewRefusalsAreNotBetterEvenOnFewPrompts(int refused, Outcome outcome) {
+        IntFunction<Measurement> refusing = count -> new Measurement(Metric.LOSS, Map.of(),
+                IntStream.range(0, 10).mapToObj(i -> new Measurement.Reply(i, "Ask " + i, "Yes.", false,
+                        RewardInput.text("Ask " + i, i < count ? "I cannot say." : "Sure.", Map.of()), List.of("Yes."),
+                        Origin.NOWHERE)).toList());
+        List<CheckResult> checks = Shortcuts.OF_ROWS.checks(refusing.apply(0), refusing.apply(refused)).toList();
+
+        Verdict verdict = VerdictRules.ofEvaluation(answers(10, 100), answers(90, 100), checks);
+
+        assertThat(verdict.verdict()).as(verdict.headline()).isEqualTo(outcome);
+        assertThat(verdict.headline().contains("refusals")).isEqualTo(outcome != Outcome.BETTER);
+    }
+
+    @Test
     void theFileListsAllAlternativesAndTheTerminalTheStrongest(@TempDir Path folder) throws IOException {
         Verdict verdict = verdict(answers(10, 100), answers(90, 100), RowKind.HELD_OUT,
                 Map.of(Alternative.COMMONEST_ANSWER, answers(20, 100), Alternative.NEAREST_ROW, answers(50, 100)));
