@@ -81,7 +81,8 @@ class InstalledTest {
         Path folder = Path.of(unpackedHone().getFirst()).resolveSibling("");
         String texts = Files.readString(CLONE.resolve("cli/src/main/resources/dev/hone/cli/manuals.yaml"))
                 + Files.readString(folder.resolve("README.md"));
-        assertThat(Pattern.compile("\\b(docs|examples)/[\\w/-]+\\.\\w+").matcher(texts).results().map(MatchResult::group))
+        assertThat(
+                Pattern.compile("\\b(docs|examples)/[\\w/-]+\\.\\w+").matcher(texts).results().map(MatchResult::group))
                 .contains("examples/faq.csv").allSatisfy(name -> assertThat(folder.resolve(name)).exists());
     }
 
@@ -96,7 +97,8 @@ class InstalledTest {
         List<String> examples = Pattern.compile("(?:Example:|-) hone (.* examples/.*)")
                 .matcher(help.replace("\\\n", "")).results().map(found -> found.group(1)).toList();
         assertThat(examples).map(line -> line.split(" ")[0]).contains("train", "pipeline", "score");
-        for (String example : examples) { run(folder, command(hone, example.split(" +"))); }
+        List<String> online = List.of("env", "HF_HUB_OFFLINE=0", hone.getFirst());
+        for (String example : examples) { run(folder, command(online, example.split(" +"))); }
     }
 
     @Test
