@@ -1,8 +1,10 @@
 #!/usr/bin/env bash
-# Makes the pictures of the board and the annotation page: runs the quickstart (two minutes), then uses the pages with a Chromium.
+# Makes the pictures of a pipeline's report, the board and the annotation page, with a Chromium.
+# usage: pages.sh RUN      RUN is the folder of the job xstest of bench/rlhf.py
 set -euo pipefail
 root=$(cd "$(dirname "$0")/../.." && pwd)
-run=$(mktemp -d)
-(cd "$run" && "$root/hone" quickstart </dev/null)
-"$root/mvnw" -f "$root/pom.xml" -pl serve -am test -Dtest=PagePicturesTest -Dsurefire.failIfNoSpecifiedTests=false -Dhone.quickstart="$run/hone-quickstart"
-rm -r "$run"
+run=$(cd "$1" && pwd)
+options=(--headless --disable-background-networking --hide-scrollbars '--window-size=1100,1250')
+if [ "$(id -u)" -eq 0 ]; then options+=(--no-sandbox); fi
+chromium "${options[@]}" --screenshot="$root/docs/pictures/pipeline.png" "file://$run/pipeline.html"
+"$root/testing/run" 'PagePicturesTest#board' -Dhone.rlhf="$run"

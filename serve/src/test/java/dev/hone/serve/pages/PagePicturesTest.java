@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Makes the pictures of the manual: {@code -Dhone.quickstart=FOLDER} names the folder of a finished quickstart, which
- * the board shows, and {@code -Dhone.server=URL} a server with a fine-tuning job.
+ * Makes the pictures of the manual: {@code -Dhone.rlhf=FOLDER} names the folder of a finished {@code hone rlhf}, and
+ * {@code -Dhone.server=URL} a server with a fine-tuning job.
  */
 @Tag("slow")
 class PagePicturesTest {
@@ -68,18 +68,16 @@ class PagePicturesTest {
 
     @Test
     void board(@TempDir Path empty) throws IOException {
-        String quickstart = System.getProperty("hone.quickstart", "");
-        assumeTrue(!quickstart.isEmpty(), "-Dhone.quickstart is not set");
-        Path runs = Path.of(quickstart);
+        String rlhf = System.getProperty("hone.rlhf", "");
+        assumeTrue(!rlhf.isEmpty(), "-Dhone.rlhf is not set");
+        Path runs = Path.of(rlhf);
         Board board = new Board(runs, Optional.of(new RunStarter(runs, "", String::valueOf)));
         try (TestBrowser browser = TestBrowser.open();
                 WebServer server = WebServer.start(ServerSettings.local(), Optional.empty(), Stream.concat(
                         Pages.board().stream(), board.routes().stream()).toList(), System.err::println)) {
             Page page = browser.page(server, 1200, ColorScheme.LIGHT);
-            page.getByRole(AriaRole.BUTTON, new Page.GetByRoleOptions().setName("grpo")).last().click();
-            page.getByRole(AriaRole.CHECKBOX, new Page.GetByRoleOptions().setName("Compare rlhf").setExact(true))
-                    .check();
-            assertThat(page.locator(".legend").first()).containsText("rlhf");
+            page.getByRole(AriaRole.BUTTON, new Page.GetByRoleOptions().setName("grpo")).first().click();
+            page.locator(".legend").first().waitFor();
             shoot(page, "board");
         }
         Path data = Files.write(empty.resolve("data.jsonl"), RECORDS);
