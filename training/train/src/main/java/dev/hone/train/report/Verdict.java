@@ -164,5 +164,7 @@ public record Verdict(Outcome verdict, String reason, List<Check> checks, Advice
     }
 
     /** Adds the answers of both compared models to a page. */
-    public ReportPage addAnswers(ReportPage page) { return page.answers("Before and after", RunReport.cards(answers)); }
+    public ReportPage addAnswers(ReportPage page) {
+        return page.answers("Before and after", RunReport.cards(answers));
+    }
 }
