@@ -703,7 +703,7 @@ methods:
       hone generate and hone chat use the learned Q heads.
   reward:
     data: pairs
-    result: results.md#e2e
+    result: results.md#reward-models
     use: |-
       Use it if you need a reward model for hone ppo, grpo and other methods. Test it with hone gate before you
       use it.
