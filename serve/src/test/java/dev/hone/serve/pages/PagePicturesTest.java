@@ -76,7 +76,9 @@ class PagePicturesTest {
                 WebServer server = WebServer.start(ServerSettings.local(), Optional.empty(), Stream.concat(
                         Pages.board().stream(), board.routes().stream()).toList(), System.err::println)) {
             Page page = browser.page(server, 1200, ColorScheme.LIGHT);
-            page.getByRole(AriaRole.BUTTON, new Page.GetByRoleOptions().setName("grpo")).first().click();
+            page.setViewportSize(1200, 1040);
+            page.getByRole(AriaRole.BUTTON, new Page.GetByRoleOptions().setName(Pattern.compile("^reward"))).click();
+            page.getByText("accuracy rose").first().waitFor();
             page.locator(".legend").first().waitFor();
             shoot(page, "board");
         }
