@@ -167,7 +167,7 @@ record AdviceRules(Findings result, Evidence evidence, JobSettings settings, Run
             case COPIES -> "Give rows with new prompts as --eval_data.";
             case TRAINED -> "Test rows that the model has not seen: give them as --eval_data, or hold out a fifth of"
                     + " the rows with --eval_split 0.2.";
-            case HELD_OUT -> "Check more rows: give a larger --eval_data or --eval_split, and a higher --verdict_time.";
+            case HELD_OUT -> "Check more rows: raise --verdict_time, and raise --eval_split or add held-out rows.";
         });
     }
 
