@@ -59,6 +59,13 @@ public record TrainingChoice(Objectives.Entry entry, Task task, Map<String, Obje
         return origin.equals(ORIGIN) || origin.equals(RlhfStage.ORIGIN);
     }
 
+    /** A run's learning rate. Empty if Hone has chosen it for the model, because advice must not raise such a rate. */
+    public static OptionalDouble unmeasuredRate(JobSettings job) {
+        return isChosen(job.origins().getOrDefault(SettingRules.RATE, ""))
+                ? OptionalDouble.empty()
+                : OptionalDouble.of(job.learning().learningRate());
+    }
+
     /** @param read reads the user's settings for the stage */
     public static TrainingChoice of(Objectives.Entry method, RlhfStage stage, Function<ConfigReader, Config> read,
             Site site) {

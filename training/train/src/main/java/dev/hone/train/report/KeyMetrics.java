@@ -105,11 +105,18 @@ public record KeyMetrics(List<Figure> watched, List<String> secondary) {
      * @param rate peak learning rate
      */
     public static Optional<String> stagnation(RunHistory history, StepNoise noise, long step, double rate) {
+        return stagnation(history, noise, step, OptionalDouble.of(rate));
+    }
+
+    /** @param rate empty if the advice must keep the learning rate */
+    @Internal
+    public static Optional<String> stagnation(RunHistory history, StepNoise noise, long step, OptionalDouble rate) {
         String metric = history.names().contains("reward") ? "reward" : "loss";
         return MetricChange.of(history, noise, metric, step, Duration.ZERO)
                 .filter(change -> step >= ENOUGH_STEPS && (change.isNoise()
                         || Math.abs(change.last() - change.first()) < SMALL_CHANGE * Math.abs(change.first())))
-                .map(change -> "the " + change.heldOut(metric) + " has hardly moved. " + advice(history, step, rate));
+                .map(change -> "the " + change.heldOut(metric) + " has hardly moved. "
+                        + advice(history, step, rate.orElse(HIGH_RATE)));
     }
 
     /** Whether an online run has rewards to learn from, but its policy is known to have stayed near the initial one. */

@@ -108,7 +108,7 @@ record RunFinish(PreparedRun run, TrainedRun trained, RunHost host) {
             changed = KeyMetrics.sentence(history, host.noise(), trained.kept(), trained.time());
             host.listener().message(changed);
             Optional<String> stagnation = KeyMetrics
-                    .stagnation(history, host.noise(), trained.kept(), settings.learning().learningRate())
+                    .stagnation(history, host.noise(), trained.kept(), TrainingChoice.unmeasuredRate(settings))
                     .filter(_ -> trained.end().isComplete() && verdict.findings().isEmpty());
             stagnation.ifPresent(warnings::add);
             stagnation.ifPresent(warning -> host.warn("no_progress", warning));

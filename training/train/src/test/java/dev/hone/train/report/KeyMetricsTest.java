@@ -77,6 +77,8 @@ class KeyMetricsTest {
         row(20, Map.of("objective/kl", 0.01));
         assertThat(KeyMetrics.stagnation(history, noise, 10, 3e-6))
                 .contains("the held-out reward has hardly moved. First try learning_rate 3e-5 instead of 3e-6.");
+        assertThat(KeyMetrics.stagnation(history, noise, 10, OptionalDouble.empty()).orElseThrow())
+                .endsWith("First try more steps: max_steps 40.");
         assertThat(KeyMetrics.stagnation(history, noise, 20, 3e-6)).isEmpty();
         assertThat(KeyMetrics.advice(history, 20, 1e-4)).contains("more steps");
         row(30, Map.of("objective/kl", 2.4));

@@ -187,6 +187,14 @@ class TrainingChoiceTest {
     }
 
     @Test
+    void adviceMayRaiseOnlyTheUsersRate() throws IOException {
+        List<String> open = words(SHORT_ROW, 200, "");
+        assertThat(TrainingChoice.unmeasuredRate(job(choose(open, 16, 100), open))).isEmpty();
+        List<String> given = words(SHORT_ROW, 200, "--learning_rate 1e-6");
+        assertThat(TrainingChoice.unmeasuredRate(job(choose(given, 16, 100), given))).hasValue(1e-6);
+    }
+
+    @Test
     void theStageOfRlhfIsAnInputAndAdviceKeepsItsChoices() throws IOException {
         List<String> words = words(SHORT_ROW, 200, "--logging_steps 5 --reward_model " + model("scorer", 64));
         Objectives.Entry grpo = Objectives.find("grpo").orElseThrow();
