@@ -203,10 +203,10 @@ export class Board {
     if (this.failure.textContent !== error) { this.failure.textContent = error; }
     const actions = told?.actions ?? (run && this.options.actions?.(run)) ?? [];
     const signature = JSON.stringify([run?.id, actions]);
-    this.actions.hidden = !actions.length;
+    this.actions.hidden = !run;
     if (this.actions.dataset.signature === signature) { return; }
     this.actions.dataset.signature = signature;
-    this.actions.replaceChildren(...!actions.length ? [] : [make('b', { textContent: this.name(run.id) }), ...actions.map(([textContent, act]) =>
+    this.actions.replaceChildren(...!run ? [] : [make('b', { textContent: this.name(run.id) }), ...actions.map(([textContent, act]) =>
       make('button', { textContent, onclick: () => act().then(() => this.poll(), failure => this.refused(failure)) }))]);
   }
 
