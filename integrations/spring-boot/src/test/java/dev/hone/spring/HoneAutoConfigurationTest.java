@@ -128,6 +128,14 @@ class HoneAutoConfigurationTest {
         }
     }
 
+    @Test
+    void theFolderOfARunStandsForItsModel() throws IOException {
+        Path run = Files.createDirectory(folder.resolve("run"));
+        TinyModels.classifier(run.resolve("model"));
+        EMPTY.withPropertyValues("hone.classifiers.router.location=" + run)
+                .run(context -> assertThat(context).hasSingleBean(LocalClassifier.class));
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             hone.models.chat.location        | FOLDER/missing          | missing
