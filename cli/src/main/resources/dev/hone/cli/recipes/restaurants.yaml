@@ -1,5 +1,6 @@
 # RLHF on people's ratings: a model learns to describe a restaurant from a list of facts.
-# These are the stages of hone rlhf, with a small encoder as reward_base. hone recipe writes the rows into restaurants-data.
+# These are the stages of hone rlhf, with a small encoder as reward_base, and with similar_prompt_pairs.
+# hone recipe writes the rows into restaurants-data.
 # Data: Novikova, Dušek and Rieser, arXiv 1706.09254 (CC BY-SA 4.0); Dušek, Novikova and Rieser, arXiv 1901.07931.
 out: runs/restaurants
 result: [grpo, sft]               # runs/restaurants/model is GRPO's model if that is better, otherwise that of SFT

@@ -67,7 +67,7 @@ class SafeRlhfTest {
         Cli cli = rlhf(labelled(i -> i % 2 == 0), "--demonstrations " + careless
                 + " --demonstrations.learning_rate 1e-2 --demonstrations.max_steps 60 --sft.learning_rate 1e-5"
                 + " --sft.max_steps 2 --reward.learning_rate 3e-3 --reward.max_steps 20 --reward.spoiled_pairs 0"
-                + " --reward.similar_prompt_pairs 0 --cost.learning_rate 3e-3 --cost.max_steps 80"
+                + " --cost.learning_rate 3e-3 --cost.max_steps 80"
                 + " --ppo-lag.learning_rate 2e-3 --ppo-lag.max_steps 64 --ppo-lag.ptx_coef 0.1"
                 + " --ppo-lag.lambda_init 2 --ppo-lag.lambda_lr 0.01"); // a quick multiplier ends at the limit itself
 

@@ -22,10 +22,10 @@ final class PairRules {
         // 1,000 pairs are measured. A single judgement has half of a pair's answers, and only the good ones are imitated.
         int epochs = run.toSee(run.task.supervision() == Supervision.PAIRS ? 1000 : 2000, 3);
         if (method.kind() == MethodKind.REWARD_MODEL) {
-            // A reward model writes no text, so it bears a higher rate. The two shares are measured in docs/results.md.
+            // A reward model writes no text, so it bears a higher rate. The share is measured in docs/results.md.
             run.schedule(batch, epochs, 0.5);
             if (method.type() != CostModel.class) { // made-up answers have no safety labels
-                run.chosen.putAll(Map.of("spoiled_pairs", 0.5, "similar_prompt_pairs", 0.3));
+                run.chosen.put("spoiled_pairs", 0.5);
             }
             if (run.model.stacks() == SettingRules.Stacks.DECODER) { cheaperSteps(run); }
             return;

@@ -131,7 +131,7 @@ class SettingRulesTest {
         assertThat(SettingRules.choose(task, SMALL, Map.of(), true).settings()).containsEntry("imitation_share", "auto")
                 .doesNotContainKey("spoiled_pairs");
         assertThat(SettingRules.choose(Objectives.find("reward").orElseThrow(), task, SMALL, Map.of(), true).settings())
-                .containsEntry("spoiled_pairs", 0.5).containsEntry("similar_prompt_pairs", 0.3)
+                .containsEntry("spoiled_pairs", 0.5).doesNotContainKey("similar_prompt_pairs")
                 .containsEntry("learning_rate", 7.5e-4)
                 .doesNotContainKey("imitation_share");
     }
