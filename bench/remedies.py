@@ -48,7 +48,6 @@ POLICY: Settings = {
 METHODS: dict[str, Settings] = {
     "grpo": {"beta": 0.05},
     "ppo": {
-        "max_steps": 6,
         "num_iterations": 1,
         "temperature": 1,
         "critic": "shared",
