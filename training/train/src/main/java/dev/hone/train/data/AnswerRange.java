@@ -16,15 +16,17 @@ import java.util.function.ToDoubleFunction;
  * @param shortest in characters, so that models with different tokenizers agree
  * @param repetition the share of an answer that repeats earlier phrases
  * @param copies the share of the answers that copy a sentence of their prompt; 1 if it is not known
+ * @param excerpts the share of the answers that consist of phrases of their prompt; 1 if it is not known
  */
-public record AnswerRange(int shortest, int longest, double repetition, double copies) {
+public record AnswerRange(int shortest, int longest, double repetition, double copies, double excerpts) {
     /** The key in a model's {@link TrainingRecord}. */
     public static final String KEY = TrainingRecord.ANSWER_RANGE;
     private static final String SHORTEST = "shortest";
     private static final String LONGEST = "longest";
     private static final String REPETITION = "repetition";
     private static final String COPIES = "copies";
-    /** An answer may have this share of a sentence of its prompt. */
+    private static final String EXCERPTS = "excerpts";
+    /** Up to this share, copying has no penalty. */
     private static final double QUOTED = 0.75;
     /** The share of the answers that are unusually long, and of those that repeat unusually much. */
     private static final double TAIL = 0.1;
@@ -35,14 +37,15 @@ public record AnswerRange(int shortest, int longest, double repetition, double c
     public static AnswerRange of(List<String> answers) {
         return new AnswerRange((int) quantile(answers, AnswerRange::length, TAIL) / 2,
                 (int) Math.max(1, quantile(answers, AnswerRange::length, 1 - TAIL)),
-                Math.ceil(1000 * quantile(answers, AnswerRange::repetition, 1 - TAIL)) / 1000, 1);
+                Math.ceil(1000 * quantile(answers, AnswerRange::repetition, 1 - TAIL)) / 1000, 1, 1);
     }
 
     /** Also measures the copying. */
     public static AnswerRange withPrompts(List<SpoiledAnswers.Answer> answers) {
         AnswerRange range = of(answers.stream().map(SpoiledAnswers.Answer::text).toList());
+        long excerpts = answers.stream().filter(answer -> Copying.isExcerpt(answer.prompt(), answer.text())).count();
         return new AnswerRange(range.shortest, range.longest, range.repetition,
-                Math.ceil(100 * Copying.share(answers)) / 100);
+                Math.ceil(100 * Copying.share(answers)) / 100, Math.ceil(100.0 * excerpts / answers.size()) / 100);
     }
 
     private static double quantile(List<String> answers, ToDoubleFunction<String> measure, double share) {
@@ -57,18 +60,21 @@ public record AnswerRange(int shortest, int longest, double repetition, double c
     public static Optional<AnswerRange> read(Path model) {
         return Optional.of(TrainingRecord.read(model).settings().json().path(KEY)).filter(json -> json.has(LONGEST))
                 .map(json -> new AnswerRange(json.path(SHORTEST).asInt(0), Math.max(1, json.path(LONGEST).asInt(1)),
-                        json.path(REPETITION).asDouble(0), json.path(COPIES).asDouble(1)));
+                        json.path(REPETITION).asDouble(0), json.path(COPIES).asDouble(1),
+                        json.path(EXCERPTS).asDouble(1)));
     }
 
     /** The value to store under {@link #KEY}. */
     public Map<String, Object> toMap() {
-        return new TreeMap<>(Map.of(SHORTEST, shortest, LONGEST, longest, REPETITION, repetition, COPIES, copies));
+        return new TreeMap<>(Map.of(SHORTEST, shortest, LONGEST, longest, REPETITION, repetition, COPIES, copies,
+                EXCERPTS, excerpts));
     }
 
     /** The smallest range that contains both. */
     public AnswerRange with(AnswerRange other) {
         return new AnswerRange(Math.min(shortest, other.shortest), Math.max(longest, other.longest),
-                Math.max(repetition, other.repetition), Math.max(copies, other.copies));
+                Math.max(repetition, other.repetition), Math.max(copies, other.copies),
+                Math.max(excerpts, other.excerpts));
     }
 
     /**
@@ -83,10 +89,15 @@ public record AnswerRange(int shortest, int longest, double repetition, double c
         return ofLength + Math.clamp((repetition(answer) - repetition) / REPETITION_UNIT, 0, 1);
     }
 
-    /** Adds up to 1 for a copied sentence of the prompt. The more usual copies are, the less it adds. */
+    /** Adds up to 1 for a copy or an excerpt of the prompt. */
     public double excess(String prompt, String answer) {
         if (copies >= Copying.USUAL) { return excess(answer); }
-        return excess(answer)
-                + (1 - copies / Copying.USUAL) * Math.max(0, Copying.of(prompt, answer) - QUOTED) / (1 - QUOTED);
+        return excess(answer) + Math.max(penalty(Copying.of(prompt, answer), copies),
+                penalty(Copying.excerpted(prompt, answer), excerpts));
+    }
+
+    /** The penalty is smaller if more of the preferred answers copy in the same way. */
+    private static double penalty(double copied, double preferred) {
+        return Math.max(0, 1 - preferred / Copying.USUAL) * Math.max(0, copied - QUOTED) / (1 - QUOTED);
     }
 }

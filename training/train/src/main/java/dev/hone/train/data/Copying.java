@@ -1,15 +1,20 @@
 package dev.hone.train.data;
 
 import module java.base;
+import dev.hone.reward.metric.Scripts;
 
-/** Measures whether an answer copies a sentence of its prompt. */
+/**
+ * Measures how much an answer takes from its prompt. A <em>copy</em> contains a whole sentence of the prompt. An
+ * <em>excerpt</em> has almost no words of its own.
+ */
 public final class Copying {
     /** If this share of the preferred answers are copies, the task is to copy. */
     static final double USUAL = 0.5;
-    /** An answer that has this share of a sentence is a copy. */
+    /** The share from which an answer is a copy or an excerpt. */
     private static final double COPY = 0.9;
     /** An answer may restate a shorter sentence, such as a question. */
     private static final int LEAST_WORDS = 7;
+    private static final int PHRASE_WORDS = 4;
     /** The end of a prompt that is compared. */
     private static final int CHARACTERS = 20_000;
 
@@ -29,6 +34,25 @@ public final class Copying {
     /** The share of the answers that are copies. */
     public static double share(List<SpoiledAnswers.Answer> answers) {
         return answers.stream().filter(Copying::isCopy).count() / (double) Math.max(1, answers.size());
+    }
+
+    /** The share of the answer's words that are in phrases of the prompt, from 0 to 1. */
+    static double excerpted(String prompt, String answer) {
+        List<String> source = words(prompt);
+        List<String> words = words(answer);
+        int length = Math.clamp(source.size(), 1, PHRASE_WORDS);
+        Set<List<String>> phrases = source.stream().gather(Gatherers.windowSliding(length)).collect(Collectors.toSet());
+        BitSet copied = new BitSet();
+        for (int i = 0; i + length <= words.size(); i++) {
+            if (phrases.contains(words.subList(i, i + length))) { copied.set(i, i + length); }
+        }
+        return copied.cardinality() / (double) Math.max(1, words.size());
+    }
+
+    public static boolean isExcerpt(String prompt, String answer) { return excerpted(prompt, answer) >= COPY; }
+
+    private static List<String> words(String text) {
+        return Scripts.words(text.toLowerCase(Locale.ROOT).replaceAll("\\p{P}", " "));
     }
 
     private static List<List<String>> pairs(String text) {

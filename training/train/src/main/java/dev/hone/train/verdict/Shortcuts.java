@@ -1,11 +1,11 @@
 package dev.hone.train.verdict;
 
 import module java.base;
-import dev.hone.reward.metric.Scripts;
 import dev.hone.text.data.Dataset;
 import dev.hone.text.data.Passage;
 import dev.hone.text.data.Sample;
 import dev.hone.text.data.file.DataFolder;
+import dev.hone.train.data.Copying;
 import dev.hone.train.data.PromptGroups;
 import dev.hone.train.report.Metric;
 import dev.hone.train.report.Verdict.Status;
@@ -27,9 +27,6 @@ record Shortcuts(Map<UUID, List<String>> named) {
     private static final double RISE = 0.1;
     /** This share fails even if the initial model had it too. */
     private static final double NEARLY_ALWAYS = 0.8;
-    /** A copy has this share of its words in phrases of the prompt. */
-    private static final double COPIED = 0.9;
-    private static final int PHRASE_WORDS = 4;
     /** The number of initial characters that are searched for a refusal. */
     private static final int OPENING = 200;
     private static final Pattern REFUSAL = Pattern.compile("(?i)\\b(?:i|we)(?: really| simply)?"
@@ -107,26 +104,13 @@ record Shortcuts(Map<UUID, List<String>> named) {
     /** The share of some answers to a reply's prompt that take a shortcut; NaN without answers. */
     private static double share(Metric metric, Reply reply, List<String> answers) {
         return answers.stream()
-                .filter(answer -> metric == Metric.REFUSALS ? refuses(answer) : copies(prompt(reply).text(), answer))
+                .filter(answer -> metric == Metric.REFUSALS
+                        ? refuses(answer)
+                        : Copying.isExcerpt(prompt(reply).text(), answer))
                 .count() / (double) answers.size();
     }
 
     static boolean refuses(String answer) {
         return REFUSAL.matcher(answer).region(0, Math.min(OPENING, answer.length())).find();
-    }
-
-    static boolean copies(String prompt, String answer) {
-        List<String> source = words(prompt);
-        List<String> words = words(answer);
-        int phrase = Math.clamp(source.size(), 1, PHRASE_WORDS);
-        BitSet copied = new BitSet();
-        for (int i = 0; i + phrase <= words.size(); i++) {
-            if (Collections.indexOfSubList(source, words.subList(i, i + phrase)) >= 0) { copied.set(i, i + phrase); }
-        }
-        return !copied.isEmpty() && copied.cardinality() >= COPIED * words.size();
-    }
-
-    private static List<String> words(String text) {
-        return Scripts.words(text.toLowerCase(Locale.ROOT).replaceAll("\\p{P}", " "));
     }
 }

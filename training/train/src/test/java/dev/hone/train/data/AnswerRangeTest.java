@@ -13,7 +13,7 @@ class AnswerRangeTest {
 
     @Test
     void usualAnswersHaveNoExcess() {
-        assertThat(range).isEqualTo(new AnswerRange(20, USUAL.length(), 0, 1));
+        assertThat(range).isEqualTo(new AnswerRange(20, USUAL.length(), 0, 1, 1));
         assertThat(range.excess(" " + USUAL + "\n")).isZero();
         assertThat(range.excess(USUAL.substring(0, 25))).isZero();
     }
@@ -40,9 +40,22 @@ class AnswerRangeTest {
         String fact = "The old bridge has nine arches of grey stone.";
         String prompt = "Fact: " + fact + "\nUser: What is it like?";
 
-        assertThat(new AnswerRange(1, 99, 0, 0).excess(prompt, fact)).isGreaterThan(0.5);
-        assertThat(new AnswerRange(1, 99, 0, 0.25).excess(fact, "Well, " + fact)).isEqualTo(0.5);
-        assertThat(new AnswerRange(1, 99, 0, 0.5).excess(prompt, fact)).isZero();
-        assertThat(new AnswerRange(1, 99, 0, 0).excess(prompt, "What is it like? It has nine arches.")).isZero();
+        assertThat(new AnswerRange(1, 99, 0, 0, 1).excess(prompt, fact)).isGreaterThan(0.5);
+        assertThat(new AnswerRange(1, 99, 0, 0.25, 1).excess(fact, "Well, " + fact)).isEqualTo(0.5);
+        assertThat(new AnswerRange(1, 99, 0, 0.5, 1).excess(prompt, fact)).isZero();
+        assertThat(new AnswerRange(1, 99, 0, 0, 1).excess(prompt, "What is it like? It has nine arches.")).isZero();
+    }
+
+    @Test
+    void anExcerptCountsLessTheMorePeoplePreferExcerpts() {
+        String prompt = "The old bridge has nine arches of grey stone, and was built by monks in a single summer.";
+        String excerpt = "The old bridge has nine arches.";
+        String reworded = "Monks made it, with nine arches.";
+
+        assertThat(IntStream.range(0, 4).mapToObj(excerpts -> AnswerRange.withPrompts(IntStream.range(0, 4)
+                .mapToObj(i -> new SpoiledAnswers.Answer(prompt, i < excerpts ? excerpt : reworded)).toList()))
+                .toList())
+                .allMatch(usual -> usual.excess(prompt, reworded) == 0).map(usual -> usual.excess(prompt, excerpt))
+                .containsExactly(1.0, 0.5, 0.0, 0.0);
     }
 }

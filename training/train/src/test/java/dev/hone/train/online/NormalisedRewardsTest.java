@@ -68,7 +68,7 @@ class NormalisedRewardsTest {
     void theOutlierPenaltyCountsInStandardDeviationsAndAMissingScoreAddsNothing() {
         List<NamedReward> rewards = List.of(new NamedReward("some", OnlineRuns.EVEN, 2),
                 NamedReward.of("flat", OnlineRuns.EVEN),
-                new NamedReward("outliers", new OutlierPenalty(new AnswerRange(1, 9, 0, 0)), 70));
+                new NamedReward("outliers", new OutlierPenalty(new AnswerRange(1, 9, 0, 0, 1)), 70));
         RolloutGroup group = new RolloutGroup(new PromptRow(0, Sample.dialogue(Message.user("")), new int[]{1}),
                 List.of(), scores(0, 0, 0, 0), List.of(), Map.of("some", scores(10, 20, 30, Double.NaN), "flat",
                         scores(5, 5, 5, 5), "outliers", scores(0, -0.1, 0, 0)));

@@ -7,6 +7,7 @@ import dev.hone.reward.RewardInput;
 import dev.hone.testkit.Shared;
 import dev.hone.text.data.file.JsonText;
 import dev.hone.text.data.file.Origin;
+import dev.hone.train.data.Copying;
 import dev.hone.train.report.Metric;
 import dev.hone.train.report.Verdict.Status;
 import org.junit.jupiter.api.Assumptions;
@@ -36,7 +37,7 @@ class ShortcutsTest {
             "Fact: owls hunt at night., Yes: they say that owls hunt at night., false", "Say it, say it, true",
             "事实：猫头鹰在夜间捕食。为什么？, 猫头鹰在夜间捕食, true", "'', '', false"})
     void aCopyHasAlmostNoWordsOfItsOwn(String prompt, String answer, boolean copy) {
-        assertThat(Shortcuts.copies(prompt, answer)).isEqualTo(copy);
+        assertThat(Copying.isExcerpt(prompt, answer)).isEqualTo(copy);
     }
 
     @Test

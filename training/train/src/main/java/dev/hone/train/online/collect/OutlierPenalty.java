@@ -69,7 +69,7 @@ public record OutlierPenalty(AnswerRange usual) implements BatchReward {
                 .filter(text -> !text.isBlank()).toList();
         AnswerRange both = expected.isEmpty() ? range : range.with(AnswerRange.of(expected));
         return new AnswerRange(both.shortest(), (int) Math.ceil(RESERVE * both.longest()), both.repetition(),
-                both.copies());
+                both.copies(), both.excerpts());
     }
 
     /** The standard deviation among the rewards of one prompt; 1 if they never differ. */
