@@ -73,7 +73,16 @@ public final class PipelineRun {
     public Verdict verdict() {
         Verdict verdict = PipelineVerdict.of(result().map(each -> each.leadingTo(stages())).orElse(stages()));
         return obstacle.map(reason -> Verdict.of(RunVerdict.Outcome.UNCHECKED, reason, verdict.checks(), Advice.NONE))
-                .orElse(verdict);
+                .or(() -> stored(verdict)).orElse(verdict);
+    }
+
+    /** If no stage ran, the stored verdict stays unless its conclusion has changed. */
+    private Optional<Verdict> stored(Verdict now) {
+        if (results.stream().anyMatch(each -> each.state() != StageResult.State.ALREADY_DONE)) {
+            return Optional.empty();
+        }
+        return Verdict.read(out()).filter(stored -> stored.headline().equals(now.headline())
+                && stored.published().checks().equals(now.published().checks()));
     }
 
     /** Saves the model, the verdict and the report, unless the run was stopped. */

@@ -118,7 +118,15 @@ final class PipelineVerdict {
             }
         }
         objections.stream().limit(1).forEach(reasons::add);
+        if (advice.isEmpty()) { advice = withoutFindings(all, deciding); }
         return Verdict.of(outcome(outcomes, !objections.isEmpty()), String.join("; ", reasons), checks, advice);
+    }
+
+    /** A stage can miss {@code better} without a failed check, for example on too few rows. */
+    private static Advice withoutFindings(Map<String, Verdict> all, List<String> deciding) {
+        return all.entrySet().stream().filter(stage -> deciding.contains(stage.getKey()))
+                .filter(stage -> stage.getValue().verdict() != Outcome.BETTER && !stage.getValue().next().isEmpty())
+                .map(stage -> inStage(stage.getKey(), stage.getValue().next())).findFirst().orElse(Advice.NONE);
     }
 
     private static Outcome outcome(Set<Outcome> outcomes, boolean objection) {

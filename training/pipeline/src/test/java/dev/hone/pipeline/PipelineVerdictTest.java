@@ -13,6 +13,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class PipelineVerdictTest {
     @ParameterizedTest
+    @CsvSource({"UNCHECKED, sft: Add rows.", "SAME, sft: Add rows.", "BETTER, ''"})
+    void aResultThatIsNotBetterHasAdviceWithoutAFailedCheck(Outcome outcome, String advice) {
+        Verdict stage = Verdict.of(outcome, "planted", List.of(), Advice.of("Add rows."));
+        assertThat(PipelineVerdict.combine(Map.of("sft", stage), List.of("sft"), Map.of()).next().text())
+                .isEqualTo(advice);
+    }
+
+    @ParameterizedTest
     @CsvSource({"chance, commonest_answer, PASSED, BETTER", "chance, , PASSED, MIXED", "collapse, , PASSED, BETTER",
             "collapse, , DOUBTFUL, MIXED", "cost, , PASSED, MIXED"})
     void theResultClearsTheChecksThatItPasses(String kind, String guess, Verdict.Status collapse, Outcome expected) {
