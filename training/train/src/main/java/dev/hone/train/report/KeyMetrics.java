@@ -116,7 +116,7 @@ public record KeyMetrics(List<Figure> watched, List<String> secondary) {
                 .filter(change -> step >= ENOUGH_STEPS && (change.isNoise()
                         || Math.abs(change.last() - change.first()) < SMALL_CHANGE * Math.abs(change.first())))
                 .map(change -> "the " + change.heldOut(metric) + " has hardly moved. "
-                        + advice(history, step, rate.orElse(HIGH_RATE)));
+                        + advice(history, step, rate));
     }
 
     /** Whether an online run has rewards to learn from, but its policy is known to have stayed near the initial one. */
@@ -129,6 +129,10 @@ public record KeyMetrics(List<Figure> watched, List<String> secondary) {
     /** The first setting to try after a run without a gain. A policy that has moved needs more completions. */
     @Internal
     public static String advice(RunHistory history, long step, double rate) {
+        return advice(history, step, OptionalDouble.of(rate));
+    }
+
+    private static String advice(RunHistory history, long step, OptionalDouble rate) {
         if (history.curve("frac_reward_zero_std").mean(0, step) > MOST) {
             return "Nearly all completions of a prompt have the same reward, so they teach nothing. First try a higher "
                     + (history.curve("completions/clipped_ratio").mean(0, step) > MOST
@@ -137,9 +141,10 @@ public record KeyMetrics(List<Figure> watched, List<String> secondary) {
         }
         boolean online = history.names().contains("reward");
         double highest = online ? HIGH_ONLINE_RATE : HIGH_RATE;
-        return rate < highest && (!online || needsHigherRate(history, step))
-                ? "First try learning_rate " + Numbers.scientific(Math.min(highest, 10 * rate)) + " instead of "
-                        + Numbers.scientific(rate) + "."
+        return rate.isPresent() && rate.getAsDouble() < highest && (!online || needsHigherRate(history, step))
+                ? "First try learning_rate " + Numbers.scientific(Math.min(highest, 10 * rate.getAsDouble()))
+                        + " instead of "
+                        + Numbers.scientific(rate.getAsDouble()) + "."
                 : "First try more steps: max_steps " + 4 * step + ".";
     }
 }
