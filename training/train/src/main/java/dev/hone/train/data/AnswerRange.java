@@ -28,6 +28,8 @@ public record AnswerRange(int shortest, int longest, double repetition, double c
     private static final String EXCERPTS = "excerpts";
     /** Up to this share, copying has no penalty. */
     private static final double QUOTED = 0.75;
+    /** If this share of the preferred answers are excerpts, the verdict accepts any share in a policy. */
+    private static final double USUAL_EXCERPTS = 0.8;
     /** The share of the answers that are unusually long, and of those that repeat unusually much. */
     private static final double TAIL = 0.1;
     /** This much more repetition than usual counts as one unit of {@link #excess}. */
@@ -92,12 +94,12 @@ public record AnswerRange(int shortest, int longest, double repetition, double c
     /** Adds up to 1 for a copy or an excerpt of the prompt. */
     public double excess(String prompt, String answer) {
         if (copies >= Copying.USUAL) { return excess(answer); }
-        return excess(answer) + Math.max(penalty(Copying.of(prompt, answer), copies),
-                penalty(Copying.excerpted(prompt, answer), excerpts));
+        return excess(answer) + Math.max(penalty(Copying.of(prompt, answer), copies / Copying.USUAL),
+                penalty(Copying.excerpted(prompt, answer), excerpts / USUAL_EXCERPTS));
     }
 
     /** The penalty is smaller if more of the preferred answers copy in the same way. */
     private static double penalty(double copied, double preferred) {
-        return Math.max(0, 1 - preferred / Copying.USUAL) * Math.max(0, copied - QUOTED) / (1 - QUOTED);
+        return Math.max(0, 1 - preferred) * Math.max(0, copied - QUOTED) / (1 - QUOTED);
     }
 }

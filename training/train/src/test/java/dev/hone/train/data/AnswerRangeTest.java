@@ -52,7 +52,7 @@ class AnswerRangeTest {
         String excerpt = "The old bridge has nine arches.";
         String reworded = "Monks made it, with nine arches.";
 
-        assertThat(IntStream.range(0, 4).mapToObj(excerpts -> AnswerRange.withPrompts(IntStream.range(0, 4)
+        assertThat(IntStream.of(0, 2, 4, 5).mapToObj(excerpts -> AnswerRange.withPrompts(IntStream.range(0, 5)
                 .mapToObj(i -> new SpoiledAnswers.Answer(prompt, i < excerpts ? excerpt : reworded)).toList()))
                 .toList())
                 .allMatch(usual -> usual.excess(prompt, reworded) == 0).map(usual -> usual.excess(prompt, excerpt))
