@@ -9,6 +9,7 @@ Repeat a stopped call to continue it.
 """
 
 import argparse
+import json
 import subprocess
 from pathlib import Path
 
@@ -18,61 +19,38 @@ from rlhf import BASE, DECODINGS, Bench, Job
 Settings = dict[str, object]
 
 PROMPTS = 120
-SHORT: Settings = {"verdict": False, "save_steps": 0, "overwrite": True}
-REWARD: Settings = {
-    "model": "cross-encoder/ms-marco-MiniLM-L6-v2",
-    "learning_rate": 7.7e-5,
-    "per_device_train_batch_size": 16,
-    "num_train_epochs": 2,
-    "warmup_ratio": 0.05,
-    "spoiled_pairs": 0.5,
-    "similar_prompt_pairs": 0.3,
-}
+REWARD_BASE = "cross-encoder/ms-marco-MiniLM-L6-v2"
+# A run without a remedy lacks all keys with this prefix.
+PREFIXES = {"ptx_data": "ptx_"}
+# The runs have no held-out rows, no rehearsal and no checkpoints.
+SKIPPED = ("eval_", "rehearsal_", "load_best_", "save_")
 # The rates of 12 constant steps have about the same sum as those of the 24 steps of hone rlhf.
-POLICY: Settings = {
-    "chat_template": "none",
-    "max_steps": 12,
-    "lr_scheduler_type": "constant",
-    "learning_rate": 5.3e-4,
-    "train_mode": "lora",
-    "merge_adapter": True,
-    "lora_r": 32,
-    "lora_dropout": 0,
-    "per_device_train_batch_size": 32,
-    "num_generations": 8,
-    "max_completion_length": 80,
-    "logging_steps": 1,
-    "outlier_penalty": 4,
-    "stop_on_collapse": True,
+SHORT: Settings = {"max_steps": 12, "lr_scheduler_type": "constant"}
+# By method, the remedy that each run leaves out.
+RUNS = {
+    "grpo": ["nothing", "similar_prompt_pairs", "spoiled_pairs", "ptx_data", "outlier_penalty"],
+    "ppo": ["nothing", "center_rewards"],
 }
-METHODS: dict[str, Settings] = {
-    "grpo": {"beta": 0.05},
-    "ppo": {
-        "num_iterations": 1,
-        "temperature": 1,
-        "critic": "shared",
-        "critic_learning_rate": 3e-4,
-        "lam": 1,
-        "center_rewards": True,
-    },
-}
-# Each run has a method, and the setting that it leaves out.
-RUNS = [
-    ("grpo", "nothing"),
-    ("grpo", "similar_prompt_pairs"),
-    ("grpo", "spoiled_pairs"),
-    ("grpo", "ptx_data"),
-    ("grpo", "outlier_penalty"),
-    ("ppo", "nothing"),
-    ("ppo", "center_rewards"),
-]
+
+
+def chosen(bench: Bench, method: str) -> dict[str, Settings]:
+    """Returns the settings that hone rlhf chooses, by stage."""
+    out = bench.work / f"settings-{method}"
+    if not (out / "chosen.json").exists():
+        task = flags(model=BASE, chat_template="none", preferences=bench.data / "begin-wow/pairs-train.jsonl")
+        stages = flags(method=method, reward_base=REWARD_BASE, out=out, write_only=True, overwrite=True)
+        subprocess.run([bench.hone, "rlhf", *task, *stages], check=True)
+    settings: dict[str, Settings] = json.loads((out / "chosen.json").read_text(encoding="utf-8"))["stages"]
+    return settings
 
 
 def train(bench: Bench, method: str, settings: Settings, without: str) -> Path:
     out: Path = bench.work / f"{method}-without-{without}"
     if not (out / "model").exists():
-        kept = {key: value for key, value in settings.items() if key != without}
-        subprocess.run([bench.hone, method, *flags(out=out, **SHORT, **kept)], check=True)
+        skipped = (*SKIPPED, PREFIXES.get(without, without))
+        kept = {key: value for key, value in settings.items() if not key.startswith(skipped)}
+        output = flags(out=out, verdict=False, save_steps=0, overwrite=True)
+        subprocess.run([bench.hone, method, *output, *flags(**kept)], check=True)
     return out / "model"
 
 
@@ -84,32 +62,44 @@ def unseen_prompts(bench: Bench) -> Path:
     return file
 
 
+def policy(bench: Bench, method: str, without: str) -> Path:
+    """Trains with all other remedies, including the two that hone rlhf does not choose."""
+    rows = bench.work / "begin-wow/data"
+    stages = chosen(bench, method)
+    reward = {**stages["reward"], "model": REWARD_BASE, "data": rows / "pairs.jsonl", "similar_prompt_pairs": 0.3}
+    scorer = train(bench, "reward", reward, without if without in reward else "nothing")
+    if without in ("nothing", "spoiled_pairs"):
+        test = flags(reward_model=scorer, data=rows / "pairs-held-out.jsonl")
+        subprocess.run([bench.hone, "gate", *test], check=True)
+    settings = {
+        **stages[method],
+        **SHORT,
+        "model": bench.work / "begin-wow/sft/model",
+        "chat_template": "none",
+        "reward_model": scorer,
+        "data": rows / "prompts.jsonl",
+        "ptx_data": rows / "preferred.jsonl",
+        "ptx_coef": 0.1,
+        "ptx_batch_size": 4,
+    }
+    return train(bench, method, settings, without)
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
     parser.add_argument("data", type=Path)
     parser.add_argument("work", type=Path)
+    parser.add_argument("--methods", nargs="+", choices=list(RUNS), default=list(RUNS))
     parser.add_argument("--hone", type=Path, default=Path(__file__).resolve().parent.parent / "hone")
     options = parser.parse_args()
     bench = Bench(options.hone, options.data, options.work)
-    rows = bench.work / "begin-wow/data"
     prompts = unseen_prompts(bench)
-    rewards = {
-        without: train(bench, "reward", {**REWARD, "data": rows / "pairs.jsonl"}, without)
-        for without in ("nothing", "similar_prompt_pairs", "spoiled_pairs")
-    }
-    for method, without in RUNS:
-        settings = {
-            **POLICY,
-            **METHODS[method],
-            "model": bench.work / "begin-wow/sft/model",
-            "reward_model": rewards.get(without, rewards["nothing"]),
-            "data": rows / "prompts.jsonl",
-        }
-        if without != "ptx_data":
-            settings.update(ptx_data=rows / "preferred.jsonl", ptx_coef=0.1, ptx_batch_size=4)
-        model = train(bench, method, settings, without)
-        for decoding in DECODINGS:
-            bench.judge(method, Job("begin-wow", BASE, method, {}), f"without-{without}", model, prompts, decoding)
+    for method in options.methods:
+        job = Job("begin-wow", BASE, method, {})
+        for without in RUNS[method]:
+            model = policy(bench, method, without)
+            for decoding in DECODINGS:
+                bench.judge(method, job, f"without-{without}", model, prompts, decoding)
 
 
 if __name__ == "__main__":
