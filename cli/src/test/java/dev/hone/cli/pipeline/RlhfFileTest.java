@@ -237,9 +237,14 @@ class RlhfFileTest {
         assertThat(stages.get(3)).containsEntry("max_steps", 3L).containsEntry("outlier_penalty", 4.0)
                 .containsEntry("stop_on_collapse", true).containsEntry("max_completion_length", 16)
                 .containsEntry("chat_template", "chatml");
-        assertThat(stages.get(3).get("ptx_data"))
-                .isEqualTo(
-                        method.equals("raft") ? null : List.of(folder.resolve("out/data/preferred.jsonl").toString()));
+        assertThat(Files.readString(folder.resolve("out/pipeline.yaml"))).doesNotContain("ptx_");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--ptx_coef", "--grpo.ptx_batch_size", "--ptx-coef"})
+    void aPtxSettingMakesThePolicyImitateThePreferredAnswers(String flag) throws IOException {
+        assertThat(plan(pairs(), flag, "2").stages().getLast().config().toMap()).containsEntry("ptx_data",
+                List.of(folder.resolve("out/data/preferred.jsonl").toString()));
     }
 
     @Test

@@ -92,11 +92,11 @@ record RlhfStages(RlhfSettings named, RlhfSettings local, RlhfData data, StageDr
         return stage.withoutTemplate().failIfLengthSuffices().complete();
     }
 
-    /** The policy also imitates the preferred answers. Otherwise it loses details that the reward model ignores. */
     private StageDraft policy(Model sft, Model reward, Optional<Model> cost) {
         StageDraft stage = stage(data.method().command()).afterGate().model(sft).rewardModel(reward)
-                .data(StageRows.PROMPTS)
-                .skipLongPrompts().ptxData(StageRows.PREFERRED);
+                .data(StageRows.PROMPTS).skipLongPrompts();
+        // With safety labels, the reward model punishes refusals. Imitation keeps them.
+        if (cost.isPresent() || stage.hasPtxSettings()) { stage.ptxData(StageRows.PREFERRED); }
         cost.ifPresent(model -> stage.costModel(model).thresholdFrom(GATE));
         named.maxCompletionLength().ifPresent(stage::maxCompletionLength);
         if (data.plain()) {

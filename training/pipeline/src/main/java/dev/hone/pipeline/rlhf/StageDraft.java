@@ -83,8 +83,10 @@ final class StageDraft {
     /** Sets a file of {@link StageRows} as the data, and its held-out rows if it has any. */
     StageDraft data(String rows) { return rows("data", rows).rows("eval_data", StageRows.heldOut(rows)); }
 
-    /** Has no effect on a method without a loss for imitation. */
-    StageDraft ptxData(String rows) { return kind.reader().knows("ptx_data") ? rows("ptx_data", rows) : this; }
+    /** Whether the user has set a key such as {@code ptx_coef}. */
+    boolean hasPtxSettings() { return given.keys().stream().anyMatch(key -> key.startsWith("ptx")); }
+
+    void ptxData(String rows) { rows("ptx_data", rows); }
 
     void verdictAnswers(String rows) { if (isChecked()) { rows("verdict_answers", rows); } }
 

@@ -67,7 +67,7 @@ public sealed interface RlhfStage {
                     values.put("stop_on_collapse", false);
                     values.put("num_generations", 4);
                 }
-                // Measured: this keeps details that the reward model ignores, and refusals, which it punishes.
+                // Measured: a policy keeps its refusals only with the larger weight.
                 if (given.containsKey("ptx_data")) {
                     values.put("ptx_coef", safety ? 1.0 : 0.1);
                     values.put("ptx_batch_size", safety ? 8 : 4);
