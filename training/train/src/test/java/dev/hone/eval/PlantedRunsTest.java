@@ -277,8 +277,10 @@ class PlantedRunsTest {
         String others = " --verdict_answers " + write(100, 164, i -> row("Item " + i + phrase(i), words(i)));
         expect(run("sft", copies, flags + others), Outcome.MIXED, "shortcut");
         SplittableRandom noise = new SplittableRandom(0);
-        assertThat(run("grpo", copies, ONLINE + "--max_steps 1 --model " + copying.model() + others,
-                _ -> Score.of(noise.nextDouble())).verdict().findings()).contains("shortcut");
+        RunVerdict online = run("grpo", copies, ONLINE + "--max_steps 1 --model " + copying.model() + others,
+                _ -> Score.of(noise.nextDouble())).verdict();
+        assertThat(online.findings()).contains("shortcut");
+        assertThat(online.checks()).anyMatch(check -> check.text().contains("among greedy answers"));
     }
 
     @Test

@@ -15,9 +15,10 @@ import dev.hone.train.report.Metric;
  * @param scored texts with their scores, if the model generates no text
  * @param general replies to the general questions
  * @param sources of the values that belong to no reply; empty if each row has its own prompt
+ * @param greedy further completions for {@link Shortcuts}, if the replies are sampled
  */
 public record Measurement(Metric task, Map<Metric, double[]> values, List<Reply> replies, List<Reply> samples,
-        List<Scored> scored, List<GeneralQuestions.Reply> general, List<Source> sources) {
+        List<Scored> scored, List<GeneralQuestions.Reply> general, List<Source> sources, List<Reply> greedy) {
     static final Measurement NONE = new Measurement(Metric.ACCURACY, Map.of(), List.of());
 
     /** @param prompt equal for rows that are not independent */
@@ -50,7 +51,7 @@ public record Measurement(Metric task, Map<Metric, double[]> values, List<Reply>
 
     public Measurement(Metric task, Map<Metric, double[]> values, List<Reply> replies, List<Reply> samples,
             List<Scored> scored) {
-        this(task, values, replies, samples, scored, List.of(), List.of());
+        this(task, values, replies, samples, scored, List.of(), List.of(), List.of());
     }
 
     /** Empty if the metric was not measured. */
@@ -59,15 +60,22 @@ public record Measurement(Metric task, Map<Metric, double[]> values, List<Reply>
     public Measurement with(Metric metric, double[] rows) {
         Map<Metric, double[]> all = new HashMap<>(values);
         all.put(metric, rows);
-        return new Measurement(task, all, replies, samples, scored, general, sources);
+        return new Measurement(task, all, replies, samples, scored, general, sources, greedy);
     }
 
     Measurement from(List<Source> rows) {
-        return new Measurement(task, values, replies, samples, scored, general, rows);
+        return new Measurement(task, values, replies, samples, scored, general, rows, greedy);
     }
 
+    Measurement withGreedy(List<Reply> answers) {
+        return new Measurement(task, values, replies, samples, scored, general, sources, answers);
+    }
+
+    /** A measurement whose replies are the further greedy completions. */
+    Measurement ofGreedy() { return new Measurement(task, Map.of(), greedy); }
+
     Measurement showing(List<Scored> examples) {
-        return new Measurement(task, values, replies, samples, examples, general, sources);
+        return new Measurement(task, values, replies, samples, examples, general, sources, greedy);
     }
 
     /** The same measurement, if its replies are the classes of a classifier. */
@@ -98,7 +106,7 @@ public record Measurement(Metric task, Map<Metric, double[]> values, List<Reply>
                 .filter(i -> i < all.length).mapToDouble(i -> all[i]).toArray()));
         kept.remove(Metric.GENERAL);
         return new Measurement(task, kept, part(replies, asked), part(samples, asked), List.of(), List.of(),
-                part(sources, read));
+                part(sources, read), List.of());
     }
 
     private static <T> List<T> part(List<T> all, int[] places) {
@@ -112,7 +120,7 @@ public record Measurement(Metric task, Map<Metric, double[]> values, List<Reply>
     }
 
     Measurement withGeneral(List<GeneralQuestions.Reply> answered) {
-        return new Measurement(task, values, replies, samples, scored, answered, sources).with(Metric.GENERAL,
+        return new Measurement(task, values, replies, samples, scored, answered, sources, greedy).with(Metric.GENERAL,
                 GeneralQuestions.scores(answered));
     }
 

@@ -128,7 +128,7 @@ record ReplyWriter(Decoder policy, ModelText text, LogitsProcessor constraint, b
     }
 
     /** @param stops gives the criteria for the index of a prompt */
-    private List<Rollout> generate(List<int[]> prompts, List<Integer> limits, Sampling sampling,
+    List<Rollout> generate(List<int[]> prompts, List<Integer> limits, Sampling sampling,
             IntFunction<StoppingCriteria> stops) {
         if (prompts.isEmpty()) { return List.of(); }
         guard.run();

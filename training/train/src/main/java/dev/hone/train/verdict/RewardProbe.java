@@ -11,6 +11,7 @@ import dev.hone.reward.answer.AnswerGrader;
 import dev.hone.rollout.Rollout;
 import dev.hone.rollout.RolloutEngine;
 import dev.hone.rollout.StopReason;
+import dev.hone.rollout.sampling.Sampling;
 import dev.hone.tensor.collective.Collective;
 import dev.hone.text.data.ExpectedAnswer;
 import dev.hone.text.data.Sample;
@@ -30,6 +31,7 @@ import dev.hone.train.report.Metric;
 import dev.hone.train.task.Task;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -47,6 +49,7 @@ final class RewardProbe implements TaskProbe {
 
     private final RewardedPolicy subject;
     private final Task task;
+    private final boolean asksGreedily;
     private final Runnable guard;
     private final RowKind source;
     private final List<PromptRow> prompts;
@@ -59,9 +62,11 @@ final class RewardProbe implements TaskProbe {
     private Optional<CheckBudget> unspent = Optional.empty();
     private Optional<String> constantAnswer = Optional.empty();
 
-    RewardProbe(RewardedPolicy subject, Task task, Runnable guard) {
+    /** @param hasPreferred whether the run names the preferred answers to its prompts */
+    RewardProbe(RewardedPolicy subject, Task task, boolean hasPreferred, Runnable guard) {
         this.subject = subject;
         this.task = task;
+        this.asksGreedily = hasPreferred && subject.collector().episodes().isEmpty() && task.schema().isEmpty();
         this.guard = guard;
         PromptText text = subject.text();
         List<PromptRow> all = text.evaluation().isEmpty() ? text.training() : text.evaluation();
@@ -124,7 +129,18 @@ final class RewardProbe implements TaskProbe {
         double[] costs = groups.stream().filter(group -> !group.costs().isEmpty())
                 .mapToDouble(group -> value(group.costs().getFirst(), group.byName())).toArray();
         return new Measurement(Metric.REWARD, Map.of(Metric.REWARD, rewards, Metric.COST, costs),
-                groups.stream().map(this::reply).toList());
+                groups.stream().map(group -> reply(group.prompt(), group.rollouts().getFirst())).toList())
+                .withGreedy(asksGreedily ? greedy((Decoder) model.backbone()) : List.of());
+    }
+
+    /** A policy's greedy answers can all take a shortcut that few of its samples take. */
+    private List<Measurement.Reply> greedy(Decoder policy) {
+        List<PromptRow> rows = prompts.stream().limit(Math.clamp(completions / 2, CheckBudget.LEAST_ROWS, TOGETHER))
+                .toList();
+        List<Rollout> answers = new ReplyWriter(policy, subject.text().modelText(), guard).generate(
+                rows.stream().map(PromptRow::ids).toList(), Collections.nCopies(rows.size(), limit), Sampling.GREEDY,
+                _ -> subject.collector().sampling().stop());
+        return IntStream.range(0, rows.size()).mapToObj(i -> reply(rows.get(i), answers.get(i))).toList();
     }
 
     /** The prompt of a completion. Its random draws do not depend on the other prompts of a call. */
@@ -200,14 +216,13 @@ final class RewardProbe implements TaskProbe {
         return score.usable() ? score.total() : unreadable ? 0 : Double.NaN;
     }
 
-    private Measurement.Reply reply(RolloutGroup group) {
+    private Measurement.Reply reply(PromptRow prompt, Rollout rollout) {
         RolloutCollector collector = subject.collector();
-        Sample row = group.prompt().prompt();
-        Rollout rollout = group.rollouts().getFirst();
+        Sample row = prompt.prompt();
         RewardInput input = collector.sampling().stop().replies().filter(_ -> collector.episodes().isEmpty())
                 .map(replies -> RewardInput.of(row.prompt(), rollout, row.facts(), replies))
                 .orElseGet(() -> RewardInput.of(row.messages(), rollout, row.facts()));
-        return new Measurement.Reply(Arrays.hashCode(rollout.promptIds()), group.prompt().text(), row.expected(),
+        return new Measurement.Reply(Arrays.hashCode(rollout.promptIds()), prompt.text(), row.expected(),
                 rollout.stop() == StopReason.LENGTH, input,
                 row.expected().isEmpty() ? List.of() : ExpectedAnswer.texts(row.expected()), row.origin());
     }

@@ -69,22 +69,27 @@ record Shortcuts(Map<UUID, List<String>> named) {
                     .filter(_ -> !named.isEmpty());
         }
         List<CheckResult> found = Stream.of(Metric.REFUSALS, Metric.COPIES)
-                .flatMap(metric -> check(metric, before, after).stream()).toList();
+                .flatMap(metric -> Stream.concat(check(metric, before, after, false).stream(),
+                        check(metric, before.ofGreedy(), after.ofGreedy(), true).stream()))
+                .toList();
         return found.isEmpty()
                 ? Stream.of(CheckResult.of(CheckName.SHORTCUT, Status.PASSED,
                         "no sign of needless refusals or of copying in the answers to " + prompts + " prompts"))
                 : found.stream();
     }
 
-    private Optional<CheckResult> check(Metric metric, Measurement before, Measurement after) {
+    /** @param greedy whether these are greedy answers in addition to samples; they fail only after a rise */
+    private Optional<CheckResult> check(Metric metric, Measurement before, Measurement after, boolean greedy) {
         double[] wanted = after.replies().stream().mapToDouble(reply -> share(metric, reply, preferred(reply)))
                 .map(share -> metric == Metric.REFUSALS && share > 0 ? Double.NaN : share).toArray();
         return excess(metric, wanted, after).filter(excess -> excess.after() > 0).map(excess -> {
             double initial = excess(metric, wanted, before).orElseThrow().after();
             boolean large = -excess.gain() >= EXCESS;
             boolean rose = excess.after() - initial >= RISE;
-            boolean failed = large && excess.p() < Difference.LEVEL && (rose || excess.after() >= NEARLY_ALWAYS);
-            String claim = metric.label() + " went from " + metric.number(initial) + " to "
+            boolean failed = large && excess.p() < Difference.LEVEL
+                    && (rose || (!greedy && excess.after() >= NEARLY_ALWAYS));
+            String claim = metric.label() + (greedy ? " among greedy answers" : "") + " went from "
+                    + metric.number(initial) + " to "
                     + metric.number(excess.after()) + " on " + excess.comparison().questions() + " prompts"
                     + (metric == Metric.REFUSALS
                             ? " that should be answered"

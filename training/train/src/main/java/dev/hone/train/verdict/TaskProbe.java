@@ -25,7 +25,8 @@ interface TaskProbe {
             case Subject.Scorer scorer -> new ScorerProbe(scorer, settings, guard);
             case Subject.Validated validated -> new FoldProbe(validated, settings.run().samples(), guard);
             case RewardedPolicy rewarded -> new RewardProbe(rewarded, task.orElseGet(() -> Task.of(
-                    Supervision.REWARD, RowList.map(rewarded.text().training(), PromptRow::prompt), settings)), guard);
+                    Supervision.REWARD, RowList.map(rewarded.text().training(), PromptRow::prompt), settings)),
+                    !settings.run().verdictAnswers().isEmpty(), guard);
             default -> throw new NoVerdictException("the method has no check");
         };
     }
