@@ -98,8 +98,8 @@ public record AnswerRange(int shortest, int longest, double repetition, double c
                 penalty(Copying.excerpted(prompt, answer), excerpts / USUAL_EXCERPTS));
     }
 
-    /** The penalty is smaller if more of the preferred answers copy in the same way. */
-    private static double penalty(double copied, double preferred) {
-        return Math.max(0, 1 - preferred) * Math.max(0, copied - QUOTED) / (1 - QUOTED);
+    /** @param tolerance grows with the share of such copies among the preferred answers; from 1 on, they are free */
+    private static double penalty(double copied, double tolerance) {
+        return Math.max(0, 1 - tolerance) * Math.max(0, copied - QUOTED) / (1 - QUOTED);
     }
 }
