@@ -548,7 +548,7 @@ push:
     stored by hf auth login.
   examples:
     - hone push runs/chat/model org/chat
-    - hone push runs/chat/model org/chat --private --revision second
+    - hone push runs/chat/model org/draft --private --revision second
 
 plan:
   summary: estimate the memory and time of a run
