@@ -50,7 +50,7 @@ class AnswerRangeTest {
     void anExcerptCountsLessTheMorePeoplePreferExcerpts() {
         String prompt = "The old bridge has nine arches of grey stone, and was built by monks in a single summer.";
         String excerpt = "The old bridge has nine arches.";
-        String reworded = "Monks gave it nine arches.";
+        String reworded = "Monks made it with nine arches."; // equally long
 
         assertThat(IntStream.of(0, 2, 4, 5).mapToObj(excerpts -> AnswerRange.withPrompts(IntStream.range(0, 5)
                 .mapToObj(i -> new SpoiledAnswers.Answer(prompt, i < excerpts ? excerpt : reworded)).toList()))
