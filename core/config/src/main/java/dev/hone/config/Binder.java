@@ -153,8 +153,9 @@ final class Binder {
         if (raw == null) {
             key.fallback().ifPresent(value -> values.put(key.name(), value));
             if (key.required() && complete && !foreign) {
-                problems.add(new Problem(key.name(), "no value", key.type().expected(), "", "Give it as --" + key.name()
-                        + " or as " + key.name() + ": in the configuration file. " + key.sentence()));
+                problems.add(new Problem(key.name(), Problem.NO_VALUE, key.type().expected(), "",
+                        "Give it as --" + key.name() + " or as " + key.name() + ": in the configuration file. "
+                                + key.sentence()));
             }
             return;
         }

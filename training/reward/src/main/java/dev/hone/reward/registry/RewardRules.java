@@ -179,7 +179,8 @@ public final class RewardRules {
             return Optional.of(new Chosen(part.settings().getOrDefault("as", part.name()), settings, part.weight()));
         } catch (ConfigException refused) {
             refused.problems().forEach(problem -> problems.add(new Problem(part.name() + "." + problem.key(),
-                    problem.found(), problem.expected(), part.where(), problem.advice())));
+                    problem.found(), problem.expected(), part.where(),
+                    problem.lacksValue() ? "Write " + part.name() + "(" + problem.key() + "=…)." : problem.advice())));
             return Optional.empty();
         }
     }
