@@ -62,6 +62,14 @@ def unseen_prompts(bench: Bench) -> Path:
     return file
 
 
+def gate(bench: Bench, scorer: Path, pairs: Path) -> None:
+    """Tests a reward model once, and keeps the output beside it."""
+    output = scorer.with_name("gate.txt")
+    if not output.exists():
+        output.write_bytes(subprocess.check_output([bench.hone, "gate", *flags(reward_model=scorer, data=pairs)]))
+    print(output.read_text(encoding="utf-8"), end="", flush=True)
+
+
 def policy(bench: Bench, method: str, without: str) -> Path:
     """Trains with all other remedies, including the two that hone rlhf does not choose."""
     rows = bench.work / "begin-wow/data"
@@ -69,8 +77,7 @@ def policy(bench: Bench, method: str, without: str) -> Path:
     reward = {**stages["reward"], "model": REWARD_BASE, "data": rows / "pairs.jsonl", "similar_prompt_pairs": 0.3}
     scorer = train(bench, "reward", reward, without if without in reward else "nothing")
     if without in ("nothing", "spoiled_pairs"):
-        test = flags(reward_model=scorer, data=rows / "pairs-held-out.jsonl")
-        subprocess.run([bench.hone, "gate", *test], check=True)
+        gate(bench, scorer, rows / "pairs-held-out.jsonl")
     settings = {
         **stages[method],
         **SHORT,
