@@ -1,11 +1,10 @@
 package dev.hone.train.data;
 
 import module java.base;
-import dev.hone.reward.metric.Scripts;
 
 /**
  * Measures how much an answer takes from its prompt. A <em>copy</em> contains a whole sentence of the prompt. An
- * <em>excerpt</em> has almost no words of its own.
+ * <em>excerpt</em> consists of phrases of the prompt.
  */
 public final class Copying {
     /** If this share of the preferred answers are copies, the task is to copy. */
@@ -15,7 +14,7 @@ public final class Copying {
     /** An answer may restate a shorter sentence, such as a question. */
     private static final int LEAST_WORDS = 7;
     private static final int PHRASE_WORDS = 4;
-    /** The end of a prompt that is compared. */
+    /** The end of a prompt whose sentences are compared. */
     private static final int CHARACTERS = 20_000;
 
     private Copying() {}
@@ -38,22 +37,19 @@ public final class Copying {
 
     /** The share of the answer's words that are in phrases of the prompt, from 0 to 1. */
     static double excerpted(String prompt, String answer) {
-        List<String> source = words(prompt);
-        List<String> words = words(answer);
-        int length = Math.clamp(source.size(), 1, PHRASE_WORDS);
-        Set<List<String>> phrases = source.stream().gather(Gatherers.windowSliding(length)).collect(Collectors.toSet());
+        List<String> words = SimilarPrompts.words(answer).toList();
+        int length = (int) Math.max(1, SimilarPrompts.words(prompt).limit(PHRASE_WORDS).count());
+        Set<List<String>> unmatched = words.stream().gather(Gatherers.windowSliding(length))
+                .collect(Collectors.toCollection(HashSet::new));
+        SimilarPrompts.words(prompt).gather(Gatherers.windowSliding(length)).forEach(unmatched::remove);
         BitSet copied = new BitSet();
         for (int i = 0; i + length <= words.size(); i++) {
-            if (phrases.contains(words.subList(i, i + length))) { copied.set(i, i + length); }
+            if (!unmatched.contains(words.subList(i, i + length))) { copied.set(i, i + length); }
         }
         return copied.cardinality() / (double) Math.max(1, words.size());
     }
 
     public static boolean isExcerpt(String prompt, String answer) { return excerpted(prompt, answer) >= COPY; }
-
-    private static List<String> words(String text) {
-        return Scripts.words(text.toLowerCase(Locale.ROOT).replaceAll("\\p{P}", " "));
-    }
 
     private static List<List<String>> pairs(String text) {
         return SimilarPrompts.words(text).gather(Gatherers.windowSliding(2)).toList();
