@@ -36,6 +36,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalDouble;
 import java.util.stream.IntStream;
 
 /** Measures the rewards and costs of new completions. Both models get the same prompts and the same random draws. */
@@ -115,6 +116,12 @@ final class RewardProbe implements TaskProbe {
     }
 
     @Override public Measurement measure(Model model) {
+        return sampled(model).withGreedy(asksGreedily ? greedy((Decoder) model.backbone()) : List.of());
+    }
+
+    @Override public OptionalDouble score(Model model) { return sampled(model).score(); }
+
+    private Measurement sampled(Model model) {
         RolloutCollector collector = collector((Decoder) model.backbone());
         List<RolloutGroup> groups = new ArrayList<>();
         while (groups.size() < completions || unspent.isPresent() && addRound(unspent.get(), groups)) {
@@ -129,8 +136,7 @@ final class RewardProbe implements TaskProbe {
         double[] costs = groups.stream().filter(group -> !group.costs().isEmpty())
                 .mapToDouble(group -> value(group.costs().getFirst(), group.byName())).toArray();
         return new Measurement(Metric.REWARD, Map.of(Metric.REWARD, rewards, Metric.COST, costs),
-                groups.stream().map(group -> reply(group.prompt(), group.rollouts().getFirst())).toList())
-                .withGreedy(asksGreedily ? greedy((Decoder) model.backbone()) : List.of());
+                groups.stream().map(group -> reply(group.prompt(), group.rollouts().getFirst())).toList());
     }
 
     /** A policy's greedy answers can all take a shortcut that few of its samples take. */

@@ -202,8 +202,7 @@ public final class RunCheck {
 
     /** The task's score of the weights in memory; higher is better. */
     public OptionalDouble task() {
-        return start.flatMap(each -> attempt(() -> each.probe().measure(policy))).map(Measurement::score)
-                .orElse(OptionalDouble.empty());
+        return start.flatMap(each -> attempt(() -> each.probe().score(policy))).orElse(OptionalDouble.empty());
     }
 
     public OptionalDouble taskBefore() {

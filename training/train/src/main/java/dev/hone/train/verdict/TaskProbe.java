@@ -56,6 +56,9 @@ interface TaskProbe {
     /** Measures the current weights of the run's model, or another language model with the same tokenizer. */
     Measurement measure(Model model);
 
+    /** The score of {@link #measure}, without the work that only the other checks need. */
+    default OptionalDouble score(Model model) { return measure(model).score(); }
+
     /**
      * Measures another language model that may have its own tokenizer and chat template.
      *
