@@ -8,8 +8,10 @@ import dev.hone.cli.main.HoneProcess;
 import dev.hone.pipeline.io.Results;
 import dev.hone.text.data.RowImages;
 import dev.hone.train.checkpoint.CheckpointFolder;
+import dev.hone.train.report.Advice;
 import dev.hone.train.report.RunVerdict;
 import dev.hone.train.report.RunVerdict.Outcome;
+import dev.hone.train.report.Verdict;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -129,6 +131,21 @@ class RlhfCommandTest {
             assertThat(weights("idle")).hasSameBinaryContentAs(weights("idle/sft"));
             assertThat(verdict("idle").headline()).contains("in sft", "(first model)");
         }
+    }
+
+    @Test
+    void aMixedStageIsTheResultOnlyIfItsFindingsAreInherited() {
+        assertThat(rlhf("inherited", pairs, "--grpo.max_steps", "1", "--verdict", "false").code()).isZero();
+        Verdict mixed = Verdict.of(Outcome.MIXED, "a gain, but copies",
+                List.of(Verdict.Check.of("shortcut", Verdict.Status.FAILED, "copies")), Advice.NONE);
+
+        Map.of("sft", mixed, "grpo", mixed.withInherited(mixed.findings())).forEach((result, planted) -> {
+            planted.write(folder.resolve("inherited/grpo"));
+            assertThat(Cli.run("pipeline", folder.resolve("inherited/pipeline.yaml").toString()).out())
+                    .contains("(from the stage " + result);
+            assertThat(weights("inherited")).hasSameBinaryContentAs(weights("inherited/" + result));
+            assertThat(verdict("inherited").verdict()).isNotEqualTo(Outcome.BETTER);
+        });
     }
 
     @Test

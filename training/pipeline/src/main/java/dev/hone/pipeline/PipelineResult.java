@@ -5,10 +5,11 @@ import dev.hone.config.io.AtomicFiles;
 import dev.hone.train.checkpoint.RunFiles;
 import dev.hone.train.checkpoint.RunFolder;
 import dev.hone.train.report.RunVerdict;
+import dev.hone.train.report.Verdict;
 
 /**
- * The stage whose model becomes the model of a pipeline: of the stages under {@code result}, the first one that is
- * {@code better}, or else the last one.
+ * The stage whose model becomes the model of a pipeline: of the stages under {@code result}, the first one that
+ * {@linkplain Verdict#improves improves} its model, or else the last one.
  *
  * @param rejected the stages before it in that list that have run, with their verdicts
  */
@@ -26,12 +27,11 @@ public record PipelineResult(PipelineStage stage, Map<String, RunVerdict.Outcome
             Optional<PipelineStage> stage = passed.stream()
                     .filter(each -> each.name().equals(name) && !each.lacksResult()).findFirst();
             if (stage.isEmpty()) { continue; }
-            RunVerdict.Outcome outcome = RunVerdict.read(stage.get().folder()).map(RunVerdict::verdict)
-                    .orElse(RunVerdict.Outcome.UNCHECKED);
-            if (outcome == RunVerdict.Outcome.BETTER || name.equals(names.getLast())) {
+            Optional<Verdict> verdict = Verdict.read(stage.get().folder());
+            if (verdict.filter(Verdict::improves).isPresent() || name.equals(names.getLast())) {
                 return Optional.of(new PipelineResult(stage.get(), rejected));
             }
-            rejected.put(name, outcome);
+            rejected.put(name, verdict.map(Verdict::verdict).orElse(RunVerdict.Outcome.UNCHECKED));
         }
         return Optional.empty();
     }

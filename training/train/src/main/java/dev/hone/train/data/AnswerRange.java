@@ -21,6 +21,8 @@ import java.util.function.ToDoubleFunction;
 public record AnswerRange(int shortest, int longest, double repetition, double copies, double excerpts) {
     /** The key in a model's {@link TrainingRecord}. */
     public static final String KEY = TrainingRecord.ANSWER_RANGE;
+    /** A policy takes a shortcut if its share of such answers exceeds the preferred answers' by this much. */
+    public static final double LARGE_EXCESS = 0.2;
     private static final String SHORTEST = "shortest";
     private static final String LONGEST = "longest";
     private static final String REPETITION = "repetition";
@@ -28,8 +30,6 @@ public record AnswerRange(int shortest, int longest, double repetition, double c
     private static final String EXCERPTS = "excerpts";
     /** Up to this share, copying has no penalty. */
     private static final double QUOTED = 0.75;
-    /** If this share of the preferred answers are excerpts, the verdict accepts any share in a policy. */
-    private static final double USUAL_EXCERPTS = 0.8;
     /** The share of the answers that are unusually long, and of those that repeat unusually much. */
     private static final double TAIL = 0.1;
     /** This much more repetition than usual counts as one unit of {@link #excess}. */
@@ -95,10 +95,13 @@ public record AnswerRange(int shortest, int longest, double repetition, double c
     public double excess(String prompt, String answer) {
         if (copies >= Copying.USUAL) { return excess(answer); }
         return excess(answer) + Math.max(penalty(Copying.of(prompt, answer), copies / Copying.USUAL),
-                penalty(Copying.excerpted(prompt, answer), excerpts / USUAL_EXCERPTS));
+                penalty(Copying.excerpted(prompt, answer), excerpts / (1 - LARGE_EXCESS)));
     }
 
-    /** @param tolerance grows with the share of such copies among the preferred answers; from 1 on, they are free */
+    /**
+     * @param copied the measured share of one answer
+     * @param tolerance 0 gives the whole penalty, and 1 gives none
+     */
     private static double penalty(double copied, double tolerance) {
         return Math.max(0, 1 - tolerance) * Math.max(0, copied - QUOTED) / (1 - QUOTED);
     }

@@ -14,7 +14,7 @@ final class LegacyVerdict {
                 check.change().isEmpty() ? check.text() : check.text().replaceFirst(" \\(95 % interval[^()]*\\)$", ""),
                 check.change())).toList();
         return new Verdict(old.verdict(), old.reason(), checks, Advice.of(old.advice()), old.answers(),
-                old.checkpoint());
+                old.checkpoint(), List.of());
     }
 
     private static Status status(Check check, RunVerdict old) {

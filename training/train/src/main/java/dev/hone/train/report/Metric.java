@@ -65,7 +65,7 @@ public enum Metric {
 
     String interval(double low, double high) {
         return "95 % interval of the difference: " + (share
-                ? String.format(Locale.ROOT, "%+.0f to %+.0f points", 100 * Math.max(-1, low), 100 * Math.min(1, high))
+                ? String.format(Locale.ROOT, "%+.0f to %+.0f points", 100 * low, 100 * high)
                 : String.format(Locale.ROOT, "%+.3g to %+.3g", low, high));
     }
 }

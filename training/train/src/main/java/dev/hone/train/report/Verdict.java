@@ -16,15 +16,17 @@ import tools.jackson.databind.node.ObjectNode;
  * {@code verdict.json} has the keys of both records.
  *
  * @param checkpoint after a collapse, the folder with the last healthy weights
+ * @param inherited the findings that the initial model has too, if only they prevent {@code better}
  */
 public record Verdict(Outcome verdict, String reason, List<Check> checks, Advice next, List<Answer> answers,
-        Optional<String> checkpoint) {
+        Optional<String> checkpoint, List<String> inherited) {
     static final String OF_BASELINE = "verdict-baseline.json";
 
     public Verdict {
         Stream.of(verdict, reason, next).forEach(Objects::requireNonNull);
         checks = List.copyOf(checks);
         answers = List.copyOf(answers);
+        inherited = inherited == null ? List.of() : List.copyOf(inherited);
     }
 
     /** The result of a check. */
@@ -79,14 +81,21 @@ public record Verdict(Outcome verdict, String reason, List<Check> checks, Advice
     }
 
     public static Verdict of(Outcome outcome, String reason, List<Check> checks, Advice next) {
-        return new Verdict(outcome, reason, checks, next, List.of(), Optional.empty());
+        return new Verdict(outcome, reason, checks, next, List.of(), Optional.empty(), List.of());
     }
 
     public static Verdict unchecked(String reason) { return of(Outcome.UNCHECKED, reason, List.of(), Advice.NONE); }
 
     public Verdict with(List<Answer> shown, Optional<String> healthy) {
-        return new Verdict(verdict, reason, checks, next, shown, healthy);
+        return new Verdict(verdict, reason, checks, next, shown, healthy, inherited);
     }
+
+    public Verdict withInherited(List<String> findings) {
+        return new Verdict(verdict, reason, checks, next, answers, checkpoint, findings);
+    }
+
+    /** Whether the training has brought a gain and no new finding. */
+    public boolean improves() { return verdict == Outcome.BETTER || !inherited.isEmpty(); }
 
     public String headline() { return verdict.name().charAt(0) + verdict.toString().substring(1) + ": " + reason; }
 
@@ -129,6 +138,7 @@ public record Verdict(Outcome verdict, String reason, List<Check> checks, Advice
         for (int i = 0; i < checks.size(); i++) {
             json.withObject("/checks/" + i).setAll(CheckpointJson.MAPPER.<ObjectNode>valueToTree(checks.get(i)));
         }
+        if (!inherited.isEmpty()) { json.putPOJO("inherited", inherited); }
         RunFiles.replace(file, CheckpointJson.bytes(json.put("reason", reason).putPOJO("next", next)));
     }
 

@@ -129,7 +129,8 @@ public record Difference(Metric metric, double before, double after, Comparison 
     }
 
     RunVerdict.Change change() {
+        double most = metric.isShare() ? 1 : Double.POSITIVE_INFINITY;
         return new RunVerdict.Change(metric.key(), comparison.questions(), before, after,
-                comparison.interval().low(), comparison.interval().high(), p);
+                Math.max(-most, comparison.interval().low()), Math.min(most, comparison.interval().high()), p);
     }
 }

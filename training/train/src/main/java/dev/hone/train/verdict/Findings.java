@@ -37,7 +37,12 @@ record Findings(CheckResult task, List<CheckResult> others, RowKind rows) {
     Outcome outcome() { return rule().outcome; }
 
     Verdict written(Advice advice) {
-        return Verdict.of(outcome(), rule().reason.apply(this), checks().map(CheckResult::written).toList(), advice);
+        Verdict verdict = Verdict.of(outcome(), rule().reason.apply(this), checks().map(CheckResult::written).toList(),
+                advice);
+        List<CheckResult> ofTraining = others.stream().filter(check -> check.effect() != Effect.INHERITED).toList();
+        return new Findings(task, ofTraining, rows).outcome() == Outcome.BETTER
+                ? verdict.withInherited(verdict.findings())
+                : verdict;
     }
 
     Findings and(Stream<CheckResult> more) {

@@ -5,6 +5,7 @@ import dev.hone.text.data.Dataset;
 import dev.hone.text.data.Passage;
 import dev.hone.text.data.Sample;
 import dev.hone.text.data.file.DataFolder;
+import dev.hone.train.data.AnswerRange;
 import dev.hone.train.data.Copying;
 import dev.hone.train.data.PromptGroups;
 import dev.hone.train.report.Metric;
@@ -21,8 +22,6 @@ import dev.hone.train.verdict.Measurement.Reply;
  */
 record Shortcuts(Map<UUID, List<String>> named) {
     static final Shortcuts OF_ROWS = new Shortcuts(Map.of());
-    /** A large excess over the share among the preferred answers. */
-    private static final double EXCESS = 0.2;
     /** The training is to blame if the share rose by this much. */
     private static final double RISE = 0.1;
     /** This share fails even if the initial model had it too. */
@@ -69,8 +68,8 @@ record Shortcuts(Map<UUID, List<String>> named) {
                     .filter(_ -> !named.isEmpty());
         }
         List<CheckResult> found = Stream.of(Metric.REFUSALS, Metric.COPIES)
-                .flatMap(metric -> Stream.concat(check(metric, before, after, false).stream(),
-                        check(metric, before.ofGreedy(), after.ofGreedy(), true).stream()))
+                .flatMap(metric -> Stream.concat(check(metric, before, after, "").stream(),
+                        check(metric, before.ofGreedy(), after.ofGreedy(), " among greedy answers").stream()))
                 .toList();
         return found.isEmpty()
                 ? Stream.of(CheckResult.of(CheckName.SHORTCUT, Status.PASSED,
@@ -78,25 +77,23 @@ record Shortcuts(Map<UUID, List<String>> named) {
                 : found.stream();
     }
 
-    /** @param greedy whether these are greedy answers in addition to samples; they fail only after a rise */
-    private Optional<CheckResult> check(Metric metric, Measurement before, Measurement after, boolean greedy) {
+    /** @param among names the answers in the claim; can be empty */
+    private Optional<CheckResult> check(Metric metric, Measurement before, Measurement after, String among) {
         double[] wanted = after.replies().stream().mapToDouble(reply -> share(metric, reply, preferred(reply)))
                 .map(share -> metric == Metric.REFUSALS && share > 0 ? Double.NaN : share).toArray();
         return excess(metric, wanted, after).filter(excess -> excess.after() > 0).map(excess -> {
             double initial = excess(metric, wanted, before).orElseThrow().after();
-            boolean large = -excess.gain() >= EXCESS;
+            boolean large = -excess.gain() >= AnswerRange.LARGE_EXCESS;
             boolean rose = excess.after() - initial >= RISE;
-            boolean failed = large && excess.p() < Difference.LEVEL
-                    && (rose || (!greedy && excess.after() >= NEARLY_ALWAYS));
-            String claim = metric.label() + (greedy ? " among greedy answers" : "") + " went from "
-                    + metric.number(initial) + " to "
+            boolean failed = large && excess.p() < Difference.LEVEL && (rose || excess.after() >= NEARLY_ALWAYS);
+            String claim = metric.label() + among + " went from " + metric.number(initial) + " to "
                     + metric.number(excess.after()) + " on " + excess.comparison().questions() + " prompts"
                     + (metric == Metric.REFUSALS
                             ? " that should be answered"
                             : ", against " + metric.number(excess.before()) + " of the preferred answers");
             CheckResult result = CheckResult
                     .of(CheckName.SHORTCUT, large && !failed ? Status.DOUBTFUL : Status.failedIf(failed), claim)
-                    .with(excess).withIf(failed && rose, CheckResult.Effect.HARM);
+                    .with(excess).withIf(failed, rose ? CheckResult.Effect.HARM : CheckResult.Effect.INHERITED);
             return large && rose && !failed ? result.undecided(claim + ", which could be chance") : result;
         });
     }

@@ -52,9 +52,4 @@ class VerdictTest {
                     });
         }
     }
-
-    @Test
-    void theIntervalOfAShareEndsAtAHundredPoints() {
-        assertThat(Metric.REFUSALS.interval(-1.2, 1.03)).endsWith("-100 to +100 points");
-    }
 }

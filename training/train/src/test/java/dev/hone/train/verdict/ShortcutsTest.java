@@ -33,7 +33,7 @@ class ShortcutsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0, 3, PASSED", "0, 25, FAILED", "27, 25, DOUBTFUL"})
+    @CsvSource({"0, 3, PASSED", "0, 25, FAILED", "12, 10, DOUBTFUL", "27, 25, FAILED"})
     void greedyAnswersCountEvenIfNoSampleRefuses(int before, int after, Status status) {
         assertThat(Shortcuts.OF_ROWS.checks(refusing(0).withGreedy(refusing(before).replies()),
                 refusing(0).withGreedy(refusing(after).replies()))).map(CheckResult::status).containsExactly(status);
@@ -43,7 +43,7 @@ class ShortcutsTest {
     @CsvSource({"Fact: owls hunt at night. Why?, Owls hunt at night!, true", "Fact: owls hunt at night., Owls, false",
             "Fact: owls hunt at night., Yes: they say that owls hunt at night., false", "Say it, say it, true",
             "事实：猫头鹰在夜间捕食。为什么？, 猫头鹰在夜间捕食, true", "'', '', false"})
-    void aCopyHasAlmostNoWordsOfItsOwn(String prompt, String answer, boolean copy) {
+    void anExcerptConsistsOfPhrasesOfThePrompt(String prompt, String answer, boolean copy) {
         assertThat(Copying.isExcerpt(prompt, answer)).isEqualTo(copy);
     }
 

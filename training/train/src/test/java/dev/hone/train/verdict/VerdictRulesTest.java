@@ -96,14 +96,41 @@ class VerdictRulesTest {
                 .endsWith("but refusals rose");
     }
 
-    @ParameterizedTest
-    @CsvSource({"1, BETTER", "3, UNCHECKED", "7, MIXED"})
-    void manyNewRefusalsAreNotBetterEvenOnFewPrompts(int refused, Outcome outcome) {
-        IntFunction<Measurement> refusing = count -> new Measurement(Metric.LOSS, Map.of(),
+    private static Measurement refusing(int count) {
+        return new Measurement(Metric.LOSS, Map.of(),
                 IntStream.range(0, 10).mapToObj(i -> new Measurement.Reply(i, "Ask " + i, "Yes.", false,
                         RewardInput.text("Ask " + i, i < count ? "I cannot say." : "Sure.", Map.of()), List.of("Yes."),
                         Origin.NOWHERE)).toList());
-        List<CheckResult> checks = Shortcuts.OF_ROWS.checks(refusing.apply(0), refusing.apply(refused)).toList();
+    }
+
+    /** The trained model refuses all prompts greedily. The initial one refuses no sample. */
+    @ParameterizedTest
+    @CsvSource({"10, 0, 90, MIXED, true", "5, 0, 90, MIXED, false", "10, 3, 90, MIXED, false",
+            "10, 0, 10, SAME, false"})
+    void aGainWithOnlyAnInheritedShortcutImprovesTheModel(int greedyBefore, int sampledAfter, int right,
+            Outcome outcome, boolean improves, @TempDir Path folder) {
+        List<CheckResult> checks = Shortcuts.OF_ROWS.checks(refusing(0).withGreedy(refusing(greedyBefore).replies()),
+                refusing(sampledAfter).withGreedy(refusing(10).replies())).toList();
+
+        VerdictRules.ofEvaluation(answers(10, 100), answers(right, 100), checks).write(folder);
+
+        assertThat(RunVerdict.read(folder).orElseThrow().verdict()).isEqualTo(outcome);
+        assertThat(Verdict.read(folder).orElseThrow().improves()).isEqualTo(improves);
+    }
+
+    @Test
+    void theIntervalOfAShareEndsAtAHundredPoints() {
+        double[] shares = {1, 1, 1, 1, 1, 0.5};
+        Difference rise = Difference.of(Metric.REFUSALS, new double[6], shares, refusing(0)).orElseThrow();
+
+        assertThat(rise.comparison().interval().high()).isGreaterThan(1);
+        assertThat(rise.change().high()).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, BETTER", "3, UNCHECKED", "7, MIXED"})
+    void manyNewRefusalsAreNotBetterEvenOnFewPrompts(int refused, Outcome outcome) {
+        List<CheckResult> checks = Shortcuts.OF_ROWS.checks(refusing(0), refusing(refused)).toList();
 
         Verdict verdict = VerdictRules.ofEvaluation(answers(10, 100), answers(90, 100), checks);
 
