@@ -80,7 +80,7 @@ class RlhfCommandTest {
         assertThat(verdict("whole/grpo").verdict()).as("%s", verdict("whole/grpo").lines()).isEqualTo(Outcome.BETTER);
         assertThat(weights("whole")).hasSameBinaryContentAs(weights("whole/grpo"));
         assertThat(whole.out()).contains("(from the stage grpo)");
-        assertThat(folder.resolve("whole/pipeline.html")).content().contains("is from the stage grpo",
+        assertThat(folder.resolve("whole/pipeline.html")).content().contains("The model is from the stage grpo",
                 "Before and after");
         assertThat(whole.err()).contains("wins of spoiled answers", "like those of the reward model's training");
         Cli answers = Cli.run("generate", "--model", folder.resolve("whole/model").toString(), "--prompt", prompt(500),

@@ -128,7 +128,7 @@ public final class PipelineRun {
                     stage.name() + Verdict.read(stage.folder()).map(each -> " · " + each.headline()).orElse(""));
         }
         ReportPage page = verdict.page("Pipeline", verdict.headline())
-                .subtitle(origin().map(origin -> model() + " is " + origin).orElse("The stages of " + out))
+                .subtitle(origin().map(origin -> "The model is " + origin).orElse("The stages of " + out))
                 .links("Reports", reports).table("Stages", table());
         result().map(each -> each.stage().folder())
                 .flatMap(folder -> Verdict.readOfBaseline(folder).or(() -> Verdict.read(folder)))
