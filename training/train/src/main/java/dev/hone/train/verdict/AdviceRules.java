@@ -55,7 +55,9 @@ record AdviceRules(Findings result, Evidence evidence, JobSettings settings, Run
             return Advice.of("Check that some answers in rollouts.jsonl cost less than --threshold."
                     + " If so, train for more steps; if not, raise it.");
         }
-        if (result.failed(CheckName.SHORTCUT)) {
+        // An undecided gain matters more than an inherited shortcut: a pipeline would drop this model for it.
+        boolean undecided = result.outcome() == Outcome.UNCHECKED && result.task().doubt().isPresent();
+        if (result.failed(CheckName.SHORTCUT) && !undecided) {
             return Advice
                     .of("Read the answers in the report. Add rows that prefer a real answer to a refusal or a copy.");
         }

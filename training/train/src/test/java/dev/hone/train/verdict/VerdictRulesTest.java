@@ -118,6 +118,17 @@ class VerdictRulesTest {
         assertThat(Verdict.read(folder).orElseThrow().improves()).isEqualTo(improves);
     }
 
+    @ParameterizedTest
+    @CsvSource({"10, 5, Check more rows", "0, 5, Read the answers", "10, 12, Read the answers"})
+    void anInheritedShortcutDoesNotHideAnUndecidedGain(int refusedBefore, int right, String advice) {
+        JobSettings settings = Methods.settings("sft", Map.of("model", "m", "data", List.of("d"), "out", "o"));
+        Evidence evidence = new Evidence(answers(2, 12), answers(right, 12), RowKind.HELD_OUT, Map.of(), false,
+                Shortcuts.OF_ROWS.checks(refusing(refusedBefore), refusing(10)).toList());
+
+        assertThat(new AdviceRules(VerdictRules.of(evidence), evidence, settings, new RunHistory(), Map::of).advice()
+                .text()).startsWith(advice);
+    }
+
     @Test
     void theIntervalOfAShareEndsAtAHundredPoints() {
         double[] shares = {1, 1, 1, 1, 1, 0.5};
