@@ -108,9 +108,8 @@ final class Arguments {
         List<String> values = inline.map(List::of).orElseGet(() -> file ? settings() : values(most));
         boolean alone = !file && values.isEmpty() && (truth || type.isEmpty());
         if (values.isEmpty() && !alone && (file || type.isPresent())) {
-            problems.add(
-                    new Problem(name, Problem.NO_VALUE, type.map(ValueType::expected).orElse("a path"), where(written),
-                            "Write " + Show.shorten(written) + " and a value."));
+            problems.add(new Problem(name, "no value", type.map(ValueType::expected).orElse("a path"), where(written),
+                    "Write " + Show.shorten(written) + " and a value."));
         } else if (file) {
             boolean named = !files.isEmpty() || values.stream().anyMatch(Arguments::isFile);
             for (String word : values) {

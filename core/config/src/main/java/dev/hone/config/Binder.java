@@ -17,12 +17,19 @@ final class Binder {
     private final Map<Class<? extends Record>, Record> records = new LinkedHashMap<>();
     /** Whether a source belongs to another tool and was skipped, so that missing keys are not reported. */
     private boolean foreign;
+    private UnaryOperator<String> syntax = key -> "--" + key + " or as " + key + ": in the configuration file";
 
     Binder(Keys keys, Dialect dialect, Defaults defaults, List<Problem> problems) {
         this.keys = keys;
         this.dialect = dialect;
         this.defaults = defaults;
         this.problems = new ArrayList<>(problems);
+    }
+
+    /** @param written shows how the user sets a key, for the advice on a missing one */
+    Binder withSyntax(UnaryOperator<String> written) {
+        syntax = written;
+        return this;
     }
 
     /** Adds the keys of a source; they override those of earlier sources. */
@@ -153,9 +160,8 @@ final class Binder {
         if (raw == null) {
             key.fallback().ifPresent(value -> values.put(key.name(), value));
             if (key.required() && complete && !foreign) {
-                problems.add(new Problem(key.name(), Problem.NO_VALUE, key.type().expected(), "",
-                        "Give it as --" + key.name() + " or as " + key.name() + ": in the configuration file. "
-                                + key.sentence()));
+                problems.add(new Problem(key.name(), "no value", key.type().expected(), "",
+                        "Give it as " + syntax.apply(key.name()) + ". " + key.sentence()));
             }
             return;
         }

@@ -99,9 +99,23 @@ public final class ConfigReader {
      */
     public Config parse(List<String> args, List<String> bare) {
         Arguments arguments = Arguments.split(keys, args, bare);
-        Binder binder = binder(arguments.problems());
+        return parse(arguments, binder(arguments.problems()));
+    }
+
+    private static Config parse(Arguments arguments, Binder binder) {
         boolean complete = binder.take(arguments.files(), arguments.blocks());
         return binder.take(arguments.flags()).bind(complete);
+    }
+
+    /**
+     * Parses flags that stand for options in another syntax, such as {@code length(target=3)}.
+     *
+     * @param syntax shows how the user sets a key, for the advice on a missing one
+     */
+    @Internal
+    public Config parseOptions(List<String> flags, UnaryOperator<String> syntax) {
+        Arguments arguments = Arguments.split(keys, flags, List.of());
+        return parse(arguments, binder(arguments.problems()).withSyntax(syntax));
     }
 
     public Config read(Path file) {

@@ -10,11 +10,6 @@ package dev.hone.config;
  * @param advice a sentence that describes the fix
  */
 public record Problem(String key, String found, String expected, String where, String advice) {
-    static final String NO_VALUE = "no value";
-
-    /** Whether the key needs a value and has none. */
-    public boolean lacksValue() { return found.equals(NO_VALUE); }
-
     /** The mistake in one line: found value, expected value, source, advice. */
     public String text() {
         return key + ": found " + found + ", expected " + expected + (where.isEmpty() ? "" : " (" + where + ")") + "."

@@ -175,12 +175,12 @@ public final class RewardRules {
             if (!key.equals("as")) { flags.add("--" + key + "=" + setting.getValue()); }
         }
         try {
-            Record settings = ConfigReader.of(List.of(type)).parse(flags).get(type);
+            Record settings = ConfigReader.of(List.of(type))
+                    .parseOptions(flags, key -> part.name() + "(" + key + "=…)").get(type);
             return Optional.of(new Chosen(part.settings().getOrDefault("as", part.name()), settings, part.weight()));
         } catch (ConfigException refused) {
             refused.problems().forEach(problem -> problems.add(new Problem(part.name() + "." + problem.key(),
-                    problem.found(), problem.expected(), part.where(),
-                    problem.lacksValue() ? "Write " + part.name() + "(" + problem.key() + "=…)." : problem.advice())));
+                    problem.found(), problem.expected(), part.where(), problem.advice())));
             return Optional.empty();
         }
     }

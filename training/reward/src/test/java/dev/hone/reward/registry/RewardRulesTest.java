@@ -70,7 +70,8 @@ class RewardRulesTest {
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContainingAll("Did you mean numeric_match?", "There are numeric_match, exact_match",
                         "the weight x", "length.targt: found an unknown key", "Did you mean target?",
-                        "length.target: found no value", "Write length(target=…).", "repetition_penalty.max_penalty",
+                        "length.target: found no value", "Give it as length(target=…). ",
+                        "repetition_penalty.max_penalty",
                         "repetition_penalty.ngram_size", "regex.pattern", "found 3, expected key=value",
                         "share twice", "Did you mean bleu?", "in length(targt=5):x");
     }
