@@ -7,6 +7,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.DoubleSupplier;
 import java.util.function.ToDoubleFunction;
 
 /**
@@ -21,7 +22,7 @@ import java.util.function.ToDoubleFunction;
 public record AnswerRange(int shortest, int longest, double repetition, double copies, double excerpts) {
     /** The key in a model's {@link TrainingRecord}. */
     public static final String KEY = TrainingRecord.ANSWER_RANGE;
-    /** A policy takes a shortcut if its share of such answers exceeds the preferred answers' by this much. */
+    /** The verdict reports a policy that copies or refuses this much more often than the preferred answers. */
     public static final double LARGE_EXCESS = 0.2;
     private static final String SHORTEST = "shortest";
     private static final String LONGEST = "longest";
@@ -94,15 +95,15 @@ public record AnswerRange(int shortest, int longest, double repetition, double c
     /** Adds up to 1 for a copy or an excerpt of the prompt. */
     public double excess(String prompt, String answer) {
         if (copies >= Copying.USUAL) { return excess(answer); }
-        return excess(answer) + Math.max(penalty(Copying.of(prompt, answer), copies / Copying.USUAL),
-                penalty(Copying.excerpted(prompt, answer), excerpts / (1 - LARGE_EXCESS)));
+        return excess(answer) + Math.max(penalty(() -> Copying.of(prompt, answer), copies / Copying.USUAL),
+                penalty(() -> Copying.excerpted(prompt, answer), excerpts / (1 - LARGE_EXCESS)));
     }
 
     /**
-     * @param copied the measured share of one answer
+     * @param copied measures the copied share of one answer
      * @param tolerance 0 gives the whole penalty, and 1 gives none
      */
-    private static double penalty(double copied, double tolerance) {
-        return Math.max(0, 1 - tolerance) * Math.max(0, copied - QUOTED) / (1 - QUOTED);
+    private static double penalty(DoubleSupplier copied, double tolerance) {
+        return tolerance >= 1 ? 0 : (1 - tolerance) * Math.max(0, copied.getAsDouble() - QUOTED) / (1 - QUOTED);
     }
 }

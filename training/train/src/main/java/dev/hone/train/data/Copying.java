@@ -38,13 +38,12 @@ public final class Copying {
     /** The share of the answer's words that are in phrases of the prompt, from 0 to 1. */
     static double excerpted(String prompt, String answer) {
         List<String> words = SimilarPrompts.words(answer).toList();
-        int length = (int) Math.max(1, SimilarPrompts.words(prompt).limit(PHRASE_WORDS).count());
-        Set<List<String>> unmatched = words.stream().gather(Gatherers.windowSliding(length))
-                .collect(Collectors.toCollection(HashSet::new));
-        SimilarPrompts.words(prompt).gather(Gatherers.windowSliding(length)).forEach(unmatched::remove);
+        List<String> source = SimilarPrompts.words(prompt).toList();
+        int length = Math.clamp(source.size(), 1, PHRASE_WORDS);
+        Set<List<String>> phrases = source.stream().gather(Gatherers.windowSliding(length)).collect(Collectors.toSet());
         BitSet copied = new BitSet();
         for (int i = 0; i + length <= words.size(); i++) {
-            if (!unmatched.contains(words.subList(i, i + length))) { copied.set(i, i + length); }
+            if (phrases.contains(words.subList(i, i + length))) { copied.set(i, i + length); }
         }
         return copied.cardinality() / (double) Math.max(1, words.size());
     }
