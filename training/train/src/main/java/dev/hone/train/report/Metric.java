@@ -63,9 +63,12 @@ public enum Metric {
         return String.format(Locale.ROOT, share ? "%.0f %%" : "%.3g", share ? 100 * value : value);
     }
 
+    /** Limits the end of an interval, because two shares differ by at most 100 points. */
+    public double bounded(double difference) { return share ? Math.clamp(difference, -1, 1) : difference; }
+
     String interval(double low, double high) {
         return "95 % interval of the difference: " + (share
-                ? String.format(Locale.ROOT, "%+.0f to %+.0f points", 100 * low, 100 * high)
+                ? String.format(Locale.ROOT, "%+.0f to %+.0f points", 100 * bounded(low), 100 * bounded(high))
                 : String.format(Locale.ROOT, "%+.3g to %+.3g", low, high));
     }
 }

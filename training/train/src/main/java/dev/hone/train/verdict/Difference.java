@@ -129,8 +129,7 @@ public record Difference(Metric metric, double before, double after, Comparison 
     }
 
     RunVerdict.Change change() {
-        double most = metric.isShare() ? 1 : Double.POSITIVE_INFINITY;
         return new RunVerdict.Change(metric.key(), comparison.questions(), before, after,
-                Math.max(-most, comparison.interval().low()), Math.min(most, comparison.interval().high()), p);
+                metric.bounded(comparison.interval().low()), metric.bounded(comparison.interval().high()), p);
     }
 }

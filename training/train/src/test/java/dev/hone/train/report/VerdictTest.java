@@ -52,4 +52,9 @@ class VerdictTest {
                     });
         }
     }
+
+    @Test
+    void theIntervalOfAShareEndsAtAHundredPoints() {
+        assertThat(Metric.REFUSALS.interval(-1.2, 1.03)).endsWith("-100 to +100 points");
+    }
 }

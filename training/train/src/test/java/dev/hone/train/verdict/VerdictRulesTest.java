@@ -136,6 +136,8 @@ class VerdictRulesTest {
 
         assertThat(rise.comparison().interval().high()).isGreaterThan(1);
         assertThat(rise.change().high()).isEqualTo(1);
+        assertThat(Difference.of(Metric.REFUSALS, shares, new double[6], refusing(0)).orElseThrow().change().low())
+                .isEqualTo(-1);
     }
 
     @ParameterizedTest
