@@ -499,9 +499,12 @@ public final class CommonOptions {
         /** The first model of a chain of trainings, for a second verdict in verdict-baseline.json. A pipeline sets
             it for its last training. Also accepts a hub name (org/name). Optional. Key: {@code verdict_first_model}. */
         default B verdictFirstModel(Trained value) { return with("verdict_first_model", value.model()); }
-        /** Seconds that the verdict may plan to use, if that is more than a fifth of the run. More time checks more
+        /** Seconds that the verdict may plan to use, if that is more than its verdict_share. More time checks more
             rows. A number above 0. Default: 30. Key: {@code verdict_time}. */
         default B verdictTime(double value) { return with("verdict_time", value); }
+        /** Work that the verdict may plan to do, as a share of the training's work. A number above 0 and at most 1.
+            Default: 0.2. Key: {@code verdict_share}. */
+        default B verdictShare(double value) { return with("verdict_share", value); }
         /** Write TensorBoard event files. Default: true. Key: {@code tensorboard}. */
         default B tensorboard(boolean value) { return with("tensorboard", value); }
         /** Experiment trackers: mlflow, wandb, trackio; all = every configured one; none = no TensorBoard files

@@ -20,6 +20,8 @@ public sealed interface RlhfStage {
     record Policy(int longestAnswer) implements RlhfStage {
         /** Measured: after SFT on the preferred answers, a small policy needs no more. */
         private static final int STEPS = 24;
+        /** Measured on BEGIN: the usual share left a real gain undecided, so the pipeline dropped the stage. */
+        private static final double VERDICT_SHARE = 0.4;
     }
 
     default Supervision supervision() {
@@ -34,11 +36,9 @@ public sealed interface RlhfStage {
     default Map<String, Object> settings(Map<String, Object> given, long parameters) {
         Map<String, Object> values = new LinkedHashMap<>(Map.of("save_steps", 0.2)); // a killed run loses little
         boolean sized = given.containsKey(SettingRules.STEPS) || given.containsKey(SettingRules.EPOCHS);
+        boolean checked = given.containsKey("eval_data") && !Boolean.FALSE.equals(given.get("verdict"));
         // The verdict measures the initial model. Only a policy's evaluation can reuse that measurement.
-        if (!(this instanceof Policy) && given.containsKey("eval_data")
-                && !Boolean.FALSE.equals(given.get("verdict"))) {
-            values.put("eval_on_start", false);
-        }
+        if (!(this instanceof Policy) && checked) { values.put("eval_on_start", false); }
         switch (this) {
             case Sft(int rows) -> {
                 values.put("task_kind", "examples");
@@ -54,6 +54,7 @@ public sealed interface RlhfStage {
                 values.put(LengthRules.COMPLETION, 16 * (int) Math.ceil(1.5 * (longest + 1) / 16));
                 values.put("logging_steps", 1);
                 values.put(SettingRules.BEST, false); // the verdict needs prompts that have not chosen the model
+                if (checked) { values.put("verdict_share", Policy.VERDICT_SHARE); }
                 // A short run is evaluated at its start and its end, where the verdict has the completions.
                 if (!sized && parameters < OnlineRules.SMALL_POLICY) {
                     values.put(SettingRules.STEPS, Policy.STEPS);

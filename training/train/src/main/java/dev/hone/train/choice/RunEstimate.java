@@ -28,8 +28,6 @@ public final class RunEstimate {
     /** A tiny model is limited by its calls and not by its products. These are seconds for each layer on a CPU. */
     private static final double LAYER_STEP = 3e-3;
     private static final double LAYER_TOKEN = 1e-5;
-    /** The verdict plans to take this share of the run. */
-    private static final double VERDICT_SHARE = 0.2;
     /** The most work of a verdict, in rows of a forward pass: 400 rows that several models answer. */
     private static final double VERDICT_ROWS = 400 * 12;
     /** The usual tokens of a rehearsed prompt with its answer. */
@@ -135,7 +133,7 @@ public final class RunEstimate {
                 + (job.headFit() == ScoreSettings.HeadFit.NONE ? 0 : row * lengths.rows());
         double evaluations = evaluations(steps) * row * lengths.heldOut();
         RunSettings run = job.run();
-        double planned = Math.max(run.verdictTime(), VERDICT_SHARE * (training + evaluations));
+        double planned = Math.max(run.verdictTime(), run.verdictShare() * (training + evaluations));
         ParameterCount policy = longest.base();
         return new Time(training, evaluations, run.hasVerdict() ? Math.min(planned, VERDICT_ROWS * row) : 0,
                 START + policy.parameters() * (double) Float.BYTES / FILES);

@@ -109,8 +109,11 @@ public record RunSettings(
                 + " verdict-baseline.json. A pipeline sets it for its last training.")
         Optional<Path> verdictFirstModel,
         @Setting(value = "30", above = 0, needs = "CHECKS", doc = "Seconds that the verdict may plan to use, if that"
-                + " is more than a fifth of the run. More time checks more rows.")
+                + " is more than its verdict_share. More time checks more rows.")
         double verdictTime,
+        @Setting(value = "0.2", above = 0, max = 1, needs = "CHECKS", doc = "Work that the verdict may plan to do, as a"
+                + " share of the training's work.")
+        double verdictShare,
         @Setting(value = "true", needs = "report_to other than none", doc = "Write TensorBoard event files.")
         boolean tensorboard,
         @Setting(doc = "Experiment trackers: mlflow, wandb, trackio; all = every configured one; none = no TensorBoard"

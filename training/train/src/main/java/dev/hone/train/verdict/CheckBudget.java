@@ -12,9 +12,10 @@ import java.util.Random;
  * @param floor tokens that even the shortest run may use
  * @param runRows rows or completions that the whole run trains on
  * @param passes work of training on a token, in forward passes
+ * @param runShare the work of the whole verdict, as a share of the run's work
  * @param share the part of the budget that is available
  */
-public record CheckBudget(double floor, double runRows, double passes, double share) {
+public record CheckBudget(double floor, double runRows, double passes, double runShare, double share) {
     /** Five gains in five rows can still be chance: p = 0.0625. */
     public static final int LEAST_ROWS = 6;
     /** Work of generating a token in a batch. */
@@ -24,8 +25,8 @@ public record CheckBudget(double floor, double runRows, double passes, double sh
     private static final int MOST_ROWS = 400;
     /** A short run checks no more rows than this, however cheap they are. They find a gain of 20 points. */
     private static final int SHORT_RUN_ROWS = 100;
-    /** Two measurements, and half of one with examples in the prompt, take a fifth of the run. */
-    private static final double RUN_SHARE = 0.08;
+    /** A verdict has two measurements, and half of one with examples in the prompt. */
+    private static final double MEASUREMENTS = 2.5;
     /** Memory from which a GPU is made for data centres. */
     private static final double LARGE_GPU = 32e9;
 
@@ -39,13 +40,17 @@ public record CheckBudget(double floor, double runRows, double passes, double sh
         return Machine.memory(device) < LARGE_GPU ? 1.5e13 : 6e13;
     }
 
-    public CheckBudget times(double factor) { return new CheckBudget(floor, runRows, passes, share * factor); }
+    public CheckBudget times(double factor) {
+        return new CheckBudget(floor, runRows, passes, runShare, share * factor);
+    }
 
     /** The budget that remains after {@code spent} tokens; {@code trained} is as in {@link #tokens}. */
     CheckBudget after(double trained, double spent) { return times(1 - spent / tokens(trained)); }
 
     /** @param trained tokens that the run computes for a row */
-    public double tokens(double trained) { return share * Math.max(floor, RUN_SHARE * runRows * passes * trained); }
+    public double tokens(double trained) {
+        return share * Math.max(floor, runShare / MEASUREMENTS * runRows * passes * trained);
+    }
 
     /** The number of rows that fit, if checking one costs {@code cost} tokens. */
     public int rows(double trained, double cost) { return (int) Math.min(mostRows(), tokens(trained) / cost); }

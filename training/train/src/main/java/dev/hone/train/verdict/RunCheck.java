@@ -124,7 +124,7 @@ public final class RunCheck {
         double passes = (policy.adapter().isPresent() ? 3 : 4)
                 + (settings.find(RolloutSettings.class).isPresent() ? CheckBudget.GENERATED : 0);
         CheckBudget budget = new CheckBudget(settings.run().verdictTime() / 2 * tokensPerSecond,
-                (double) steps * settings.training().rowsPerStep(), passes, 1);
+                (double) steps * settings.training().rowsPerStep(), passes, settings.run().verdictShare(), 1);
         double tokens = budget.tokens(probe.trainedTokens());
         allowedSeconds = PATIENCE * Math.max(LEAST_SECONDS, tokens / tokensPerSecond);
 
