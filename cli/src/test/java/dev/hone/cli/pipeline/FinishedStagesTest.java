@@ -67,6 +67,25 @@ class FinishedStagesTest {
     }
 
     @Test
+    void anotherBudgetForTheVerdictTrainsNoStageAgain() throws IOException {
+        String stages = "- {command: sft, name: first, verdict: true, verdict_time: %s}\n- {command: sft, name: last}";
+        Path first = folder.resolve("out/first");
+        run(stages.formatted("1e-9"));
+        assertThat(first.resolve("verdict.json")).content().contains("higher --verdict_time");
+        byte[] weights = Files.readAllBytes(first.resolve("model/model.safetensors"));
+        String curves = Files.readString(first.resolve("metrics.jsonl"));
+
+        assertThat(run(stages.formatted("20")).err()).contains("is checked again, because verdict_time changed",
+                "last (sft): already done");
+        assertThat(first.resolve("verdict.json")).content().doesNotContain("higher --verdict_time");
+        assertThat(first.resolve("model/model.safetensors")).hasBinaryContent(weights);
+        assertThat(first.resolve("metrics.jsonl")).hasContent(curves);
+        assertThat(run(stages.formatted("20")).out()).doesNotContain(" ran ");
+        assertThat(run(stages.formatted("20, learning_rate: 0.01")).err()).contains("first (sft): runs again",
+                "last (sft): runs again");
+    }
+
+    @Test
     void aStageRunsAgainIfThePartOfARecorderHasANewCorrection() throws IOException {
         String stages = "- {command: sft, chat_template: chatml, data: 'DIR/feedback#replies'}";
         try (Recorder recorder = Recorder.open(folder.resolve("feedback"))) {

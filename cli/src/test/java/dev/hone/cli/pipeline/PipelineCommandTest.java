@@ -253,7 +253,7 @@ class PipelineCommandTest {
         assertThat(settings.remove("property_dropout")).isNotNull();
         assertThat(settings.replace("logging_steps", "10")).isEqualTo("10.0");
         state.put(stage, new PipelineState.Entry("done", stage.digest(settings, Map.of(), Map.of()), 1, Map.of(),
-                settings, Map.of()));
+                settings, Map.of(), Map.of()));
         assertThat(run(file, "--resume").err()).contains("[1/1] sft: already done");
         Cli changed = run(file(stage("sft", "rows.jsonl", "max_steps: 1", "property_dropout: 0.25")));
         assertThat(changed.err()).contains("sft: runs again, because property_dropout changed");

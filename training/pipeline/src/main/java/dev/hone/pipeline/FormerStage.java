@@ -10,16 +10,31 @@ import dev.hone.train.checkpoint.FileDigest;
  * or had another default for, counts as unchanged unless the user sets it now.
  */
 record FormerStage(PipelineStage stage, PipelineState.Entry entry) {
-    /** @param before digests of earlier stages */
-    boolean isSame(Map<String, String> before) {
-        return changed().isEmpty()
+    private static final Set<String> VERDICT_BUDGET = Set.of("verdict_time", "verdict_share");
+
+    /**
+     * Whether the stage would train the same model again. Its verdict may have another budget.
+     *
+     * @param before digests of earlier stages
+     */
+    boolean hasSameTraining(Map<String, String> before) {
+        boolean checkChoosesWeights = "auto".equals(stage.settings().get("update_share"));
+        return (checkChoosesWeights ? Set.of() : VERDICT_BUDGET).containsAll(changed())
                 && (entry.digest().equals(stage.digest(entry.settings(), entry.inputs(), before)) || hasSameData());
+    }
+
+    /** The stored entry, with the current budget of the verdict. */
+    PipelineState.Entry updated() {
+        Map<String, String> changes = stage.settings();
+        changes.keySet().retainAll(changed());
+        return entry.recheckedWith(changes);
     }
 
     /** The keys whose values or further inputs have changed. */
     Set<String> changed() {
         Map<String, String> former = new HashMap<>();
         entry.settings().forEach((name, value) -> former.put(StoredManifest.currentName(name), value));
+        former.putAll(entry.rechecked());
         Map<String, String> now = stage.settings();
         StoredManifest manifest = StoredManifest.read(stage.folder());
         Set<String> changed = new TreeSet<>();

@@ -34,7 +34,7 @@ public final class Pipeline {
     private final Consumer<String> notes;
     /** The time for fetching and checking the inputs of all stages. */
     private final double checkedSeconds;
-    /** The stages whose last run had the same settings and inputs. */
+    /** The stages whose last run had the same settings and inputs, apart from the budget of the verdict. */
     private final Set<String> unchanged = new HashSet<>();
     /** By stage, the entry that identifies its settings and inputs now. */
     private final Map<String, Entry> entries = new HashMap<>();
@@ -71,9 +71,9 @@ public final class Pipeline {
         Map<String, String> digests = new HashMap<>();
         for (PipelineStage stage : plan.stages()) {
             Optional<Entry> former = state.find(stage);
-            Entry entry = former
-                    .filter(each -> unchanged.containsAll(stage.uses()) && new FormerStage(stage, each).isSame(digests))
-                    .orElseGet(() -> Entry.of(stage, digests));
+            Entry entry = former.map(each -> new FormerStage(stage, each))
+                    .filter(each -> unchanged.containsAll(stage.uses()) && each.hasSameTraining(digests))
+                    .map(FormerStage::updated).orElseGet(() -> Entry.of(stage, digests));
             entries.put(stage.name(), entry);
             digests.put(stage.name(), entry.digest());
             former.filter(each -> each.digest().equals(entry.digest())).ifPresent(_ -> unchanged.add(stage.name()));
@@ -131,7 +131,13 @@ public final class Pipeline {
     }
 
     private boolean runs(PipelineStage stage) {
-        return part(stage) == Part.RUNS_ANEW || part(stage) != Part.STAYS && !(state.isDone(stage) && same(stage));
+        return part(stage) == Part.RUNS_ANEW
+                || part(stage) != Part.STAYS && (!state.isDone(stage) || !same(stage) || needsNewVerdict(stage));
+    }
+
+    /** Whether only the budget of the verdict has changed since the stage ran. */
+    private boolean needsNewVerdict(PipelineStage stage) {
+        return same(stage) && !state.find(stage).equals(Optional.ofNullable(entries.get(stage.name())));
     }
 
     /** Reads the data of the stages that will run. The first one does this itself before it trains. */
@@ -181,9 +187,12 @@ public final class Pipeline {
             return new StageResult(stage, kept, before.map(Entry::seconds).orElse(0.0),
                     before.map(Entry::numbers).orElse(Map.of()));
         }
-        boolean resumes = settings.resume() && interrupted(stage);
+        boolean resumes = done
+                ? needsNewVerdict(stage) && stage.hasCheckpoint()
+                : settings.resume() && interrupted(stage);
+        String again = resumes ? ": is checked again" : ": runs again";
         PrintStream progress = listener.begins(stage, title,
-                done ? ": runs again, because " + changed(stage) + " changed" : resumes ? ": continues" : "");
+                done ? again + ", because " + changed(stage) + " changed" : resumes ? ": continues" : "");
         Entry entry = Objects.requireNonNull(entries.get(stage.name()));
         double seconds = resumes ? before.map(Entry::seconds).orElse(0.0) : 0;
         state.put(stage, entry.after(seconds, Stage.Outcome.UNFINISHED));
