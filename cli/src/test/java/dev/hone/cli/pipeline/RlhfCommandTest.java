@@ -139,13 +139,25 @@ class RlhfCommandTest {
         Verdict mixed = Verdict.of(Outcome.MIXED, "a gain, but copies",
                 List.of(Verdict.Check.of("shortcut", Verdict.Status.FAILED, "copies")), Advice.NONE);
 
-        Map.of("sft", mixed, "grpo", mixed.withInherited(mixed.findings())).forEach((result, planted) -> {
-            planted.write(folder.resolve("inherited/grpo"));
+        for (String result : List.of("grpo", "sft")) {
+            (result.equals("grpo") ? mixed.withInheritedFindings() : mixed).write(folder.resolve("inherited/grpo"));
             assertThat(Cli.run("pipeline", folder.resolve("inherited/pipeline.yaml").toString()).out())
                     .contains("(from the stage " + result);
             assertThat(weights("inherited")).hasSameBinaryContentAs(weights("inherited/" + result));
             assertThat(verdict("inherited").verdict()).isNotEqualTo(Outcome.BETTER);
-        });
+        }
+    }
+
+    @Test
+    void theAdviceOfAnUndecidedStageComesFirst() throws IOException {
+        assertThat(rlhf("advised", pairs, "--grpo.max_steps", "1", "--verdict", "false").code()).isZero();
+        Verdict.of(Outcome.UNCHECKED, "too few rows", List.of(), Advice.of("Check more rows."))
+                .write(folder.resolve("advised/grpo"));
+        Verdict.of(Outcome.SAME, "no gain", List.of(), Advice.of("Add rows.")).write(folder.resolve("advised/sft"));
+        String file = folder.resolve("advised/pipeline.yaml").toString();
+        Files.delete(folder.resolve("advised/verdict.json"));
+
+        assertThat(Cli.run("pipeline", file).out()).contains("from the stage sft", "next: grpo: Check more rows.");
     }
 
     @Test

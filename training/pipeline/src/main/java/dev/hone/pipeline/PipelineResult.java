@@ -13,7 +13,7 @@ import dev.hone.train.report.Verdict;
  *
  * @param rejected the stages before it in that list that have run, with their verdicts
  */
-public record PipelineResult(PipelineStage stage, Map<String, RunVerdict.Outcome> rejected) {
+public record PipelineResult(PipelineStage stage, Map<String, Verdict> rejected) {
     public static final String KEY = "result";
     static final String MODEL = "model";
 
@@ -22,22 +22,32 @@ public record PipelineResult(PipelineStage stage, Map<String, RunVerdict.Outcome
      * @return empty if the file names no result, or if none of these stages has a model
      */
     static Optional<PipelineResult> of(List<String> names, List<PipelineStage> passed) {
-        Map<String, RunVerdict.Outcome> rejected = new LinkedHashMap<>();
+        Map<String, Verdict> rejected = new LinkedHashMap<>();
         for (String name : names) {
             Optional<PipelineStage> stage = passed.stream()
                     .filter(each -> each.name().equals(name) && !each.lacksResult()).findFirst();
             if (stage.isEmpty()) { continue; }
-            Optional<Verdict> verdict = Verdict.read(stage.get().folder());
-            if (verdict.filter(Verdict::improves).isPresent() || name.equals(names.getLast())) {
+            Verdict verdict = Verdict.read(stage.get().folder()).orElse(Verdict.unchecked("it has no verdict"));
+            if (verdict.improves() || name.equals(names.getLast())) {
                 return Optional.of(new PipelineResult(stage.get(), rejected));
             }
-            rejected.put(name, verdict.map(Verdict::verdict).orElse(RunVerdict.Outcome.UNCHECKED));
+            rejected.put(name, verdict);
         }
         return Optional.empty();
     }
 
+    /** The verdict on this model. It has the advice of a rejected stage if that stage is undecided, or if it has none. */
+    Verdict verdict(List<PipelineStage> stages) {
+        Verdict own = PipelineVerdict.of(leadingTo(stages));
+        return rejected.entrySet().stream().filter(each -> !each.getValue().next().isEmpty())
+                .filter(each -> own.next().isEmpty() || each.getValue().verdict() == RunVerdict.Outcome.UNCHECKED)
+                .map(each -> Verdict.of(own.verdict(), own.reason(), own.checks(),
+                        PipelineVerdict.inStage(each.getKey(), each.getValue().next())))
+                .findFirst().orElse(own);
+    }
+
     /** The stages whose verdicts describe this model. After a rejection, these are its stage and its sources. */
-    List<PipelineStage> leadingTo(List<PipelineStage> stages) {
+    private List<PipelineStage> leadingTo(List<PipelineStage> stages) {
         if (rejected.isEmpty()) { return stages; }
         return stages.stream().filter(each -> each.name().equals(stage.name()) || isUsedBy(each, stage, stages))
                 .toList();
@@ -61,7 +71,7 @@ public record PipelineResult(PipelineStage stage, Map<String, RunVerdict.Outcome
     /** Where the model comes from, and why. */
     String origin() {
         return "from the stage " + stage.name() + rejected.entrySet().stream()
-                .map(each -> "; the verdict of " + each.getKey() + " is " + each.getValue())
+                .map(each -> "; the verdict of " + each.getKey() + " is " + each.getValue().verdict())
                 .collect(Collectors.joining());
     }
 }

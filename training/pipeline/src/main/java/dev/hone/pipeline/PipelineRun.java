@@ -71,7 +71,7 @@ public final class PipelineRun {
     private Optional<PipelineResult> result() { return PipelineResult.of(plan.results(), stages()); }
 
     public Verdict verdict() {
-        Verdict verdict = PipelineVerdict.of(result().map(each -> each.leadingTo(stages())).orElse(stages()));
+        Verdict verdict = result().map(each -> each.verdict(stages())).orElseGet(() -> PipelineVerdict.of(stages()));
         return obstacle.map(reason -> Verdict.of(RunVerdict.Outcome.UNCHECKED, reason, verdict.checks(), Advice.NONE))
                 .or(() -> stored(verdict)).orElse(verdict);
     }

@@ -80,7 +80,7 @@ final class PipelineVerdict {
     }
 
     /** A plain key would change all stages. A stage with other settings begins again. */
-    private static Advice inStage(String stage, Advice advice) {
+    static Advice inStage(String stage, Advice advice) {
         Map<String, Object> changes = new LinkedHashMap<>();
         advice.changes().forEach((key, value) -> changes.put(stage + "." + key, value));
         changes.remove(stage + ".resume");

@@ -16,7 +16,7 @@ import tools.jackson.databind.node.ObjectNode;
  * {@code verdict.json} has the keys of both records.
  *
  * @param checkpoint after a collapse, the folder with the last healthy weights
- * @param inherited the findings that the initial model has too, if only they prevent {@code better}
+ * @param inherited findings that the initial model already had. Empty unless the verdict is {@code better} without them.
  */
 public record Verdict(Outcome verdict, String reason, List<Check> checks, Advice next, List<Answer> answers,
         Optional<String> checkpoint, List<String> inherited) {
@@ -90,8 +90,9 @@ public record Verdict(Outcome verdict, String reason, List<Check> checks, Advice
         return new Verdict(verdict, reason, checks, next, shown, healthy, inherited);
     }
 
-    public Verdict withInherited(List<String> findings) {
-        return new Verdict(verdict, reason, checks, next, answers, checkpoint, findings);
+    /** Marks all findings as faults that the initial model already had. */
+    public Verdict withInheritedFindings() {
+        return new Verdict(verdict, reason, checks, next, answers, checkpoint, findings());
     }
 
     /** Whether the training has brought a gain and no new finding. */

@@ -39,10 +39,12 @@ record Findings(CheckResult task, List<CheckResult> others, RowKind rows) {
     Verdict written(Advice advice) {
         Verdict verdict = Verdict.of(outcome(), rule().reason.apply(this), checks().map(CheckResult::written).toList(),
                 advice);
-        List<CheckResult> ofTraining = others.stream().filter(check -> check.effect() != Effect.INHERITED).toList();
-        return new Findings(task, ofTraining, rows).outcome() == Outcome.BETTER
-                ? verdict.withInherited(verdict.findings())
-                : verdict;
+        return withoutInherited().outcome() == Outcome.BETTER ? verdict.withInheritedFindings() : verdict;
+    }
+
+    /** Leaves out the failures that the initial model has too. */
+    Findings withoutInherited() {
+        return new Findings(task, others.stream().filter(check -> check.effect() != Effect.INHERITED).toList(), rows);
     }
 
     Findings and(Stream<CheckResult> more) {

@@ -56,7 +56,7 @@ interface TaskProbe {
     /** Measures the current weights of the run's model, or another language model with the same tokenizer. */
     Measurement measure(Model model);
 
-    /** The score of {@link #measure}, without the work that only the other checks need. */
+    /** Measures only the score of the task. It can be cheaper than {@link #measure}. */
     default OptionalDouble score(Model model) { return measure(model).score(); }
 
     /**
