@@ -8,6 +8,8 @@ import dev.hone.runtime.Recorder;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Finished stages in the second run of a pipeline. */
 @Tag("slow")
@@ -83,6 +85,15 @@ class FinishedStagesTest {
         assertThat(run(stages.formatted("20")).out()).doesNotContain(" ran ");
         assertThat(run(stages.formatted("20, learning_rate: 0.01")).err()).contains("first (sft): runs again",
                 "last (sft): runs again");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"max_time: 1h", "update_share: auto"})
+    void anotherBudgetTrainsAgainIfResumingCouldChangeTheWeights(String setting) throws IOException {
+        String stages = "- {command: sft, verdict: true, %s, verdict_time: %d}";
+        run(stages.formatted(setting, 10));
+
+        assertThat(run(stages.formatted(setting, 20)).err()).contains("sft: runs again, because verdict_time changed");
     }
 
     @Test

@@ -18,9 +18,14 @@ record FormerStage(PipelineStage stage, PipelineState.Entry entry) {
      * @param before digests of earlier stages
      */
     boolean hasSameTraining(Map<String, String> before) {
-        boolean checkChoosesWeights = "auto".equals(stage.settings().get("update_share"));
-        return (checkChoosesWeights ? Set.of() : VERDICT_BUDGET).containsAll(changed())
+        return (resumeChangesWeights() ? Set.of() : VERDICT_BUDGET).containsAll(changed())
                 && (entry.digest().equals(stage.digest(entry.settings(), entry.inputs(), before)) || hasSameData());
+    }
+
+    /** With {@code update_share auto}, the check chooses the weights. After {@code max_time}, the training continues. */
+    private boolean resumeChangesWeights() {
+        return stage.values(List.of("update_share")).anyMatch("auto"::equals)
+                || stage.values(List.of("max_time")).findAny().isPresent();
     }
 
     /** The stored entry, with the current budget of the verdict. */

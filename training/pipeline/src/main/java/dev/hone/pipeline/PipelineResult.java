@@ -36,7 +36,7 @@ public record PipelineResult(PipelineStage stage, Map<String, Verdict> rejected)
         return Optional.empty();
     }
 
-    /** The verdict on this model. It has the advice of a rejected stage if that stage is undecided, or if it has none. */
+    /** The verdict on this model. A rejected stage gives the advice if it is undecided, or if the model needs no advice. */
     Verdict verdict(List<PipelineStage> stages) {
         Verdict own = PipelineVerdict.of(leadingTo(stages));
         return rejected.entrySet().stream().filter(each -> !each.getValue().next().isEmpty())
