@@ -257,6 +257,18 @@ class PlantedRunsTest {
                 .contains("on 16 held-out prompts");
     }
 
+    @Test
+    void aRewardModelMeetsBothLengthsAndWordCounts() throws IOException {
+        RunVerdict verdict = run("reward",
+                i -> Map.of("prompt", "Say " + i + ":", "chosen", " red", "rejected", " blue cat"),
+                "--learning_rate 1e-9 --max_steps 1").verdict();
+
+        assertThat(verdict.alternatives().stream()
+                .collect(Collectors.toMap(RunVerdict.Alternative::name, RunVerdict.Alternative::value)))
+                .containsEntry("longer_answer", 0.0).containsEntry("shorter_answer", 1.0)
+                .containsEntry("answer_words", 1.0);
+    }
+
     private static String phrase(int i) { return i % 2 == 0 ? " red cat sun tea" : " blue dog moon milk"; }
 
     @Test
