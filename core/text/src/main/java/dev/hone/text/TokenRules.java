@@ -18,10 +18,12 @@ public enum TokenRules {
      */
     FOURTH,
     /** Also reads more names and notations of ratings, marks of safety, and more exports of tools. */
-    FIFTH;
+    FIFTH,
+    /** Also gives each rating one meaning, stores the detected columns, and scores the same text in all stages. */
+    SIXTH;
 
     /** The version of new runs, and of all work outside of a run. */
-    public static final TokenRules LATEST = FIFTH;
+    public static final TokenRules LATEST = SIXTH;
     /** The key of the version among the data settings of a checkpoint. */
     public static final String KEY = "token_rules";
     private static final ScopedValue<TokenRules> CURRENT = ScopedValue.newInstance();
@@ -58,6 +60,12 @@ public enum TokenRules {
 
     /** Whether judgements are also found by less usual names and words, and in less usual exports. */
     public boolean findsAllJudgements() { return compareTo(FIFTH) >= 0; }
+
+    /** Whether one value says what a rating means, and the order of answers decides only where nothing else can. */
+    public boolean resolvesRatings() { return compareTo(SIXTH) >= 0; }
+
+    /** Whether a reward model's training and all its uses mean the same text by "the answer". */
+    public boolean scoresOneAnswerText() { return compareTo(SIXTH) >= 0; }
 
     /** Whether made-up pairs spare general answers and copies of the prompt. */
     public boolean limitsMadeUpPairs() { return compareTo(FOURTH) >= 0; }
