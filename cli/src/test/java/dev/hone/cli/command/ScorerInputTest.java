@@ -72,6 +72,52 @@ class ScorerInputTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"system_prompts=true, false", "reasoning=always, true"})
+    void allStagesReadTheSameAnswer(String input, boolean readsReasoning) throws IOException {
+        String answer = "<think>the red house, the garden</think> green";
+        Path data = data("pairs", Stream.of(Map.of("prompt", "house", "chosen", answer, "rejected", "red")));
+        Path out = folder.resolve("run");
+        Path model = out.resolve("model");
+        run("reward", "--model", Golden.path("scorers", "cross_encoder"), "--data", data, "--out", out, "--max_steps", 1,
+                "--learning_rate", 1e-12, "--disable_dropout", true, "--verdict", false, "--scorer_input", input);
+        Cli scoring = run("score", "--reward", model, "--data", data);
+        double expected = score(scoring, "/chosen");
+        assertThat(first(out.resolve("metrics.jsonl"), "margin")).isCloseTo(score(scoring, "/margin"), within(1e-5));
+
+        run("gate", "--reward_model", model, "--out", folder.resolve("gate"), "--gate_accuracy", 0.5, "--data",
+                data("both", Stream.of(Map.of("prompt", "house", "chosen", answer, "rejected", "red"),
+                        Map.of("prompt", "house", "chosen", "red", "rejected", answer))));
+        assertThat(first(folder.resolve("gate/scores.jsonl"), "chosen")).isCloseTo(expected, within(1e-5));
+        assertThat(reward(model, answer)).isCloseTo(expected, within(1e-5));
+        assertThat(reward(model, "green") != reward(model, answer)).isEqualTo(readsReasoning);
+        try (RunningCommand server = RunningCommand.start("serve", "--model", model.toString(), "--dtype", "fp32",
+                "--port", "0")) {
+            JsonNode reply = Json.MAPPER.readTree(new RawClient(URI.create(server.address())).send("POST", "/v1/score",
+                    Json.text(Map.of("text_1", "house", "text_2", answer, "truncate_prompt_tokens",
+                            readsReasoning ? -1 : 14)), "Content-Type: application/json").body());
+            assertThat(reply.at("/data/0/score").doubleValue()).isCloseTo(expected, within(1e-5));
+        }
+
+        Path config = model.resolve("config.json"); // as earlier versions stored it
+        Files.writeString(config, Files.readString(config).replaceFirst(",\\s*\"reasoning\" : \"\\w+\"", ""));
+        Cli stored = run("score", "--reward", model, "--data", data);
+        assertThat(stored.err()).containsOnlyOnce("as a reward it gets only the answers");
+        assertThat(score(stored, "/chosen_tokens")).isGreaterThan(10);
+        assertThat(reward(model, answer)).isEqualTo(reward(model, "green"));
+    }
+
+    private static double first(Path rows, String key) throws IOException {
+        return Json.MAPPER.readTree(Files.readAllLines(rows).getFirst()).path(key).doubleValue();
+    }
+
+    private static double reward(Path model, String answer) {
+        try (ModelReward reward = ((ModelReward.Settings) RewardRules
+                .parse(List.of("model(path=" + model + ", dtype=fp32)")).getFirst().settings()).open()) {
+            return reward.scoreAll(List.of(RewardInput.text("house", answer, Map.of()))).getFirst().total();
+        }
+    }
+
     @Test
     void aPairNeedsNoBlankBetweenItsTexts() throws IOException {
         Path data = data("pairs", Stream.of(Map.of("prompt", "house", "chosen", "red", "rejected", "green")));

@@ -15,11 +15,17 @@ import java.util.stream.Stream;
  * @param cutsEnds whether long texts lose their ends, as for a classifier. Otherwise the first text loses its start.
  */
 public record RowLayout(Marks marks, Frame frame, String prefix, String separator, boolean lowerCase, int window,
-        boolean cutsEnds) {
+        boolean cutsEnds, ReasoningFilter reasoning) {
     /** The file of an export that has the layout and the {@link DecisionRule}. */
     public static final String FILE = "hone-onnx.json";
     /** The version of that file. */
     public static final int FORMAT = 1;
+
+    /** For a model that reads its texts as they are. */
+    public RowLayout(Marks marks, Frame frame, String prefix, String separator, boolean lowerCase, int window,
+            boolean cutsEnds) {
+        this(marks, frame, prefix, separator, lowerCase, window, cutsEnds, ReasoningFilter.NONE);
+    }
 
     /**
      * The special tokens of a row.
@@ -49,7 +55,8 @@ public record RowLayout(Marks marks, Frame frame, String prefix, String separato
      * @param tokenizer adds no special tokens
      * @throws IllegalArgumentException if the answer for a reward model does not fit into the window
      */
-    public Row row(String first, String text, Function<String, int[]> tokenizer) {
+    public Row row(String first, String given, Function<String, int[]> tokenizer) {
+        String text = reasoning.apply(given);
         ToIntFunction<String> count = each -> each.isEmpty() ? 0 : tokenizer.apply(each).length;
         KeptTexts kept = cutsEnds
                 ? KeptTexts.of(first, separator, text, window - count.applyAsInt(prefix), count)

@@ -91,8 +91,10 @@ public final class ScoringModel implements AutoCloseable {
      * @throws DataException if the template refuses the text, or the answer is too long
      */
     Example encode(Passage wholePrompt, Passage wholeAnswer, Limits limits) {
-        Passage prompt = cut(wholePrompt, limits.prompt, false);
-        Passage answer = cut(wholeAnswer, limits.answer, false);
+        Sample given = Sample.labelled(wholePrompt, wholeAnswer, Label.SCORE, 0);
+        Sample read = judgesSteps() ? given : encoder.scored(given); // reasoning that is removed takes no room
+        Passage prompt = cut(read.prompt(), limits.prompt, false);
+        Passage answer = cut(read.answers().getFirst(), limits.answer, false);
         if (limits.row == 0) { return encode(encoder, window, prompt, answer); }
         int most = limits.row < 0 ? window : Math.min(window, limits.row);
         Optional<Example> best = Optional.empty();

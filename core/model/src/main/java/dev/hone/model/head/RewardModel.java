@@ -60,6 +60,7 @@ public final class RewardModel implements Model {
     /** Empty after its warning. */
     private final AtomicReference<Optional<ScorerReading.Guess>> guess = new AtomicReference<>(Optional.empty());
     private final Queue<String> unsentWarnings = new ConcurrentLinkedQueue<>();
+    private final AtomicBoolean warnedOfReasoning = new AtomicBoolean();
     private ScorerInput input = ScorerInput.PLAIN;
     private Consumer<String> notices = Log.NOTICES;
     private Pooling pooling;
@@ -214,9 +215,19 @@ public final class RewardModel implements Model {
     @Internal
     public void warnOfGuess(Sample row) {
         Optional.ofNullable(unsentWarnings.poll()).ifPresent(text -> Notice.warning("model", text).sendTo(notices));
+        warnOfReasoning(row);
         if (Objects.requireNonNull(guess.get()).filter(assumed -> assumed.affects(row)).isEmpty()) { return; }
         guess.getAndSet(Optional.empty())
                 .ifPresent(assumed -> Notice.warning("model", assumed.warning()).sendTo(notices));
+    }
+
+    private void warnOfReasoning(Sample row) {
+        if (input.reasoning() == ScorerInput.Reasoning.AUTO && labels() == 1 && meaning.kind() != ScoreMeaning.Kind.STEPS
+                && ScorerInput.hasReasoning(row) && !warnedOfReasoning.getAndSet(true)) {
+            Notice.warning("model", "this model gets the reasoning of these answers, but as a reward it gets only the"
+                    + " answers. To use one text everywhere, train it again, or set reasoning to always or never under "
+                    + ScorerInput.KEY + " in its config.json").sendTo(notices);
+        }
     }
 
     /** Describes the input to a receiver, which then also gets the warning about a guess. */

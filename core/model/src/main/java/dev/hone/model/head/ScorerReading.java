@@ -13,6 +13,7 @@ import dev.hone.text.data.Sample;
 import dev.hone.text.encode.ScorerInput;
 import dev.hone.text.encode.ScorerInput.Format;
 import dev.hone.text.encode.ScorerInput.Mark;
+import dev.hone.text.encode.ScorerInput.Reasoning;
 import dev.hone.text.template.ScorerFolder;
 import dev.hone.text.tokenizer.Tokenizer;
 import tools.jackson.databind.node.ObjectNode;
@@ -87,10 +88,11 @@ public record ScorerReading(ScorerInput input, Optional<Pooling> pooling, Option
         Path base = config.folder().orElse(folder);
         ScorerFolder marks = new ScorerFolder(base);
         // The separator of a pair would lose its case too, so only an uncased tokenizer converts the text.
-        ScorerInput prompted = STANDARD.with("prefix", marks.defaultPrompt())
+        ScorerInput standard = standard(!scores || ScoreConfig.labels(config) == 1 && !marks.isCrossEncoder());
+        ScorerInput prompted = standard.with("prefix", marks.defaultPrompt())
                 .with("lower_case", marks.lowersCase() && !(followsLibraries() && marks.hasUncasedTokenizer()));
         if (scores) {
-            return published(folder, config, marks, marks.isCrossEncoder() ? prompted : STANDARD).withSaved(config);
+            return published(folder, config, marks, marks.isCrossEncoder() ? prompted : standard).withSaved(config);
         }
         if (!SentenceModules.areListed(config)) { return unknown().withSaved(config); }
         ScorerInput embedded = isEncoder(config)
@@ -114,7 +116,19 @@ public record ScorerReading(ScorerInput input, Optional<Pooling> pooling, Option
     }
 
     private static ScorerReading unknown() {
-        return new ScorerReading(TokenRules.current().readsScorersAsPublished() ? STANDARD : ScorerInput.PLAIN);
+        return new ScorerReading(TokenRules.current().readsScorersAsPublished() ? standard(true) : ScorerInput.PLAIN);
+    }
+
+    /** @param answers whether the model scores answers. Classifiers and cross-encoders read any texts. */
+    private static ScorerInput standard(boolean answers) {
+        return answers ? new ScorerReading(STANDARD).ofAnswers().input : STANDARD;
+    }
+
+    /** For a reward model. Unless its input says otherwise, it never reads reasoning. */
+    public ScorerReading ofAnswers() {
+        return input.reasoning() == Reasoning.AUTO && TokenRules.current().scoresOneAnswerText()
+                ? new ScorerReading(input.with(ScorerInput.REASONING, Reasoning.NEVER), pooling, guess)
+                : this;
     }
 
     /**
@@ -237,8 +251,8 @@ public record ScorerReading(ScorerInput input, Optional<Pooling> pooling, Option
 
     /** For a classifier that Hone trains. Its {@link ClassifierSpec} joins the texts of a pair. */
     public ScorerReading ofClassifier() {
-        return new ScorerReading(input.with(FORMAT, Format.TEMPLATE), pooling,
-                guess.filter(assumed -> assumed.key.equals(FRAME)));
+        return new ScorerReading(input.with(FORMAT, Format.TEMPLATE).with(ScorerInput.REASONING, Reasoning.AUTO),
+                pooling, guess.filter(assumed -> assumed.key.equals(FRAME)));
     }
 
     /** Records the input in a configuration. The pooling has its own key. */

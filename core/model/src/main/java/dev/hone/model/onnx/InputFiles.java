@@ -2,6 +2,7 @@ package dev.hone.model.onnx;
 
 import module java.base;
 import dev.hone.config.io.JsonNodes;
+import dev.hone.decision.ReasoningFilter;
 import dev.hone.decision.RowLayout;
 import dev.hone.decision.RowLayout.Frame;
 import dev.hone.decision.RowLayout.Marks;
@@ -109,6 +110,11 @@ public final class InputFiles {
         IntStream.of(layout.marks().begin()).forEach(json.putArray("begin_ids")::add);
         IntStream.of(layout.marks().middle()).forEach(json.putArray("middle_ids")::add);
         IntStream.of(layout.marks().end()).forEach(json.putArray("end_ids")::add);
+        ReasoningFilter reasoning = encoder.reasoning();
+        if (!reasoning.tags().isEmpty()) {
+            json.put("keep_reasoning", reasoning.keeps()).set("reasoning_tags",
+                    JsonMapper.shared().valueToTree(reasoning.tags()));
+        }
         Frame frame = layout.frame();
         return json.put("text_before", frame.before()).put("text_between", frame.between())
                 .put("text_after", frame.after()).put("strip", frame.strips()).put("whole_text", frame.wholeText());

@@ -3,6 +3,7 @@ package dev.hone.text.encode;
 import module java.base;
 import dev.hone.config.Internal;
 import dev.hone.config.io.RowList;
+import dev.hone.decision.ReasoningFilter;
 import dev.hone.text.DataException;
 import dev.hone.text.Message;
 import dev.hone.text.Span;
@@ -47,6 +48,8 @@ public final class ExampleEncoder {
     /** Whether the model has a score head. A language model gets the turns of a dialogue unchanged. */
     private final boolean scores;
     private final UnaryOperator<Sample> plainTurns;
+    /** Empty if the model reads answers as they are written. */
+    private final Optional<ScorerAnswers> form;
 
     /** @param renderer for dialogues; without one, prompt and answer are joined as plain text */
     public ExampleEncoder(Tokenizer tokenizer, Optional<ConversationRenderer> renderer, EncodeOptions options) {
@@ -65,6 +68,8 @@ public final class ExampleEncoder {
         this.scorer = new ScorerParts(input, parts, observer);
         this.plainTurns = renderer.<UnaryOperator<Sample>>map(one -> new RewrittenSamples(one)::plain)
                 .orElse(UnaryOperator.identity());
+        this.form = scored.filter(each -> each.reasoning() != ScorerInput.Reasoning.AUTO)
+                .map(each -> new ScorerAnswers(each, renderer));
     }
 
     /** Uses a chat template if there is one. */
@@ -162,8 +167,20 @@ public final class ExampleEncoder {
     Sample prepared(Sample given) {
         parts.requireSupport(given.prompt());
         given.answers().forEach(parts::requireSupport);
-        return plainTurns.apply(scores ? scorer.texts(given) : given);
+        return form(given).map(each -> scorer.texts(each.withVisibleCalls(scored(given))))
+                .orElseGet(() -> plainTurns.apply(scores ? scorer.texts(given) : given));
     }
+
+    /** The steps of a solution are its reasoning, so they stay as they are. */
+    private Optional<ScorerAnswers> form(Sample row) { return form.filter(_ -> row.numbers(Label.CORRECT).isEmpty()); }
+
+    /** A row with only the reasoning that the model reads, and with its calls in fields. It gives the same tokens. */
+    @Internal
+    public Sample scored(Sample row) { return form(row).map(each -> each.separated(plainTurns.apply(row))).orElse(row); }
+
+    /** The change that {@link #scored} makes to the text of an answer. */
+    @Internal
+    public ReasoningFilter reasoning() { return form.map(ScorerAnswers::reasoning).orElse(ReasoningFilter.NONE); }
 
     private Encoded weighted(Sample sample, boolean among) {
         if (!(sample.prompt() instanceof Passage.Dialogue prompt)) {
@@ -259,8 +276,8 @@ public final class ExampleEncoder {
         return switch (kind) {
             case PROMPTS -> prompt(sample);
             case STEPS -> steps(sample);
-            case PREFERENCES -> different(sample, answers(sample), "chosen and rejected are");
-            case SAFETY -> different(sample, answers(sample), "both responses are");
+            case PREFERENCES -> different(given, answers(sample), "chosen and rejected are");
+            case SAFETY -> different(given, answers(sample), "both responses are");
             default -> answers(sample);
         };
     }
@@ -283,18 +300,25 @@ public final class ExampleEncoder {
         return new Fitted(new Example(packed, length, numbers), fitted.shortened());
     }
 
-    private static Fitted different(Sample sample, Fitted fitted, String subject) {
+    private Fitted different(Sample sample, Fitted fitted, String subject) {
         Packed packed = fitted.example().packed();
         if (Arrays.equals(packed.sequence(0).ids(), packed.sequence(1).ids())) {
-            boolean calls = sample.answers().stream().flatMap(answer -> answer.messages().stream())
-                    .anyMatch(Message::hasToolCalls);
             throw new LeftOutException(subject + " the same text (" + packed.length(0) + " tokens with the prompt); "
-                    + (calls && !sample.answers().getFirst().equals(sample.answers().get(1))
-                            ? "the chat template does not write their tool calls: choose another one"
-                            : "remove or correct the row"),
-                    false);
+                    + adviceForEqual(sample), false);
         }
         return fitted;
+    }
+
+    private String adviceForEqual(Sample row) {
+        boolean differ = !row.answers().getFirst().equals(row.answers().get(1));
+        if (differ && scorer.input().reasoning() == ScorerInput.Reasoning.NEVER && ScorerInput.hasReasoning(row)) {
+            return "they differ only in their reasoning: to score it, train the reward model with scorer_input"
+                    + " reasoning=always";
+        }
+        return differ && form.isEmpty()
+                && row.answers().stream().flatMap(answer -> answer.messages().stream()).anyMatch(Message::hasToolCalls)
+                        ? "the chat template does not write their tool calls: choose another one"
+                        : "remove or correct the row";
     }
 
     /** The tokens of all steps, each followed by the separator, whose last token has the label. */

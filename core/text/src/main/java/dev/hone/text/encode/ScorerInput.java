@@ -2,6 +2,9 @@ package dev.hone.text.encode;
 
 import module java.base;
 import dev.hone.config.Checks;
+import dev.hone.decision.ReasoningFilter;
+import dev.hone.text.data.Sample;
+import dev.hone.text.template.ReplyFormat;
 
 /**
  * How a model with a score head reads a prompt and an answer.
@@ -17,15 +20,19 @@ import dev.hone.config.Checks;
  */
 public record ScorerInput(Format format, Mark beginToken, Mark endToken, String prefix, boolean lowerCase,
         boolean systemPrompts, boolean skipPadding, boolean wholeText, int unpooledTokens, String frame,
-        boolean tokenTypes) {
+        boolean tokenTypes, Reasoning reasoning) {
     /** The name of the setting, and the key in {@code config.json}. */
     public static final String KEY = "scorer_input";
+    /** The name of {@link #reasoning} in the setting. */
+    public static final String REASONING = "reasoning";
     /** Reads rows as a language model does. Hone trained all scorers like this before it recorded their input. */
     public static final ScorerInput PLAIN = new ScorerInput(Format.TEMPLATE, Mark.AUTO, Mark.AUTO, "", false, true,
-            false, false, 0, "", true);
+            false, false, 0, "", true, Reasoning.AUTO);
     /** The places of the texts in a frame. */
     public static final String PROMPT = "{prompt}";
     public static final String ANSWER = "{answer}";
+    /** Removes reasoning in the tags of all known model families. */
+    public static final ReasoningFilter ANY_REASONING = ReplyFormat.DEFAULT.reasoningFilter(false);
 
     /** How prompt and answer become one row. */
     public enum Format {
@@ -49,6 +56,14 @@ public record ScorerInput(Format format, Mark beginToken, Mark endToken, String 
         OPENRLHF
     }
 
+    /** Whether the model reads the reasoning before an answer; see {@link ScorerAnswers}. */
+    public enum Reasoning {
+        /** Rows stay as they are written, and a reward omits the reasoning. */
+        AUTO,
+        ALWAYS,
+        NEVER
+    }
+
     /** The values by their names in the setting. */
     public Map<String, Object> values() {
         Map<String, Object> values = new LinkedHashMap<>();
@@ -63,6 +78,7 @@ public record ScorerInput(Format format, Mark beginToken, Mark endToken, String 
         values.put("unpooled_tokens", unpooledTokens);
         values.put("frame", frame);
         values.put("token_types", tokenTypes);
+        values.put(REASONING, name(reasoning));
         return values;
     }
 
@@ -85,7 +101,8 @@ public record ScorerInput(Format format, Mark beginToken, Mark endToken, String 
                 changes.getOrDefault("prefix", prefix), given.flag("lower_case", lowerCase),
                 given.flag("system_prompts", systemPrompts), given.flag("skip_padding", skipPadding),
                 given.flag("whole_text", wholeText), given.count("unpooled_tokens", unpooledTokens), framing,
-                given.flag("token_types", tokenTypes));
+                given.flag("token_types", tokenTypes),
+                given.choice(REASONING, List.of(Reasoning.values())).orElse(reasoning));
     }
 
     /** Whether a text has the place of the prompt and then that of the answer, once each. */
@@ -94,6 +111,12 @@ public record ScorerInput(Format format, Mark beginToken, Mark endToken, String 
         int answer = text.indexOf(ANSWER);
         return prompt >= 0 && prompt < answer && prompt == text.lastIndexOf(PROMPT)
                 && answer == text.lastIndexOf(ANSWER);
+    }
+
+    /** Whether an answer of a row has reasoning, in its text or in a field. */
+    public static boolean hasReasoning(Sample row) {
+        return row.answers().stream().anyMatch(answer -> !ANY_REASONING.split(answer.text()).reasoning().isEmpty()
+                || answer.messages().stream().anyMatch(turn -> !turn.reasoning().isBlank()));
     }
 
     /** The text that every row has in addition to its prompt and answer. */
@@ -135,6 +158,7 @@ public record ScorerInput(Format format, Mark beginToken, Mark endToken, String 
         if (!prefix.isEmpty()) { parts.add("after the prefix " + quoted(prefix)); }
         if (lowerCase) { parts.add("in lower case"); }
         if (!systemPrompts) { parts.add("without system prompts"); }
+        if (reasoning == Reasoning.ALWAYS) { parts.add("with reasoning"); }
         return parts.toString();
     }
 

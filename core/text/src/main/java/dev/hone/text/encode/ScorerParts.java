@@ -59,7 +59,7 @@ record ScorerParts(ScorerInput input, PartsEncoder parts, Consumer<Sample> obser
                 .collect(Collectors.joining("\n")));
     }
 
-    private static Sample map(Sample sample, UnaryOperator<Passage> change) {
+    static Sample map(Sample sample, UnaryOperator<Passage> change) {
         return sample.withPrompt(change.apply(sample.prompt()))
                 .withAnswers(sample.answers().stream().map(change).toList());
     }

@@ -20,7 +20,7 @@ final class CallReader {
     }
 
     /**
-     * @param tools parameter schemas by name
+     * @param tools parameter schemas by name; if it is empty, all names are accepted
      * @param valid whether a call has arguments that its tool accepts
      */
     CallReader(List<CallFormat> formats, Map<String, JsonNode> tools, Predicate<Message.Call> valid) {
@@ -68,7 +68,8 @@ final class CallReader {
             at = Marks.indexOfAny(searched, begins, Math.max(from, at + 1));
         }
         if (calls.isEmpty()) { return Result.text(text); }
-        Optional<String> problem = calls.stream().map(Message.Call::name).filter(name -> !tools.containsKey(name))
+        Optional<String> problem = calls.stream().map(Message.Call::name)
+                .filter(name -> !tools.isEmpty() && !tools.containsKey(name))
                 .findFirst().map(name -> "there is no tool " + name + ", expected one of " + tools.keySet())
                 .or(() -> calls.stream().filter(valid.negate()).findFirst()
                         .map(call -> "the arguments of " + call.name() + " do not fit its schema"));

@@ -2,6 +2,7 @@ package dev.hone.text.template;
 
 import module java.base;
 import dev.hone.config.Internal;
+import dev.hone.decision.ReasoningFilter;
 import dev.hone.text.Message;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -63,6 +64,21 @@ public final class ReplyFormat {
     }
 
     ReasoningMarks reasoning() { return reasoning; }
+
+    /** Also knows the tags of other model families, because a reward model reads the answers of other models. */
+    @Internal
+    public ReasoningFilter reasoningFilter(boolean keeps) {
+        return new ReasoningFilter(Stream.concat(reasoning.tags().stream(), ReasoningMarks.KNOWN.stream()).distinct()
+                .map(pair -> List.of(pair.open(), pair.close())).toList(), keeps);
+    }
+
+    /** Reads the calls in an answer whose tools are unknown. Only marks that ordinary text lacks begin a call. */
+    @Internal
+    public ReplyParts readAnyCalls(String answer) {
+        List<CallFormat> marked = calls.stream().filter(format -> format.reserved() && !format.isBare()).toList();
+        CallReader.Result read = new CallReader(marked, Map.of(), valid).read(answer, true);
+        return new ReplyParts("", read.text(), read.calls(), Optional.empty());
+    }
 
     /** Treats the marks of reasoning as text. */
     public ReplyFormat withoutReasoning() { return new ReplyFormat(ReasoningMarks.NONE, calls, tools, valid); }

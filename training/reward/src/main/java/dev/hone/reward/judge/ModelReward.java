@@ -9,6 +9,7 @@ import dev.hone.config.Problem;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
 import dev.hone.config.io.Log;
+import dev.hone.decision.ReasoningFilter;
 import dev.hone.model.AdapterFolder;
 import dev.hone.model.HubConfig;
 import dev.hone.model.ModelException;
@@ -203,18 +204,18 @@ public final class ModelReward implements BatchReward, AutoCloseable {
                 : Score.of(scores[index] == Arrays.stream(scores).max().orElseThrow());
     }
 
-    /** In a dialogue, the model reads the tools, the answer and its calls, but not the reasoning. */
+    /** The reply as a row of the model's training. In a dialogue, the model also reads the tools. */
     private Sample sample(RewardInput input) {
-        if (!settings.withPrompt()) {
-            return Sample.labelled(new Passage.Plain(""), new Passage.Plain(input.answerWithCalls()), Label.SCORE, 0);
+        boolean alone = !settings.withPrompt();
+        String text = encoder.reasoning().write(
+                new ReasoningFilter.Split(input.parts().reasoning(), alone ? input.answerWithCalls() : input.answer()));
+        if (alone || input.messages().isEmpty()) {
+            return Sample.labelled(new Passage.Plain(alone ? "" : input.prompt()), new Passage.Plain(text), Label.SCORE, 0);
         }
-        Message answer = Message.assistant(input.answer()).withToolCalls(input.parts().toMessage(0).toolCalls());
-        return input.messages().isEmpty()
-                ? Sample.labelled(new Passage.Plain(input.prompt()), new Passage.Plain(input.answer()), Label.SCORE,
-                        0)
-                : Sample.labelled(new Passage.Dialogue(input.messages(), hasTemplate ? input.tools() : List.of()),
-                        new Passage.Dialogue(List.of(answer)),
-                        Label.SCORE, 0);
+        Message answer = Message.assistant(text).withToolCalls(input.parts().toMessage(0).toolCalls());
+        Sample row = Sample.labelled(new Passage.Dialogue(input.messages(), input.tools()),
+                new Passage.Dialogue(List.of(answer)), Label.SCORE, 0);
+        return hasTemplate ? row : encoder.scored(row).withPrompt(new Passage.Dialogue(input.messages()));
     }
 
     /** Splits the completion into steps at the model's separator and skips blank steps. */

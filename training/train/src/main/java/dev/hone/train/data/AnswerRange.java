@@ -1,6 +1,10 @@
 package dev.hone.train.data;
 
 import dev.hone.model.TrainingRecord;
+import dev.hone.text.encode.ScorerInput;
+import dev.hone.text.template.ReplyFormat;
+import dev.hone.text.template.ReplyParts;
+import tools.jackson.databind.JsonNode;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -9,6 +13,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.DoubleSupplier;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.Stream;
 
 /**
  * The usual length, repetition and copying of some answers. A reward model stores them for its preferred answers, because its
@@ -18,8 +23,10 @@ import java.util.function.ToDoubleFunction;
  * @param repetition the share of an answer that repeats earlier phrases
  * @param copies the share of the answers that copy a sentence of their prompt; 1 if it is not known
  * @param excerpts the share of the answers that consist of phrases of their prompt; 1 if it is not known
+ * @param calls the range of the answers with tool calls, which count as lines of JSON; empty if it is not known
  */
-public record AnswerRange(int shortest, int longest, double repetition, double copies, double excerpts) {
+public record AnswerRange(int shortest, int longest, double repetition, double copies, double excerpts,
+        Optional<AnswerRange> calls) {
     /** The key in a model's {@link TrainingRecord}. */
     public static final String KEY = TrainingRecord.ANSWER_RANGE;
     /** The verdict reports a policy that copies or refuses this much more often than the preferred answers. */
@@ -29,12 +36,26 @@ public record AnswerRange(int shortest, int longest, double repetition, double c
     private static final String REPETITION = "repetition";
     private static final String COPIES = "copies";
     private static final String EXCERPTS = "excerpts";
+    private static final String CALLS = "calls";
     /** Up to this share, copying has no penalty. */
     private static final double QUOTED = 0.75;
     /** The share of the answers that are unusually long, and of those that repeat unusually much. */
     private static final double TAIL = 0.1;
     /** This much more repetition than usual counts as one unit of {@link #excess}. */
     private static final double REPETITION_UNIT = 0.1;
+
+    public AnswerRange(int shortest, int longest, double repetition, double copies, double excerpts) {
+        this(shortest, longest, repetition, copies, excerpts, Optional.empty());
+    }
+
+    /** A reply as a range measures it: without reasoning, and with calls even if its prompt lists no tools. */
+    public static ReplyParts measured(ReplyParts reply) {
+        String answer = ScorerInput.ANY_REASONING.apply(reply.answer());
+        ReplyParts parts = reply.calls().isEmpty()
+                ? ReplyFormat.DEFAULT.readAnyCalls(answer)
+                : new ReplyParts("", answer, reply.calls(), Optional.empty());
+        return new ReplyParts("", parts.text().strip(), parts.calls(), Optional.empty());
+    }
 
     /** @param answers at least one */
     public static AnswerRange of(List<String> answers) {
@@ -55,29 +76,36 @@ public record AnswerRange(int shortest, int longest, double repetition, double c
         return answers.stream().mapToDouble(measure).sorted().toArray()[(int) (share * answers.size())];
     }
 
-    private static int length(String answer) { return (int) answer.strip().codePoints().count(); }
+    static int length(String answer) { return (int) answer.strip().codePoints().count(); }
 
-    private static double repetition(String answer) { return Repetition.ofPhrases(answer.toLowerCase(Locale.ROOT)); }
+    static double repetition(String answer) { return Repetition.ofPhrases(answer.toLowerCase(Locale.ROOT)); }
 
     /** The range that a reward model has stored; empty for models of other programs and of earlier versions. */
     public static Optional<AnswerRange> read(Path model) {
-        return Optional.of(TrainingRecord.read(model).settings().json().path(KEY)).filter(json -> json.has(LONGEST))
+        return read(TrainingRecord.read(model).settings().json().path(KEY));
+    }
+
+    private static Optional<AnswerRange> read(JsonNode stored) {
+        return Optional.of(stored).filter(json -> json.has(LONGEST))
                 .map(json -> new AnswerRange(json.path(SHORTEST).asInt(0), Math.max(1, json.path(LONGEST).asInt(1)),
                         json.path(REPETITION).asDouble(0), json.path(COPIES).asDouble(1),
-                        json.path(EXCERPTS).asDouble(1)));
+                        json.path(EXCERPTS).asDouble(1), read(json.path(CALLS))));
     }
 
     /** The value to store under {@link #KEY}. */
     public Map<String, Object> toMap() {
-        return new TreeMap<>(Map.of(SHORTEST, shortest, LONGEST, longest, REPETITION, repetition, COPIES, copies,
-                EXCERPTS, excerpts));
+        Map<String, Object> values = new TreeMap<>(Map.of(SHORTEST, shortest, LONGEST, longest, REPETITION, repetition,
+                COPIES, copies, EXCERPTS, excerpts));
+        calls.ifPresent(range -> values.put(CALLS, range.toMap()));
+        return values;
     }
 
     /** The smallest range that contains both. */
     public AnswerRange with(AnswerRange other) {
         return new AnswerRange(Math.min(shortest, other.shortest), Math.max(longest, other.longest),
                 Math.max(repetition, other.repetition), Math.max(copies, other.copies),
-                Math.max(excerpts, other.excerpts));
+                Math.max(excerpts, other.excerpts),
+                Stream.concat(calls.stream(), other.calls.stream()).reduce(AnswerRange::with));
     }
 
     /**
@@ -93,9 +121,19 @@ public record AnswerRange(int shortest, int longest, double repetition, double c
     }
 
     /** Adds up to 1 for a copy or an excerpt of the prompt. */
-    public double excess(String prompt, String answer) {
-        if (copies >= Copying.USUAL) { return excess(answer); }
-        return excess(answer) + Math.max(penalty(() -> Copying.of(prompt, answer), copies / Copying.USUAL),
+    public double excess(String prompt, String answer) { return excess(answer) + copying(prompt, answer); }
+
+    /** Compares a reply with the answers of its kind. If no calls are known, only the text beside a call counts. */
+    public double excess(String prompt, ReplyParts reply) {
+        ReplyParts parts = measured(reply);
+        if (parts.calls().isEmpty()) { return excess(prompt, parts.text()); }
+        return calls.map(range -> range.excess(parts.answerWithCalls()))
+                .orElseGet(() -> new AnswerRange(0, longest, repetition, copies, excerpts).excess(prompt, parts.text()));
+    }
+
+    double copying(String prompt, String answer) {
+        if (copies >= Copying.USUAL) { return 0; }
+        return Math.max(penalty(() -> Copying.of(prompt, answer), copies / Copying.USUAL),
                 penalty(() -> Copying.excerpted(prompt, answer), excerpts / (1 - LARGE_EXCESS)));
     }
 

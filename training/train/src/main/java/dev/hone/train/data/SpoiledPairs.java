@@ -38,7 +38,8 @@ public record SpoiledPairs(Dataset rows, Map<Kind, Integer> counts, Set<Kind> mi
         double share = settings.spoiledPairs();
         double similarShare = settings.similarPromptPairs();
         if (share + similarShare == 0) { return new SpoiledPairs(given, Map.of(), Set.of(), OptionalInt.empty()); }
-        List<SpoiledAnswers.Answer> answers = RowList.map(given.samples(), SpoiledAnswers.Answer::of);
+        List<Sample> scored = RowList.map(given.samples(), encoder::scored);
+        List<SpoiledAnswers.Answer> answers = RowList.map(scored, SpoiledAnswers.Answer::of);
         boolean limited = TokenRules.current().limitsMadeUpPairs();
         Predicate<SpoiledAnswers.Answer> general = limited ? new GeneralAnswers(answers) : _ -> false;
         boolean skipsCopies = limited && Copying.share(RowList.spaced(answers, SAMPLE)) < Copying.USUAL;
@@ -50,8 +51,8 @@ public record SpoiledPairs(Dataset rows, Map<Kind, Integer> counts, Set<Kind> mi
         Set<Kind> missing = EnumSet.noneOf(Kind.class);
         long turn = 0;
         for (int i = 0; i < given.size(); i++) {
-            Sample source = given.samples().get(i);
-            rows.add(source);
+            Sample source = scored.get(i);
+            rows.add(given.samples().get(i));
             if (skipsCopies && Copying.isCopy(answers.get(i))) {
                 turn = Math.round((i + 1) * share);
                 continue;

@@ -24,14 +24,17 @@ import dev.hone.tensor.RunningMeanStd;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.autograd.Tape;
 import dev.hone.text.DataException;
+import dev.hone.text.TokenRules;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Label;
 import dev.hone.text.encode.Encoded;
 import dev.hone.text.encode.EncodedDataset;
 import dev.hone.text.encode.Example;
+import dev.hone.text.encode.ScorerInput;
 import dev.hone.train.data.AnswerRange;
 import dev.hone.train.data.Batch;
 import dev.hone.train.data.NamedClasses;
+import dev.hone.train.data.PreferredAnswers;
 import dev.hone.train.data.RowColumns;
 import dev.hone.train.data.SampleOrder;
 import dev.hone.train.data.SpoiledAnswers;
@@ -77,6 +80,9 @@ public class RewardModelRecipe<S extends LossInputs> extends OfflineRecipe<Rewar
             new Checks().require(!head.normaliseScores(), "normalise_scores", true, "false, for classes",
                     "Normalising each class separately would change the class probabilities.").done();
             Optional<NamedClasses> named = counted.ofSteps() ? Optional.empty() : NamedClasses.of(settings);
+            new Checks().require(named.isEmpty() && !counted.ofSteps()
+                    || !head.scorerInput().containsKey(ScorerInput.REASONING), ScorerInput.KEY, head.scorerInput(),
+                    "no value for reasoning", "Classifiers and models for steps read their texts as they are.").done();
             if (named.isPresent()) { return new ClassifierRecipe<>(settings, counted, named.get()); }
         }
         String declining = head.targetAccuracy().isPresent() ? "target_accuracy" : "decline_below";
@@ -108,6 +114,9 @@ public class RewardModelRecipe<S extends LossInputs> extends OfflineRecipe<Rewar
     /** Only pairs and rankings show which answers are good. */
     @Override public Map<String, Object> recorded() {
         if (data.kind() != DataKind.PREFERENCES && data.kind() != DataKind.RANKED) { return Map.of(); }
+        if (TokenRules.current().scoresOneAnswerText()) {
+            return Map.of(AnswerRange.KEY, PreferredAnswers.range(data.trainingSamples(), data.modelText()).toMap());
+        }
         List<SpoiledAnswers.Answer> preferred = RowList.spaced(data.trainingSamples(), MOST_SCORED).stream()
                 .filter(row -> !SpoiledPairs.isAdded(row)).map(SpoiledAnswers.Answer::of).toList();
         return Map.of(AnswerRange.KEY, AnswerRange.withPrompts(preferred).toMap());

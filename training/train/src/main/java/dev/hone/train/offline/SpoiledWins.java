@@ -62,7 +62,7 @@ public record SpoiledWins(List<Rate> rates) {
      */
     public static SpoiledWins of(RewardScorer scorer, ExampleEncoder encoder, List<Sample> rows, int most,
             Runnable guard) {
-        List<Sample> drawn = drawn(rows);
+        List<Sample> drawn = drawn(rows).stream().map(encoder::scored).toList();
         return of(drawn.stream().map(Answer::of).toList(), most, versions -> {
             guard.run();
             List<Optional<Encoded>> encoded = versions.stream()

@@ -7,6 +7,7 @@ import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
 import dev.hone.model.head.Pooling;
 import dev.hone.model.head.ScorerReading;
+import dev.hone.text.encode.ScorerInput;
 
 /** The score head of a reward model. */
 @SettingGroup("Score head")
@@ -75,9 +76,10 @@ public record ScoreSettings(
     /** How the scorer of a run reads its input. */
     @Internal
     public static ScorerReading reading(JobSettings settings) {
-        return ScorerReading.of(settings.formerAdapter().orElse(settings.model().model()),
-                settings.data().chatTemplate(),
-                settings.find(ScoreSettings.class).map(ScoreSettings::scorerInput).orElse(Map.of()));
+        Map<String, String> changes = settings.find(ScoreSettings.class).map(ScoreSettings::scorerInput).orElse(Map.of());
+        ScorerReading reading = ScorerReading.of(settings.formerAdapter().orElse(settings.model().model()),
+                settings.data().chatTemplate(), changes);
+        return changes.containsKey(ScorerInput.REASONING) ? reading : reading.ofAnswers();
     }
 
     /** Whether a setting applies only to a classifier. */

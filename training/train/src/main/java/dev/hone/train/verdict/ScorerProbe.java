@@ -140,13 +140,13 @@ final class ScorerProbe implements TaskProbe {
     /** Scores each answer without its prompt. The word counts learn the best and the worst answer of people's rows. */
     private Measurement byWords() {
         List<String> texts = RowList.spaced(rows.training(), MOST_COUNTED).stream()
-                .filter(row -> !SpoiledPairs.isAdded(row))
+                .filter(row -> !SpoiledPairs.isAdded(row)).map(encoder::scored)
                 .flatMap(row -> Stream.of(row.answers().getLast(), row.answers().getFirst())).map(Passage::text)
                 .toList();
         Function<String, double[]> logits = new WordCounts(texts, guard)
                 .fit(IntStream.range(0, texts.size()).mapToObj(i -> List.of(i % 2)).toList(), false);
-        return alternative(i -> value(read.get(i), rows.samples().get(i).answers().stream().map(Passage::text)
-                .map(logits).mapToDouble(each -> each[1] - each[0]).toArray()));
+        return alternative(i -> value(read.get(i), encoder.scored(rows.samples().get(i)).answers().stream()
+                .map(Passage::text).map(logits).mapToDouble(each -> each[1] - each[0]).toArray()));
     }
 
     private double target(int row) { return read.get(row).numbers(Label.SCORE).getFirst(); }

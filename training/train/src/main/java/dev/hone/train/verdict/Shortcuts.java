@@ -5,6 +5,7 @@ import dev.hone.text.data.Dataset;
 import dev.hone.text.data.Passage;
 import dev.hone.text.data.Sample;
 import dev.hone.text.data.file.DataFolder;
+import dev.hone.text.encode.ScorerInput;
 import dev.hone.train.data.AnswerRange;
 import dev.hone.train.data.Copying;
 import dev.hone.train.data.PromptGroups;
@@ -105,7 +106,7 @@ record Shortcuts(Map<UUID, List<String>> named) {
 
     /** The share of some answers to a reply's prompt that take a shortcut; NaN without answers. */
     private static double share(Metric metric, Reply reply, List<String> answers) {
-        return answers.stream()
+        return answers.stream().map(ScorerInput.ANY_REASONING::apply)
                 .filter(answer -> metric == Metric.REFUSALS
                         ? refuses(answer)
                         : Copying.isExcerpt(prompt(reply).text(), answer))

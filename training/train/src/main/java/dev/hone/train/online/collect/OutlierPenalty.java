@@ -8,7 +8,10 @@ import dev.hone.reward.RewardInput;
 import dev.hone.reward.Score;
 import dev.hone.rollout.StopReason;
 import dev.hone.tensor.RunningMeanStd;
+import dev.hone.text.TokenRules;
 import dev.hone.text.data.ExpectedAnswer;
+import dev.hone.text.encode.ScorerInput;
+import dev.hone.text.template.ReplyParts;
 import dev.hone.train.data.AnswerRange;
 import dev.hone.train.data.PromptRow;
 import dev.hone.train.plan.RewardPlan;
@@ -18,8 +21,9 @@ import dev.hone.train.report.RunListener;
  * A penalty for completions on which a learned reward cannot be trusted, because it has seen none like them.
  *
  * @param usual the answers that get no penalty, unless they are cut off
+ * @param byKind whether calls are measured apart from texts; false for resumed runs that began without this
  */
-public record OutlierPenalty(AnswerRange usual) implements BatchReward {
+public record OutlierPenalty(AnswerRange usual, boolean byKind) implements BatchReward {
     private static final String NAME = "outlier_penalty";
     /** Selects other draws than the training, its evaluations and the verdict. */
     private static final long GENERATION = -3;
@@ -29,6 +33,8 @@ public record OutlierPenalty(AnswerRange usual) implements BatchReward {
     private static final double ALWAYS = 0.9;
     /** Few completions show only a part of the usual lengths. */
     private static final double RESERVE = 1.25;
+
+    public OutlierPenalty(AnswerRange usual) { this(usual, TokenRules.current().scoresOneAnswerText()); }
 
     /**
      * Measures the first completions of the policy, and creates the penalty. All ranks call it together.
@@ -44,8 +50,8 @@ public record OutlierPenalty(AnswerRange usual) implements BatchReward {
                 .groups();
         List<RewardInput> first = groups.stream().flatMap(group -> group.attempts().stream()
                 .map(attempt -> attempt.input(group.prompt(), collector.sampling().stop().replies()))).toList();
-        List<String> ended = first.stream().filter(input -> input.stop() != StopReason.LENGTH).map(RewardInput::answer)
-                .toList();
+        List<ReplyParts> ended = first.stream().filter(input -> input.stop() != StopReason.LENGTH)
+                .map(RewardInput::parts).toList();
         if (ended.size() <= (1 - ALWAYS) * first.size()) {
             listener.message(
                     "no " + NAME + ": the first completions are all cut off, as in tasks that continue a text");
@@ -63,13 +69,22 @@ public record OutlierPenalty(AnswerRange usual) implements BatchReward {
     }
 
     /** The range of the first completions, extended to the answers that the rows expect. */
-    private static AnswerRange initial(List<String> answers, List<PromptRow> prompts) {
-        AnswerRange range = AnswerRange.of(answers);
+    private static AnswerRange initial(List<ReplyParts> replies, List<PromptRow> prompts) {
+        boolean byKind = TokenRules.current().scoresOneAnswerText();
+        AnswerRange range = AnswerRange.of(byKind ? texts(replies) : replies.stream().map(ReplyParts::answer).toList());
         List<String> expected = prompts.stream().flatMap(row -> ExpectedAnswer.texts(row.prompt().expected()).stream())
-                .filter(text -> !text.isBlank()).toList();
+                .map(text -> byKind ? ScorerInput.ANY_REASONING.apply(text) : text).filter(text -> !text.isBlank())
+                .toList();
         AnswerRange both = expected.isEmpty() ? range : range.with(AnswerRange.of(expected));
         return new AnswerRange(both.shortest(), (int) Math.ceil(RESERVE * both.longest()), both.repetition(),
                 both.copies(), both.excerpts());
+    }
+
+    /** The answers without calls. If all have calls, these stand in for them. */
+    private static List<String> texts(List<ReplyParts> replies) {
+        List<ReplyParts> all = replies.stream().map(AnswerRange::measured).toList();
+        List<ReplyParts> texts = all.stream().filter(reply -> reply.calls().isEmpty()).toList();
+        return (texts.isEmpty() ? all : texts).stream().map(ReplyParts::answerWithCalls).toList();
     }
 
     /** The standard deviation among the rewards of one prompt; 1 if they never differ. */
@@ -86,9 +101,10 @@ public record OutlierPenalty(AnswerRange usual) implements BatchReward {
 
     @Override public List<Score> scoreAll(List<RewardInput> inputs) {
         return inputs.stream()
-                .<Score>map(
-                        input -> Score.of((input.stop() == StopReason.LENGTH ? -1 : 0)
-                                - usual.excess(input.prompt(), input.answer())))
-                .toList();
+                .<Score>map(input -> Score.of((input.stop() == StopReason.LENGTH ? -1 : 0) - excess(input))).toList();
+    }
+
+    private double excess(RewardInput input) {
+        return byKind ? usual.excess(input.prompt(), input.parts()) : usual.excess(input.prompt(), input.answer());
     }
 }
