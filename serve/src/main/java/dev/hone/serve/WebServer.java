@@ -17,14 +17,6 @@ public final class WebServer implements AutoCloseable {
     private static final String POLICY = "default-src 'self'; style-src 'self' " + LoginPage.styleHash()
             + "; img-src 'self' data:; frame-ancestors 'none'; base-uri 'none'; form-action 'self'; object-src 'none'";
 
-    static {
-        setDefault("sun.net.httpserver.nodelay", "true"); // otherwise small events are delayed by 40 ms
-        setDefault("sun.net.httpserver.maxReqHeaders", "100");
-        setDefault("sun.net.httpserver.maxReqHeaderSize", "65536");
-        setDefault("sun.net.httpserver.maxReqTime", "600"); // time limit in seconds for receiving a request
-        setDefault("sun.net.httpserver.maxIdleConnections", "1000");
-    }
-
     private final ServerSettings settings;
     private final List<Route> routes;
     private final Consumer<String> log;
@@ -42,10 +34,6 @@ public final class WebServer implements AutoCloseable {
         this.server = server;
         this.access = new Access(
                 Stream.concat(Stream.of(settings.host()), settings.allowedHosts().stream()).toList(), key, others);
-    }
-
-    private static void setDefault(String property, String value) {
-        if (System.getProperty(property) == null) { System.setProperty(property, value); }
     }
 
     /**

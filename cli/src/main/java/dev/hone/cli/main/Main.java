@@ -39,6 +39,7 @@ import dev.hone.cli.recipe.RecipeCommand;
 import dev.hone.cli.sweep.SweepCommand;
 import dev.hone.config.Config;
 import dev.hone.config.Internal;
+import dev.hone.config.io.JvmDefaults;
 import dev.hone.model.hub.Models;
 import dev.hone.objective.registry.Objectives;
 import dev.hone.tensor.EngineStart;
@@ -86,8 +87,7 @@ public final class Main {
     private Main() {}
 
     public static void main(String[] args) {
-        // Some libraries log through SLF4J, which warns if it finds no provider.
-        System.getProperties().putIfAbsent("slf4j.internal.verbosity", "ERROR");
+        JvmDefaults.apply();
         // warnings of the libraries look like Hone's other messages
         if (System.getProperty(LOG_FORMAT) == null) { System.setProperty(LOG_FORMAT, "hone: %5$s%6$s%n"); }
         if (args.length > 1 && ANSWERING.contains(args[0])

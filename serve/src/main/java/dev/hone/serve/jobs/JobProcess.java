@@ -2,6 +2,7 @@ package dev.hone.serve.jobs;
 
 import module java.base;
 import dev.hone.config.io.AtomicFiles;
+import dev.hone.config.io.JvmDefaults;
 import dev.hone.config.io.Threads;
 import dev.hone.objective.registry.Objectives;
 import dev.hone.reward.NamedReward;
@@ -49,6 +50,7 @@ public final class JobProcess {
 
     /** @param args the job's folder */
     public static void main(String[] args) {
+        JvmDefaults.apply();
         Path folder = Path.of(args[0]);
         BooleanSupplier released = Threads.inputClosed();
         try (Interrupts interrupts = Interrupts.listen(_ -> {})) {

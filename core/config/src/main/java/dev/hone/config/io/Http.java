@@ -2,22 +2,24 @@ package dev.hone.config.io;
 
 import module java.base;
 import java.net.http.HttpClient;
+import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
 import java.net.http.WebSocket;
 
-/** The HTTP client of all modules, with the rules for redirects, credentials and temporary failures. */
+/** The HTTP client of all modules, with the rules for proxies, redirects, credentials and temporary failures. */
 public final class Http implements AutoCloseable {
     /** The time limit for opening a connection. */
     public static final Duration CONNECT = Duration.ofSeconds(20);
     /** A request is not repeated if the server asks for a longer wait. */
     public static final Duration LONGEST_WAIT = Duration.ofMinutes(10);
+    /** By default Java sends no password to a proxy when it opens a tunnel. */
+    static final String DISABLED_LOGINS = "jdk.http.auth.tunneling.disabledSchemes";
+    private static final String PROXY_LOGIN = "Proxy-Authorization";
 
-    // Java's default sends "Upgrade: h2c", after which uvicorn with httptools drops the body of the request.
-    // With HTTP/2, parallel downloads would also share one connection.
-    private final HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1)
-            .connectTimeout(CONNECT).followRedirects(HttpClient.Redirect.NEVER).build();
+    private final HttpClient client;
+    private final Proxies proxies;
     private final Function<URI, Optional<String>> authorization;
 
     /** The redirects to follow. Any other redirect is returned as the response. */
@@ -57,6 +59,11 @@ public final class Http implements AutoCloseable {
         public int status() { return status; }
     }
 
+    /** A proxy's variable is invalid, or the proxy refuses the login. Repeating the request does not help. */
+    public static final class ProxyException extends ConnectException {
+        ProxyException(String message) { super(message); }
+    }
+
     private interface Exchange<T> {
         HttpResponse<T> send(HttpRequest request) throws IOException, InterruptedException;
     }
@@ -65,7 +72,16 @@ public final class Http implements AutoCloseable {
     public Http() { this(address -> Optional.empty()); }
 
     /** @param authorization gives the {@code Authorization} header for an address, again after each redirect */
-    public Http(Function<URI, Optional<String>> authorization) { this.authorization = authorization; }
+    public Http(Function<URI, Optional<String>> authorization) { this(authorization, new Proxies(System.getenv())); }
+
+    Http(Function<URI, Optional<String>> authorization, Proxies proxies) {
+        this.authorization = authorization;
+        this.proxies = proxies;
+        // Java's default sends "Upgrade: h2c", after which uvicorn with httptools drops the body of the request.
+        // With HTTP/2, parallel downloads would also share one connection.
+        this.client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(CONNECT)
+                .followRedirects(HttpClient.Redirect.NEVER).proxy(proxies).build();
+    }
 
     /** Sends a request. A timeout of the request covers only the headers of the response. */
     public <T> HttpResponse<T> send(HttpRequest request, Redirects redirects, HttpResponse.BodyHandler<T> body)
@@ -110,7 +126,7 @@ public final class Http implements AutoCloseable {
         for (int hops = 0;; hops++) {
             HttpRequest.Builder next = HttpRequest.newBuilder(request, (name, value) -> true).uri(at);
             authorization.apply(at).ifPresent(header -> next.setHeader("Authorization", header));
-            HttpResponse<T> response = exchange.send(next.build());
+            HttpResponse<T> response = throughProxy(next, at, exchange);
             Optional<String> location = response.headers().firstValue("Location");
             if (redirects == Redirects.NONE || response.statusCode() / 100 != 3 || location.isEmpty()) {
                 return response;
@@ -127,6 +143,41 @@ public final class Http implements AutoCloseable {
         }
     }
 
+    /** Adds the login if the address needs a proxy, and names the proxy in its failures. */
+    private <T> HttpResponse<T> throughProxy(HttpRequest.Builder request, URI address, Exchange<T> exchange)
+            throws IOException, InterruptedException {
+        Proxies.Server proxy = proxies.serverFor(address).orElse(null);
+        if (proxy == null) { return exchange.send(request.build()); }
+        // An Authenticator would also intercept the status 401 of the service.
+        proxy.authorization().ifPresent(header -> request.setHeader(PROXY_LOGIN, header));
+        String remedy = ": check this variable, or add " + address.getHost() + " to no_proxy";
+        HttpResponse<T> response;
+        try {
+            response = exchange.send(request.build());
+        } catch (ConnectException | HttpConnectTimeoutException failure) {
+            throw (IOException) new ConnectException(proxy + " does not answer" + remedy).initCause(failure);
+        } catch (IOException failure) {
+            if (!String.valueOf(failure.getMessage()).startsWith("Tunnel failed")) { throw failure; }
+            throw new IOException(proxy + " opens no connection (" + failure.getMessage() + ")" + remedy, failure);
+        }
+        if (response.statusCode() != 407) { return response; }
+        if (response.body() instanceof Closeable body) { body.close(); }
+        throw new ProxyException(proxy + " asks for a login (407): " + loginAdvice(proxy, response));
+    }
+
+    private static String loginAdvice(Proxies.Server proxy, HttpResponse<?> response) {
+        Predicate<String> basic = Pattern.compile("(?i)\\bbasic\\b").asPredicate();
+        List<String> offered = response.headers().allValues("Proxy-Authenticate");
+        if (!offered.isEmpty() && offered.stream().noneMatch(basic)) {
+            return "it does not offer Basic authentication, so name a local proxy that logs in for you";
+        }
+        if (proxy.authorization().isEmpty()) { return "set the variable to http://USER:PASSWORD@HOST:PORT"; }
+        boolean tunnel = response.uri().getScheme().equalsIgnoreCase("https");
+        return tunnel && basic.test(System.getProperty(DISABLED_LOGINS, "Basic"))
+                ? "start Java with the option -D" + DISABLED_LOGINS + "=\"\", which lets it send the password"
+                : "correct the user and the password in the variable, and write % as %25";
+    }
+
     private static Optional<URI> target(URI from, String location) {
         try {
             return Optional.of(from.resolve(location))
@@ -136,9 +187,16 @@ public final class Http implements AutoCloseable {
         }
     }
 
-    /** Opens a WebSocket, without credentials and redirects. */
+    /** Opens a WebSocket, without redirects and without credentials for the service. */
     public CompletableFuture<WebSocket> webSocket(URI address, WebSocket.Listener listener) {
-        return client.newWebSocketBuilder().buildAsync(address, listener);
+        WebSocket.Builder socket = client.newWebSocketBuilder();
+        try {
+            proxies.serverFor(URI.create(address.toString().replaceFirst("(?i)^ws", "http")))
+                    .flatMap(Proxies.Server::authorization).ifPresent(header -> socket.header(PROXY_LOGIN, header));
+        } catch (ProxyException invalid) {
+            return CompletableFuture.failedFuture(invalid);
+        }
+        return socket.buildAsync(address, listener);
     }
 
     /** Whether reading failed because the response has more bytes than allowed. */

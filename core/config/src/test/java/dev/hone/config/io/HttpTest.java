@@ -53,6 +53,33 @@ class HttpTest {
         assertThat(get(path.replace("OTHER", server()), redirects, 100)).isEqualTo(expected);
     }
 
+    private static HttpResponse<Void> through(String proxy, String address) throws Exception {
+        try (Http http = new Http(_ -> Optional.empty(), new Proxies(Map.of("http_proxy", proxy, "no_proxy", "")))) {
+            return http.send(HttpRequest.newBuilder(URI.create(address)).build(), Http.Redirects.NONE,
+                    HttpResponse.BodyHandlers.discarding());
+        }
+    }
+
+    @Test
+    void aProxyGetsItsLoginAndIsNamedInFailures() throws Exception {
+        String service = server();
+        String proxy = server();
+        String withLogin = proxy.replace("//", "//me:secret@");
+        servers.getLast().createContext("/login", exchange -> {
+            String login = exchange.getRequestHeaders().getFirst("Proxy-Authorization");
+            exchange.sendResponseHeaders("Basic bWU6c2VjcmV0".equals(login) ? 204 : 407, -1);
+            exchange.close();
+        });
+        assertThat(through(withLogin, service + "login").statusCode()).isEqualTo(204);
+        assertThat(through(withLogin, service + "401").statusCode()).isEqualTo(401);
+        assertThatThrownBy(() -> through(proxy, service + "login")).hasMessageContaining("USER:PASSWORD@");
+        assertThatThrownBy(() -> through(withLogin.replace("me:", "you:"), service + "login"))
+                .isInstanceOf(Http.ProxyException.class).hasMessageContaining("correct the user")
+                .hasMessageNotContaining("secret");
+        servers.removeLast().stop(0);
+        assertThatThrownBy(() -> through(withLogin, service)).hasMessageContaining("of http_proxy does not answer");
+    }
+
     @Test
     void loopsInvalidAddressesAndLargeBodiesAreRefused() {
         assertThatThrownBy(() -> get("302", Http.Redirects.ANY_HOST, 100)).hasMessageContaining("more than 5 times");
