@@ -30,11 +30,14 @@
 # ----------------------------------------------------------------------------
 
 set -euf
-[ "${MVNW_VERBOSE-}" != debug ] || set -x
 
-# Added for Hone: finds or fetches JDK 25.
+# Added for Hone: finds or fetches JDK 25, and obeys https_proxy.
 JAVA_HOME=$("$(dirname "$0")/hone" --print-jdk)
 export JAVA_HOME
+. "$(dirname "$0")/packaging/launcher/proxy.sh"
+read_proxies
+
+[ "${MVNW_VERBOSE-}" != debug ] || set -x # only now, because the trace would show the proxy's password
 
 # OS specific support.
 native_path() { printf %s\\n "$1"; }
@@ -151,6 +154,8 @@ MAVEN_HOME="${MAVEN_USER_HOME}/wrapper/dists/${distributionUrlNameMain-}/$(hash_
 
 exec_maven() {
   unset MVNW_VERBOSE MVNW_USERNAME MVNW_PASSWORD MVNW_REPOURL || :
+  proxySettings=$(proxy_settings "$scriptDir" "$MAVEN_HOME" "$*") # added for Hone
+  [ -z "$proxySettings" ] || set -- -gs "$(native_path "$proxySettings")" "$@"
   exec "$MAVEN_HOME/bin/$MVN_CMD" "$@" || die "cannot exec $MAVEN_HOME/bin/$MVN_CMD"
 }
 
@@ -210,6 +215,9 @@ elif set_java_home; then
 	{
 	  protected java.net.PasswordAuthentication getPasswordAuthentication()
 	  {
+	    String proxy = "HONE_" + getRequestingURL().getProtocol().toUpperCase() + "_PROXY_"; // added for Hone
+	    if ( getRequestorType() == RequestorType.PROXY && System.getenv( proxy + "HOST" ) != null )
+	      return new java.net.PasswordAuthentication( System.getenv( proxy + "USER" ), System.getenv( proxy + "PASSWORD" ).toCharArray() );
 	    return new java.net.PasswordAuthentication( System.getenv( "MVNW_USERNAME" ), System.getenv( "MVNW_PASSWORD" ).toCharArray() );
 	  }
 	  public static void main( String[] args ) throws Exception
@@ -223,7 +231,10 @@ elif set_java_home; then
   verbose " - Compiling Downloader.java ..."
   "$(native_path "$JAVACCMD")" "$(native_path "$javaSource")" || die "Failed to compile Downloader.java"
   verbose " - Running Downloader.java ..."
-  "$(native_path "$JAVACMD")" -cp "$(native_path "$TMP_DOWNLOAD_DIR")" Downloader "$distributionUrl" "$(native_path "$targetZip")"
+  "$(native_path "$JAVACMD")" -Djdk.http.auth.tunneling.disabledSchemes= ${HONE_NO_PROXY+"-Dhttp.nonProxyHosts=$HONE_NO_PROXY"} \
+    ${HONE_HTTPS_PROXY_HOST:+"-Dhttps.proxyHost=$HONE_HTTPS_PROXY_HOST" "-Dhttps.proxyPort=$HONE_HTTPS_PROXY_PORT"} \
+    ${HONE_HTTP_PROXY_HOST:+"-Dhttp.proxyHost=$HONE_HTTP_PROXY_HOST" "-Dhttp.proxyPort=$HONE_HTTP_PROXY_PORT"} \
+    -cp "$(native_path "$TMP_DOWNLOAD_DIR")" Downloader "$distributionUrl" "$(native_path "$targetZip")"
 fi
 
 # If specified, validate the SHA-256 sum of the Maven distribution zip file

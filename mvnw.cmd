@@ -31,6 +31,7 @@
 @IF "%__MVNW_ARG0_NAME__%"=="" (SET __MVNW_ARG0_NAME__=%~nx0)
 @SET __MVNW_CMD__=
 @SET __MVNW_ERROR__=
+@SET __MVNW_SETTINGS__=
 @SET __MVNW_PSMODULEP_SAVE=%PSModulePath%
 @SET PSModulePath=
 @REM Added for Hone: finds or fetches JDK 25. SETLOCAL and CALL keep the caller's JAVA_HOME.
@@ -39,14 +40,15 @@
 @IF NOT DEFINED __MVNW_JDK__ EXIT /B 2
 @SET "JAVA_HOME=%__MVNW_JDK__%"
 @FOR /F "usebackq tokens=1* delims==" %%A IN (`powershell -noprofile "& {$scriptDir='%~dp0'; $script='%__MVNW_ARG0_NAME__%'; icm -ScriptBlock ([Scriptblock]::Create((Get-Content -Raw '%~f0'))) -NoNewScope}"`) DO @(
-  IF "%%A"=="MVN_CMD" (set __MVNW_CMD__=%%B) ELSE IF "%%B"=="" (echo %%A) ELSE (echo %%A=%%B)
+  IF "%%A"=="MVN_CMD" (set __MVNW_CMD__=%%B) ELSE IF "%%A"=="MVN_SET" (set "%%B") ELSE IF "%%B"=="" (echo %%A) ELSE (echo %%A=%%B)
 )
 @SET PSModulePath=%__MVNW_PSMODULEP_SAVE%
 @SET __MVNW_PSMODULEP_SAVE=
 @SET __MVNW_ARG0_NAME__=
 @SET MVNW_USERNAME=
 @SET MVNW_PASSWORD=
-@IF NOT "%__MVNW_CMD__%"=="" CALL "%__MVNW_CMD__%" %*
+@IF DEFINED __MVNW_SETTINGS__ SET __MVNW_SETTINGS__=-gs "%__MVNW_SETTINGS__%"
+@IF NOT "%__MVNW_CMD__%"=="" CALL "%__MVNW_CMD__%" %* %__MVNW_SETTINGS__%
 @IF NOT "%__MVNW_CMD__%"=="" EXIT /B %ERRORLEVEL%
 @echo Cannot start maven from wrapper >&2 && exit /b 1
 @GOTO :EOF
@@ -95,6 +97,10 @@ if (-not (Test-Path -Path $MAVEN_M2_PATH)) {
     New-Item -Path $MAVEN_M2_PATH -ItemType Directory | Out-Null
 }
 
+# Added for Hone: obeys https_proxy. A script block needs no execution policy.
+. ([Scriptblock]::Create([IO.File]::ReadAllText("$scriptDir/packaging/launcher/proxy.ps1")))
+Get-MavenVariable "$scriptDir/packaging/launcher/proxy.xml" $MAVEN_M2_PATH | ForEach-Object { "MVN_SET=$_" }
+
 $MAVEN_WRAPPER_DISTS = $null
 if ((Get-Item $MAVEN_M2_PATH).Target[0] -eq $null) {
   $MAVEN_WRAPPER_DISTS = "$MAVEN_M2_PATH/wrapper/dists"
@@ -135,6 +141,7 @@ Write-Verbose "Downloading from: $distributionUrl"
 Write-Verbose "Downloading to: $TMP_DOWNLOAD_DIR/$distributionUrlName"
 
 $webclient = New-Object System.Net.WebClient
+$webclient.Proxy = Get-WebProxy $distributionUrl
 if ($env:MVNW_USERNAME -and $env:MVNW_PASSWORD) {
   $webclient.Credentials = New-Object System.Net.NetworkCredential($env:MVNW_USERNAME, $env:MVNW_PASSWORD)
 }

@@ -32,7 +32,8 @@ function Invoke-Maven {
     $ErrorActionPreference = 'Continue' # otherwise a warning on standard error would end the build
     $env:JAVA_HOME = $Jdk
     Set-Location -LiteralPath $Root
-    $words = -split "-B -T1 -Dmaven.test.skip=true -P-checks $Options -pl cli -am process-test-classes"
+    $words = -split ("-B -T1 -Dmaven.test.skip=true -P-checks -Dorg.slf4j.simpleLogger.log.org.apache.maven.cli=info " +
+        "$Options -pl cli -am process-test-classes")
     & ./mvnw.cmd $words 2>&1 | ForEach-Object {
         $line = "$_"
         if ($line -match '^\[INFO\] Building (hone-\S+) .*(\[[\d/]+\])$') { Write-Note "building $($Matches[1]) $($Matches[2])" }
@@ -65,7 +66,7 @@ $null = [IO.Directory]::CreateDirectory($State)
 if (-not (Read-State 'classpath')) {
     $log -match '^\[ERROR\]' | Select-Object -First 20 | ForEach-Object { [Console]::Error.WriteLine($_) }
     if ($log -match 'Could not transfer') {
-        Write-Note 'not everything could be fetched. Check the network, or name a proxy or mirror in .m2\settings.xml.'
+        Write-Note 'not everything could be fetched. Check the network and https_proxy, or name a proxy or mirror in .m2\settings.xml.'
     }
     throw "the build failed; all of its output is in $State/build.log"
 }

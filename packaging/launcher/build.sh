@@ -160,9 +160,11 @@ report_downloads() {
     done
 }
 
+# .mvn/maven.config hides the lines about modules and downloads, which this script reads.
 run_maven() {
     # shellcheck disable=SC2086
-    (cd "$ROOT" && JAVA_HOME=$JDK "$MAVEN" -B -T1 -Dmaven.test.skip=true -P-checks -Daether.connector.connectTimeout=20000 \
+    (cd "$ROOT" && JAVA_HOME=$JDK "$MAVEN" ${SETTINGS:+-gs "$SETTINGS"} -B -T1 -Dmaven.test.skip=true -P-checks \
+        -Dorg.slf4j.simpleLogger.log.org.apache.maven.cli=info -Daether.connector.connectTimeout=20000 \
         -Daether.connector.requestTimeout=60000 ${in_clone:+"-Dmaven.repo.local=$REPOSITORY"} ${PROFILE:+"-P$PROFILE"} $BUILD_OPTS -pl cli -am process-test-classes 2>&1) | tee "$LOG" |
         sed -n 's/^\[INFO\] Building \(hone-[a-z]*\) .*\(\[[0-9/]*\]\)$/hone: building \1 \2/p' >&2
     [ -s "$CLASSPATH_FILE" ]
@@ -213,9 +215,16 @@ build() {
     else
         say "the first start compiles: once, for about a minute …"
     fi
+    # shellcheck source=packaging/launcher/proxy.sh
+    . "$ROOT/packaging/launcher/proxy.sh"
+    read_proxies
     rm -f "$CLASSPATH_FILE"
     LOG=$ROOT/cli/target/build.log
     MAVEN=$(maven)
+    SETTINGS=
+    if [ "$MAVEN" = mvn ] && [ -n "${https_proxy-}${http_proxy-}" ]; then # the wrapper does this itself
+        SETTINGS=$(proxy_settings "$ROOT" "$(JAVA_HOME=$JDK mvn --version 2>/dev/null | sed -n 's/^Maven home: //p')" "$BUILD_OPTS")
+    fi
     report_downloads "$there" >/dev/null &
     reporter=$!
     tries=1
@@ -230,7 +239,7 @@ build() {
     if ! [ -s "$CLASSPATH_FILE" ]; then
         grep '^\[ERROR\]' "$LOG" | head -n 20 >&2 || tail -n 20 "$LOG" >&2
         if grep -q 'Could not transfer' "$LOG"; then
-            say "not everything could be fetched. Look at the network, or name a proxy or mirror in ~/.m2/settings.xml;"
+            say "not everything could be fetched. Check the network and https_proxy, or name a proxy or mirror in ~/.m2/settings.xml;"
             say "then run the same command again: what is there is kept, and it goes on with the rest."
         fi
         if [ "$PROFILE" = cuda ] && grep -q '^\[ERROR\].*cuda-redist' "$LOG"; then

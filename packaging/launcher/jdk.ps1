@@ -7,6 +7,10 @@ $JavaNeeded = 25
 $Platform = 'windows-x64' # also on arm64, because libtorch is for x64
 $Cache = [IO.Path]::Combine($(if ($env:XDG_CACHE_HOME) { $env:XDG_CACHE_HOME } else { "$env:LOCALAPPDATA" }), 'hone', 'jdks')
 $NoRoom = 'Free 500 MB there, or set XDG_CACHE_HOME to another folder.'
+$Listed = [IO.File]::ReadAllLines("$PSScriptRoot/jdk.txt")
+$Pinned = [IO.Path]::Combine($Cache, (-split ($Listed -like 'version *')[0])[1] + "-$Platform")
+$MayFetch = "$env:HONE_JDK_DOWNLOAD" -in '', 'true', '1'
+. "$PSScriptRoot/proxy.ps1"
 
 function Write-Note([string] $Text) { [Console]::Error.WriteLine("hone: $Text") }
 
@@ -34,12 +38,14 @@ function Get-Candidate {
             ForEach-Object { "$env:ProgramFiles/$_" })
         Get-Subfolder "$HOME/.jdks", "$HOME/.gradle/jdks", "$HOME/.jbang/cache/jdks"
     }
-    Get-Subfolder $Cache
+    $Pinned
+    if (-not $MayFetch) { Get-Subfolder $Cache }
 }
 
 # Writes an address to a stream. If the stream has the first bytes already, it asks for the rest.
 function Receive-Rest([uri] $Address, [IO.Stream] $Out) {
     $request = [Net.WebRequest]::Create($Address)
+    if (-not $Address.IsFile) { $request.Proxy = Get-WebProxy $Address }
     if ($Address.UserInfo) {
         $request.Credentials = New-Object Net.NetworkCredential ([uri]::UnescapeDataString($Address.UserInfo) -split ':', 2)
     }
@@ -76,7 +82,7 @@ function Save-Archive([string] $Address, [string] $Shown, [string] $File) {
             } catch {
                 if ($out.Length -le $had) {
                     throw "could not fetch ${Shown}: $($_.Exception.GetBaseException().Message)`n" +
-                        'Check the network and the proxy, or set HONE_JDK_MIRROR to the address of a folder with this file.'
+                        'Check the network and https_proxy, or set HONE_JDK_MIRROR to the address of a folder with this file.'
                 }
                 Write-Note 'the transfer broke off; going on ...'
             }
@@ -89,22 +95,19 @@ function Save-Archive([string] $Address, [string] $Shown, [string] $File) {
 }
 
 function Install-Jdk {
-    $lines = [IO.File]::ReadAllLines("$PSScriptRoot/jdk.txt")
-    $null, $version = -split ($lines -like 'version *')[0]
-    $null, $expected, $address = -split ($lines -like "$Platform *")[0]
+    $null, $expected, $address = -split ($Listed -like "$Platform *")[0]
     if ($env:HONE_JDK_MIRROR) { $address = $env:HONE_JDK_MIRROR.TrimEnd('/') + '/' + $address.Split('/')[-1] }
     if ($env:HONE_JDK_SHA256) { $expected = $env:HONE_JDK_SHA256 }
     $shown = $address -replace '//[^/]*@', '//' # without a password
-    if ("$env:HONE_JDK_DOWNLOAD" -notin '', 'true', '1') {
+    if (-not $MayFetch) {
         throw "HONE_JDK_DOWNLOAD is $env:HONE_JDK_DOWNLOAD, so $shown is not fetched."
     }
-    $target = [IO.Path]::Combine($Cache, "$version-$Platform")
     $part = [IO.Path]::Combine($Cache, '.part-' + [IO.Path]::GetRandomFileName())
     try { $null = [IO.Directory]::CreateDirectory($part) } catch { throw "$Cache cannot be written. $NoRoom" }
     try {
         Get-ChildItem -LiteralPath $Cache -Filter '.part-*' -Force | # of starts that were killed
             Where-Object { $_.LastWriteTime -lt (Get-Date).AddDays(-1) } | Remove-Item -Recurse -Force -ErrorAction Ignore
-        if ([IO.Directory]::Exists($target) -and -not (Test-Jdk $target)) { [IO.Directory]::Move($target, "$part/damaged") }
+        if ([IO.Directory]::Exists($Pinned) -and -not (Test-Jdk $Pinned)) { [IO.Directory]::Move($Pinned, "$part/damaged") }
         Write-Note "fetching $shown"
         Write-Note "into ${Cache}: once, about 140 MB. HONE_JDK_DOWNLOAD=false forbids this."
         $sum = Save-Archive $address $shown "$part/archive"
@@ -121,10 +124,10 @@ function Install-Jdk {
         $unpacked = Get-Subfolder "$part/files" | Where-Object { Test-Jdk $_ } | Select-Object -First 1
         if (-not $unpacked) { throw "$shown has no JDK $JavaNeeded for $Platform." }
         # Another start may be faster, and a virus scanner may hold the new files for a moment.
-        for ($tries = 1; -not (Test-Jdk $target); $tries++) {
-            try { [IO.Directory]::Move($unpacked, $target) } catch { if ($tries -ge 20) { throw } else { Start-Sleep 1 } }
+        for ($tries = 1; -not (Test-Jdk $Pinned); $tries++) {
+            try { [IO.Directory]::Move($unpacked, $Pinned) } catch { if ($tries -ge 20) { throw } else { Start-Sleep 1 } }
         }
-        return $target
+        return $Pinned
     } finally {
         Remove-Item -LiteralPath $part -Recurse -Force -ErrorAction Ignore
     }
@@ -136,6 +139,12 @@ function Find-Jdk {
         throw "HONE_JAVA_HOME is $env:HONE_JAVA_HOME; expected JDK $JavaNeeded or newer for x64. Unset it to have one looked for."
     }
     foreach ($folder in Get-Candidate) { if ($folder -and (Test-Jdk $folder)) { return $folder } }
+    $older = Get-Subfolder $Cache | Where-Object { Test-Jdk $_ } | Select-Object -First 1
+    if ($older) {
+        try { return Install-Jdk } catch { Write-Note $_.Exception.Message }
+        Write-Note "using the older JDK $older. HONE_JDK_DOWNLOAD=false skips the update."
+        return $older
+    }
     Write-Note "no JDK $JavaNeeded or newer found (looked at JAVA_HOME, the PATH, and where JDKs are usually installed)."
     return Install-Jdk
 }

@@ -23,6 +23,9 @@ transfer() {
         curl -fL --progress-bar --connect-timeout 20 --speed-time 60 --speed-limit 1 -C - -o "$2" "$1" && return
         [ $? -ne 23 ] || no_room "the download could not be written to $JDK_CACHE."
     elif command -v wget >/dev/null; then
+        case "${https_proxy-} ${http_proxy-}" in # wget would print the password
+            socks* | *' socks'*) give_up "wget cannot use a SOCKS proxy: install curl, or name an HTTP proxy." ;;
+        esac
         wget -nv --show-progress --progress=bar:force --no-hsts -T 60 -t 1 -c -O "$2" "$1" && return
         [ $? -ne 3 ] || no_room "the download could not be written to $JDK_CACHE."
     else
@@ -39,7 +42,7 @@ download() {
         had=$size
         size=$(($(wc -c <"$2")))
         [ "$size" -gt "$had" ] || give_up "could not fetch $shown" \
-            "Check the network, set https_proxy, or set HONE_JDK_MIRROR to the address of a folder with this file."
+            "Check the network and https_proxy, or set HONE_JDK_MIRROR to the address of a folder with this file."
         say "the transfer broke off; going on …"
     done
 }
@@ -63,6 +66,9 @@ fetch_jdk() {
         true | 1) ;;
         *) give_up "HONE_JDK_DOWNLOAD is $HONE_JDK_DOWNLOAD, so $shown is not fetched." ;;
     esac
+    # shellcheck source=packaging/launcher/proxy.sh
+    . "$ROOT/packaging/launcher/proxy.sh"
+    read_proxies
     name=$(listed version 2)-$PLATFORM
     case $PLATFORM in mac-*) inside=/Contents/Home ;; *) inside= ;; esac
     home=$JDK_CACHE/$name$inside

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import module java.base;
 import dev.hone.cli.CuttingServer;
+import dev.hone.cli.LoginProxy;
 import dev.hone.testkit.Clone;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -37,7 +38,8 @@ class JdkDownloadTest {
     void cloneWithoutJava() throws Exception {
         assumeTrue(Files.isExecutable(Path.of("/bin/sh")), "no POSIX shell");
         for (String name : List.of("hone", "mvnw", "packaging/launcher/build.sh", "packaging/launcher/jdk.sh",
-                "packaging/launcher/jdk.ps1", "packaging/launcher/jdk.txt")) {
+                "packaging/launcher/jdk.ps1", "packaging/launcher/jdk.txt", "packaging/launcher/proxy.sh",
+                "packaging/launcher/proxy.ps1", "packaging/launcher/proxy.xml")) {
             // Even a launcher that ignored the mirror could not reach the vendor.
             write("a clone/" + name,
                     Files.readString(Clone.path(name)).replace("https://github.com", "file:///absent"));
@@ -132,6 +134,78 @@ class JdkDownloadTest {
         assertThat(succeeds(start()).err).isEmpty();
         assertThat(mirror.sent()).isEqualTo(mirror.content().length);
         assertThat(onlyJdk().resolve("modules")).hasSameBinaryContentAs(folder.resolve("jdk/modules"));
+    }
+
+    @Test
+    void anOlderJdkOfTheCacheServesOnlyIfThePinnedOneCannotBeFetched() throws Exception {
+        Path older = Files.move(folder.resolve("jdk"), cache.resolve("temurin-25.0.1"));
+        environment.put("HONE_JDK_DOWNLOAD", "false");
+        assertThat(succeeds(start()).err).isEmpty();
+        environment.remove("HONE_JDK_DOWNLOAD");
+        String checksum = environment.remove("HONE_JDK_SHA256");
+        assertThat(succeeds(start()).err).contains("using the older JDK " + older);
+        environment.put("HONE_JDK_SHA256", checksum);
+        assertThat(succeeds(start()).out).doesNotContain(older.toString()).isEqualTo(succeeds(start()).out);
+    }
+
+    private LoginProxy proxy() throws Exception {
+        LoginProxy proxy = new LoginProxy(folder);
+        write("my home/.wgetrc", "ca_certificate=" + proxy.certificate());
+        environment.putAll(Map.of("HTTPS_PROXY", proxy.address(), "no_proxy", ".example", "SSL_CERT_FILE",
+                proxy.certificate().toString()));
+        return proxy;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"curl, wget", "wget, curl"})
+    void theJdkComesThroughAProxyWithALogin(String tool, String absent) throws Exception {
+        assumeTrue(Files.exists(folder.resolve("tools/" + tool)));
+        Files.delete(folder.resolve("tools/" + absent));
+        try (LoginProxy proxy = proxy()) {
+            environment.put("HONE_JDK_MIRROR", LoginProxy.encrypted(mirror.address()));
+            for (String wrong : List.of(proxy.address().replace("me:", "you:"), proxy.address() + "x")) {
+                environment.put("https_proxy", wrong);
+                assertThat(refusal()).contains("https_proxy").doesNotContain(LoginProxy.SECRET);
+            }
+            environment.remove("https_proxy");
+            LoginProxy.assertNoPassword(succeeds(start()), folder);
+            Files.delete(onlyJdk().resolve("release"));
+            // The proxy would refuse a request without a tunnel.
+            environment.putAll(Map.of("HONE_JDK_MIRROR", mirror.address(), "http_proxy", proxy.address(), "no_proxy",
+                    "a.example, 127.0.0.1"));
+            succeeds(start());
+        }
+    }
+
+    /** The fetched archive starts the Maven of this build, which then fetches the parent of a project. */
+    @Test
+    void theWrapperAndMavenFetchThroughAProxyWithALogin() throws Exception {
+        File installed = new File(System.getProperty("user.home"), ".m2/wrapper/dists/" + Files
+                .readString(Clone.path(".mvn/wrapper/maven-wrapper.properties")).replaceAll("(?s).*/|-bin.*", ""));
+        assumeTrue(!WINDOWS && installed.isDirectory(), "the wrapper has not installed Maven");
+        File maven = installed.listFiles()[0];
+        write("maven/bin/mvn", "#!/bin/sh\ncd '%s'; PATH=/usr/bin:/bin exec '%s/bin/mvn' \"$@\"".formatted(folder, maven));
+        assertThat(new ProcessBuilder("tar", "czf", "maven.tgz", "maven").directory(folder.toFile()).start().waitFor())
+                .isZero();
+        String project = "<project><modelVersion>4.0.0</modelVersion><packaging>pom</packaging>%s</project>";
+        String parent = "<groupId>test</groupId><artifactId>parent</artifactId><version>1</version>";
+        try (LoginProxy proxy = proxy();
+                CuttingServer archive = CuttingServer.of(Files.readAllBytes(folder.resolve("maven.tgz")));
+                CuttingServer central = CuttingServer.of(project.formatted(parent).getBytes(StandardCharsets.UTF_8))) {
+            write("a clone/.mvn/wrapper/maven-wrapper.properties",
+                    "distributionUrl=" + LoginProxy.encrypted(archive.address()) + "/maven-bin.zip\n");
+            write("pom.xml", project.formatted("""
+                    <parent>%s<relativePath/></parent><artifactId>child</artifactId>
+                    <repositories><repository><id>central</id><url>%s</url></repository></repositories>"""
+                    .formatted(parent, LoginProxy.encrypted(central.address()))));
+            environment.putAll(Map.of("JAVA_HOME", System.getProperty("java.home"), "MAVEN_SKIP_RC", "1",
+                    "MVNW_VERBOSE", "debug", "JAVA_TOOL_OPTIONS",
+                    "-XX:TieredStopAtLevel=1 -Duser.home=" + folder + " " + String.join(" ", proxy.jvmOptions())));
+            Ran ran = await(start("mvnw", "validate"));
+            assertThat(ran.out).as(ran.err).contains("BUILD SUCCESS");
+            assertThat(central.sent()).isPositive();
+            LoginProxy.assertNoPassword(ran, folder);
+        }
     }
 
     @Test

@@ -55,7 +55,8 @@ class LauncherTest {
         }
         String sha1 = Files.exists(Path.of("/usr/bin/shasum")) ? "shasum" : "sha1sum"; // macOS has only the first
         Files.createSymbolicLink(tools.resolve(sha1), Path.of("/usr/bin", sha1));
-        for (String name : List.of("hone", BUILD, CUDA_LIBRARIES)) {
+        for (String name : List.of("hone", BUILD, "packaging/launcher/proxy.sh", "packaging/launcher/proxy.xml",
+                CUDA_LIBRARIES)) {
             Files.createDirectories(root.resolve(name).getParent());
             Files.copy(Clone.path(name), root.resolve(name));
             Files.setLastModifiedTime(root.resolve(name), FileTime.from(Instant.now().minusSeconds(100)));
@@ -413,6 +414,22 @@ class LauncherTest {
         environment.put("CUDA_VISIBLE_DEVICES", "");
         assertThat(hone("version").code()).isZero();
         assertThat(root.resolve("mvn.txt")).doesNotExist();
+    }
+
+    @Test
+    void anInstalledMavenGetsTheProxyUnlessItHasOne() throws Exception {
+        environment.putAll(Map.of("JAVA_HOME", jdk("good", "25").toString(), "HTTPS_PROXY", "me:secret@proxy.test:81",
+                "NO_PROXY", ".a.test:443, 192.0.2.0/23"));
+        Files.delete(root.resolve("cli/target/classpath"));
+        maven("echo \"[ERROR] $HONE_NO_PROXY $*\"");
+        Path own = Files.createDirectories(temporary.resolve("home/.m2")).resolve("settings.xml");
+        for (String proxy : List.of("<!--\n<proxy> -->", "<!-- --><proxy>")) {
+            Files.writeString(own, proxy);
+            Ran ran = hone("version");
+            assertThat(ran.code()).isOne();
+            assertThat(ran.err()).contains(" a.test|*.a.test|192.0.2.*|192.0.3.*|localhost|").doesNotContain("secret");
+            assertThat(ran.err().contains(" -gs ")).isEqualTo(proxy.endsWith("-->"));
+        }
     }
 
     @Test
