@@ -47,15 +47,17 @@ final class MacFacts implements SystemFacts {
     }
 
     @Override public Processor processor() {
-        try (Arena arena = Arena.ofConfined()) {
-            String name = sysctl(arena, "machdep.cpu.brand_string", LONGEST_NAME).getString(0);
-            return new Processor(name.isEmpty() ? Platform.HERE.arch() : name,
-                    number("hw.optional.arm64").isPresent() ? Set.of(Processor.NEON) : Set.of());
-        }
+        String name = text("machdep.cpu.brand_string");
+        return new Processor(name.isEmpty() ? Platform.HERE.arch() : name,
+                number("hw.optional.arm64").isPresent() ? Set.of(Processor.NEON) : Set.of());
     }
 
+    /** An M5 Pro has two fast levels, "Super" and "Performance". A lower level without a name counts as slow. */
     @Override public int fastCores(int processors) {
-        return Math.clamp(number("hw.perflevel0.physicalcpu").orElse(processors), 1, processors);
+        long lower = LongStream.range(1, number("hw.nperflevels").orElse(1)).mapToObj(level -> "hw.perflevel" + level)
+                .filter(level -> !Set.of("Efficiency", "").contains(text(level + ".name")))
+                .mapToLong(level -> number(level + ".physicalcpu").orElse(0)).sum();
+        return Math.clamp(number("hw.perflevel0.physicalcpu").orElse(processors) + lower, 1, processors);
     }
 
     @Override public ThreadPool threadPool() { return ThreadPool.LLVM; }
@@ -65,6 +67,12 @@ final class MacFacts implements SystemFacts {
         MemorySegment info = arena.allocate((long) words * Integer.BYTES, Long.BYTES);
         int failure = system.call(function, port, flavor, info, arena.allocateFrom(JAVA_INT, words));
         return failure == 0 ? info : info.fill((byte) 0);
+    }
+
+    private String text(String name) {
+        try (Arena arena = Arena.ofConfined()) {
+            return sysctl(arena, name, LONGEST_NAME).getString(0);
+        }
     }
 
     /** A positive number of 32 or 64 bits. */

@@ -29,9 +29,13 @@ public final class SimulatedSystems {
     }
 
     /** As on a Mac that has run for a while, nearly all available pages are inactive. */
-    static SystemFacts mac(long available) {
+    static SystemFacts mac(long available) { return mac(available, "Efficiency"); }
+
+    /** @param secondLevel the name of ten further cores */
+    static SystemFacts mac(long available, String secondLevel) {
+        Map<String, String> texts = Map.of("machdep.cpu.brand_string", "Apple M2", "hw.perflevel1.name", secondLevel);
         Map<String, Long> numbers = Map.of("hw.memsize", TOTAL, "hw.pagesize", PAGE, "hw.perflevel0.physicalcpu", 4L,
-                "hw.optional.arm64", 1L);
+                "hw.optional.arm64", 1L, "hw.nperflevels", 2L, "hw.perflevel1.physicalcpu", 10L);
         return new MacFacts((name, arguments) -> {
             switch (name) {
                 case "host_statistics64" ->
@@ -39,7 +43,8 @@ public final class SimulatedSystems {
                 case "task_info" -> buffer(arguments[2]).putLong(400L << 30).putLong(RESIDENT).putLong(PEAK);
                 case "sysctlbyname" -> Optional.ofNullable(numbers.get(((MemorySegment) arguments[0]).getString(0)))
                         .ifPresentOrElse(buffer(arguments[1])::putLong,
-                                () -> ((MemorySegment) arguments[1]).setString(0, "Apple M2"));
+                                () -> ((MemorySegment) arguments[1]).setString(0,
+                                        texts.get(((MemorySegment) arguments[0]).getString(0))));
                 default -> assertThat(name).isIn("mach_host_self", "mach_task_self");
             }
             return 0;

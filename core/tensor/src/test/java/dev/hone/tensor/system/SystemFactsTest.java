@@ -11,6 +11,12 @@ class SystemFactsTest {
     Path folder;
 
     @Test
+    void aMacUsesAllCoresExceptThoseForEfficiency() {
+        assertThat(Stream.of("Performance", "Efficiency", "").map(name -> SimulatedSystems.mac(0, name).fastCores(16)))
+                .containsExactly(14, 4, 4);
+    }
+
+    @Test
     void allSystemsDescribeOneMachineAlike() throws IOException {
         assertThat(SimulatedSystems.all(folder, 9L << 30)).allSatisfy(facts -> {
             assertThat(facts.memory().total()).isEqualTo(SimulatedSystems.TOTAL);
