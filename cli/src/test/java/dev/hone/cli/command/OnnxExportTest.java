@@ -3,6 +3,7 @@ package dev.hone.cli.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import module java.base;
 import com.fasterxml.jackson.annotation.JsonProperty;
@@ -17,11 +18,14 @@ import dev.hone.runtime.ModelLoader;
 import dev.hone.tensor.ComputeDType;
 import dev.hone.testkit.ChildJvm;
 import dev.hone.testkit.Golden;
+import dev.hone.testkit.Shared;
 import dev.langchain4j.data.segment.TextSegment;
 import dev.langchain4j.model.scoring.onnx.OnnxScoringModel;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -207,6 +211,54 @@ class OnnxExportTest {
         }
     }
 
+    @Test
+    void aStoredExportGivesTheScoresOfItsRun() throws IOException {
+        Optional<Path> export = Shared.path("stored/f3661ea5/encoder-onnx");
+        assumeTrue(export.isPresent(), "no stored export");
+        List<String> texts = Files.readAllLines(export.get().getParent().resolveSibling("tickets.csv")).subList(1, 6)
+                .stream().map(line -> line.substring(0, line.indexOf(','))).toList();
+        List<JsonNode> rows = Files.readAllLines(export.get().resolveSibling("encoder-finished/scores.jsonl")).stream()
+                .map(JsonMapper.shared()::readTree).toList();
+        try (OnnxClassifier classifier = OnnxClassifier.open(export.get(), 1)) {
+            assertThat(classifier.predict(texts)).zipSatisfy(rows, (found, row) -> {
+                assertThat(found.answer()).isEqualTo(row.get("label").asString());
+                assertThat(found.declined()).isEqualTo(row.get("declined").asBoolean());
+                assertThat(found.confidence()).isCloseTo(row.get("probability").asDouble(), within(1e-4));
+            });
+        }
+    }
+
+    /** Prints the threads of two sessions, and the properties that changed. Native threads inherit their name. */
+    static final class Guest {
+        public static void main(String[] arguments) throws Exception {
+            Map<Object, Object> before = Map.copyOf(System.getProperties());
+            for (int threads : List.of(0, 64)) {
+                Files.writeString(Path.of("/proc/thread-self/comm"), "session" + threads);
+                try (OnnxScorer _ = OnnxScorer.open(Path.of(arguments[0]), threads)) {
+                    List<String> names = new ArrayList<>();
+                    for (File task : new File("/proc/self/task").listFiles()) {
+                        names.add(Files.readString(task.toPath().resolve("comm")).strip());
+                    }
+                    IO.println(Collections.frequency(names, "session" + threads));
+                }
+            }
+            System.getProperties().entrySet().stream().filter(entry -> !before.entrySet().contains(entry))
+                    .filter(entry -> !entry.toString().matches("(jna|jnidispatch|user)\\..*")) // of JNA and the JDK
+                    .forEach(IO::println);
+        }
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void theLibraryObeysTheProcessorLimitAndLeavesNoProperty() throws IOException {
+        ProcessBuilder child = new ProcessBuilder(ChildJvm.command(Guest.class, "-XX:ActiveProcessorCount=5",
+                "-XX:-UseDynamicNumberOfCompilerThreads"));
+        child.environment().put("OPT_OUT_TRACKING", "true"); // even a failing test sends nothing
+        ChildJvm.Result result = ChildJvm.run(child, export(golden("ernie")).toString());
+        assertThat(result.output().lines()).as(result.errors()).containsExactly("5", "5");
+        assertThat(result.errors()).doesNotContain("SLF4J");
+    }
+
     /** A JVM loads native code only once. */
     static final class Opening {
         public static void main(String[] arguments) { OnnxScorer.open(Path.of(arguments[0])).close(); }
@@ -219,8 +271,10 @@ class OnnxExportTest {
         for (String option : List.of("-Dos.arch=ppc64le", "-Djava.io.tmpdir=" + folder.resolve("absent"))) {
             ProcessBuilder child = new ProcessBuilder(
                     ChildJvm.command(Opening.class, option, "-DDJL_CACHE_DIR=" + folder.resolve("djl")));
+            child.environment().put("OPT_OUT_TRACKING", "true");
             assertThat(ChildJvm.run(child, out.toString()).errors())
-                    .contains("OnnxException: the native code of hone-onnx did not load", "glibc 2.34")
+                    .contains("OnnxException: the native code of hone-onnx did not load", "glibc 2.34",
+                            "update of your JDK")
                     .doesNotContain("export the folder again");
         }
     }

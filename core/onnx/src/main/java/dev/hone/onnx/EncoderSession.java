@@ -9,6 +9,7 @@ import ai.onnxruntime.OrtException;
 import ai.onnxruntime.OrtSession;
 import dev.hone.decision.KeptTexts;
 import dev.hone.decision.RowLayout.Row;
+import dev.hone.decision.TokenizerProperties;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.LongBuffer;
@@ -31,12 +32,6 @@ final class EncoderSession implements AutoCloseable {
     private static final int BATCH_TOKENS = 1024;
     private static final Pattern UNPAIRED_SURROGATE = Pattern.compile("\\p{Cs}");
 
-    static {
-        // The tokenizer's binding reads these: no telemetry, and no download of a native library for GPUs.
-        System.getProperties().putIfAbsent("OPT_OUT_TRACKING", "true");
-        System.getProperties().putIfAbsent("ai.djl.offline", "true");
-    }
-
     private final Path folder;
     private final Description description;
     private final HuggingFaceTokenizer tokenizer;
@@ -57,7 +52,8 @@ final class EncoderSession implements AutoCloseable {
         Path model = folder.resolve("model.onnx");
         try (OrtSession.SessionOptions options = new OrtSession.SessionOptions()) {
             environment.setTelemetry(false);
-            options.setIntraOpNumThreads(threads);
+            int processors = Runtime.getRuntime().availableProcessors(); // ONNX Runtime ignores a container's limit
+            options.setIntraOpNumThreads(threads == 0 ? processors : Math.min(threads, processors));
             this.session = model.getFileSystem() == FileSystems.getDefault() // native code cannot read from a jar
                     ? environment.createSession(model.toString(), options)
                     : environment.createSession(Files.readAllBytes(model), options);
@@ -70,8 +66,10 @@ final class EncoderSession implements AutoCloseable {
     /** Comes before the files are read, so that they are not blamed for a fault of the machine. */
     private static OrtEnvironment loadNativeCode() {
         try {
-            LibUtils.checkStatus();
-            return OrtEnvironment.getEnvironment();
+            return TokenizerProperties.during(() -> {
+                LibUtils.checkStatus();
+                return OrtEnvironment.getEnvironment();
+            });
         } catch (EngineException | LinkageError e) {
             throw OnnxException.notLoaded(e);
         }
@@ -79,7 +77,8 @@ final class EncoderSession implements AutoCloseable {
 
     private static HuggingFaceTokenizer tokenizer(Path file) {
         try (InputStream in = Files.newInputStream(file)) {
-            return HuggingFaceTokenizer.newInstance(in, Map.of("padding", "false", "truncation", "false"));
+            return TokenizerProperties.during(
+                    () -> HuggingFaceTokenizer.newInstance(in, Map.of("padding", "false", "truncation", "false")));
         } catch (Exception e) { // the binding throws the errors of the Rust library
             throw OnnxException.unreadable(file, e);
         }

@@ -31,7 +31,7 @@ public final class OnnxClassifier implements AutoCloseable {
     /** @throws OnnxException unless the folder has a classifier from {@code hone export --type onnx} */
     public static OnnxClassifier open(Path folder) { return open(folder, 0); }
 
-    /** @param threads that compute one call; 0 for one on each core */
+    /** @param threads that compute one call, at most the JVM's processors; 0 for all of these */
     public static OnnxClassifier open(Path folder, int threads) { return new OnnxClassifier(folder, threads); }
 
     public List<String> classes() { return description.outputs(); }

@@ -17,7 +17,8 @@ public final class OnnxException extends RuntimeException {
         while (root.getCause() != null) { root = root.getCause(); }
         return new OnnxException("the native code of hone-onnx did not load on " + System.getProperty("os.name") + " "
                 + System.getProperty("os.arch") + " (" + root + "). It needs Apple silicon, Windows on x86-64, or Linux"
-                + " on x86-64 or arm64 with glibc 2.34 or newer; Alpine has no glibc. It is unpacked into "
+                + " on x86-64 or arm64 with glibc 2.34 or newer; Alpine has no glibc. On Windows, install the latest"
+                + " update of your JDK: its msvcp140.dll must have version 14.40 or newer. The code is unpacked into "
                 + System.getProperty("java.io.tmpdir") + " and ~/.djl.ai, which must be writable and allow programs to"
                 + " run. -Djava.io.tmpdir=FOLDER and -DDJL_CACHE_DIR=FOLDER name other folders.", failure);
     }

@@ -24,7 +24,7 @@ public final class OnnxScorer implements AutoCloseable {
     /** @throws OnnxException unless the folder is from {@code hone export --type onnx} */
     public static OnnxScorer open(Path folder) { return open(folder, 0); }
 
-    /** @param threads that compute one call; 0 for one on each core */
+    /** @param threads that compute one call, at most the JVM's processors; 0 for all of these */
     public static OnnxScorer open(Path folder, int threads) { return new OnnxScorer(folder, threads); }
 
     /**

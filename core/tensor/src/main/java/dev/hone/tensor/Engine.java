@@ -48,7 +48,7 @@ public final class Engine {
      */
     private static <T> T unpacking(Supplier<T> step) {
         // Otherwise every native handle is registered with a collector thread: 2.4 µs per small op instead of 0.9.
-        System.setProperty("org.bytedeco.javacpp.nopointergc", "true");
+        System.getProperties().putIfAbsent("org.bytedeco.javacpp.nopointergc", "true");
         Optional<FileChannel> lock = lockCache();
         try {
             return step.get();

@@ -4,6 +4,7 @@ import module java.base;
 import ai.djl.huggingface.tokenizers.Encoding;
 import ai.djl.huggingface.tokenizers.HuggingFaceTokenizer;
 import ai.djl.huggingface.tokenizers.jni.CharSpan;
+import dev.hone.decision.TokenizerProperties;
 import dev.hone.text.DataException;
 
 /**
@@ -11,16 +12,6 @@ import dev.hone.text.DataException;
  * library. Ids, ranges and texts equal those in Python. {@link Tokenizer#load} opens all types of tokenizers.
  */
 public final class HubTokenizer implements Tokenizer {
-    static {
-        // read when the binding's classes load: no telemetry, and no download of a native library for GPUs
-        System.setProperty("OPT_OUT_TRACKING", "true");
-        System.setProperty("ai.djl.offline", "true");
-        // The binding logs through SLF4J, which warns about a missing provider although the program may never log.
-        if (HubTokenizer.class.getResource("/META-INF/services/org.slf4j.spi.SLF4JServiceProvider") == null) {
-            System.getProperties().putIfAbsent("slf4j.internal.verbosity", "ERROR");
-        }
-    }
-
     private final HuggingFaceTokenizer nativeTokenizer;
     private final Vocabulary vocabulary;
 
@@ -39,11 +30,11 @@ public final class HubTokenizer implements Tokenizer {
         Path file = reader.file();
         Vocabulary vocabulary = reader.read();
         try {
-            HuggingFaceTokenizer loaded = file.endsWith("tokenizer.json")
+            HuggingFaceTokenizer loaded = TokenizerProperties.during(() -> file.endsWith("tokenizer.json")
                     ? HuggingFaceTokenizer.builder().optTokenizerPath(file.toAbsolutePath()).optPadding(false)
                             .optTruncation(false).build()
                     : HuggingFaceTokenizer.newInstance(new ByteArrayInputStream(reader.json()),
-                            Map.of("padding", "false", "truncation", "false"));
+                            Map.of("padding", "false", "truncation", "false")));
             return new HubTokenizer(loaded, vocabulary);
         } catch (Exception e) { // the binding throws the errors of the Rust library
             throw new DataException(file + " is not a usable tokenizer (" + e.getMessage() + "): it is damaged or newer"

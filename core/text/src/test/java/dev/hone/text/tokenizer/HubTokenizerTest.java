@@ -127,24 +127,34 @@ public class HubTokenizerTest {
                 .hasMessageContaining("not a usable tokenizer");
     }
 
-    /** In a fresh JVM without any property: touching the class alone must switch telemetry and downloads off. */
     @Test
-    void telemetryAndDownloadsAreOffBeforeTheBindingLoads() throws Exception {
-        assertThat(ChildJvm.run(TelemetryProbe.class).output()).contains("before null null")
-                .contains("after true true");
+    void telemetryAndDownloadsAreOffOnlyWhileATokenizerOpens() throws Exception {
+        ProcessBuilder child = new ProcessBuilder(ChildJvm.command(PropertyProbe.class, "-Dai.djl.offline=false"));
+        // DJL prefers variables, so even a failing test sends nothing.
+        child.environment().putAll(Map.of("OPT_OUT_TRACKING", "true", "RUST_FLAVOR", "cpu"));
+        ChildJvm.Result result = ChildJvm.run(child, anyTokenizer().toString());
+        assertThat(result.output().lines()).as(result.errors()).containsExactly("true cpu false", "null null false");
+        assertThat(result.errors()).doesNotContain("SLF4J");
     }
 
-    /** Run by the test above. */
-    static final class TelemetryProbe {
-        public static void main(String[] arguments) throws ClassNotFoundException {
-            print("before");
-            Class.forName("dev.hone.text.tokenizer.HubTokenizer");
-            print("after");
+    /** Prints the properties when DJL decides on its telemetry, which begins with its offline mode, and at the end. */
+    static final class PropertyProbe {
+        public static void main(String[] arguments) {
+            Properties watched = new Properties() {
+                @Override public String getProperty(String name) {
+                    if (name.equals("ai.djl.offline")) { print(); }
+                    return super.getProperty(name);
+                }
+            };
+            watched.putAll(System.getProperties());
+            System.setProperties(watched);
+            HubTokenizer.load(Path.of(arguments[0]));
+            print();
         }
 
-        private static void print(String when) {
-            System.out.println(
-                    when + " " + System.getProperty("OPT_OUT_TRACKING") + " " + System.getProperty("ai.djl.offline"));
+        private static void print() {
+            IO.println(Stream.of("OPT_OUT_TRACKING", "RUST_FLAVOR", "ai.djl.offline").map(System.getProperties()::get)
+                    .map(String::valueOf).collect(Collectors.joining(" ")));
         }
     }
 }
