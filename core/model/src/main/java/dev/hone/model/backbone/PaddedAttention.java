@@ -11,11 +11,10 @@ import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
 import dev.hone.tensor.autograd.Ops;
 import dev.hone.tensor.autograd.Tape;
-import dev.hone.tensor.kernel.Attention;
 
 /**
  * Attention in plain ops over padded sequences. It supports cross-attention to other texts, and scores with a learned
- * bias.
+ * bias. Backward computes it again, because libtorch would store up to five matrices of scores for each layer.
  *
  * @param queries N texts, padded to length L
  * @param keys the text that each query text attends to, padded to length M
@@ -98,16 +97,17 @@ record PaddedAttention(Texts queries, Texts keys, Tensor mask, int heads, long w
     Tensor attend(Tape tape, List<Tensor> projected, List<Tensor> further, Scores scores) {
         long seed = dropout > 0 ? tape.randomness().nextSeed() : 0;
         List<Tensor> inputs = Stream.concat(projected.stream(), further.stream()).toList();
-        return Ops.composed(tape, weights() <= Attention.KEPT, inputs, List.of(), given -> attend(
+        return Ops.recomputed(tape, inputs, List.of(), given -> attend(
                 given.subList(0, projected.size()), given.subList(projected.size(), given.size()), scores, seed));
     }
 
-    private long weights() { return (long) heads * queries.lengths.length * queries.longest * keys.longest; }
-
     private Tensor attend(List<Tensor> projected, List<Tensor> further, Scores scores, long seed) {
         List<Tensor> all = columns(projected, width);
-        Tensor weights = scores.of(queries.byHead(all.get(0), heads), keys.byHead(all.get(1), heads), further).add(mask)
-                .softmax(-1);
+        Tensor weights = Scope.tidy(() -> {
+            Tensor unmasked = Scope
+                    .tidy(() -> scores.of(queries.byHead(all.get(0), heads), keys.byHead(all.get(1), heads), further));
+            return unmasked.add(mask).softmax(-1);
+        });
         Tensor kept = seed == 0 ? weights : weights.mul(RandomKey.of(seed).dropout(dropout, weights));
         return kept.matmul(keys.byHead(all.get(2), heads)).transpose(1, 2)
                 .reshape((long) queries.lengths.length * queries.longest, width).indexSelect(0, queries.real);

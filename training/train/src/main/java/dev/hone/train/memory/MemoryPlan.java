@@ -143,8 +143,9 @@ public record MemoryPlan(int microbatchTokens, int stepTokens, int checkpointedL
                     .orElse(StepMemory.Adapting.NONE);
             int before = Adapter.of(model).map(Adapter::virtualTokens).orElse(0);
             return new StepMemory(load, adapterMemory, bytes,
-                    StepMemory.Sequences.on(model.backbone().device(), model.backbone().spec(), cut.longestSequence(),
-                            false, before),
+                    StepMemory.Sequences.on(model.backbone().device(), model.backbone().spec(),
+                            RelativeScores.of(model.backbone().config(), model.backbone().spec()),
+                            cut.longestSequence(), false, before),
                     frozen);
         }
 

@@ -20,7 +20,8 @@ import dev.hone.train.settings.TrainMode;
  *
  * @param storedBytes per weight in its files
  */
-record ModelMemory(PlannedModel planned, ParameterCount count, ModelSpec spec, int storedBytes, ForecastRun run) {
+record ModelMemory(PlannedModel planned, ParameterCount count, ModelSpec spec, Optional<RelativeScores> relative,
+        int storedBytes, ForecastRun run) {
     /** Bytes per weight in NF4 with block size 64 and double quantisation, arXiv 2305.14314 §3. */
     static final double NF4 = (4 + 8.0 / 64 + 32.0 / (64 * 256)) / 8;
 
@@ -39,8 +40,7 @@ record ModelMemory(PlannedModel planned, ParameterCount count, ModelSpec spec, i
             ModelSize size = sizes.apply(inPolicy ? plan.settings().model().model() : plan.folder(model));
             boolean scores = model.use().scores() && !inPolicy || plan.kind() == MethodKind.REWARD_MODEL;
             all.add(new ModelMemory(model, scores ? size.count().scoring() : size.count(), size.spec(),
-                    size.storedBytes(),
-                    run));
+                    size.relative(), size.storedBytes(), run));
         }
         return all;
     }
@@ -166,7 +166,7 @@ record ModelMemory(PlannedModel planned, ParameterCount count, ModelSpec spec, i
                         drops, isQuantised())
                 : StepMemory.Adapting.NONE;
         return new StepMemory(count.load(), adapter, bytes(),
-                StepMemory.Sequences.on(device(), spec, run.shape().length(), true, virtualTokens()),
+                StepMemory.Sequences.on(device(), spec, relative, run.shape().length(), true, virtualTokens()),
                 count.load().layers() - trainedLayers());
     }
 }

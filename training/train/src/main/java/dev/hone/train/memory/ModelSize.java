@@ -11,12 +11,13 @@ import dev.hone.model.hub.ParameterCount;
  *
  * @param storedBytes per weight in its files
  */
-record ModelSize(ParameterCount count, ModelSpec spec, int storedBytes) {
+record ModelSize(ParameterCount count, ModelSpec spec, Optional<RelativeScores> relative, int storedBytes) {
     static ModelSize of(HubConfig config) {
         boolean narrow = Stream.concat(Stream.of(config), config.wrapper().stream())
                 .flatMap(each -> each.text("dtype").or(() -> each.text("torch_dtype")).stream())
                 .anyMatch(type -> type.endsWith("float16"));
-        return new ModelSize(ParameterCount.of(config), Families.of(config).spec().apply(config),
+        ModelSpec spec = Families.of(config).spec().apply(config);
+        return new ModelSize(ParameterCount.of(config), spec, RelativeScores.of(config, spec),
                 narrow ? Short.BYTES : Float.BYTES);
     }
 }

@@ -70,11 +70,14 @@ record StepMemory(TokenCost load, Adapting adapter, int bytes, Sequences sequenc
      * @param virtual learned tokens before each sequence; the keys and values of a prefix count the same
      * @param fused whether attention stores its rotated inputs instead of its weights, as on a GPU
      * @param matrices whether a GPU must build the whole matrices of scores, for soft caps or sinks
+     * @param relative present if attention has learned relative positions
      */
-    record Sequences(int longest, boolean uniform, int virtual, boolean fused, boolean matrices) {
-        static Sequences on(Device device, ModelSpec model, int longest, boolean uniform, int virtual) {
+    record Sequences(int longest, boolean uniform, int virtual, boolean fused, boolean matrices,
+            Optional<RelativeScores> relative) {
+        static Sequences on(Device device, ModelSpec model, Optional<RelativeScores> relative, int longest,
+                boolean uniform, int virtual) {
             return new Sequences(longest, uniform, virtual, !device.isCpu(),
-                    !device.isCpu() && !model.attention().scores().fuses());
+                    !device.isCpu() && !model.attention().scores().fuses(), relative);
         }
 
         /** Tokens that pass through the layers, including virtual ones. */
@@ -155,6 +158,9 @@ record StepMemory(TokenCost load, Adapting adapter, int bytes, Sequences sequenc
 
     /** Bytes of the matrices that the current layer builds, and of their masks. */
     private long matrixWork(long through) {
+        if (sequences.relative().isPresent()) {
+            return sequences.relative().get().working(load, through, Math.min(through, sequences.length())) * bytes;
+        }
         long all = matrices(through);
         long block = Math.min(all, Math.max(TokenCost.mostScores(), matrices(Math.min(through, sequences.length()))));
         return (SAVED_MATRICES * all + PASSING_MATRICES * block) * bytes + MASK_BYTES * all / Math.max(1, load.heads());
@@ -179,6 +185,9 @@ record StepMemory(TokenCost load, Adapting adapter, int bytes, Sequences sequenc
 
     /** Elements that the attention of a layer stores. */
     private long scores(long through) {
+        if (sequences.relative().isPresent()) {
+            return sequences.relative().get().kept(load, through, Math.min(through, sequences.length()));
+        }
         if (sequences.fused()) { // queries, keys and values: the activations besides the feed-forward and four rows
             return load.heads() == 0
                     ? 0

@@ -88,6 +88,18 @@ class ForecastTest {
         return Forecast.of(settings(objective, settings), SPEED);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"models/deberta-v3_seqcls", "models/mpnet_seqcls", "encoder_decoder/t5"})
+    void relativePositionsNeedWholeMatricesOfScoresOnEveryDevice(String model) {
+        ModelSize size = ModelSize.of(HubConfig.read(Golden.path(model)));
+        long matrix = 4L * size.count().load().heads() * 512 * 512 * Float.BYTES;
+        for (Device device : List.of(Device.CPU, Device.cuda(0))) {
+            StepMemory step = new StepMemory(size.count().load(), StepMemory.Adapting.NONE, Float.BYTES,
+                    StepMemory.Sequences.on(device, size.spec(), size.relative(), 512, true, 0), 0);
+            assertThat(step.working(4 * 512, StepMemory.Keeping.ALL)).isBetween(5 * matrix, 9 * matrix);
+        }
+    }
+
     @Test
     void aQuantisedFolderIsDenseOnlyIfItsMatricesTrain() {
         HubConfig awq = HubConfig.read(Golden.path("quantised", "awq"));
