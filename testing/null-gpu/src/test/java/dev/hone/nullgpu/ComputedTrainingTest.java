@@ -15,6 +15,7 @@ import static org.assertj.core.api.Assertions.withinPercentage;
 import module java.base;
 import dev.hone.nullgpu.ComputingDevice.Run;
 import dev.hone.nullgpu.NullDevice.Counter;
+import dev.hone.text.tokenizer.Tokenizer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -57,6 +58,28 @@ class ComputedTrainingTest {
     /** In float32, so that both devices draw the same tokens. */
     @Test
     void grpo() throws Exception { agreesUntilAFaultIsPlanted(GRPO, PROMPTS, "fp32", FP32); }
+
+    /** The model's own answers are loops, so the test gives one. */
+    @Test
+    void rehearsal() throws Exception {
+        Path prompts = Files.writeString(folder.resolve("prompts.jsonl"), "{\"prompt\": \"Why?\"}");
+        Path answers = folder.resolve("answers.json");
+        Tokenizer tokenizer = Tokenizer.load(NullDevice.MODEL);
+        Files.writeString(answers, """
+                {"answers": [{"prompt": "Why?", "answer": "It is so.", "promptTokens": %s, "answerTokens": %s}]}"""
+                .formatted(Arrays.toString(tokenizer.encodeWithSpecialTokens("Why?")),
+                        Arrays.toString(tokenizer.encode("It is so."))));
+        Run run = agreesUntilAFaultIsPlanted("sft --chat_template none --rehearsal_rows 2 --rehearsal_prompts " + prompts
+                + " --rehearsal_answers " + answers, ANSWERS, "fp32", FP32);
+        double[] expected = new Run(folder.resolve("cpu"), "").metric("rehearsal_loss");
+        assertThat(run.metric("rehearsal_loss")).hasSize(2).containsExactly(expected, within(FP32 * expected[0]));
+    }
+
+    /** Each step has all rows, so the second one reads the outputs that the first one has stored. */
+    @Test
+    void aRewardModelWithStoredOutputsOfFrozenLayers() throws Exception {
+        agreesUntilAFaultIsPlanted("reward --train_mode full --num_layers_unfrozen 1", PAIRS, "fp32", FP32);
+    }
 
     @Test
     void generationInTheBackgroundUsesNoGraphs() throws Exception {

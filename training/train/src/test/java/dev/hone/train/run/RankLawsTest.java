@@ -17,6 +17,7 @@ import dev.hone.tensor.Tensor;
 import dev.hone.tensor.collective.RankThreads;
 import dev.hone.tensor.safetensors.SafetensorsFile;
 import dev.hone.testkit.Golden;
+import dev.hone.text.tokenizer.Tokenizer;
 import dev.hone.train.checkpoint.CheckpointException;
 import dev.hone.train.checkpoint.CheckpointJson;
 import dev.hone.train.loop.RecipeRuns;
@@ -278,17 +279,24 @@ class RankLawsTest {
     }
 
     @Test
-    void demonstrationsBesideRewardsAreShared() throws Exception {
+    void demonstrationsAndRehearsalBesideRewardsAreShared() throws Exception {
         OnlineRuns runs = OnlineRuns.in(folder);
         Path told = runs.write("told", IntStream.range(0, 9)
                 .mapToObj(i -> "{\"prompt\": \"%d?\", \"completion\": \" yes %d\"}".formatted(i, i)).toList());
+        Path answers = folder.resolve("answers.json"); // the model's own answers are loops, which are not rehearsed
+        Tokenizer tokenizer = Tokenizer.load(RecipeRuns.POLICY);
+        RehearsedAnswers.of(IntStream.range(0, 9).mapToObj(i -> tokenizer.encodeWithSpecialTokens(i + "?")).toList(),
+                IntStream.range(0, 9).mapToObj(i -> tokenizer.encode(" It is " + i * i)).toList(), tokenizer)
+                .write(answers);
         for (int size : List.of(1, 3)) {
             run("grpo", size,
                     runs.words("on" + size, runs.prompts(), "--max_steps", "4", "--learning_rate", "1e-3", "--dtype",
                             "fp64", "--num_generations", "4", "--num_mini_batches", "2", "--ptx_data", told.toString(),
-                            "--ptx_batch_size", "2", "--rehearsal_rows", "2"),
+                            "--ptx_batch_size", "2", "--rehearsal_rows", "2", "--rehearsal_prompts", told.toString(),
+                            "--rehearsal_answers", answers.toString()),
                     rank -> () -> false);
         }
+        assertThat(metrics("on3").get("rehearsal_loss")).hasSize(4).allMatch(loss -> loss > 0);
         requireSame("on1", "on3");
     }
 
