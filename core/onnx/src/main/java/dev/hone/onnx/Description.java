@@ -5,6 +5,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
 import dev.hone.decision.DecisionRule;
+import dev.hone.decision.ReasoningFilter;
 import dev.hone.decision.RowLayout;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -46,12 +47,21 @@ record Description(boolean classifier, List<String> outputs, DecisionRule rule, 
                 new RowLayout.Frame(keys.text("text_before"), keys.text("text_between"), keys.text("text_after"),
                         keys.flag("strip"), keys.flag("whole_text")),
                 keys.text("prefix"), keys.text("separator"), keys.flag("lower_case"), keys.get("max_length").getAsInt(),
-                keys.flag("classifier"));
+                keys.flag("classifier"), reasoning(keys));
         DecisionRule rule = new DecisionRule(keys.flag("multi_label"), keys.get("threshold").getAsDouble(),
                 keys.get("slope").getAsDouble());
         return new Description(keys.flag("classifier"), keys.list("outputs").map(JsonElement::getAsString).toList(),
                 rule,
                 keys.flag("pairs"), keys.flag("replace_blank"), layout);
+    }
+
+    /** Classifiers and earlier exports have no tags. */
+    private static ReasoningFilter reasoning(Keys keys) {
+        if (!keys.json().has("reasoning_tags")) { return ReasoningFilter.NONE; }
+        return new ReasoningFilter(keys.list("reasoning_tags")
+                .map(pair -> StreamSupport.stream(pair.getAsJsonArray().spliterator(), false)
+                        .map(JsonElement::getAsString).toList()).toList(),
+                keys.flag("keep_reasoning"));
     }
 
     private record Keys(JsonObject json) {
