@@ -66,7 +66,8 @@ public final class RemoteChat extends Dialogue implements AutoCloseable {
         try {
             return client.send(request, Http.Redirects.NONE, HttpResponse.BodyHandlers.ofLines());
         } catch (IOException failure) {
-            throw new ModelException("no answer from " + request.uri() + " (" + failure.getClass().getSimpleName()
+            throw new ModelException("no answer from " + request.uri() + " ("
+                    + Objects.requireNonNullElse(failure.getMessage(), failure.getClass().getSimpleName())
                     + "): expected an OpenAI-compatible server there, such as hone serve", failure);
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
