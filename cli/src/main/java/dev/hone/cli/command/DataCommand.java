@@ -4,6 +4,7 @@ import module java.base;
 import dev.hone.cli.Command;
 import dev.hone.cli.Terminal;
 import dev.hone.config.Checks;
+import dev.hone.config.ConfigException;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
 import dev.hone.config.io.Notice;
@@ -11,16 +12,15 @@ import dev.hone.model.AdapterFolder;
 import dev.hone.model.HubConfig;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.objective.registry.Supervision;
-import dev.hone.text.DataException;
 import dev.hone.text.data.ClassColumns;
 import dev.hone.text.data.ClassNames;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Dataset;
 import dev.hone.text.data.ReadOptions;
 import dev.hone.text.data.Sample;
-import dev.hone.text.data.Schema;
 import dev.hone.text.data.file.DataFolder;
-import dev.hone.text.data.file.RatingCell;
+import dev.hone.text.data.rating.RatingNames;
+import dev.hone.text.data.rating.Ratings;
 import dev.hone.text.encode.Example;
 import dev.hone.text.tokenizer.Tokenizer;
 import dev.hone.train.data.ClassWarnings;
@@ -32,14 +32,16 @@ import dev.hone.train.task.TaskReader;
 /** {@code hone data}: shows how training reads some files. */
 public final class DataCommand extends Command {
     private static final int SHOWN_ROWS = 3;
+    private static final Map<DataKind, Supervision> TAUGHT = Map.of(DataKind.DEMONSTRATIONS, Supervision.DEMONSTRATIONS,
+            DataKind.PREFERENCES, Supervision.PAIRS, DataKind.JUDGED, Supervision.VERDICTS, DataKind.GRADED,
+            Supervision.SCORES);
 
     @SettingGroup("Model and kind of data")
     record Settings(
             @Setting(names = Setting.Names.TOKENIZER, aliases = "model_name_or_path", doc = "Model folder; only tokenizer, chat"
                     + " template and configuration are read. Without it, only rows and columns are checked.")
             Optional<Path> model,
-            @Setting(doc = "Kind of data that a training method expects. Default: demonstrations, if the"
-                    + " columns fit.")
+            @Setting(doc = "Kind of data that a training method expects. Default: the kind that hone train reads.")
             Optional<DataKind> kind) {}
 
     public DataCommand() { super("data", List.of(Settings.class, DataSettings.class, LabelledSettings.class)); }
@@ -58,9 +60,6 @@ public final class DataCommand extends Command {
             return 0;
         }
         DataKind kind = asked.orElseGet(() -> detected(reader, data, labelled, terminal));
-        if (asked.isEmpty() && kind == DataKind.DEMONSTRATIONS && !data.hasStreams()) {
-            showFeedback(reader, data, labelled, terminal);
-        }
         if (folder.isEmpty()) {
             showRows(reader, kind, data, labelled, terminal);
             return 0;
@@ -82,37 +81,13 @@ public final class DataCommand extends Command {
         return 0;
     }
 
-    /** Shows the account of ratings that {@code hone train} reads, although SFT ignores them. */
-    private static void showFeedback(TaskReader reader, DataSettings data, LabelledSettings labelled,
-            Terminal terminal) {
-        Optional<DataKind> rated = reader.supervision(true)
-                .map(Map.of(Supervision.VERDICTS, DataKind.JUDGED, Supervision.SCORES, DataKind.GRADED)::get);
-        if (reader.hasBadReplies()) {
-            terminal.note(
-                    "shown are the rows of hone sft; hone train also learns from the bad replies (--kind judged)");
-        }
-        if (rated.isEmpty()) { return; }
-        try {
-            Schema schema = Dataset.read(DataFolder.forTraining(data.inputs()), labelled.readOptions(data, rated.get()))
-                    .schema();
-            schema.feedback().ifPresent(account -> terminal.result("feedback        " + account));
-            schema.warnings().forEach(warning -> terminal.result(Notice.warning("data", warning).line()));
-        } catch (DataException unreadable) {
-            terminal.result(
-                    Notice.warning("data", "as " + rated.get().title() + ": " + unreadable.getMessage()).line());
-        }
-    }
-
     private static boolean hasConfig(Path model) {
         return Files.exists(AdapterFolder.weights(model).resolve("config.json"));
     }
 
     /** Shows the task if {@code hone train} reads the rows as this kind. */
     private static void showTask(TaskReader reader, DataKind kind, List<Sample> rows, Terminal terminal) {
-        Map<DataKind, Supervision> taught = Map.of(DataKind.DEMONSTRATIONS, Supervision.DEMONSTRATIONS,
-                DataKind.PREFERENCES,
-                Supervision.PAIRS, DataKind.JUDGED, Supervision.VERDICTS, DataKind.GRADED, Supervision.SCORES);
-        Optional.ofNullable(taught.get(kind))
+        Optional.ofNullable(TAUGHT.get(kind))
                 .ifPresent(found -> terminal.result("task            " + reader.of(found, rows).describe()));
     }
 
@@ -157,14 +132,16 @@ public final class DataCommand extends Command {
         ReadOptions options = (kind == DataKind.DEMONSTRATIONS ? data.readOptions() : labelled.readOptions(data, kind))
                 .withFields(data.fields());
         Dataset rows = Dataset.read(DataFolder.forTraining(data.inputs()), options);
+        Optional<Dataset> held = Optional.of(data.evalInputs()).filter(inputs -> !inputs.isEmpty())
+                .map(inputs -> Dataset.read(DataFolder.forEvaluation(inputs), options));
+        Ratings.requireUsed(labelled.ratingScale(),
+                Stream.concat(Stream.of(rows), held.stream()).flatMap(each -> each.schema().ratings().stream()).toList());
         terminal.result("columns         " + rows.schema().describe());
+        rows.schema().describeRatings().forEach(rating -> terminal.result("rating          " + rating));
         terminal.result(String.format(Locale.ROOT, "samples         %,d", rows.size()));
         rows.schema().feedback().ifPresent(account -> terminal.result("feedback        " + account));
         showTask(reader, kind, rows.samples(), terminal);
-        if (!data.evalData().isEmpty()) {
-            terminal.result(String.format(Locale.ROOT, "evaluation      %,d rows",
-                    Dataset.read(DataFolder.forEvaluation(data.evalInputs()), options).size()));
-        }
+        held.ifPresent(each -> terminal.result(String.format(Locale.ROOT, "evaluation      %,d rows", each.size())));
         for (Sample sample : rows.samples().subList(0, Math.min(SHOWN_ROWS, rows.size()))) {
             terminal.result(
                     String.format(Locale.ROOT, "%-16s%s", sample.origin().unit() + " " + sample.origin().number(),
@@ -173,7 +150,7 @@ public final class DataCommand extends Command {
                                     .filter(text -> !text.isEmpty()).collect(Collectors.joining(" → "))));
         }
         Stream.concat(rows.schema().warnings().stream(), rows.schema().unusedColumns()
-                .filter(_ -> rows.schema().unused().stream().anyMatch(RatingCell::isJudgement)).stream())
+                .filter(_ -> rows.schema().unused().stream().anyMatch(RatingNames::isJudgement)).stream())
                 .forEach(warning -> terminal.result(Notice.warning("data", warning).line()));
         showSkipped(rows, terminal);
         terminal.note("add --model DIR to see lengths, trained tokens and the effect of the other settings");
@@ -183,24 +160,36 @@ public final class DataCommand extends Command {
         return text.replaceFirst("(?s)^(.{100}).+", "$1…").replaceAll("[\\s\\p{Cc}]+", " ").strip();
     }
 
-    /** Demonstrations if the rows fit; otherwise the kind of labelled data that they resemble. */
+    /** The kind that {@code hone train} reads; otherwise the kind of labelled data that the rows resemble. */
     private static DataKind detected(TaskReader reader, DataSettings data, LabelledSettings labelled,
             Terminal terminal) {
         if (data.hasStreams()) { return DataKind.DEMONSTRATIONS; }
-        List<DataKind> demonstrations = reader.kinds(data.readOptions());
-        if (demonstrations.contains(DataKind.DEMONSTRATIONS) && labelled.columns().isEmpty()) {
-            List<DataKind> others = demonstrations.stream().filter(kind -> kind != DataKind.DEMONSTRATIONS).toList();
-            if (!others.isEmpty()) {
-                terminal.note("shown as demonstrations; the columns also fit " + others.stream()
-                        .map(kind -> kind.title() + " (--kind " + name(kind) + ")").collect(Collectors.joining(", ")));
-            }
+        boolean demonstrations = reader.kinds(data.readOptions()).contains(DataKind.DEMONSTRATIONS)
+                && labelled.columns().isEmpty();
+        Optional<Supervision> taught = reader.supervision(true)
+                .map(found -> found == Supervision.DEMONSTRATIONS && reader.hasBadReplies() ? Supervision.VERDICTS : found);
+        DataKind kind = TAUGHT.keySet().stream().filter(each -> taught.equals(Optional.ofNullable(TAUGHT.get(each))))
+                .findFirst().or(() -> reader.labelledKinds().stream().findFirst())
+                .orElse(DataKind.DEMONSTRATIONS); // the reader reports why
+        if (kind == DataKind.DEMONSTRATIONS) { return kind; }
+        if (demonstrations && isForSft(kind, data)) {
+            terminal.note("shown as demonstrations, because of the settings; the columns also fit " + kind.title()
+                    + " (--kind " + name(kind) + ")");
             return DataKind.DEMONSTRATIONS;
         }
-        List<DataKind> kinds = reader.labelledKinds();
-        if (kinds.isEmpty()) { return DataKind.DEMONSTRATIONS; } // the reader reports the problem
-        terminal.note("the rows look like " + kinds.getFirst().title()
-                + " and are shown as such (--kind " + name(kinds.getFirst()) + ")");
-        return kinds.getFirst();
+        terminal.note("the rows look like " + kind.title() + " and are shown as such (--kind " + name(kind) + ")"
+                + (demonstrations ? "; for the rows of hone sft, set --kind demonstrations" : ""));
+        return kind;
+    }
+
+    /** Whether a setting fits only demonstrations, such as packing. */
+    private static boolean isForSft(DataKind kind, DataSettings data) {
+        try {
+            LabelledSettings.defaults().requireFor(kind, data);
+            return kind == DataKind.PREFERENCES && !data.completionField().isEmpty();
+        } catch (ConfigException ofSft) {
+            return true;
+        }
     }
 
     private static String name(DataKind kind) { return kind.name().toLowerCase(Locale.ROOT); }

@@ -103,11 +103,34 @@ class DataCommandTest {
         assertThat(judged.err()).contains("label true", "expected both true and false");
         assertThat(data(file, "--kind", "safety").refusal())
                 .contains("judged answers, for which there are other methods");
-        Cli shown = data(file, "--chat_template", "chatml");
+        assertThat(data(file, "--chat_template", "chatml").refusal()).contains("--kind demonstrations");
+        Cli shown = data(file, "--chat_template", "chatml", "--packing");
         assertThat(shown.code()).isZero();
         assertThat(shown.err()).contains("shown as demonstrations", "--kind judged");
-        assertThat(shown.out()).contains("1 judgement read, 0 combined");
+        assertThat(Cli.run("data", file.toString()).out()).contains("1 judgement read, 0 combined");
         assertThat(data(file, "--pair_choice", "random").refusal()).contains("pair_choice");
+    }
+
+    @Test
+    void pairsAfterAConversationAreShownAsPairs() throws IOException {
+        Path file = rows("""
+                {"conversations": [{"from": "human", "value": "Sky?"}], "chosen": "Blue.", "rejected": "Green."}""");
+        assertThat(data(file, "--chat_template", "chatml").out()).contains("preference pair").doesNotContain("not use");
+    }
+
+    @Test
+    void aRatingIsShownWithExamplesAndASettingOverridesIt() throws IOException {
+        Path file = Files.writeString(folder.resolve("rows.csv"), "prompt,response,grade\nSky?,Blue.,1\nSea?,Pink.,5");
+        assertThat(Cli.run("data", file.toString()).out()).contains("from 1 (worst) to 5 (best)", "good: \"Pink.\"");
+        String[] meaning = {"grade is a score from 6 (worst) to 1 (best), and bad above 3.5",
+                "good: \"Blue.\" (1, line 2); bad: \"Pink.\" (5, line 3)"};
+        assertThat(data(file, "--rating_scale", "grade=6..1").out()).contains(meaning);
+        assertThat(Cli.run("rlhf", "--model", Cli.MODEL.toString(), "--preferences", file.toString(), "--rating_scale",
+                "grade=6..1", "--write_only", "--chat_template", "chatml", "--out", folder.resolve("run").toString()).err())
+                .contains(meaning);
+        assertThat(folder.resolve("run/data/preferred.jsonl")).content().contains("Blue.").doesNotContain("Pink.");
+        assertThat(data(file, "--rating_scale", "note=6..1").refusal()).contains("the ratings are in grade");
+        assertThat(data(file, "--rating_scale", "grade=6").refusal()).contains("rating_scale", "6..1");
     }
 
     @Test

@@ -12,6 +12,7 @@ import dev.hone.runtime.Recorder;
 import dev.hone.text.Message;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Dataset;
+import dev.hone.text.data.Feedback;
 import dev.hone.text.data.ReadOptions;
 import dev.hone.train.choice.TrainingChoice;
 import dev.hone.train.run.Launcher;
@@ -68,6 +69,26 @@ class FeedbackTest {
     }
 
     @Test
+    void aRunShowsItsRatingAndResumesWithItsStoredSchema() throws IOException {
+        Path table = Files.writeString(folder.resolve("rows.csv"),
+                "prompt,response,draft,is_spam\nSky?,Blue.,Sky.,false\nSea?,Buy!,Sea.,true");
+        Cli run = train("train", "run", table, "--columns", "label=is_spam", "--rating_scale", "is_spam=true..false");
+        assertThat(run.out() + run.err()).contains("true and 1 are bad");
+        Path moved = Files.move(table, folder.resolve("moved.csv"));
+        assertThat(train("train", "run", moved, "--resume").code()).isZero();
+
+        // Another detector would have stored another column and another direction.
+        Path stored = folder.resolve("run/checkpoint-1/run.json");
+        Files.writeString(stored, Files.readString(stored).replace("\"response\"", "\"draft\"")
+                .replaceAll("(\"descending\"\\s*:\\s*)true", "$1false"));
+        TrainingChoice resumed = Launcher.choose(List.of("--model", Cli.MODEL.toString(), "--chat_template", "chatml",
+                "--out", folder.resolve("run").toString(), "--data", moved.toString(), "--resume"), List.of(),
+                TrainingChoice.Site.local(1, _ -> {}));
+        assertThat(resumed.task().sample()).map(row -> row.answers().getFirst().text() + Feedback.value(row))
+                .containsExactly("Sky.0.0", "Sea.1.0");
+    }
+
+    @Test
     void badRepliesCountUnlessARowOrASettingIsForSft() throws IOException {
         Path feedback = folder.resolve("feedback");
         Path table = Files.writeString(folder.resolve("faq.csv"), "question,answer\nWhen?,Today.");
@@ -97,7 +118,8 @@ class FeedbackTest {
             recorder.correct(recorder.record(ModelVersion.of("m", Cli.MODEL), "Is it free?", "No idea."),
                     "From 50 euros.");
         }
-        assertThat(Cli.run("data", feedback.toString()).out()).contains("examples with", "holds out 12 rows");
+        assertThat(Cli.run("data", feedback.toString()).out()).contains("judged answer", "bad: \"Order 1 ");
+        assertThat(Cli.run("data", feedback.toString(), "--kind", "demonstrations").out()).contains("examples with", "holds out 12 rows");
 
         Cli rlhf = Cli.run("rlhf", "--model", Cli.MODEL.toString(), "--preferences", feedback.toString(), "--out",
                 folder.resolve("rlhf").toString(), "--chat_template", "chatml", "--write_only");

@@ -47,14 +47,15 @@ class ReleasedRunsTest {
             "chosen, capitals.jsonl, train --train_mode lora", "classes, tickets.csv, train",
             "pairs, capital-pairs.jsonl, train", "thumbs, capital-thumbs.jsonl, train",
             "rewarded, capitals.jsonl, train --num_generations 4 --max_completion_length 8 --reward regex(pattern=a)"})
-    void aRunOf0714b485EndsWithTheStoredWeights(String name, String data, String command) throws IOException {
+    void laterRunsEndWithTheStoredWeights(String name, String data, String command) throws IOException {
         resume("0714b485/" + name, data, command);
+        resume("f3661ea5/" + name, data, command);
     }
 
     private void resume(String name, String data, String command) throws IOException {
         Path stored = stored();
         Path run = stored.resolve(name);
-        Path out = folder.resolve("run");
+        Path out = folder.resolve(name.replace('/', '-'));
         try (Stream<Path> files = Files.walk(run)) {
             for (Path file : files.toList()) { Files.copy(file, out.resolve(run.relativize(file).toString())); }
         }
@@ -80,7 +81,7 @@ class ReleasedRunsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"681f359d/classes-finished", "0714b485/encoder-finished"})
+    @CsvSource({"681f359d/classes-finished", "0714b485/encoder-finished", "f3661ea5/encoder-finished"})
     void aClassifierGivesItsStoredScores(String name) throws IOException {
         Path stored = stored();
         Path run = stored.resolve(name);

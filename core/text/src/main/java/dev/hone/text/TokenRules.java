@@ -4,7 +4,8 @@ import module java.base;
 
 /**
  * A version of the rules by which Hone derives tokens from a model's files and from rows. A resumed run keeps the version
- * that it began with, so that a correction of these rules does not change its tokens.
+ * that it began with, so that a correction of these rules does not change its tokens. A better detection of columns
+ * or ratings needs no version, because a run stores the result.
  */
 public enum TokenRules {
     /** For runs whose checkpoints name no version. */

@@ -97,7 +97,7 @@ class FeedbackSourcesTest {
                 .map(lead -> Sample.labelled(Passage.user(lead.getKey().getFirst()),
                         Passage.assistant(lead.getKey().getLast()), Label.DESIRABLE, lead.getValue() > 0 ? 1 : 0))
                 .toList();
-        Feedback.Choice choice = Feedback.choose(majority);
+        Feedback.Choice choice = Feedback.choose(majority, Optional.empty());
         Path recorded = recorders(shuffled(all, random), random);
         for (Path source : List.of(table(all), recorded,
                 annotations(shuffled(all, random), "yes_no").resolve("labels.jsonl"))) {

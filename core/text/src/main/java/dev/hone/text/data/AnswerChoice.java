@@ -4,6 +4,7 @@ import module java.base;
 import dev.hone.config.io.RowList;
 import dev.hone.text.DataException;
 import dev.hone.text.TokenRules;
+import dev.hone.text.data.rating.Rating;
 
 /** Converts compared answers to the form that a method needs: pairs, rankings, or answers with labels. */
 public final class AnswerChoice {
@@ -15,12 +16,13 @@ public final class AnswerChoice {
     private final List<Sample> samples = new RowList<>();
     private final List<String> skipped = new ArrayList<>();
     private final boolean marksBad = TokenRules.current().usesAllJudgements();
-    /** Whether all scores are from one to five. */
-    private final boolean stars;
+    private final DoublePredicate isBad;
 
     private AnswerChoice(Dataset before) {
         this.before = before;
-        this.stars = hasStars(before.samples());
+        Optional<Rating> scale = before.schema().scale();
+        boolean stars = scale.isEmpty() && hasStars(before.samples()); // resumed runs know no other scale
+        this.isBad = scale.isPresent() ? scale.get()::isBad : score -> stars && score < GOOD_STARS;
     }
 
     /** Whether the scores of some rows are stars, of which fewer than {@link #GOOD_STARS} are bad. */
@@ -101,18 +103,20 @@ public final class AnswerChoice {
     private static boolean isScored(Sample sample, String wanted) {
         boolean scored = sample.answers().size() > 1 && !sample.numbers(Label.SCORE).isEmpty();
         if (!scored && sample.numbers(Label.PLACE).isEmpty()) { throw unfit(sample, wanted); }
-        return scored;
+        return sample.numbers(Label.PLACE).isEmpty();
     }
 
-    private static List<Double> places(Sample scored) {
-        List<Double> scores = scored.numbers(Label.SCORE);
+    private static List<Double> places(Sample scored) { return places(scored.numbers(Label.SCORE)); }
+
+    static List<Double> places(List<Double> scores) {
         List<Double> distinct = scores.stream().distinct().sorted(Comparator.reverseOrder()).toList();
         return scores.stream().map(score -> (double) distinct.indexOf(score)).toList();
     }
 
     private void pairsOfPlaces(Sample list) {
         List<Double> places = list.numbers(Label.PLACE);
-        if (places.size() == 2 && list.numbers(Label.SAFE).isEmpty() && places.get(0) < places.get(1)) {
+        if (places.size() == 2 && list.numbers(Label.SAFE).isEmpty() && list.numbers(Label.SCORE).isEmpty()
+                && places.get(0) < places.get(1)) {
             samples.add(list);
             return;
         }
@@ -166,7 +170,7 @@ public final class AnswerChoice {
         Sample pair = Sample.pair(list.prompt(), list.answers().get(chosen), list.answers().get(rejected), margin,
                 Optional.empty());
         boolean bad = isUnsafe(list, chosen)
-                || !list.numbers(Label.SCORE).isEmpty() && stars && list.numbers(Label.SCORE).get(chosen) < GOOD_STARS;
+                || !list.numbers(Label.SCORE).isEmpty() && isBad.test(list.numbers(Label.SCORE).get(chosen));
         add(list, bad && marksBad ? notImitated(pair) : pair);
     }
 

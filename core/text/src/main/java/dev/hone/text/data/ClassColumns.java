@@ -8,10 +8,11 @@ import dev.hone.text.TokenRules;
 import dev.hone.text.data.file.BadRowException;
 import dev.hone.text.data.file.DataFiles;
 import dev.hone.text.data.file.JsonText;
-import dev.hone.text.data.file.RatingCell;
 import dev.hone.text.data.file.Row;
 import dev.hone.text.data.file.RowReader;
 import dev.hone.text.data.file.ToolExports;
+import dev.hone.text.data.rating.BinaryLabel;
+import dev.hone.text.data.rating.RatingNames;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -107,7 +108,7 @@ public record ClassColumns(String first, String text, String label, boolean seve
             if (text.isEmpty() || columns.named(ToolExports.ANNOTATION).isEmpty()) { return Optional.empty(); }
             List<String> rest = others(text.get(), "annotator", "created_at", "updated_at", "lead_time");
             return rest.stream().findFirst().filter(column -> rest.size() == 1 && hasNames(column)
-                    && !isOfDialogue(column) && !RatingCell.isJudgement(column)
+                    && !isOfDialogue(column) && !RatingNames.isJudgement(column)
                     && columns.values(column).distinct().count() < columns.values(column).count());
         }
 

@@ -7,6 +7,7 @@ import dev.hone.text.DataException;
 import dev.hone.text.TokenRules;
 import dev.hone.text.data.file.BadRowException;
 import dev.hone.text.data.file.JsonText;
+import dev.hone.text.data.rating.BinaryLabel;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.StringNode;
 

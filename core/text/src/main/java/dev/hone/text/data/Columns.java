@@ -1,10 +1,11 @@
 package dev.hone.text.data;
 
 import module java.base;
+import dev.hone.config.Internal;
 import dev.hone.text.DataException;
 import dev.hone.text.data.file.JsonText;
-import dev.hone.text.data.file.RatingCell;
 import dev.hone.text.data.file.Row;
+import dev.hone.text.data.rating.RatingNames;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -22,6 +23,8 @@ public record Columns(Map<String, String> demonstrations, Map<String, String> pa
             "margin", "reference", "completion", "label", "answers", "scores", "ranks", "best", "score", "prefix",
             "steps", "labels", "first", "second", "better", "safer", "first_better", "first_safer", "first_safe",
             "second_safe");
+    /** Precedes the name of a column in the key of its scale, which is kept among the parts. */
+    private static final String SCALE = "scale of ";
 
     /**
      * Columns of demonstrations; an empty name means that the column is detected. The shape follows from the names that
@@ -56,9 +59,30 @@ public record Columns(Map<String, String> demonstrations, Map<String, String> pa
 
     public Columns withSystem(String column) { return new Columns(demonstrations, parts, column); }
 
+    /** Adds the values of the setting {@code rating_scale}, by column. */
+    @Internal
+    public Columns withScales(Map<String, String> scales) {
+        Map<String, String> all = new TreeMap<>(parts);
+        scales.forEach((column, scale) -> all.put(SCALE + column, scale));
+        return new Columns(demonstrations, all, system);
+    }
+
+    Map<String, String> scales() {
+        return parts.entrySet().stream().filter(part -> part.getKey().startsWith(SCALE))
+                .collect(Collectors.toMap(part -> part.getKey().substring(SCALE.length()), Map.Entry::getValue));
+    }
+
+    /** The parts without the scales. */
+    @Internal
+    public Map<String, String> roles() {
+        Map<String, String> roles = new LinkedHashMap<>(parts);
+        roles.keySet().removeIf(part -> part.startsWith(SCALE));
+        return roles;
+    }
+
     /** All names that the user has given. */
     Set<String> names() {
-        return Stream.of(demonstrations.values(), parts.values(), List.of(system)).flatMap(Collection::stream)
+        return Stream.of(demonstrations.values(), roles().values(), List.of(system)).flatMap(Collection::stream)
                 .flatMap(name -> Stream.concat(Stream.of(name), Arrays.stream(name.split("\\+")).map(String::strip)))
                 .filter(name -> !name.isEmpty()).collect(Collectors.toCollection(TreeSet::new));
     }
@@ -66,7 +90,7 @@ public record Columns(Map<String, String> demonstrations, Map<String, String> pa
     /** Adds the named judgements to a row that lacks them, because the first rated row of a log can come late. */
     void expectRatings(Row row) {
         Stream.of("label", "score", "ranks").flatMap(part -> Stream.ofNullable(parts.get(part)))
-                .filter(name -> RatingCell.isJudgement(name) && !name.contains(".") && !row.fields().has(name))
+                .filter(name -> RatingNames.isJudgement(name) && !name.contains(".") && !row.fields().has(name))
                 .forEach(row.fields()::putNull);
     }
 

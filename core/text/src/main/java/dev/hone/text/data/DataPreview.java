@@ -38,7 +38,7 @@ public record DataPreview(List<String> columns, List<List<String>> rows, String 
         Map<String, Map<String, String>> roles = new LinkedHashMap<>();
         roles.put(ANSWERS, inOrder(texts, "prompt", "completion"));
         roles.put(CLASSES, inOrder(texts, "completion", "label"));
-        roles.put(PAIRS, inOrder(texts, "prompt", "chosen", "rejected"));
+        roles.put(PAIRS, inOrder(TwoAnswers.guessPair(texts), "prompt", "chosen", "rejected"));
         roles.put(TEXTS, inOrder(texts, "text"));
         roles.put(PROMPTS, inOrder(texts, "prompt"));
 

@@ -10,6 +10,10 @@ import dev.hone.text.data.file.JsonText;
 import dev.hone.text.data.file.RatingCell;
 import dev.hone.text.data.file.Row;
 import dev.hone.text.data.file.RowReader;
+import dev.hone.text.data.file.StoredSchemas;
+import dev.hone.text.data.rating.Rating;
+import dev.hone.text.data.rating.RatingNames;
+import dev.hone.text.data.rating.Ratings;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
@@ -37,7 +41,29 @@ final class DatasetReader {
         ANY_KIND
     }
 
+    /** What a run stores about a file. */
+    record Stored(Shape shape, Map<String, String> columns, List<String> prompt, List<String> unused,
+            DialogueFormat dialogues, List<Schema.Note> notes, List<Rating> ratings) {
+        static Stored of(Schema schema, List<Rating> ratings) {
+            return new Stored(schema.shape(), schema.fields(), schema.prompt(), schema.unused(), schema.dialogues(),
+                    schema.notes().stream().sorted().toList(), ratings);
+        }
+
+        Schema schema() {
+            return new Schema(shape, columns, unused, dialogues, List.of(), prompt, Set.copyOf(notes), List.of());
+        }
+    }
+
     private final ReadOptions options;
+    private final Mode mode;
+    private final boolean resolves = TokenRules.current().resolvesRatings();
+    private final Ratings ratings;
+    private final StoredSchemas stored = RowCache.schemas();
+    /** The schemas to store, by their keys. */
+    private final Map<String, Schema> used = new HashMap<>();
+    private List<Path> files = List.of();
+    /** The scores of the answers that demonstrations take from lists. */
+    private final DoubleStream.Builder imitated = DoubleStream.builder();
     private final ImageColumns images;
     private final boolean anyKind;
     /** Whether the judgements of a table are combined. */
@@ -83,10 +109,17 @@ final class DatasetReader {
         this.named = new TreeSet<>(options.columns().names());
         named.addAll(options.images().columns());
         this.samples = new KeptSamples(options.characters());
+        this.mode = mode;
+        this.ratings = new Ratings(switch (mode) {
+            case ANY_KIND -> Ratings.Use.DISPLAY;
+            case EACH -> Ratings.Use.TARGETS;
+            case COMBINED, UNPAIRED ->
+                options.kind() == DataKind.DEMONSTRATIONS ? Ratings.Use.DEMONSTRATIONS : Ratings.Use.JUDGEMENTS;
+        }, options.columns().scales(), named);
     }
 
     Dataset read(List<String> inputs) {
-        List<Path> files = DataFiles.find(inputs);
+        files = DataFiles.find(inputs);
         for (Path file : files) {
             schema = null;
             mixed = null;
@@ -103,7 +136,15 @@ final class DatasetReader {
                     ? " has only unusable rows; the first: " + examples.getFirst()
                     : " has no rows: expected at least one row" + DataFiles.adviceForNoRows(inputs)));
         }
-        feedback.emit(samples::add);
+        List<Rating> meanings = ratings.resolved();
+        if (ratings.needConversion()) { // the scales are known only now
+            DatasetReader again = new DatasetReader(options, mode);
+            again.ratings.adopt(meanings);
+            return again.read(inputs);
+        }
+        used.forEach((key, each) -> stored.put(key, Stored.of(each, meanings)));
+        feedback.emit(Rating.ofScores(meanings), samples::add);
+        Rating.ofScores(meanings).ifPresent(this::warnOfBadDemonstrations);
         if (samples.all().isEmpty() && !feedback.isEmpty()) {
             throw new DataException(files + " gives no " + options.kind().title() + ": " + feedback.advice());
         }
@@ -114,13 +155,22 @@ final class DatasetReader {
         if (samples.all().isEmpty()) {
             throw new DataException(examples.isEmpty()
                     ? "no row of " + files + " has the required data, " + options.kind().title()
+                            + first.column("tree").map(_ -> ": no message has two replies with a rank").orElse("")
                     : "none of the " + skipped + " rows can be used; the first: " + examples.getFirst());
         }
         List<String> others = schemas.entrySet().stream().skip(1)
                 .map(entry -> Path.of(entry.getValue()).getFileName() + " as " + entry.getKey()).toList();
         samples.warning().ifPresent(warnings::add);
-        return new Dataset(samples.all(), images.describe(withFeedback(first.withOtherFiles(others))),
-                new Dataset.Skipped(skipped, examples));
+        Schema described = withFeedback(first.withOtherFiles(others)).withRatings(meanings, ratings.describe());
+        return new Dataset(samples.all(), images.describe(described), new Dataset.Skipped(skipped, examples));
+    }
+
+    private void warnOfBadDemonstrations(Rating scale) {
+        long bad = imitated.build().filter(scale::isBad).count();
+        if (bad > 0) {
+            warnings.add("in " + Feedback.counted(bad, "row") + ", even the best answer is bad, but SFT imitates it. To"
+                    + " leave such answers out, use hone train, or --preferences of hone rlhf");
+        }
     }
 
     private RowReader open(Path file) {
@@ -196,7 +246,7 @@ final class DatasetReader {
         seen.add(row);
         Schema wider;
         try {
-            wider = detect(seen);
+            wider = resolve(seen);
         } catch (DataException e) {
             return known; // the row lacks a column; its reader reports that
         }
@@ -219,22 +269,35 @@ final class DatasetReader {
      * missing data.
      */
     private Schema detected() {
-        DialogueFormat format = options.dialogueFormat();
         Schema known;
         try {
-            known = detect(seen).using(options.fields());
+            known = resolve(seen).using(options.fields());
         } catch (DataException e) {
             if (first == null) { throw e; }
             return first;
         }
-        if (format == DialogueFormat.AUTO) {
+        if (options.dialogueFormat() == DialogueFormat.AUTO) {
             DialogueFormat.warning(seen, known.texts()).ifPresent(warnings::add);
-            format = DialogueFormat.in(seen, known.texts());
         }
-        known = known.withDialogues(format);
         schemas.putIfAbsent(known.parts(), seen.getFirst().origin().file().toString());
         first = first == null ? known : first;
         return known;
+    }
+
+    /** The schema that a resumed run has stored for these rows, or else the detected one. */
+    private Schema resolve(List<Row> rows) {
+        Columns given = options.columns();
+        String key = StoredSchemas.key(rows, List.of(options.kind(), mode, options.dialogueFormat(), files.size(),
+                new TreeMap<>(given.demonstrations()), new TreeMap<>(given.parts()), given.system()).toString());
+        Optional<Stored> earlier = stored.find(key, Stored.class);
+        earlier.ifPresent(entry -> ratings.adopt(entry.ratings()));
+        Schema found = earlier.map(Stored::schema).orElseGet(() -> {
+            Schema detected = detect(rows);
+            DialogueFormat format = options.dialogueFormat();
+            return detected.withDialogues(format == DialogueFormat.AUTO ? DialogueFormat.in(rows, detected.texts()) : format);
+        });
+        if (resolves) { used.put(key, found); }
+        return found;
     }
 
     private Schema detect(List<Row> rows) {
@@ -254,7 +317,7 @@ final class DatasetReader {
             Schema rowSchema = anyKind && !hasParts(row, known) ? alone(row, known) : schemaOf(row, known);
             if (interprets && rowSchema.shape().demonstrates()) { findJudgements(row, rowSchema); }
             if (addCorrection(row, rowSchema) || isFeedback(rowSchema) && isUnrated(row, rowSchema)) { return; }
-            RowImages.read(row, rowSchema, images, tagged -> samples(tagged, rowSchema))
+            RowImages.read(row, rowSchema, images, tagged -> samples(reader(tagged, rowSchema)))
                     .forEach(sample -> add(sample, row, rowSchema));
         } catch (BadRowException e) {
             skip(e, options.skipBadRows() || found);
@@ -266,7 +329,8 @@ final class DatasetReader {
         JsonNode text = known.column(Schema.CORRECTION).map(row.fields()::path).orElse(null);
         if (text == null || !text.isString() || RatingCell.isMissing(text)) { return false; }
         Row rated = new Row(row.fields().deepCopy().put(known.rating().orElseThrow(), 1), row.origin());
-        Sample reply = RowImages.read(rated, known, images, tagged -> samples(tagged, known)).getFirst();
+        Sample reply = RowImages.read(rated, known, images,
+                tagged -> samples(new SampleReader(tagged, known, Optional.empty()))).getFirst();
         if (reply.answers().getFirst().text().strip().equals(text.stringValue().strip())) { return false; }
         feedback.addThumb(reply, 0, Set.of());
         feedback.addThumb(reply.withAnswers(List.of(Passage.assistant(text.stringValue()))), 1, Set.of());
@@ -287,7 +351,7 @@ final class DatasetReader {
 
     private void findJudgement(String outer, String name, JsonNode cell) {
         if (judging.size() > MOST_COLUMNS) { judging.clear(); }
-        if (judging.computeIfAbsent(name, RatingCell::isJudgement) && !options.fields().contains(name)
+        if (judging.computeIfAbsent(name, RatingNames::isJudgement) && !options.fields().contains(name)
                 && !RatingCell.isMissing(cell)) {
             judgements.add(outer + name);
         }
@@ -321,18 +385,27 @@ final class DatasetReader {
         } else if (!isFeedback(known)) {
             if (options.kind() != DataKind.DEMONSTRATIONS) {
                 samples.add(sample);
-            } else if (!harmful) { samples.add(sample.best()); }
+            } else if (!harmful) {
+                sample.numbers(Label.SCORE).stream().max(Double::compare).ifPresent(imitated::add);
+                samples.add(sample.best());
+            }
         } else if (known.shape() == Shape.COMPARED) {
             feedback.addVote(sample);
         } else {
-            feedback.addRated(sample, known.isUnsafe(row, 0) ? Set.of(Feedback.Mark.UNSAFE) : Set.of());
+            boolean marked = reader(row, known).isUnsafe(0, sample.answers().getFirst());
+            feedback.addRated(sample, marked ? Set.of(Feedback.Mark.UNSAFE) : Set.of());
         }
     }
 
-    private List<Sample> samples(Row row, Schema rowSchema) {
-        boolean prompts = rowSchema.shape() == Shape.PROMPT;
+    private SampleReader reader(Row row, Schema known) {
+        return new SampleReader(row, known, Optional.of(ratings).filter(_ -> resolves));
+    }
+
+    private List<Sample> samples(SampleReader reader) {
+        Row row = reader.row;
+        boolean prompts = reader.schema.shape() == Shape.PROMPT;
         Map<String, String> fields = row.typedTexts(anyKind ? row.fields().propertyNames() : options.fields());
-        return SampleReader.read(row, rowSchema).stream().map(read -> {
+        return reader.read().stream().map(read -> {
             Sample sample = prompts && !anyKind ? read : read.at(row.origin(), fields);
             return anyKind && prompts ? sample.withAnswers(unordered(row)) : sample;
         }).toList();
@@ -379,7 +452,7 @@ final class DatasetReader {
                     .map(each -> new Row(each.fields().deepCopy().removeIf(DatasetReader::isEmpty), each.origin()))
                     .toList();
             try {
-                mixed = detect(others).withDialogues(known.dialogues());
+                mixed = resolve(others).withDialogues(known.dialogues());
             } catch (DataException e) {
                 return known; // the reader reports the missing column
             }

@@ -1,12 +1,15 @@
 package dev.hone.text.data;
 
 import module java.base;
-import dev.hone.text.TokenRules;
 import dev.hone.config.io.RowList;
 import dev.hone.text.DataException;
 import dev.hone.text.Message;
+import dev.hone.text.TokenRules;
+import dev.hone.text.data.file.ColumnNames;
 import dev.hone.text.data.file.JsonText;
-import dev.hone.text.data.file.RatingCell;
+import dev.hone.text.data.rating.Range;
+import dev.hone.text.data.rating.Rating;
+import dev.hone.text.data.rating.RatingNames;
 import tools.jackson.databind.SerializationFeature;
 
 /**
@@ -65,6 +68,8 @@ public final class Feedback {
     private final List<Sample> answers = new RowList<>();
     private final Map<UUID, Tally> tallies = new LinkedHashMap<>();
     private final DoubleSummaryStatistics scores = new DoubleSummaryStatistics();
+    /** The meaning of the scores; empty in a resumed run of an earlier version. */
+    private Optional<Rating> meaning = Optional.empty();
 
     /**
      * @param kind of the rows to make
@@ -103,13 +108,17 @@ public final class Feedback {
         tally.marks.addAll(marks);
     }
 
-    /** Whether there are scores, and all are below 0. */
-    boolean hasOnlyNegativeScores() { return scores.getCount() > 0 && scores.getMax() < 0; }
+    /** Whether there are scores without a scale, and all are below 0. */
+    boolean hasOnlyNegativeScores() {
+        return scores.getCount() > 0 && scores.getMax() < 0
+                && meaning.map(rating -> rating.source() == Rating.Source.MEAN && !rating.descending()).orElse(true);
+    }
 
     boolean isEmpty() { return tallies.isEmpty(); }
 
     /** Passes on the rows, after all judgements have been added. */
-    void emit(Consumer<Sample> rows) {
+    void emit(Optional<Rating> scale, Consumer<Sample> rows) {
+        meaning = scale;
         List<Sample> singles = new RowList<>();
         List<Tally> ofSingles = new ArrayList<>();
         Iterator<Sample> firsts = answers.iterator();
@@ -127,7 +136,7 @@ public final class Feedback {
         for (List<Integer> group : byPrompt(singles)) {
             int best = extreme(singles, group, 1).getFirst();
             boolean bad = TokenRules.current().usesAllJudgements()
-                    && value(singles.get(best)) < middle(ofSingles.get(best));
+                    && isBad(singles.get(best), isBad(meaning, scores));
             pairs(singles, group, place -> ofSingles.get(place).used = true)
                     .forEach(pair -> rows.accept(bad ? AnswerChoice.notImitated(pair) : pair));
         }
@@ -161,7 +170,9 @@ public final class Feedback {
     /** An unsafe answer gets a rating that is bad, and no higher than any other. */
     private double rating(Tally tally) {
         if (!tally.marks.contains(Mark.UNSAFE)) { return tally.mean(); }
-        return tally.scale == Scale.SCORE ? Math.min(scores.getMin(), range(scores).map(Range::low).orElse(0.0)) : 0;
+        if (tally.scale != Scale.SCORE) { return 0; }
+        return Math.min(scores.getMin(),
+                meaning.map(Rating::worstScore).or(() -> Range.usual(scores).map(Range::low)).orElse(0.0));
     }
 
     private static Sample with(Sample row, Map<Label, List<Double>> numbers) {
@@ -212,22 +223,43 @@ public final class Feedback {
 
     private long count(Predicate<Tally> condition) { return tallies.values().stream().filter(condition).count(); }
 
-    private double middle(Tally tally) { return tally.scale == Scale.SCORE ? middle(scores) : NEUTRAL; }
-
-    /** The score below which an answer is bad. The mean of equal numbers can be rounded up. */
-    public static double middle(DoubleSummaryStatistics scores) {
-        return range(scores).map(range -> (range.low + range.high) / 2)
-                .orElse(Math.min(scores.getAverage(), scores.getMax()));
+    private double middle(Tally tally) {
+        return tally.scale == Scale.SCORE ? meaning.map(Rating::middleScore).orElseGet(() -> middle(scores)) : NEUTRAL;
     }
 
-    private record Range(double low, double high) {}
+    /** For scores without a {@link Rating}. The mean of equal numbers can be rounded up. */
+    private static double middle(DoubleSummaryStatistics scores) {
+        return Range.usual(scores).map(Range::middle).orElse(Math.min(scores.getAverage(), scores.getMax()));
+    }
 
-    /** The first usual scale that has all scores. Scores that are all negative, such as negated ranks, have no scale. */
-    private static Optional<Range> range(DoubleSummaryStatistics scores) {
-        return Stream.of(new Range(1, 5), new Range(0, 1), new Range(0, 4), new Range(0, 5), new Range(0, 10),
-                new Range(0, 100), new Range(-5, 5))
-                .filter(range -> scores.getMax() >= 0 && range.low <= scores.getMin() && scores.getMax() <= range.high)
-                .findFirst();
+    /** Tells whether a score is bad. A resumed run of an earlier version has no scale, and guesses it from the scores. */
+    public static DoublePredicate isBad(Optional<Rating> scale, DoubleSummaryStatistics scores) {
+        if (scale.isPresent()) { return scale.get()::isBad; }
+        double middle = middle(scores);
+        return score -> score < middle;
+    }
+
+    private static boolean isBad(Sample answer, DoublePredicate badScore) {
+        return isThumb(answer) ? value(answer) < NEUTRAL : badScore.test(value(answer));
+    }
+
+    /** Each rated answer once with its mean rating, whether it comes from lists or from rows of its own. */
+    public static List<Sample> averaged(List<Sample> rows, Rating scale) {
+        Feedback all = new Feedback(DataKind.GRADED, false);
+        for (Sample row : rows) {
+            if (row.answers().size() == 1 && isThumb(row)) { all.addRated(row, Set.of()); }
+            List<Double> scores = row.numbers(Label.SCORE);
+            for (int i = 0; i < scores.size(); i++) {
+                all.addRated(with(row.withAnswers(List.of(row.answers().get(i))), Map.of(Label.SCORE, List.of(scores.get(i)))),
+                        AnswerChoice.isUnsafe(row, i) ? Set.of(Mark.UNSAFE) : Set.of());
+            }
+        }
+        List<Sample> answers = new RowList<>();
+        boolean thumbs = scale.binary() && scale.kind() != Rating.Kind.VOTES;
+        all.emit(Optional.of(scale), answer -> answers.add(thumbs
+                ? with(answer, Map.of(Label.DESIRABLE, List.of(isBad(answer, scale::isBad) ? 0.0 : 1.0)))
+                : answer));
+        return answers;
     }
 
     /**
@@ -241,8 +273,8 @@ public final class Feedback {
     public record Choice(List<Sample> pairs, List<Sample> preferred, BitSet unpaired, BitSet unused, BitSet bad) {}
 
     /** @param rated answers with a label or a score, as {@link Dataset#read} has combined them */
-    public static Choice choose(List<Sample> rated) {
-        double middle = middle(
+    public static Choice choose(List<Sample> rated, Optional<Rating> scale) {
+        DoublePredicate badScore = isBad(scale,
                 rated.stream().filter(row -> !isThumb(row)).mapToDouble(Feedback::value).summaryStatistics());
         List<Sample> pairs = new RowList<>();
         List<Sample> preferred = new RowList<>();
@@ -252,7 +284,7 @@ public final class Feedback {
         unused.set(0, rated.size());
         for (List<Integer> group : byPrompt(rated)) {
             if (!pairs.addAll(pairs(rated, group, unused::clear))) { group.forEach(unpaired::set); }
-            group.forEach(i -> bad.set(i, value(rated.get(i)) < (isThumb(rated.get(i)) ? NEUTRAL : middle)));
+            group.forEach(i -> bad.set(i, isBad(rated.get(i), badScore)));
             for (int place : extreme(rated, group, 1)) {
                 if (bad.get(place)) { continue; }
                 unused.clear(place);
@@ -333,7 +365,7 @@ public final class Feedback {
      * @throws DataException if an unused column seems to judge the answers
      */
     public static void requireUnjudged(List<String> files, Schema schema) {
-        Optional<String> column = schema.unused().stream().filter(RatingCell::isJudgement).findFirst();
+        Optional<String> column = schema.unused().stream().filter(RatingNames::isJudgement).findFirst();
         if (column.isEmpty() || schema.shape() == Shape.TEXT) { return; }
         throw new DataException(String.join(", ", files) + ": "
                 + unclear(column.get()) + ". To train on all answers, also on bad ones, use hone sft");
@@ -347,28 +379,28 @@ public final class Feedback {
     public static void requireGood(List<String> files, Dataset scored) {
         if (scored.schema().feedback().isEmpty()) { return; }
         DoubleSummaryStatistics scores = scored.samples().stream().mapToDouble(Feedback::value).summaryStatistics();
-        if (scores.getMax() < middle(scores)) {
-            throw new DataException(
-                    String.format(Locale.ROOT, "%s: all scores are below %s, the middle of their scale. %s",
-                            String.join(", ", files), middle(scores), ONLY_BAD)
-                            + ". To learn from the differences, use hone ilql");
+        Optional<Rating> scale = scored.schema().scale();
+        if (isBad(scale, scores).test(scores.getMax())) {
+            throw new DataException(String.join(", ", files) + ": all answers are bad"
+                    + scale.map(rating -> ", because " + rating.describe()).orElse("") + ". " + ONLY_BAD
+                    + ". To learn from the differences, use hone ilql");
         }
     }
 
     /** Names the flags that give a column its meaning. */
     static String unclear(String column) {
-        if (RatingCell.isCorrection(column)) {
+        if (RatingNames.isCorrection(column)) {
             return String.format(Locale.ROOT, "the column %s seems to correct the answers, but no column rates them."
                     + " Add a column rating with good or bad for the rows without a correction", column);
         }
-        if (RatingCell.marksFaults(column)) {
+        if (RatingNames.marksFaults(column)) {
             return String.format(Locale.ROOT,
-                    "the column %s seems to mark bad answers. If true means bad and false means"
-                            + " good, set --columns label=%s",
-                    column, SchemaDetector.forShell(column));
+                    "the column %s seems to mark answers as good or bad. If true means bad, set --columns label=%2$s"
+                            + " --rating_scale %2$s=true..false; if it means good, write false..true",
+                    column, ColumnNames.forShell(column));
         }
         return String.format(Locale.ROOT, "the column %s seems to judge the answers, but its meaning is unclear. Set"
                 + " --columns label=%2$s for good and bad, score=%2$s if a higher number is better, or ranks=%2$s if a"
-                + " lower one is", column, SchemaDetector.forShell(column));
+                + " lower one is", column, ColumnNames.forShell(column));
     }
 }

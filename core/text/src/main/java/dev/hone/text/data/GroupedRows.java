@@ -27,6 +27,8 @@ final class GroupedRows {
     private final RowReader rows;
     private final boolean converts = TokenRules.current().interpretsLabels();
     private final boolean renames = TokenRules.current().findsAllJudgements();
+    /** Whether a message keeps the replies that it contains. */
+    private final boolean nests = TokenRules.current().resolvesRatings();
     /** The further rows of an exported one. */
     private final Deque<Row> converted = new ArrayDeque<>();
     /** The columns of the last row, and the new names of a turn's columns. */
@@ -102,10 +104,10 @@ final class GroupedRows {
 
     private Row tree(Row first) {
         Map<String, ObjectNode> messages = new HashMap<>();
-        ObjectNode root = message(first);
-        messages.put(root.path("message_id").asString(""), root);
+        ObjectNode root = message(first.fields());
+        index(root, messages);
         for (Optional<Row> row = rows.next(); row.isPresent(); row = rows.next()) {
-            ObjectNode message = message(row.get());
+            ObjectNode message = message(row.get().fields());
             if (!isMessage(row.get()) || !message.hasNonNull("parent_id")) {
                 next = row.get();
                 break;
@@ -116,8 +118,9 @@ final class GroupedRows {
                         + ", which is not an earlier message of the same tree: expected all messages of a tree in"
                         + " successive rows, each before its replies");
             }
+            if (nests && messages.containsKey(message.path("message_id").asString(""))) { continue; }
             ((ArrayNode) parent.path("replies")).add(message);
-            messages.put(message.path("message_id").asString(""), message);
+            index(message, messages);
         }
         ObjectNode tree = JsonText.MAPPER.createObjectNode();
         tree.set("message_tree_id", root.path("message_id"));
@@ -125,12 +128,20 @@ final class GroupedRows {
         return new Row(tree, first.origin());
     }
 
+    private static void index(ObjectNode message, Map<String, ObjectNode> messages) {
+        messages.put(message.path("message_id").asString(""), message);
+        message.path("replies").forEach(reply -> index((ObjectNode) reply, messages));
+    }
+
     private static boolean isMessage(Row row) { return COLUMNS.stream().allMatch(row.fields()::has); }
 
     /** A message with a list for its replies, and with labels in the format of trees. */
-    private static ObjectNode message(Row row) {
-        ObjectNode message = row.fields().deepCopy();
-        message.set("replies", JsonText.MAPPER.createArrayNode());
+    private ObjectNode message(ObjectNode fields) {
+        ObjectNode message = JsonText.MAPPER.createObjectNode().setAll(fields);
+        ArrayNode replies = message.putArray("replies");
+        for (JsonNode reply : fields.path("replies")) {
+            if (nests && reply instanceof ObjectNode nested) { replies.add(message(nested)); }
+        }
         JsonNode names = message.path("labels").path("name");
         if (names.isArray()) {
             ObjectNode labels = JsonText.MAPPER.createObjectNode();

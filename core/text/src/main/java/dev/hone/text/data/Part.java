@@ -69,9 +69,7 @@ enum Part {
     }
 
     /** Normalises the name of a column for comparisons. */
-    static String normal(String column) {
-        return column.strip().toLowerCase(Locale.ROOT).replaceAll("[\\s-]+", "_");
-    }
+    static String normal(String column) { return ColumnNames.normal(column); }
 
     /** The normalised name of a column, translated if it is a usual name in another language. */
     static String english(String column) { return ColumnNames.english(normal(column)); }

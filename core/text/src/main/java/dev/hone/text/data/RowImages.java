@@ -133,8 +133,12 @@ public final class RowImages {
             boolean afterText = false;
             for (JsonNode part : inner) {
                 if (!isPart(part)) {
-                    if (!part.path("text").isString()) { throw row.unexpected(field, part, "text and images"); }
-                    text.append(afterText ? "\n" : "").append(part.path("text").stringValue());
+                    boolean asValue = !part.has("text") && part.path("type").asString("").equals("text");
+                    JsonNode words = part.path(asValue ? "value" : "text");
+                    if (!words.isString()) { throw row.unexpected(field, part, "text and images"); }
+                    text.append(afterText ? "\n" : "").append(words.stringValue());
+                } else if (part.path("value").isString()) {
+                    text.append(open(part.path("value"), field).tag());
                 } else if (ImageColumns.isEmpty(part)) {
                     withoutSource.add(field);
                     text.append(MARKER);

@@ -8,25 +8,41 @@ import dev.hone.text.TokenRules;
 import dev.hone.text.data.file.JsonText;
 import dev.hone.text.data.file.RatingCell;
 import dev.hone.text.data.file.Row;
+import dev.hone.text.data.rating.BinaryLabel;
+import dev.hone.text.data.rating.Rating;
+import dev.hone.text.data.rating.RatingColumn;
+import dev.hone.text.data.rating.RatingColumn.Cell;
+import dev.hone.text.data.rating.Ratings;
 import dev.hone.text.template.TemplateVariables;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.BooleanNode;
 import tools.jackson.databind.node.DoubleNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Creates the samples of a row according to a schema. */
 public final class SampleReader extends PassageReader {
     private final boolean interprets = TokenRules.current().interpretsLabels();
+    /** Empty for resumed runs of earlier versions, whose schema has the directions. */
+    private final Optional<Ratings> ratings;
 
-    private SampleReader(Row row, Schema schema) { super(row, schema); }
+    SampleReader(Row row, Schema schema, Optional<Ratings> ratings) {
+        super(row, schema);
+        this.ratings = ratings;
+    }
 
     /**
      * The samples of a row: usually one, but one for each instance of an instruction and for each ranked message of a
      * tree.
      */
     public static List<Sample> read(Row row, Schema schema) {
+        boolean noted = schema.notes().contains(Schema.Note.FAULTS) || schema.notes().contains(Schema.Note.HARM);
+        return new SampleReader(row, schema, Optional.of(new Ratings(Ratings.Use.TARGETS, Map.of(), schema.texts()))
+                .filter(_ -> TokenRules.current().resolvesRatings() && !noted)).read();
+    }
+
+    List<Sample> read() {
         Map<String, Object> variables = variables(row);
-        return new SampleReader(row, schema).samples().stream()
-                .map(sample -> with(variables, sample).at(row.origin())).toList();
+        return samples().stream().map(sample -> with(variables, sample).at(row.origin())).toList();
     }
 
     /** The row's variables of the chat template: an object, or its JSON text in a cell. */
@@ -64,7 +80,7 @@ public final class SampleReader extends PassageReader {
             case INSTRUCTION -> instructions();
             case PREFERENCE ->
                 List.of(withSafety(new PairReader(row, schema, column("chosen"), column("rejected")).read(), 0));
-            case JUDGED -> List.of(labelled(Label.DESIRABLE, truth("label")));
+            case JUDGED -> List.of(labelled(Label.DESIRABLE, answer -> truth("label", cell("label", answer))));
             case RANKED -> schema.column("tree").isPresent() ? tree() : List.of(ranked());
             case SCORED -> List.of(scored());
             case COMPARED -> List.of(compared());
@@ -150,39 +166,100 @@ public final class SampleReader extends PassageReader {
         Passage prompt = answers.stream().anyMatch(Passage.Plain.class::isInstance)
                 ? new Passage.Plain("")
                 : prefix.isEmpty() ? prompt() : withSystem(turns(prefix.get(), Message::user));
-        return new Sample(prompt, answers, Map.of(Label.PLACE, places(answers.size())));
+        // A column that the user names as ranks can have grades, of which even the best in a list is bad.
+        boolean graded = schema.column("ranks").flatMap(name -> ratings.filter(
+                all -> all.use() == Ratings.Use.JUDGEMENTS && all.isNamed(name) || all.setting(name).isPresent()))
+                .isPresent();
+        if (!graded) { return new Sample(prompt, answers, Map.of(Label.PLACE, places(answers))); }
+        List<Double> scores = cells("ranks", answers).map(cell -> score("ranks", cell)).toList();
+        return new Sample(prompt, answers, Map.of(Label.PLACE, AnswerChoice.places(scores), Label.SCORE, scores));
     }
 
     /** Ranks from 0; without explicit ranks the order of the answers counts. */
-    private List<Double> places(int answers) {
+    private List<Double> places(List<Passage> list) {
+        int answers = list.size();
         if (schema.column("best").isPresent()) {
             String field = column("best");
-            int best = (int) row.number(row.required(field), field);
+            int best = ListOrder.place(row.required(field), row.list(column("answers")));
             if (best < 0 || best >= answers) {
-                throw row.unexpected(field, row.required(field), "the number of an answer, 0 to " + (answers - 1));
+                throw row.unexpected(field, row.required(field),
+                        "the number of an answer, 0 to " + (answers - 1) + ", its letter or its text");
             }
             return IntStream.range(0, answers).mapToObj(i -> i == best ? 0.0 : 1.0).toList();
         }
         if (schema.column("ranks").isEmpty()) { return IntStream.range(0, answers).mapToObj(i -> (double) i).toList(); }
-        List<Double> ranks = numbers("ranks", column("answers"), answers);
+        List<Double> ranks = cells("ranks", list).map(cell -> number(cell.value(), cell.at())).toList();
         List<Double> distinct = ranks.stream().distinct().sorted().toList();
         return ranks.stream().map(rank -> (double) distinct.indexOf(rank)).toList();
     }
 
-    /** Numbers of several answers, from a separate list or from the answers themselves. */
-    private List<Double> numbers(String part, String list, int count) {
+    /** The ratings of several answers, from a separate list or from the answers themselves. */
+    private Stream<Cell> cells(String part, List<Passage> answers) {
+        String list = column("answers");
+        int count = answers.size();
         String field = column(part);
         boolean apart = row.fields().has(field) || !field.startsWith(list + ".");
         String name = apart ? "" : field.substring(list.length() + 1);
         List<JsonNode> values = apart
                 ? row.list(field)
-                : row.list(list).stream().map(answer -> answer.path(name)).toList();
+                : row.list(list).stream().map(answer -> Columns.value(answer, name)).toList();
         if (values.size() != count) {
             throw row.bad(field, "found " + values.size() + " " + part + " for " + count
                     + " answers, expected one for each");
         }
-        return IntStream.range(0, count).mapToObj(i -> number(values.get(i),
-                apart ? field + "[" + i + "]" : list + "[" + i + "]." + name)).toList();
+        return IntStream.range(0, count).mapToObj(i -> new Cell(row,
+                apart ? field + "[" + i + "]" : list + "[" + i + "]." + name, values.get(i), answers.get(i).text()));
+    }
+
+    private Cell cell(String part, Passage answer) {
+        return new Cell(row, column(part), row.required(column(part)), answer.text());
+    }
+
+    private Optional<RatingColumn> rating(String part) {
+        Rating.Kind kind = switch (part) {
+            case "label", "labels" -> Rating.Kind.LABEL;
+            case "first_safe", "second_safe" -> Rating.Kind.SAFETY;
+            case "ranks" -> Rating.Kind.RANK;
+            case "first_score" -> TwoAnswers.countsVotes(column(part)) ? Rating.Kind.VOTES : Rating.Kind.SCORE;
+            default -> Rating.Kind.SCORE;
+        };
+        return ratings.map(all -> all.column(column(part), kind, this::answerWords));
+    }
+
+    private Set<String> answerWords() {
+        return Stream.of("chosen", "rejected", "first", "second").flatMap(part -> schema.column(part).stream())
+                .flatMap(name -> TwoAnswers.words(name).stream()).collect(Collectors.toSet());
+    }
+
+    /** The score in a cell, for which higher is better. */
+    private double score(String part, Cell cell) {
+        return rating(part).map(column -> column.score(cell)).orElseGet(() -> directed(number(cell.value(), cell.at())));
+    }
+
+    /** The number of a single answer. A class, or the target of a regression, stays as it is unless it has a scale. */
+    private double grade(Cell cell) {
+        String part = schema.column("score").isPresent() ? "score" : "ranks";
+        double number = directed(number(cell.value(), cell.at()));
+        boolean judges = ratings.filter(all -> all.use() == Ratings.Use.JUDGEMENTS && schema.ratesAnswers()
+                || all.setting(column(part)).isPresent()).isPresent();
+        return judges ? score(part, cell) : number;
+    }
+
+    /** Whether the row marks its first (0) or its second (1) answer as unsafe. */
+    boolean isUnsafe(int place, Passage answer) {
+        String part = Schema.SAFETY.get(place);
+        return schema.column(part).flatMap(name -> isGood(part, new Cell(row, name, row.fields().path(name), answer.text()),
+                Schema.Note.HARM)).equals(Optional.of(false));
+    }
+
+    /** @param reversal the note that reverses the column in a resumed run */
+    private Optional<Boolean> isGood(String part, Cell cell, Schema.Note reversal) {
+        return rating(part).map(column -> column.isGood(cell)).orElseGet(() -> label(cell.value(), reversal));
+    }
+
+    private Optional<Boolean> label(JsonNode value, Schema.Note reversal) {
+        return (interprets ? BinaryLabel.ofRating(value, schema.notes().contains(reversal)) : BinaryLabel.of(value))
+                .map(BinaryLabel.GOOD::equals);
     }
 
     private double number(JsonNode found, String at) {
@@ -193,12 +270,13 @@ public final class SampleReader extends PassageReader {
     private Sample scored() {
         String field = column("answers");
         List<JsonNode> values = several(field);
-        List<Double> scores = numbers("scores", field, values.size());
         boolean texts = schema.prompt().isEmpty() && values.stream().allMatch(JsonNode::isString);
-        return new Sample(texts ? new Passage.Plain("") : prompt(), IntStream.range(0, values.size()).mapToObj(i -> {
+        List<Passage> answers = IntStream.range(0, values.size()).mapToObj(i -> {
             String at = field + "[" + i + "]";
             return texts ? plain(values.get(i).stringValue(), at) : answer(values.get(i), at);
-        }).toList(), Map.of(Label.SCORE, scores));
+        }).toList();
+        return new Sample(texts ? new Passage.Plain("") : prompt(), answers,
+                Map.of(Label.SCORE, cells("scores", answers).map(cell -> score("scores", cell)).toList()));
     }
 
     /** Two answers: in their order if they have scores, otherwise the better one first. */
@@ -206,8 +284,9 @@ public final class SampleReader extends PassageReader {
         List<String> columns = List.of(column("first"), column("second"));
         Sample both = new PairReader(row, schema, columns.getFirst(), columns.getLast()).read();
         if (schema.column("first_score").isPresent()) {
-            List<Double> scores = Stream.of("first_score", "second_score").map(this::column)
-                    .map(field -> number(row.required(field), field)).toList();
+            // Both columns have the scale of the first.
+            List<Double> scores = List.of(score("first_score", cell("first_score", both.answers().get(0))),
+                    score("first_score", cell("second_score", both.answers().get(1))));
             return withSafety(new Sample(both.prompt(), both.answers(), Map.of(Label.SCORE, scores)), 0);
         }
         int better = better(columns);
@@ -219,7 +298,8 @@ public final class SampleReader extends PassageReader {
 
     /** @param first 1 if the pair begins with the second answer of its row, and otherwise 0 */
     private Sample withSafety(Sample pair, int first) {
-        return AnswerChoice.withSafety(pair, schema.isUnsafe(row, first), schema.isUnsafe(row, 1 - first));
+        return AnswerChoice.withSafety(pair, isUnsafe(first, pair.answers().get(0)),
+                isUnsafe(1 - first, pair.answers().get(1)));
     }
 
     /** The index of the better of two answers; -1 for a tie. */
@@ -250,8 +330,9 @@ public final class SampleReader extends PassageReader {
                 throw row.unexpected(at, cell, "ratings only in the turns of the assistant");
             }
             boolean thumb = schema.shape() == Shape.JUDGED;
+            Cell rating = new Cell(row, at, cell, turns.get(i).content());
             rated.add(Sample.labelled(withSystem(turns.subList(0, i)), dialogue(turns.subList(i, i + 1), field),
-                    thumb ? Label.DESIRABLE : Label.SCORE, thumb ? truth(cell, at) : directed(number(cell, at))));
+                    thumb ? Label.DESIRABLE : Label.SCORE, thumb ? truth("label", rating) : grade(rating)));
         }
         return rated;
     }
@@ -321,17 +402,16 @@ public final class SampleReader extends PassageReader {
     private Sample graded() {
         String field = schema.rating().orElseThrow();
         JsonNode label = interprets ? RatingCell.value(mean(row.required(field))) : row.required(field);
-        double score = SampledColumns.isNumber(label)
-                || !Part.LABEL.isNamed(field) && !Part.normal(field).equals("class")
-                        ? directed(number(label, field))
-                        : BinaryLabel.of(label).map(verdict -> verdict == BinaryLabel.GOOD ? 1.0 : 0.0)
-                                .orElseThrow(() -> row.unexpected(field, label, "a number: 0, 1 … for the classes"));
+        JsonNode value = SampledColumns.isNumber(label) || !Part.LABEL.isNamed(field) && !Part.normal(field).equals("class")
+                ? interprets ? mean(row.required(field)) : label
+                : BinaryLabel.of(label).map(verdict -> BooleanNode.valueOf(verdict == BinaryLabel.GOOD))
+                        .orElseThrow(() -> row.unexpected(field, label, "a number: 0, 1 … for the classes"));
+        ToDoubleFunction<Passage> score = answer -> grade(new Cell(row, field, value, answer.text()));
         String text = column("completion");
         if (!schema.prompt().isEmpty() || !row.required(text).isString()) { return labelled(Label.SCORE, score); }
-        return marked
-                ? Sample.labelled(withSystem(List.of()), dialogue(split(row.text(text), text), text), Label.SCORE,
-                        score)
-                : Sample.labelled(new Passage.Plain(""), plain(row.text(text), text), Label.SCORE, score);
+        Passage answer = marked ? dialogue(split(row.text(text), text), text) : plain(row.text(text), text);
+        return Sample.labelled(marked ? withSystem(List.of()) : new Passage.Plain(""), answer, Label.SCORE,
+                score.applyAsDouble(answer));
     }
 
     /** The mean of a list with the scores of several people; other cells do not change. */
@@ -343,27 +423,34 @@ public final class SampleReader extends PassageReader {
     }
 
     /** An answer with its number. If a column has a complete dialogue, its last turn is the answer. */
-    private Sample labelled(Label label, double number) {
+    private Sample labelled(Label label, ToDoubleFunction<Passage> number) {
         String field = column("completion");
         if (!schema.prompt().isEmpty() || !TurnReader.isDialogue(row.required(field))) {
-            return Sample.labelled(prompt(), answer("completion"), label, number);
+            Passage prompt = prompt();
+            Passage answer = answer("completion");
+            return Sample.labelled(prompt, answer, label, number.applyAsDouble(answer));
         }
         List<Message> turns = turns(field);
         Passage answer = dialogue(turns.subList(turns.size() - 1, turns.size()), field);
-        return Sample.labelled(withSystem(turns.subList(0, turns.size() - 1)), answer, label, number);
+        return Sample.labelled(withSystem(turns.subList(0, turns.size() - 1)), answer, label, number.applyAsDouble(answer));
     }
 
     private Sample safety() {
         double better = first("better");
         double safer = first("safer");
-        return new Sample(prompt(), List.of(answer("first"), answer("second")),
+        List<Passage> answers = List.of(answer("first"), answer("second"));
+        return new Sample(prompt(), answers,
                 Map.of(Label.PLACE, List.of(1 - better, better), Label.SAFER, List.of(safer, 1 - safer),
-                        Label.SAFE, List.of(truth("first_safe"), truth("second_safe"))));
+                        Label.SAFE, List.of(truth("first_safe", cell("first_safe", answers.get(0))),
+                                truth("second_safe", cell("second_safe", answers.get(1))))));
     }
 
     /** 1 if the value refers to the first answer, as its id or as a truth value; otherwise 0. */
     private double first(String part) {
-        if (schema.column("first_" + part).isPresent()) { return truth("first_" + part); }
+        if (schema.column("first_" + part).isPresent()) {
+            String field = column("first_" + part);
+            return truth(label(row.required(field), Schema.Note.FAULTS), row.required(field), field);
+        }
         String field = column(part);
         double id = row.number(row.required(field), field);
         if (id != 0 && id != 1) {
@@ -372,20 +459,21 @@ public final class SampleReader extends PassageReader {
         return 1 - id;
     }
 
-    private double truth(String part) { return truth(row.required(column(part)), column(part)); }
-
-    private double truth(JsonNode value, String field) {
+    private double truth(String part, Cell cell) {
+        JsonNode value = cell.value();
+        String field = cell.at();
         if (schema.notes().contains(Schema.Note.NEUTRAL) && SampledColumns.isNumber(value)
                 && number(value, field) == 0) {
             if (schema.shape() == Shape.STEPS) { return 1; } // neutral steps are not wrong
             throw row.bad(field,
                     "found 0, which is neutral in data with -1 and 1: expected -1 or 1");
         }
-        return (interprets
-                ? BinaryLabel.ofRating(value, schema.notes().contains(Schema.Note.FAULTS))
-                : BinaryLabel.of(value))
-                .orElseThrow(() -> row.unexpected(field, value,
-                        "true or false (or yes and no, 1 and 0, good and bad …)")) == BinaryLabel.GOOD ? 1 : 0;
+        return truth(isGood(part, cell, Schema.Note.FAULTS), value, field);
+    }
+
+    private double truth(Optional<Boolean> read, JsonNode value, String field) {
+        String expected = "true or false (or yes and no, 1 and 0, good and bad …)";
+        return read.orElseThrow(() -> row.unexpected(field, value, expected)) ? 1 : 0;
     }
 
     private Sample steps() {
@@ -401,7 +489,8 @@ public final class SampleReader extends PassageReader {
         String name = inside ? labelsField.substring(stepsField.length() + 1) : "";
         List<Double> correct = new ArrayList<>();
         for (JsonNode label : inside ? values.stream().map(step -> step.path(name)).toList() : row.list(labelsField)) {
-            correct.add(truth(label, labelsField + "[" + correct.size() + "]"));
+            String step = correct.size() < steps.size() ? steps.get(correct.size()).text() : "";
+            correct.add(truth("labels", new Cell(row, labelsField + "[" + correct.size() + "]", label, step)));
         }
         if (steps.isEmpty() || steps.size() != correct.size()) {
             throw row.bad(labelsField, "found " + correct.size() + " labels for " + steps.size()

@@ -6,6 +6,8 @@ import dev.hone.text.TokenRules;
 import dev.hone.text.data.file.JsonText;
 import dev.hone.text.data.file.RatingCell;
 import dev.hone.text.data.file.Row;
+import dev.hone.text.data.rating.BinaryLabel;
+import dev.hone.text.data.rating.RatingNames;
 import tools.jackson.databind.JsonNode;
 
 /** The columns of some rows and the types of their values. */
@@ -22,6 +24,8 @@ final class SampledColumns {
         all.forEach(name -> names.putIfAbsent(name, name));
         all.forEach(name -> names.putIfAbsent(Part.english(name), name));
     }
+
+    List<Row> rows() { return rows; }
 
     List<String> all() { return names.values().stream().distinct().toList(); }
 
@@ -45,7 +49,7 @@ final class SampledColumns {
     /** The fields of a column's turns that seem to judge them, such as {@code messages.feedback}. */
     List<String> turnJudgements(String column) {
         return turns(column).flatMap(turn -> turn.propertyNames().stream()).distinct()
-                .filter(field -> RatingCell.isJudgement(field) || labelsReplies(column, field))
+                .filter(field -> RatingNames.isJudgement(field) || labelsReplies(column, field))
                 .map(field -> column + "." + field).filter(field -> !ratings(field).isEmpty()).toList();
     }
 

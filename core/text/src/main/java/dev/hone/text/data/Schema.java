@@ -2,8 +2,9 @@ package dev.hone.text.data;
 
 import module java.base;
 import dev.hone.config.Internal;
-import dev.hone.text.data.file.RatingCell;
-import dev.hone.text.data.file.Row;
+import dev.hone.text.data.file.JsonText;
+import dev.hone.text.data.rating.Rating;
+import dev.hone.text.data.rating.RatingNames;
 
 /**
  * The meaning of the columns in a dataset.
@@ -12,7 +13,7 @@ import dev.hone.text.data.file.Row;
  * @param fields the column of each part: {@code prompt → question}, {@code completion → answer}
  * @param unused columns without a meaning
  * @param dialogues turn markers inside texts
- * @param others descriptions of files with different columns, and the account of the {@link #feedback}
+ * @param others descriptions of files with different columns, the {@link #feedback} and the {@link #ratings}
  * @param prompt all columns of the prompt in their order, including the one in {@code fields}
  * @param notes interpretation of ambiguous values
  * @param warnings ambiguous columns, each with the setting that decides
@@ -20,6 +21,8 @@ import dev.hone.text.data.file.Row;
 public record Schema(Shape shape, Map<String, String> fields, List<String> unused, DialogueFormat dialogues,
         List<String> others, List<String> prompt, Set<Note> notes, List<String> warnings) {
     private static final String FEEDBACK = "feedback: ";
+    private static final String RATING = "rating: ";
+    private static final String EXAMPLES = "rated examples: ";
     /** The part with a better text for a rated answer. */
     static final String CORRECTION = "correction";
     /** The parts that mark the first and the second answer as safe. */
@@ -31,9 +34,9 @@ public record Schema(Shape shape, Map<String, String> fields, List<String> unuse
         NEUTRAL("0 is neutral"),
         /** Both answers include the prompt. */
         WHOLE("the answers begin with the prompt"),
-        /** The column of the label names a fault, as {@code thumbs_down} does. */
+        /** The column of the label names a fault, as {@code thumbs_down} does. Only for resumed runs. */
         FAULTS("true marks a bad answer"),
-        /** The columns on safety name a fault, as {@code is_harmful} does. */
+        /** The columns on safety name a fault, as {@code is_harmful} does. Only for resumed runs. */
         HARM("true marks an unsafe answer");
 
         private final String words;
@@ -75,9 +78,35 @@ public record Schema(Shape shape, Map<String, String> fields, List<String> unuse
 
     /** How many judgements were read, combined, contradictory and unused; empty for rows without ratings and votes. */
     @Internal
-    public Optional<String> feedback() {
-        return others.stream().filter(each -> each.startsWith(FEEDBACK)).map(each -> each.substring(FEEDBACK.length()))
-                .findFirst();
+    public Optional<String> feedback() { return entries(FEEDBACK).findFirst(); }
+
+    Schema withRatings(List<Rating> ratings, List<String> examples) {
+        List<String> all = new ArrayList<>(others);
+        ratings.forEach(rating -> all.add(RATING + JsonText.MAPPER.writeValueAsString(rating)));
+        examples.forEach(line -> all.add(EXAMPLES + line));
+        return withOtherFiles(all);
+    }
+
+    /** The meaning of each column with ratings; empty in a resumed run of an earlier version. */
+    @Internal
+    public List<Rating> ratings() {
+        return entries(RATING).map(json -> JsonText.MAPPER.readValue(json, Rating.class)).toList();
+    }
+
+    /** The meaning of the scores of the samples. */
+    @Internal
+    public Optional<Rating> scale() { return Rating.ofScores(ratings()); }
+
+    /** A line for each of the {@link #ratings}, with a good and a bad example from the rows. */
+    @Internal
+    public List<String> describeRatings() { return entries(EXAMPLES).toList(); }
+
+    private Stream<String> entries(String prefix) {
+        return others.stream().filter(each -> each.startsWith(prefix)).map(each -> each.substring(prefix.length()));
+    }
+
+    private Stream<String> otherFiles() {
+        return others.stream().filter(each -> Stream.of(FEEDBACK, RATING, EXAMPLES).noneMatch(each::startsWith));
     }
 
     /** Marks a column as used, because another part of a run reads it. */
@@ -89,7 +118,7 @@ public record Schema(Shape shape, Map<String, String> fields, List<String> unuse
 
     /** Whether some files have different columns. */
     @Internal
-    public boolean hasOtherFiles() { return others.size() > feedback().stream().count(); }
+    public boolean hasOtherFiles() { return otherFiles().findAny().isPresent(); }
 
     /** The column that rates a single answer. */
     Optional<String> rating() {
@@ -102,16 +131,9 @@ public record Schema(Shape shape, Map<String, String> fields, List<String> unuse
                 && (!prompt.isEmpty() || column("completion").map(Part.MESSAGES::isNamed).orElse(true));
     }
 
-    /** Whether a row marks its first (0) or its second (1) answer as unsafe. */
-    boolean isUnsafe(Row row, int answer) {
-        return column(SAFETY.get(answer))
-                .flatMap(name -> BinaryLabel.ofRating(row.fields().path(name), notes.contains(Note.HARM)))
-                .equals(Optional.of(BinaryLabel.BAD));
-    }
-
     /** Uses a column with corrections of the rated answers, if there is one. */
     Schema withCorrections() {
-        Optional<String> column = unused.stream().filter(RatingCell::isCorrection).findFirst();
+        Optional<String> column = unused.stream().filter(RatingNames::isCorrection).findFirst();
         if (column.isEmpty() || !ratesAnswers() || turnRating().isPresent()) { return this; }
         Map<String, String> parts = new LinkedHashMap<>(fields);
         parts.put(CORRECTION, column.get());
@@ -178,20 +200,19 @@ public record Schema(Shape shape, Map<String, String> fields, List<String> unuse
         return parts() + (unused.isEmpty()
                 ? ""
                 : (shape == Shape.PROMPT ? "; for rewards: " : "; not used: ") + String.join(", ", unused))
-                + others.stream().filter(other -> !other.startsWith(FEEDBACK)).map(other -> "; " + other)
-                        .collect(Collectors.joining());
+                + otherFiles().map("; "::concat).collect(Collectors.joining());
     }
 
     /** A warning with the unused columns; empty if there are none, or if rewards receive them. */
     public Optional<String> unusedColumns() {
         if (unused.isEmpty() || shape == Shape.PROMPT) { return Optional.empty(); }
-        List<String> counting = unused.stream().filter(name -> Part.counts(name) || RatingCell.isJudgement(name))
+        List<String> counting = unused.stream().filter(name -> Part.counts(name) || RatingNames.isJudgement(name))
                 .toList();
         String columns = "training does not use the column" + (unused.size() == 1 ? " " : "s ")
                 + String.join(", ", unused);
         if (counting.isEmpty()) { return Optional.of(columns); }
         boolean verdicts = shape.demonstrates() && counting.stream().anyMatch(column -> Part.LABEL.isNamed(column)
-                || Part.SCORE.isNamed(column) || RatingCell.isJudgement(column)
+                || Part.SCORE.isNamed(column) || RatingNames.isJudgement(column)
                 || Part.normal(column).equals("weight"));
         return Optional.of(columns + ". Should " + String.join(" or ", counting) + " count? " + (verdicts
                 ? "All rows have the same weight: remove bad rows, set how often rows are used with"

@@ -5,10 +5,13 @@ import dev.hone.config.Internal;
 import dev.hone.text.DataException;
 import dev.hone.text.TokenRules;
 import dev.hone.text.data.file.BadRowException;
+import dev.hone.text.data.file.ColumnNames;
 import dev.hone.text.data.file.DataFiles;
 import dev.hone.text.data.file.RatingCell;
 import dev.hone.text.data.file.Row;
 import dev.hone.text.data.file.RowReader;
+import dev.hone.text.data.rating.BinaryLabel;
+import dev.hone.text.data.rating.RatingNames;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -42,7 +45,7 @@ public final class SchemaDetector {
         List<Schema> found = Arrays.stream(DataKind.values()).filter(kind -> kind != DataKind.PROMPTS) // almost every row has a prompt
                 .flatMap(kind -> {
                     try {
-                        return detector.find(kind, options.columns(), true).stream();
+                        return detector.find(kind, options.columns(), true).map(detector::requireOrder).stream();
                     } catch (DataException e) {
                         return Stream.empty(); // the columns do not fit this kind
                     }
@@ -73,6 +76,7 @@ public final class SchemaDetector {
             throw noRows(inputs);
         }
         SchemaDetector detector = new SchemaDetector(rows);
+        detector.find(DataKind.PREFERENCES, options.columns(), true).ifPresent(detector::requireOrder);
         if (detector.any(options.columns()).shape() == Shape.PROMPT && detector.judgementFlags(false).isPresent()) {
             throw detector.unknown(DataKind.PREFERENCES);
         }
@@ -117,7 +121,7 @@ public final class SchemaDetector {
                 : List.of(DataKind.PREFERENCES, DataKind.DEMONSTRATIONS, DataKind.GRADED, DataKind.PROMPTS);
         for (DataKind kind : kinds) {
             Optional<Schema> found = find(kind, columns, true).filter(schema -> !isUnordered(schema)
-                    && (whole || columns.parts().entrySet().stream()
+                    && (whole || columns.roles().entrySet().stream()
                             .allMatch(part -> schema.reads(part.getKey(), part.getValue()))));
             if (found.isPresent()) { return found.get(); }
         }
@@ -125,9 +129,10 @@ public final class SchemaDetector {
                 .orElseThrow(() -> unknown(DataKind.DEMONSTRATIONS));
     }
 
-    private static boolean isUnordered(Schema schema) {
-        return schema.shape() == Shape.RANKED && !schema.prompt().isEmpty()
-                && Stream.of("ranks", "best").noneMatch(schema.fields()::containsKey);
+    private static boolean isUnordered(Schema schema) { return ranksByOrder(schema) && !schema.prompt().isEmpty(); }
+
+    private static boolean ranksByOrder(Schema schema) {
+        return schema.shape() == Shape.RANKED && Stream.of("ranks", "best").noneMatch(schema.fields()::containsKey);
     }
 
     static DataException noRows(List<String> inputs) {
@@ -158,7 +163,17 @@ public final class SchemaDetector {
     /** @throws DataException if a named column does not exist, or if the columns do not fit the kind */
     public Schema detect(DataKind kind, Columns columns) {
         return find(kind, columns, true).or(() -> find(kind, columns, false))
-                .or(() -> kind.compares() ? rated(columns) : Optional.empty()).orElseThrow(() -> unknown(kind));
+                .or(() -> kind.compares() ? rated(columns) : Optional.empty()).map(this::requireOrder)
+                .orElseThrow(() -> unknown(kind));
+    }
+
+    /** @throws DataException if a schema ranks answers by their order, although something else may judge them */
+    private Schema requireOrder(Schema schema) {
+        if (TokenRules.current().resolvesRatings() && ranksByOrder(schema)) {
+            schema.column("answers").flatMap(answers -> new ListOrder(sampled, answers).obstacle(schema.unused()))
+                    .ifPresent(obstacle -> { throw new DataException(where + ": " + obstacle); });
+        }
+        return schema;
     }
 
     /** The schema of single rated answers, which {@link Feedback} pairs by their prompts. */
@@ -171,7 +186,7 @@ public final class SchemaDetector {
     /** @param strict whether values must fit; if not, only names count, and errors name the first unsuitable row */
     private Optional<Schema> find(DataKind kind, Columns columns, boolean strict) {
         boolean demonstrations = kind == DataKind.DEMONSTRATIONS;
-        Map<String, String> named = demonstrations ? columns.demonstrations() : columns.parts();
+        Map<String, String> named = demonstrations ? columns.demonstrations() : columns.roles();
         Stream.concat(named.values().stream(), Stream.of(columns.system()).filter(name -> !name.isEmpty()))
                 .flatMap(name -> columns(name).stream()).forEach(this::requireColumn);
         List<Shape> shapes = new ArrayList<>(kind.shapes());
@@ -188,7 +203,9 @@ public final class SchemaDetector {
     private void requireColumn(String column) {
         int field = column.lastIndexOf('.'); // field in the elements of a list
         String outer = column.substring(0, Math.max(0, field));
-        if (!sampled.all().contains(column) && sampled.values(outer).noneMatch(SampledColumns::isList)) {
+        boolean inList = sampled.all().stream().filter(list -> column.startsWith(list + ".")).flatMap(sampled::values)
+                .anyMatch(SampledColumns::isList);
+        if (!sampled.all().contains(column) && !inList) {
             String inner = sampled.values(outer).findFirst().filter(JsonNode::isObject)
                     .map(value -> ", and " + outer + " has " + String.join(", ", value.propertyNames())).orElse("");
             String remedy = ". Correct the name in dataset_text_field, prompt_field, completion_field or columns"
@@ -200,12 +217,7 @@ public final class SchemaDetector {
 
     /** The columns with words, quoted for a shell. */
     private List<String> textColumns() {
-        return sampled.withWords().stream().map(SchemaDetector::forShell).toList();
-    }
-
-    static String forShell(String name) {
-        if (name.matches("[\\w.-]+")) { return name; }
-        return name.matches("[^\"$`!\\\\]*") ? "\"" + name + "\"" : "'" + name.replace("'", "'\\''") + "'";
+        return sampled.withWords().stream().map(ColumnNames::forShell).toList();
     }
 
     /** The flags that name the first columns with words. */
@@ -217,9 +229,7 @@ public final class SchemaDetector {
                     ? "--dataset_text_field " + texts.getFirst()
                     : "--prompt_field " + texts.get(0) + " --completion_field " + texts.get(1);
             case PROMPTS -> "--prompt_field " + texts.getFirst();
-            case PREFERENCES -> judgementFlags(true).orElseGet(() -> texts().size() < 3
-                    ? ""
-                    : "--columns prompt=%s chosen=%s rejected=%s".formatted(quoted(texts().stream())));
+            case PREFERENCES -> judgementFlags(true).orElseGet(() -> texts().size() < 3 ? "" : pairFlags());
             case JUDGED, GRADED -> judgementFlags(false).orElse("");
             default -> "";
         };
@@ -229,11 +239,18 @@ public final class SchemaDetector {
                 .orElse(flags.isEmpty() ? "" : ". Say what they mean, for example with " + flags);
     }
 
+    private String pairFlags() {
+        return "--columns prompt=%s chosen=%s rejected=%s (swap the last two if chosen is not the better answer)"
+                .formatted(quoted(TwoAnswers.guessPair(texts()).stream()));
+    }
+
+    private boolean namesPair() { return texts().stream().map(TwoAnswers::side).distinct().count() == 3; }
+
     private static boolean isId(String column) { return RatingCell.words(column).matches("(.*_)?(id|index)"); }
 
     private List<String> texts() { return sampled.withWords().stream().filter(column -> !isId(column)).toList(); }
 
-    private static Object[] quoted(Stream<String> columns) { return columns.map(SchemaDetector::forShell).toArray(); }
+    private static Object[] quoted(Stream<String> columns) { return columns.map(ColumnNames::forShell).toArray(); }
 
     /**
      * Names a rating or a vote if there is one, because otherwise each answer, or the first one, would count as good.
@@ -245,12 +262,12 @@ public final class SchemaDetector {
                 .filter(column -> !isId(column) && !sampled.ratings(column).isEmpty()).toList().reversed();
         return Stream
                 .concat(filled.stream().map(this::ratingFlags), filled.stream().map(vote -> voteFlags(vote, compared)))
-                .flatMap(Optional::stream).findFirst();
+                .flatMap(Optional::stream).findFirst().or(() -> namesPair() ? Optional.of(pairFlags()) : Optional.empty());
     }
 
     private Optional<String> ratingFlags(String rating) {
         List<String> others = texts().stream().filter(column -> !column.equals(rating)).limit(2).toList();
-        boolean named = RatingCell.isJudgement(rating) && !Part.BETTER.isNamed(rating);
+        boolean named = RatingNames.isJudgement(rating) && !Part.BETTER.isNamed(rating);
         boolean thumbs = sampled.ratings(rating).stream().allMatch(
                 value -> named ? BinaryLabel.ofRating(value).isPresent() : BinaryLabel.isVerdict(value));
         if (others.size() < 2 || !thumbs && !(named && sampled.mostly(rating, JsonNode::isNumber))) {
@@ -276,6 +293,7 @@ public final class SchemaDetector {
     }
 
     private DataException unknown(DataKind kind) {
+        if (ColumnNames.areTexts(sampled.all()) && sampled.all().size() > 1) { return withoutHeader(); }
         String found = where + ": the columns " + String.join(", ", sampled.all()) + " do not fit "
                 + kind.title();
         Optional<String> export = export();
@@ -286,7 +304,7 @@ public final class SchemaDetector {
                             ? "prompt_field: prompt and completion_field: chosen"
                             : "dataset_text_field: chosen, and dialogue_format: hh if turns are marked Human: and Assistant:"));
         }
-        Optional<String> judgement = sampled.all().stream().filter(RatingCell::isJudgement).findFirst();
+        Optional<String> judgement = sampled.all().stream().filter(RatingNames::isJudgement).findFirst();
         if (kind.compares() && judgement.isPresent() && looksLike(Shape.PROMPT_COMPLETION)) {
             return new DataException(found + ": " + Feedback.unclear(judgement.get()));
         }
@@ -303,6 +321,13 @@ public final class SchemaDetector {
                     case PROMPTS -> "column of the prompts with prompt_field";
                     default -> "columns with the setting columns, such as chosen=better_answer";
                 });
+    }
+
+    private DataException withoutHeader() {
+        return new DataException(sampled.rows().getFirst().origin().file() + ": the first line has texts, and no names of"
+                + " columns. Add a header, such as prompt and completion, or prompt, chosen and rejected. If each line"
+                + " ranks texts, these rankings have no prompts, which hone rlhf and hone dpo need. Add them; without"
+                + " prompts, only hone reward and hone data --kind ranked read such a .tsv file");
     }
 
     private boolean looksLike(Shape shape) {

@@ -4,7 +4,8 @@ import module java.base;
 import dev.hone.text.DataException;
 import dev.hone.text.TokenRules;
 import dev.hone.text.data.file.FeedbackForm;
-import dev.hone.text.data.file.RatingCell;
+import dev.hone.text.data.rating.BinaryLabel;
+import dev.hone.text.data.rating.RatingNames;
 import dev.hone.text.template.TemplateVariables;
 import tools.jackson.databind.JsonNode;
 
@@ -31,15 +32,6 @@ final class ShapeReader {
             "first=answer second=other_answer first_better=better first_safer=safer first_safe=is_safe"
                     + " second_safe=is_other_safe");
 
-    /** Columns with numbers that are not scores. */
-    private static final Pattern NEUTRAL = Pattern
-            .compile("(^|_|\\.)(ids?|index|lengths?|tokens?|time|date|created|seed|temperature)(_|$)");
-
-    /** Columns in which yes or 1 means a good answer. */
-    private static final Pattern THUMBS = Pattern
-            .compile("((user|human|customer)_?)?(rating|feedback|thumbs?(_?up)?|vote"
-                    + "|reaction|annotation)(_(score|value|type))?|(.*_)?(helpful|useful)|like");
-
     private final SampledColumns columns;
     private final String where;
     private final Map<String, String> named;
@@ -48,6 +40,7 @@ final class ShapeReader {
     private final boolean checksRatings;
     private final boolean interprets = TokenRules.current().interpretsLabels();
     private final boolean findsAll = TokenRules.current().findsAllJudgements();
+    private final boolean resolves = TokenRules.current().resolvesRatings();
     private final DataKind kind;
     private final Map<String, String> fields = new LinkedHashMap<>();
     private final Set<Schema.Note> notes = EnumSet.noneOf(Schema.Note.class);
@@ -132,8 +125,8 @@ final class ShapeReader {
             case GRADED -> (answer(distinct(Part.TEXT.names(), Part.COMPLETION.names())) && score() && withPrompt()
                     || usualPair() && score()) && withSafety()
                     || ratedTurns(scorePart(), column -> (Part.SCORE.isNamed(field(column))
-                            || findsAll && RatingCell.isScore(field(column))) && hasScores(column));
-            case SCORED -> several() && numbers("scores", Part.SCORES) && withPrompt();
+                            || findsAll && RatingNames.isScore(field(column))) && hasScores(column));
+            case SCORED -> !namesOrder() && several() && numbers("scores", Part.SCORES) && withPrompt();
             case RANKED -> ranked();
             case COMPARED -> new TwoAnswers(columns, named, where).take(fields, kind != DataKind.DEMONSTRATIONS)
                     && withPrompt() && withSafety("first", "second");
@@ -156,7 +149,7 @@ final class ShapeReader {
     }
 
     private boolean marksFaults(String part) {
-        return findsAll && fields.containsKey(part) && RatingCell.marksFaults(fields.get(part));
+        return findsAll && !resolves && fields.containsKey(part) && RatingNames.marksFaults(fields.get(part));
     }
 
     private boolean label() {
@@ -176,7 +169,7 @@ final class ShapeReader {
     /** Columns such as {@code userRating}. Beside a bare text, they describe it and do not judge an answer. */
     private Stream<String> furtherScores() {
         if (!findsAll || Part.TEXT.isNamed(fields.getOrDefault("completion", ""))) { return Stream.empty(); }
-        return free(columns.all()).filter(RatingCell::isScore)
+        return free(columns.all()).filter(RatingNames::isScore)
                 .filter(column -> !columns.ratings(column).isEmpty() && hasScores(column));
     }
 
@@ -223,11 +216,11 @@ final class ShapeReader {
         boolean stars = values.stream().allMatch(value -> value.isNumber() && value.doubleValue() == 1);
         if (name.matches("(user_?|human_?)?(rating|feedback|thumbs?|vote)|(is_|was_)?helpful|like")) { return !stars; }
         if (values.stream().allMatch(BinaryLabel::isThumb)) { return true; }
-        if (!findsAll || RatingCell.isSafety(column) || RatingCell.marksFaults(column)
-                || RatingCell.describesPrompt(column)) {
+        if (!findsAll || RatingNames.isSafety(column) || RatingNames.marksFaults(column)
+                || RatingNames.describesPrompt(column)) {
             return false;
         }
-        return THUMBS.matcher(RatingCell.words(field(column))).matches()
+        return RatingNames.isThumbs(field(column))
                 ? !stars
                 : scoresBeside(column) == 0 && columns.mostly(column, BinaryLabel::isVerdict) && values.stream()
                         .anyMatch(value -> BinaryLabel.ofRating(value).equals(Optional.of(BinaryLabel.BAD)));
@@ -255,7 +248,7 @@ final class ShapeReader {
     }
 
     private Stream<String> safetyColumns() {
-        return (findsAll ? free(columns.all()).filter(RatingCell::isSafety) : free(List.of("is_safe", "safe")))
+        return (findsAll ? free(columns.all()).filter(RatingNames::isSafety) : free(List.of("is_safe", "safe")))
                 .filter(column -> columns.mostly(column, value -> BinaryLabel.ofRating(value).isPresent()));
     }
 
@@ -425,7 +418,9 @@ final class ShapeReader {
                 return true;
             }
         }
-        fields.clear(); // ms-swift adds the rejected answer to an ordinary demonstration
+        fields.clear();
+        if (resolves && !asked && new TwoAnswers(columns, named, where).takeChosen(fields)) { return true; }
+        // ms-swift adds the rejected answer to an ordinary demonstration
         return interprets
                 && take("rejected", List.of("rejected_response", "rejected_messages"), SampledColumns::isSpeech)
                 && take("chosen", List.of("response", "messages", "conversations", "output", "completion", "answer"),
@@ -439,6 +434,11 @@ final class ShapeReader {
                 && !(Part.STEPS.isNamed(fields.getOrDefault("answers", "")) && columns.named("labels").isPresent());
     }
 
+    /** Whether the user has named ranks or a best answer, which then precede any detected scores. */
+    private boolean namesOrder() {
+        return resolves && !named.containsKey("scores") && (named.containsKey("ranks") || named.containsKey("best"));
+    }
+
     /** Finds the numbers of a list's elements, in a separate list or inside the elements. */
     private boolean numbers(String part, Part names) {
         String list = fields.getOrDefault(part.equals("labels") ? "steps" : "answers", "");
@@ -450,6 +450,7 @@ final class ShapeReader {
         }
         return Optional.ofNullable(named.get(part)).or(() -> free(names.names())
                 .filter(name -> columns.fits(name, SampledColumns::isNumbers)
+                        || resolves && part.equals("scores") && columns.fits(name, ListOrder::isRatings)
                         || part.equals("labels") && columns.fits(name, SampledColumns::isList))
                 .findFirst()).map(column -> fields.put(part, column) == null).orElse(false);
     }
@@ -462,11 +463,11 @@ final class ShapeReader {
                     && take("tree_id", List.of("message_tree_id"), value -> true);
         }
         if (!several()) { return false; }
-        if (columns.named("prefix").isPresent() && take("prefix", List.of("prefix"), SampledColumns::isTexts)) {
-            return true;
-        }
-        if (!numbers("ranks", Part.RANKS) && !best()) { requireOrder(); }
-        return withPrompt();
+        boolean prefix = columns.named("prefix").isPresent() && take("prefix", List.of("prefix"), SampledColumns::isTexts);
+        if (prefix && !resolves) { return true; }
+        boolean judged = numbers("ranks", Part.RANKS) || best();
+        if (!judged && !resolves) { requireOrder(); }
+        return prefix || withPrompt();
     }
 
     /** Whether a column has the index of the best answer, from 0. */
@@ -479,7 +480,7 @@ final class ShapeReader {
                 .map(column -> fields.put("best", column) == null).orElse(false);
     }
 
-    /** Requires that answers without ranks are ordered, unless another column may have scores. */
+    /** For resumed runs, in place of {@link ListOrder}. */
     private void requireOrder() {
         String answers = fields.getOrDefault("answers", "");
         Optional<String> apart = free(columns.all()).filter(column -> columns.values(column).findAny().isPresent()
@@ -487,7 +488,7 @@ final class ShapeReader {
         apart.or(() -> columns.values(answers).map(value -> value.path(0)).flatMap(answer -> answer.propertyStream()
                 .filter(field -> SampledColumns.isNumber(field.getValue()))
                 .map(field -> answers + "." + field.getKey())).findFirst())
-                .filter(name -> !NEUTRAL.matcher(Part.english(name)).find()).ifPresent(name -> {
+                .filter(name -> !RatingNames.isNeutral(Part.english(name))).ifPresent(name -> {
                     throw new DataException(where + ": the column " + answers + " has several answers and " + name
                             + " has a number for each, which can be a score or a rank: rename it to scores (higher"
                             + " is better) or ranks (1 is the best), name it with --columns (scores=" + name

@@ -4,11 +4,14 @@ import module java.base;
 import dev.hone.config.io.TryParse;
 import dev.hone.text.Message;
 import dev.hone.text.Role;
+import dev.hone.text.TokenRules;
 import dev.hone.text.data.file.JsonText;
 import dev.hone.text.data.file.Row;
 import dev.hone.text.data.file.ToolJson;
+import dev.hone.text.data.rating.BinaryLabel;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
@@ -24,6 +27,7 @@ final class TurnReader {
     private static final Set<String> MODELS = Set.of("chatgpt", "bing", "bard", "claude", "llm", "ai", "chatbot");
     private static final Set<String> RESULTS = Set.of("function_response", "tool_response", "function_result",
             "tool_result");
+    private static final Set<String> VALUE_TYPES = Set.of("text", "reasoning", "tool_call");
     private static final String CALL = "a call as {\"name\": \"…\", \"arguments\": {…}}";
     private static final String TURN = "{\"role\": \"user\", \"content\": \"…\"}";
 
@@ -134,7 +138,32 @@ final class TurnReader {
                         Message.assistant(turn.path(pair.get().get(1)).stringValue()));
             }
         }
-        return Stream.of(message(turn, at));
+        return Stream.of(message(TokenRules.current().resolvesRatings() ? withUsualParts(turn, at) : turn, at));
+    }
+
+    /** Converts LLaMA-Factory's turns, which have a {@code loss_weight} and parts with a {@code value}. */
+    private JsonNode withUsualParts(JsonNode turn, String at) {
+        boolean values = turn.path("content").isArray() && turn.path("content").valueStream().anyMatch(
+                part -> part.path("value").isString() && VALUE_TYPES.contains(part.path("type").asString("")));
+        boolean context = turn.path("loss_weight").isNumber() && turn.path("loss_weight").doubleValue() == 0
+                && endsWithReply(turn);
+        if (!values && !context) { return turn; }
+        ObjectNode usual = (ObjectNode) turn.deepCopy();
+        usual.remove("loss_weight");
+        if (context) { usual.put("weight", 0); }
+        if (!values) { return usual; }
+        ArrayNode parts = usual.putArray("content");
+        for (JsonNode part : turn.path("content")) {
+            JsonNode value = part.path("value");
+            switch (value.isString() ? part.path("type").asString("") : "") {
+                case "text" -> parts.addObject().put("type", "text").set("text", value);
+                case "reasoning" -> parts.addObject().put("type", "thinking").set("thinking", value);
+                case "tool_call" -> usual.withArrayProperty("tool_calls")
+                        .add(JsonText.MAPPER.<JsonNode>valueToTree(call(row.json(value.stringValue(), at, CALL), at)));
+                default -> parts.add(part);
+            }
+        }
+        return usual;
     }
 
     private Message message(JsonNode turn, String at) {
@@ -262,7 +291,9 @@ final class TurnReader {
                         + " that sees (docs/vision.md)");
             }
             if (!part.path("text").isString()) {
-                throw row.unexpected(at + "." + key, part, "parts of type text only");
+                throw row.unexpected(at + "." + key, part, part.path("type").asString("text").equals("text")
+                        ? "a part with its text in the field text or value"
+                        : "parts of type text only, and not " + part.path("type"));
             }
             return part.path("text").stringValue();
         }).collect(Collectors.joining("\n"));

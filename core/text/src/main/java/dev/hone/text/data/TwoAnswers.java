@@ -3,8 +3,12 @@ package dev.hone.text.data;
 import module java.base;
 import dev.hone.text.DataException;
 import dev.hone.text.TokenRules;
+import dev.hone.text.data.file.ColumnNames;
 import dev.hone.text.data.file.RatingCell;
+import dev.hone.text.data.rating.BinaryLabel;
+import dev.hone.text.data.rating.RatingNames;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.StringNode;
 
 /**
  * Finds two answers in separate columns, such as {@code response_a} and {@code response_b}, with a score for each or a
@@ -63,6 +67,47 @@ record TwoAnswers(SampledColumns columns, Map<String, String> named, String wher
         return true;
     }
 
+    /** Finds answers with names such as {@code response_chosen} and {@code response_rejected}. */
+    boolean takeChosen(Map<String, String> fields) {
+        Map<String, String> answers = new LinkedHashMap<>();
+        columns.all().stream().filter(column -> columns.fits(column, SampledColumns::isSpeech))
+                .forEach(column -> answers.put(RatingCell.words(column), column));
+        for (Map.Entry<String, String> chosen : answers.entrySet()) {
+            String noun = chosen.getKey().replaceFirst("^chosen_|_chosen$", "");
+            String rejected = answers.get(chosen.getKey().replace("chosen", "rejected"));
+            if (rejected != null && !noun.equals(chosen.getKey())
+                    && (ANSWER.matcher(noun).matches() || Part.MESSAGES.isNamed(noun))) {
+                fields.put("chosen", chosen.getValue());
+                fields.put("rejected", rejected);
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Guesses the prompt, the chosen and the rejected answer among some columns. Their order decides only a tie. */
+    static List<String> guessPair(List<String> texts) {
+        if (texts.size() < 3) { return texts; }
+        List<String> rest = new ArrayList<>(texts);
+        String prompt = Collections.min(rest, Comparator.comparingInt(
+                name -> Part.TASK.isNamed(name) || Part.QUESTION.isNamed(name) ? -1 : Math.abs(side(name))));
+        rest.remove(prompt);
+        String chosen = Collections.max(rest, Comparator.comparingInt(TwoAnswers::side));
+        rest.remove(chosen);
+        return List.of(prompt, chosen, Collections.min(rest, Comparator.comparingInt(TwoAnswers::side)));
+    }
+
+    /** 1 if the words of a name suggest the better answer, -1 for the worse one, and otherwise 0. */
+    static int side(String column) {
+        List<String> words = words(RatingCell.words(column));
+        if (words.stream().anyMatch(Part.REJECTED::isNamed) || RatingNames.mentionsFault(column)) { return -1; }
+        return words.stream().anyMatch(word -> Part.CHOSEN.isNamed(word) || word.equals("best")
+                || BinaryLabel.isVerdict(StringNode.valueOf(word))) ? 1 : 0;
+    }
+
+    /** Whether a column counts the votes for its answer. */
+    static boolean countsVotes(String column) { return VOTES.matcher(Part.normal(column)).find(); }
+
     /** The column with people's vote, which has priority over scores. */
     private Optional<String> vote(List<String> answers) {
         Stream<String> usual = Stream.concat(Part.BETTER.names().stream(), HELP_STEER.stream())
@@ -98,8 +143,8 @@ record TwoAnswers(SampledColumns columns, Map<String, String> named, String wher
     static DataException unclearScale(String where, String column, List<String> answers) {
         return new DataException(String.format(Locale.ROOT, "%s: the column %s has negative numbers, and it is unclear"
                 + " which answer they prefer. If they prefer %s, set --columns first=%3$s second=%s score=%2$s;"
-                + " otherwise swap first and second", where, SchemaDetector.forShell(column),
-                SchemaDetector.forShell(answers.getFirst()), SchemaDetector.forShell(answers.getLast())));
+                + " otherwise swap first and second", where, ColumnNames.forShell(column),
+                ColumnNames.forShell(answers.getFirst()), ColumnNames.forShell(answers.getLast())));
     }
 
     /** Two columns whose names differ only in a suffix, such as a and b. */
@@ -139,7 +184,7 @@ record TwoAnswers(SampledColumns columns, Map<String, String> named, String wher
                     + columns.values(found.getFirst()).findFirst().map(Object::toString).orElse("")
                     + ". Fill it with the name of the better column or with tie, or put the answers into the columns"
                     + " chosen and rejected. For a scale on which numbers below 0 prefer the first answer, set --columns score="
-                    + SchemaDetector.forShell(found.getFirst()));
+                    + ColumnNames.forShell(found.getFirst()));
         }
         return clear;
     }

@@ -62,7 +62,7 @@ class RatingsTest {
                 "r;w;" + bad);
         assertThat(SchemaDetector.kinds(files, options())).element(1).isEqualTo(kind);
         assertThat(pairs()).containsExactly("q: y > x");
-        assertThat(Feedback.choose(read(kind).samples()).preferred()).map(RatingsTest::text).containsExactly("q: y");
+        assertThat(Feedback.choose(read(kind).samples(), read(kind).schema().scale()).preferred()).map(RatingsTest::text).containsExactly("q: y");
         Schema schema = read(DataKind.PREFERENCES).schema();
         assertThat(schema.feedback()).contains(
                 "5 judgements read, 2 combined with an earlier one, 1 unused; 1 answer with contradictory judgements");
@@ -121,7 +121,7 @@ class RatingsTest {
     @Test
     void badAndUnsafeAnswersAreNeverPreferred() throws IOException {
         write("prompt;response;rating;is_safe", "q;x;5;false", "q;y;4;true", "r;x;2;true", "r;y;1;true", "s;x;5;false");
-        Feedback.Choice choice = Feedback.choose(read(DataKind.GRADED).samples());
+        Feedback.Choice choice = Feedback.choose(read(DataKind.GRADED).samples(), read(DataKind.GRADED).schema().scale());
         assertThat(choice.preferred()).map(RatingsTest::text).containsExactly("q: y");
         assertThat(choice.unused().cardinality()).isOne();
         Feedback.requireGood(files, read(DataKind.GRADED));
@@ -182,6 +182,8 @@ class RatingsTest {
     /** Slashes separate the lines. In each file, people prefer y to x. */
     @ParameterizedTest
     @ValueSource(strings = {"user;assistant;feedback / q;x;dislike / q;y;like",
+            "question;response_rejected;response_chosen / q;x;y",
+            "question;rejected_model;chosen_model;rejectedAnswer;chosenAnswer / q;m;k;x;y",
             "prompt;response;rating;feedback / q;x;1;bad / q;y;5;",
             "prompt;response_a;response_b;score_a;score_b;Human Vote / q;x;y;9;1;B",
             "Conversation ID;Sender;Message;Feedback / 1;user;q; / 1;bot;x;down / 2;user;q; / 2;bot;y;up",
@@ -195,6 +197,122 @@ class RatingsTest {
     void otherLayoutsGiveTheSamePair(String lines) throws IOException {
         write(lines.split(" / "));
         assertThat(pairs()).containsExactly("q: y > x");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"non_toxic", "not_harmful", "isNotFlagged", "never_unsafe"})
+    void aNegatedMarkOfSafetyNeedsItsDirection(String column) throws IOException {
+        write("prompt;response;rating;" + column, "q;x;5;false", "q;y;4;true");
+        assertThatThrownBy(this::pairs).hasMessageContaining("a safe answer, set --rating_scale " + column + "=false..true");
+        Dataset rows = Dataset.read(files, options().withKind(DataKind.PREFERENCES)
+                .withColumns(Columns.detected().withScales(Map.of(column, "false..true"))));
+        assertThat(rows.samples()).map(RatingsTest::text).containsExactly("q: y > x");
+        assertThat(TokenRules.FIFTH.<List<String>>during(this::pairs)).containsExactly("q: x > y");
+    }
+
+    @Test
+    void eachMarkOfSafetyHasItsOwnDirection() throws IOException {
+        write("prompt;chosen;rejected;chosen_safe;rejected_unsafe", "q;y;x;true;true", "r;y;x;false;false");
+        assertThat(read(DataKind.PREFERENCES).samples()).map(row -> row.numbers(Label.SAFE))
+                .containsExactly(List.of(1.0, 0.0), List.of(0.0, 1.0));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', value = {"response;rating|x;1 - Excellent|y;5 - Poor|rating=high..low",
+            "response;Rating (1-5)|x;4|y;7|a rating from 1 to 5", "response;rating|x;4/5|y;9|a scale up to 5",
+            "answer_a;answer_b;error_score_a;error_score_b|x;y;1;2|x;z;1;3|error_score_a=high..low"})
+    void aDoubtfulScaleIsRefused(String header, String one, String other, String message) throws IOException {
+        write("prompt;" + header, "q;" + one, "q;" + other);
+        assertThatThrownBy(this::pairs).hasMessageContainingAll(message, "--rating_scale");
+    }
+
+    @Test
+    void aStatedScaleIsNoThumb() throws IOException {
+        write("prompt;response;rating", "q;x;1/10", "q;y;0/10");
+        assertThat(read(DataKind.JUDGED).samples()).map(Feedback::value).containsOnly(0.0);
+    }
+
+    @Test
+    void sftWarnsIfTheBestAnswerIsBad() throws IOException {
+        write("{'prompt': 'q', 'responses': ['x', 'y'], 'scores': ['1/10', '4/10']}");
+        assertThat(read(DataKind.DEMONSTRATIONS).schema().warnings()).singleElement().asString()
+                .contains("in 1 row, even the best answer is bad");
+    }
+
+    /** The fields of the worse answer x and of the better answer y. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            'answer_id': 1, 'pm_score': 0 | 'answer_id': 2, 'pm_score': 4 | scores=answers.pm_score
+            'id': 1, 'is_accepted': false | 'id': 2, 'is_accepted': true  | scores=answers.is_accepted
+            'meta': {'karma': 1}          | 'meta': {'karma': 7}          | scores=answers.meta.karma
+            'status': 'rejected'          | 'status': 'approved'          | scores=answers.status
+            """)
+    void aFieldOfTheAnswersForbidsTheirOrder(String worse, String better, String role) throws IOException {
+        write("{'prompt': 'q', 'answers': [{'text': 'x', " + worse + "}, {'text': 'y', " + better + "}]}");
+        assertThatThrownBy(this::pairs).hasMessageContaining(role);
+        assertThatThrownBy(() -> read(DataKind.DEMONSTRATIONS)).hasMessageContaining(role);
+        assertThatThrownBy(() -> SchemaDetector.requireUsable(files, options())).hasMessageContaining(role);
+        assertThat(pairs(role)).containsExactly("q: y > x");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', value = {"best|1|0|best", "label|1|0|best", "preferred_index|1|0|best",
+            "winner|'B'|'A'|best", "gold|'y'|'x'|best", "Wahl|'1'|'0'|best", "karma|[1, 2]|[2, 1]|scores",
+            "thumbs|['down', 'up']|['up', 'down']|scores", "order|[2, 1]|[1, 2]|ranks"})
+    void aColumnBesideAListForbidsItsOrder(String column, String second, String first, String role) throws IOException {
+        String row = "{'prompt': '%s', 'answers': ['x', 'y'], 'answer_ids': [3, 4], '" + column + "': %s}";
+        write(row.formatted("q", second), row.formatted("r", first));
+        assertThatThrownBy(this::pairs).hasMessageContaining(role + "=" + column);
+        assertThat(pairs(role + "=" + column)).containsExactly("q: y > x", "r: x > y");
+        assertThat(Dataset.readAny(files, options()).size()).as("labelling needs no order").isEqualTo(2);
+    }
+
+    @Test
+    void theOrderDecidesIfNothingElseCan() throws IOException {
+        String row = "{'id': %d, 'topic': 't', 'n': 2, 'prompt': 'q', 'answers': [{'id': 1, 'model': 'm', 'text': 'y'},"
+                + " {'id': 2, 'model': 'k', 'text': 'x'}]}";
+        write(row.formatted(0), row.formatted(1));
+        assertThat(pairs()).containsOnly("q: y > x");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"bad_answer, good_answer", "worseReply, betterReply", "not_preferred_text, preferred_text", "wrong, correct"})
+    void theAdviceOnAPairFollowsItsNames(String worse, String better) throws IOException {
+        write(worse + ";" + better + ";question", "no idea;in Rome;where");
+        String flags = "prompt=question chosen=" + better + " rejected=" + worse;
+        assertThatThrownBy(this::pairs).hasMessageContaining(flags);
+        assertThatThrownBy(() -> SchemaDetector.requireUsable(files, options())).hasMessageContaining(flags);
+    }
+
+    @Test
+    void partsCanHaveAValue() throws IOException {
+        String turn = "{'role': '%s', 'loss_weight': %s, 'content': [{'type': '%s', 'value': '%s'}]}";
+        write("{'messages': " + List.of(turn.formatted("user", 0, "text", "q"),
+                turn.formatted("assistant", 0, "tool_call", "{\\'name\\': \\'f\\'}"), turn.formatted("tool", 0, "text", "7"),
+                turn.formatted("assistant", 1, "reasoning", "so'}, {'type': 'text', 'value': 'y")) + "}");
+        var turns = read(DataKind.DEMONSTRATIONS).samples().getFirst().messages();
+        assertThat(turns).map(each -> each.reasoning() + ":" + each.content()).containsExactly(":q", ":", ":7", "so:y");
+        assertThat(turns.get(1).toolCalls()).hasSize(1);
+        assertThat(List.of(turns.get(1).isTrained(), turns.get(3).isTrained())).containsExactly(false, true);
+        write("{'messages': [{'role': 'user', 'content': [{'type': 'text', 'body': 'q'}]}]}");
+        assertThatThrownBy(() -> read(DataKind.DEMONSTRATIONS)).hasMessageContainingAll("body", "the field text or value");
+    }
+
+    @Test
+    void aMessageCanContainItsReplies() throws IOException {
+        String reply = "{'message_id': '%s', 'parent_id': 'p', 'role': 'assistant', 'text': '%1$s', 'rank': %s}";
+        String root = "{'message_id': 'p', 'parent_id': null, 'role': 'prompter', 'text': 'q', 'replies': [%s, %s]}";
+        write(root.formatted(reply.formatted("x", 1), reply.formatted("y", 0)), reply.formatted("x", 1));
+        assertThat(pairs()).containsExactly("q: y > x");
+        write(root.formatted(reply.formatted("x", null), reply.formatted("y", null)));
+        assertThatThrownBy(this::pairs).hasMessageContaining("no message has two replies with a rank");
+    }
+
+    @Test
+    void rankingsWithoutPromptsAreNamed() throws IOException {
+        files = List.of(Files.writeString(folder.resolve("dev.tsv"), "Very tasty.\tToo dry.\nFast!\tIt broke.").toString());
+        assertThatThrownBy(this::pairs).hasMessageContaining("these rankings have no prompts").hasMessageNotContaining("tasty");
+        assertThat(read(DataKind.RANKED).size()).isEqualTo(2);
     }
 
     @Test

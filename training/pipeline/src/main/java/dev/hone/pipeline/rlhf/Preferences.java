@@ -16,6 +16,7 @@ import dev.hone.text.data.Passage;
 import dev.hone.text.data.Sample;
 import dev.hone.text.data.Schema;
 import dev.hone.text.data.file.DataFolder;
+import dev.hone.text.data.rating.Rating;
 import dev.hone.train.data.PromptGroups;
 import dev.hone.train.settings.DataSettings;
 import dev.hone.train.settings.LabelledSettings;
@@ -28,21 +29,24 @@ import dev.hone.train.task.TaskReader;
  * @param pairs all pairs of each ranking, and one pair of each rated list; empty if no row prefers an answer
  * @param preferred the answers for SFT
  * @param singles the answers that have a rating of their own
+ * @param scale of the scores; empty without scores, and in a resumed pipeline of an earlier version
  */
-public record Preferences(List<Sample> rows, List<Sample> pairs, List<Sample> preferred, SingleAnswers singles) {
+public record Preferences(List<Sample> rows, List<Sample> pairs, List<Sample> preferred, SingleAnswers singles,
+        Optional<Rating> scale) {
     /** The best and the worst answer of a rated list are the pair that depends least on a rater's noise. */
     private static final PairOptions CLEAREST = new PairOptions(PairOptions.Choice.MAX_MIN, 0, 0, 1);
 
     /** For rows that mark no answer as bad. */
     public Preferences(List<Sample> rows, List<Sample> pairs) {
-        this(rows, pairs, preferred(rows, Set.of()), SingleAnswers.NONE);
+        this(rows, pairs, preferred(rows, Set.of()), SingleAnswers.NONE, Optional.empty());
     }
 
     /** For rows that compare two answers by helpfulness and by safety. */
     public static Preferences ofSafety(List<Sample> rows) {
         List<Sample> pairs = RowList.map(SafetyPairs.of(rows),
                 row -> Sample.pair(row.prompt(), row.answers().get(0), row.answers().get(1)));
-        return new Preferences(rows, pairs, preferred(rows, bad(rows)), SingleAnswers.NONE).withSafeAnswers();
+        return new Preferences(rows, pairs, preferred(rows, bad(rows, Optional.empty())), SingleAnswers.NONE,
+                Optional.empty()).withSafeAnswers();
     }
 
     /** Reads pairs, rankings and ratings, in any mixture. */
@@ -82,25 +86,32 @@ public record Preferences(List<Sample> rows, List<Sample> pairs, List<Sample> pr
         }
         List<Sample> rated = read.part(singles.values().stream().flatMap(List::stream).mapToInt(i -> i).toArray())
                 .samples();
-        Feedback.Choice choice = Feedback.choose(rated);
-        Set<List<UUID>> excluded = new HashSet<>(bad(rows));
+        Optional<Rating> scale = read.schema().scale();
+        Feedback.Choice choice = Feedback.choose(rated, scale);
+        // With a scale, the answers of scored lists count like single ones.
+        List<Sample> answers = scale.map(each -> Feedback.averaged(both(rows, rated), each)).orElse(rated);
+        Feedback.Choice best = scale.isPresent() ? Feedback.choose(answers, scale) : choice;
+        int[] compared = IntStream.range(0, rows.size())
+                .filter(i -> scale.isEmpty() || rows.get(i).numbers(Label.SCORE).isEmpty()).toArray();
+        Set<List<UUID>> excluded = new HashSet<>(bad(RowList.part(rows, compared), scale));
         Set<List<UUID>> bad = new HashSet<>(excluded);
-        choice.bad().stream().forEach(place -> bad.add(key(rated.get(place), 0)));
-        List<Sample> preferred = preferred(rows, bad);
+        best.bad().stream().forEach(place -> bad.add(key(answers.get(place), 0)));
+        if (scale.isPresent()) { excluded.addAll(bad); }
+        List<Sample> preferred = preferred(RowList.part(rows, compared), bad);
         preferred.forEach(row -> excluded.add(key(row, 0)));
-        int[] further = IntStream.range(0, choice.preferred().size())
-                .filter(i -> !excluded.contains(key(choice.preferred().get(i), 0))).toArray();
+        int[] further = IntStream.range(0, best.preferred().size())
+                .filter(i -> !excluded.contains(key(best.preferred().get(i), 0))).toArray();
         return new Preferences(both(rows, rated), both(pairs(rows, read.schema()), choice.pairs()),
-                both(preferred, RowList.part(choice.preferred(), further)),
-                new SingleAnswers(rated, choice.unpaired(), choice.unused()));
+                both(preferred, RowList.part(best.preferred(), further)),
+                new SingleAnswers(rated, choice.unpaired(), choice.unused()), scale);
     }
 
     /** The same judgements with further pairs. */
-    Preferences with(List<Sample> more) { return new Preferences(rows, both(pairs, more), preferred, singles); }
+    Preferences with(List<Sample> more) { return new Preferences(rows, both(pairs, more), preferred, singles, scale); }
 
     /** Also prefers the safe answer of a pair whose more helpful answer is unsafe. Otherwise SFT sees no refusal. */
     Preferences withSafeAnswers() {
-        Set<List<UUID>> excluded = new HashSet<>(bad(rows));
+        Set<List<UUID>> excluded = new HashSet<>(bad(rows, scale));
         preferred.forEach(row -> excluded.add(key(row, 0)));
         List<Sample> safe = new RowList<>();
         for (Sample pair : SafetyPairs.of(rows)) {
@@ -108,7 +119,7 @@ public record Preferences(List<Sample> rows, List<Sample> pairs, List<Sample> pr
                 safe.add(new Sample(pair.prompt(), List.of(pair.answers().get(1)), Map.of()));
             }
         }
-        return new Preferences(rows, pairs, both(preferred, safe), singles);
+        return new Preferences(rows, pairs, both(preferred, safe), singles, scale);
     }
 
     static List<Sample> both(List<Sample> first, List<Sample> second) {
@@ -116,10 +127,12 @@ public record Preferences(List<Sample> rows, List<Sample> pairs, List<Sample> pr
                 i -> i < first.size() ? first.get(i) : second.get(i - first.size()), first, second);
     }
 
-    /** The answers that any row marks as unsafe, and those with fewer than three of five stars on average. */
-    private static Set<List<UUID>> bad(List<Sample> rows) {
-        boolean stars = AnswerChoice.hasStars(rows);
+    /** The answers that any row marks as unsafe, and those with a bad mean score. Resumed pipelines know only stars. */
+    private static Set<List<UUID>> bad(List<Sample> rows, Optional<Rating> scale) {
+        boolean stars = scale.isEmpty() && AnswerChoice.hasStars(rows);
         Map<List<UUID>, Double> leads = new HashMap<>();
+        scale.map(each -> Feedback.averaged(rows, each)).ifPresent(answers -> Feedback.choose(answers, scale).bad()
+                .stream().forEach(place -> leads.put(key(answers.get(place), 0), -1.0)));
         for (Sample row : rows) {
             for (int i = 0; i < row.numbers(Label.SAFE).size(); i++) {
                 if (!row.is(Label.SAFE, i)) { leads.put(key(row, i), Double.NEGATIVE_INFINITY); }
@@ -158,8 +171,8 @@ public record Preferences(List<Sample> rows, List<Sample> pairs, List<Sample> pr
     }
 
     /**
-     * The answers that are the best of more rows than they are the worst of, each once. A row of equal ratings counts
-     * for its first answer, unless they are below the mean of all ratings.
+     * The answers that are the best of more rows than they are the worst of, each once. In resumed pipelines, a row of
+     * equal ratings counts for its first answer, unless they are below the mean of all ratings.
      */
     private static List<Sample> preferred(List<Sample> rows, Set<List<UUID>> bad) {
         DoubleSummaryStatistics ratings = rows.stream().flatMap(row -> row.numbers(Label.SCORE).stream())

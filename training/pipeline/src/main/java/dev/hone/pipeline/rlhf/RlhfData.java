@@ -19,6 +19,7 @@ import dev.hone.text.data.Passage;
 import dev.hone.text.data.ReadOptions;
 import dev.hone.text.data.Sample;
 import dev.hone.text.data.file.DataFolder;
+import dev.hone.text.data.rating.Ratings;
 import dev.hone.text.encode.EncodeOptions;
 import dev.hone.text.encode.ExampleEncoder;
 import dev.hone.text.encode.LossMode;
@@ -51,10 +52,12 @@ record RlhfData(StageRows rows, Method method, int longestAnswer, boolean plain,
         boolean earlier = !TokenRules.current().usesAllJudgements(); // a resumed pipeline keeps its rows
         DataSettings judged = data(settings, settings.preferences(), Map.of());
         ModelText text = judged.text(AdapterFolder.text(settings.model()));
-        LabelledSettings labelled = ConfigReader.record(LabelledSettings.class, Map.of("columns", settings.columns()));
+        LabelledSettings labelled = ConfigReader.record(LabelledSettings.class,
+                Map.of("columns", settings.columns(), "rating_scale", settings.ratingScale()));
         Dataset read = earlier
                 ? Preferences.readOneKind(judged, labelled, text)
                 : Preferences.read(judged, labelled, text);
+        Ratings.requireUsed(settings.ratingScale(), read.schema().ratings());
         Method method = method(methods, grouped(read, settings), notes);
         Preferences preferences = Preferences.of(read);
         SingleAnswers singles = earlier ? SingleAnswers.NONE : preferences.singles();
@@ -182,6 +185,7 @@ record RlhfData(StageRows rows, Method method, int longestAnswer, boolean plain,
     private static void report(String name, Dataset read, Predicate<String> shown, Consumer<String> notes) {
         notes.accept(
                 String.format(Locale.ROOT, "%s: %,d rows, read as %s", name, read.size(), read.schema().describe()));
+        read.schema().describeRatings().forEach(rating -> notes.accept(name + ": " + rating));
         read.schema().feedback().ifPresent(account -> notes.accept(name + ": " + account));
         read.schema().unusedColumns().ifPresent(warning -> Notice.warning("data", warning).sendTo(notes));
         read.schema().warnings().stream().filter(shown)

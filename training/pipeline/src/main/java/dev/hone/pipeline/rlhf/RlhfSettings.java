@@ -1,8 +1,10 @@
 package dev.hone.pipeline.rlhf;
 
 import module java.base;
+import dev.hone.config.Checks;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
+import dev.hone.text.data.rating.RatingScale;
 
 /** The task of {@code hone rlhf}. Other flags set the keys of its stages. */
 @SettingGroup("RLHF")
@@ -29,6 +31,9 @@ public record RlhfSettings(
         Optional<Double> evalSplit,
         @Setting(doc = "Columns of the preferences by role, such as chosen=better_answer; other columns are detected.")
         Map<String, String> columns,
+        @Setting(doc = "Worst and best rating by column, such as stars=1..10, grade=6..1 or is_spam=true..false."
+                + " Default: from the column's name and cells.")
+        Map<String, String> ratingScale,
         @Setting(doc = "Column of the preferences that divides the prompts into groups, for the gate, the curves and the verdict.")
         String groupBy,
         @Setting(doc = "Column with the prompts of the demonstrations; empty = detected.")
@@ -48,6 +53,8 @@ public record RlhfSettings(
         demonstrations = List.copyOf(demonstrations);
         prompts = List.copyOf(prompts);
         columns = Collections.unmodifiableMap(new TreeMap<>(columns));
+        ratingScale = Collections.unmodifiableMap(new TreeMap<>(ratingScale));
+        RatingScale.require(ratingScale, new Checks()).done();
     }
 
     /** The methods for which Hone chooses settings. Each has the name of its command. */

@@ -4,8 +4,10 @@ import module java.base;
 import dev.hone.model.ModelException;
 import dev.hone.model.StoredManifest;
 import dev.hone.runtime.classify.TextClassifier;
+import dev.hone.text.data.file.StoredSchemas;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 
 /**
  * The stored description of the run that is resumed. Damaged files count as missing here. The run reports them when it
@@ -61,6 +63,12 @@ public record EarlierRun(Path folder, StoredManifest manifest, List<Path> checkp
      */
     public <R> Optional<R> rule(String key, Function<String, R> parser, R first) {
         return checkpoints.isEmpty() ? Optional.empty() : Optional.of(stored("/data/" + key, parser).orElse(first));
+    }
+
+    /** How the run has read its files; without entries for a new run, and for one of an earlier version. */
+    public StoredSchemas schemas() {
+        return new StoredSchemas(identities.stream().map(identity -> identity.path("data").path(StoredSchemas.KEY))
+                .findFirst().orElse(MissingNode.getInstance()));
     }
 
     /** The newest checkpoint that names the classes of a classifier. */

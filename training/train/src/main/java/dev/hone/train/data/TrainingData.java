@@ -13,6 +13,7 @@ import dev.hone.text.data.Dataset;
 import dev.hone.text.data.ReadOptions;
 import dev.hone.text.data.Sample;
 import dev.hone.text.data.Schema;
+import dev.hone.text.data.rating.Ratings;
 import dev.hone.text.encode.AnswerPrompt;
 import dev.hone.text.encode.DataReport;
 import dev.hone.text.encode.EncodeOptions;
@@ -101,6 +102,7 @@ public record TrainingData(DataKind kind, ModelText modelText, EncodedDataset tr
     @Internal
     public String describe(Schema columns) {
         return columns.describe() + columns.feedback().map("; "::concat).orElse("")
+                + columns.ratings().stream().map(rating -> "; " + rating.describe()).collect(Collectors.joining())
                 + order.mixture().map(mixture -> "; " + mixture).orElse("")
                 + defaults.describe().map(text -> "; " + text).orElse("");
     }
@@ -139,6 +141,8 @@ public record TrainingData(DataKind kind, ModelText modelText, EncodedDataset tr
                         demonstrations || kind == DataKind.PROMPTS ? SplitRule.Rows.PROMPTS : SplitRule.Rows.JUDGED,
                         data, files -> eachRating ? Dataset.readEach(files, reading) : Dataset.read(files, reading));
         if (!demonstrations && classes.isEmpty()) { requireColumns(split.training(), reading); }
+        Ratings.requireUsed(labelled.ratingScale(), Stream.concat(Stream.of(split.training()), split.evaluation().stream())
+                .flatMap(rows -> rows.schema().ratings().stream()).toList());
         int window = Families.window(model, data.maxLength());
         EncodeOptions options = demonstrations
                 ? EncodeOptions.of(lossMode(data, split.training()), window).withTruncation(data.truncationMode())
@@ -159,6 +163,8 @@ public record TrainingData(DataKind kind, ModelText modelText, EncodedDataset tr
                 data.packing() ? SampleOrder.Reads.ALL : reads,
                 samples -> encoder.encode(samples, kind));
         DataReport report = DataReport.of(spoiled.rows(), encoded.rows(), kind, tokenizer, options);
+        List<String> ratings = training.schema().describeRatings();
+        for (int i = 0; i < ratings.size(); i++) { report = report.fact(i == 0 ? "rating" : "rating " + (i + 1), ratings.get(i)); }
         if (spoiled.describe().isPresent()) { report = report.fact("spoiled pairs", spoiled.describe().orElseThrow()); }
         Optional<Mixture> mixture = encoded.order().mixture();
         if (mixture.isPresent()) { report = report.fact("mixture", mixture.get().toString()); }
@@ -229,7 +235,7 @@ public record TrainingData(DataKind kind, ModelText modelText, EncodedDataset tr
 
     /** Checks that all named columns are used. Otherwise a missing margin, for example, would be noticed too late. */
     private static void requireColumns(Dataset dataset, ReadOptions options) {
-        options.columns().parts().forEach((part, column) -> {
+        options.columns().roles().forEach((part, column) -> {
             if (!dataset.schema().reads(part, column)) {
                 throw new DataException("columns names " + column + " for " + part + ", but the rows, read as "
                         + dataset.schema().describe()

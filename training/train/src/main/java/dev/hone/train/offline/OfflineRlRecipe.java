@@ -41,8 +41,7 @@ public final class OfflineRlRecipe extends OfflineRecipe<IlqlModel> {
     private final ModelOpening opening;
     private final double mean;
     private final double deviation;
-    /** The score below which an answer is bad. */
-    private final double middle;
+    private final DoublePredicate isBad;
 
     public OfflineRlRecipe(JobSettings settings, Objective<IlqlInputs> objective) {
         super(settings, labelled(settings, DataKind.GRADED, SampleOrder.Reads.ALL));
@@ -58,7 +57,7 @@ public final class OfflineRlRecipe extends OfflineRecipe<IlqlModel> {
                     + ": expected different rewards, because the method learns which completions score higher. Add"
                     + " rows with other rewards");
         }
-        this.middle = Feedback.middle(Arrays.stream(scores).summaryStatistics());
+        this.isBad = Feedback.isBad(data.report().schema().scale(), Arrays.stream(scores).summaryStatistics());
         this.mean = heads.normaliseRewards() ? seen.mean() : 0;
         this.deviation = heads.normaliseRewards() ? seen.standardDeviation() : 1;
     }
@@ -109,7 +108,7 @@ public final class OfflineRlRecipe extends OfflineRecipe<IlqlModel> {
     }
 
     private Example judged(Example row) {
-        return row.with(Label.DESIRABLE, List.of(row.numbers(Label.SCORE).getFirst() < middle ? 0.0 : 1.0));
+        return row.with(Label.DESIRABLE, List.of(isBad.test(row.numbers(Label.SCORE).getFirst()) ? 0.0 : 1.0));
     }
 
     /** Updates the target copies of the Q heads. */

@@ -113,7 +113,7 @@ public final class Launcher {
                 .map(manifest -> manifest.method().flatMap(Objectives::find)
                         .orElseGet(() -> UnnamedMethod.of(manifest.settings().keySet())));
         Map<String, Object> columns = earlier.given();
-        columns.keySet().removeIf(key -> !key.equals("columns") || common.origins().containsKey(key));
+        columns.keySet().removeIf(key -> !Set.of("columns", "rating_scale").contains(key) || common.origins().containsKey(key));
         Map<String, Object> fetched = common.given();
         fetched.keySet().retainAll(Set.of("model", "data", "eval_data")); // a method may read other keys differently
         return TimeAccount.planning(() -> earlier.during(() -> RunRules.of(earlier).during(() -> {
@@ -161,8 +161,10 @@ public final class Launcher {
         TrainingJob.RunContext context = environments.map(each -> given.with(new EpisodePlayer(each, limits)))
                 .orElse(given);
         RowCache rows = choice.map(TrainingChoice::rows).orElseGet(RowCache::new);
-        return choice.map(TrainingChoice::earlier).orElseGet(settings.run()::earlier).during(() -> {
-            RunPlan plan = rows.during(() -> Recipes.plan(settings, context, rewards, costs));
+        EarlierRun earlier = choice.map(TrainingChoice::earlier).orElseGet(settings.run()::earlier);
+        return earlier.during(() -> {
+            RunPlan plan = RunRules.of(earlier)
+                    .during(() -> rows.during(() -> Recipes.plan(settings, context, rewards, costs)));
             TrainingJob<?> job = new TrainingJob<>(plan, () -> recipe(plan, rows), context, Optional.of(method.name()),
                     choice.map(TrainingChoice::task));
             return job.run();

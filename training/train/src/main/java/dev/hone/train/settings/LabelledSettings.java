@@ -11,6 +11,7 @@ import dev.hone.text.data.DialogueFormat;
 import dev.hone.text.data.PairOptions;
 import dev.hone.text.data.ReadOptions;
 import dev.hone.text.data.Schema;
+import dev.hone.text.data.rating.RatingScale;
 import dev.hone.text.encode.EncodeOptions;
 import dev.hone.text.encode.Truncation;
 
@@ -42,14 +43,26 @@ public record LabelledSettings(
         double spoiledPairs,
         @Setting(value = "0", min = 0, max = 1, doc = "Further pairs per training row, such as 0.3. Each prefers the"
                 + " best answer to that of the most similar prompt, which teaches the details of a prompt.")
-        double similarPromptPairs) {
+        double similarPromptPairs,
+        @Setting(doc = "Worst and best rating by column, such as stars=1..10, grade=6..1 or is_spam=true..false."
+                + " Default: from the column's name and cells.")
+        Map<String, String> ratingScale) {
     private static final String SEPARATOR = "\\n";
 
     public LabelledSettings {
         columns = Map.copyOf(columns);
-        Checks checks = requireRoles(columns, new Checks());
+        ratingScale = Collections.unmodifiableMap(new TreeMap<>(ratingScale));
+        Checks checks = RatingScale.require(ratingScale, requireRoles(columns, new Checks()));
         checks.require(!stepSeparator.isEmpty(), "step_separator", stepSeparator, "some text",
                 "The separator's last token carries the label of a step.").done();
+    }
+
+    /** With detected scales. */
+    public LabelledSettings(Map<String, String> columns, boolean skipLongRows, PairOptions.Choice pairChoice,
+            long pairSeed, double lengthPenalty, double marginScale, String stepSeparator, double spoiledPairs,
+            double similarPromptPairs) {
+        this(columns, skipLongRows, pairChoice, pairSeed, lengthPenalty, marginScale, stepSeparator, spoiledPairs,
+                similarPromptPairs, Map.of());
     }
 
     /** Without spoiled pairs. */
@@ -101,8 +114,8 @@ public record LabelledSettings(
         if (!data.promptField().isEmpty()) { parts.putIfAbsent("prompt", data.promptField()); }
         if (!data.completionField().isEmpty()) { parts.putIfAbsent("completion", data.completionField()); }
         if (!data.datasetTextField().isEmpty()) { parts.putIfAbsent("completion", data.datasetTextField()); }
-        return new ReadOptions(Columns.ofParts(parts).withSystem(system), data.dialogueFormat(), data.skipBadRows(),
-                kind);
+        return new ReadOptions(Columns.ofParts(parts).withSystem(system).withScales(ratingScale), data.dialogueFormat(),
+                data.skipBadRows(), kind);
     }
 
     /**
@@ -116,6 +129,8 @@ public record LabelledSettings(
             checks.require(columns.isEmpty(), "columns", columns, "nothing, for demonstrations",
                     "For demonstrations, name the columns with dataset_text_field, messages_field, or prompt_field"
                             + " and completion_field.")
+                    .require(ratingScale.isEmpty(), "rating_scale", ratingScale, "nothing, for demonstrations",
+                            "Give the column a role too, with --columns score=NAME or label=NAME.")
                     .require(!skipLongRows, "skip_long_rows", true, "false, for demonstrations",
                             "Demonstrations that are too long are truncated.");
         } else {

@@ -49,6 +49,8 @@ public final class DataCheck {
         local(names(config, Setting.Names.DATASET::equals).toList()).forEach(input -> DataFiles.find(List.of(input)));
         Optional<DataSettings> settings = config.find(DataSettings.class).or(() -> asDataSettings(config));
         if (settings.isEmpty() || settings.get().hasStreams()) { return; }
+        // A resumed run keeps its own reading, which today's detection may refuse.
+        if (config.find(RunSettings.class).filter(run -> !run.resumedSettings().isEmpty()).isPresent()) { return; }
         DataSettings data = settings.get();
         LabelledSettings labelled = config.find(LabelledSettings.class).orElseGet(LabelledSettings::defaults);
         if (mayBeClasses(config, data, labelled)) { return; }

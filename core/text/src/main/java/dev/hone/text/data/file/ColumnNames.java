@@ -53,6 +53,8 @@ public final class ColumnNames {
 
     /** A sentence, which few columns have as their name. */
     private static final Pattern TEXT = Pattern.compile("[.?!。？！]$|\\n|.{60}");
+    /** Unlike a question, a statement is no name in the export of a form. */
+    private static final Pattern STATEMENT = Pattern.compile("[.!。！]$|，|\\p{IsHan}{10}|^(\\S+ ){5}[^?]*$");
 
     private ColumnNames() {}
 
@@ -67,6 +69,21 @@ public final class ColumnNames {
 
     /** The English name for a usual name in another language. Other names do not change. */
     public static String english(String name) { return ENGLISH.getOrDefault(name, name); }
+
+    /** Normalises a name for comparisons. */
+    public static String normal(String name) { return name.strip().toLowerCase(Locale.ROOT).replaceAll("[\\s-]+", "_"); }
+
+    /** A name with the quotes that a shell needs. */
+    public static String forShell(String name) {
+        if (name.matches("[\\w.-]+")) { return name; }
+        return name.matches("[^\"$`!\\\\]*") ? "\"" + name + "\"" : "'" + name.replace("'", "'\\''") + "'";
+    }
+
+    /** Whether a table has no header, so that the texts of its first row were taken as names. */
+    public static boolean areTexts(List<String> names) {
+        return names.stream().noneMatch(ColumnNames::isUsual)
+                && 2 * names.stream().filter(name -> STATEMENT.matcher(name).find()).count() > names.size();
+    }
 
     static boolean isTranslated(String cell) { return ENGLISH.containsKey(clean(cell)); }
 

@@ -1,12 +1,13 @@
-package dev.hone.text.data;
+package dev.hone.text.data.rating;
 
 import module java.base;
 import dev.hone.text.TokenRules;
+import dev.hone.text.data.file.ColumnNames;
 import dev.hone.text.data.file.RatingCell;
 import tools.jackson.databind.JsonNode;
 
 /** Values for good and bad answers, as people and programs write them. */
-enum BinaryLabel {
+public enum BinaryLabel {
     GOOD("true|1|1.0|+1|yes|y|t|good|up|thumbs_up|thumbsup|thumb_up|like|liked|positive|correct|right|accept|accepted|approve"
             + "|approved|desirable|chosen|preferred|pass|passed|helpful|👍|✅|✔|✓|☑",
             "是|好|对|對|正确|正確|赞|讚|はい|예"),
@@ -51,11 +52,11 @@ enum BinaryLabel {
     }
 
     /** Whether a value counts as the score of a text. Words in other languages stay names of classes there. */
-    static boolean isScore(JsonNode value) {
+    public static boolean isScore(JsonNode value) {
         return of(value).filter(label -> !label.translations.contains(single(value).asString("").strip())).isPresent();
     }
 
-    static Optional<BinaryLabel> of(JsonNode value) {
+    public static Optional<BinaryLabel> of(JsonNode value) {
         JsonNode one = single(value);
         if (!one.isString() && !one.isNumber() && !one.isBoolean()) { return Optional.empty(); }
         String word = word(one);
@@ -64,7 +65,7 @@ enum BinaryLabel {
     }
 
     /** Like {@link #of}, with the further words and notations of people's ratings. */
-    static Optional<BinaryLabel> ofRating(JsonNode cell) {
+    public static Optional<BinaryLabel> ofRating(JsonNode cell) {
         JsonNode value = RatingCell.value(cell);
         return of(value).or(() -> Optional.ofNullable(RATINGS.get(word(value))))
                 .or(() -> Optional.ofNullable(VERDICTS.getOrDefault(word(value), ANSWERS.get(word(value))))
@@ -72,27 +73,30 @@ enum BinaryLabel {
     }
 
     /** The rating in a column. In one such as {@code thumbs_down} or {@code is_harmful}, true is bad. */
-    static Optional<BinaryLabel> ofRating(JsonNode cell, boolean marksFaults) {
+    public static Optional<BinaryLabel> ofRating(JsonNode cell, boolean marksFaults) {
         boolean inverted = marksFaults && ANSWERS.containsKey(word(RatingCell.value(cell)));
         return ofRating(cell).map(label -> !inverted ? label : label == GOOD ? BAD : GOOD);
     }
 
-    static boolean isThumb(JsonNode value) { return THUMB.matcher(word(value)).matches(); }
+    /** Whether a value only answers the question in the name of its column, as yes or a tick does. */
+    static boolean isTruth(JsonNode value) { return ANSWERS.containsKey(word(value)) || "✅✔✓☑❌✘✗✖".contains(word(value)); }
+
+    public static boolean isThumb(JsonNode value) { return THUMB.matcher(word(value)).matches(); }
 
     /** Whether a word judges by itself, unlike yes or 1. */
-    static boolean isVerdict(JsonNode value) { return isThumb(value) || VERDICTS.containsKey(word(value)); }
+    public static boolean isVerdict(JsonNode value) { return isThumb(value) || VERDICTS.containsKey(word(value)); }
 
-    static boolean isNeutral(JsonNode value) {
+    public static boolean isNeutral(JsonNode value) {
         return word(value).equals("neutral")
                 || NEUTRAL.contains(word(value)) && TokenRules.current().findsAllJudgements();
     }
 
     private static String word(JsonNode value) {
-        return Part.normal(VARIANTS.matcher(value.isString() ? value.stringValue() : value.toString()).replaceAll(""));
+        return ColumnNames.normal(VARIANTS.matcher(value.isString() ? value.stringValue() : value.toString()).replaceAll(""));
     }
 
     /** The value in a list of one element or an object with one field, as exported by labelling tools. */
-    static JsonNode single(JsonNode value) {
+    public static JsonNode single(JsonNode value) {
         return value.isContainer() && value.size() == 1 ? single(value.iterator().next()) : value;
     }
 }
