@@ -72,17 +72,18 @@ class FeedbackTest {
     void aRunShowsItsRatingAndResumesWithItsStoredSchema() throws IOException {
         Path table = Files.writeString(folder.resolve("rows.csv"),
                 "prompt,response,draft,is_spam\nSky?,Blue.,Sky.,false\nSea?,Buy!,Sea.,true");
-        Cli run = train("train", "run", table, "--columns", "label=is_spam", "--rating_scale", "is_spam=true..false");
-        assertThat(run.out() + run.err()).contains("true and 1 are bad");
+        String scale = "--rating_scale=is_spam=true..false";
+        Cli run = train("train", "run", table, "--columns", "label=is_spam", scale);
+        assertThat(run.out() + run.err()).contains("true and 1 are bad; good: \"Blue.\" (false, line 2); bad: \"Buy!\"");
         Path moved = Files.move(table, folder.resolve("moved.csv"));
-        assertThat(train("train", "run", moved, "--resume").code()).isZero();
+        assertThat(train("train", "run", moved, scale, "--resume").code()).isZero();
 
         // Another detector would have stored another column and another direction.
         Path stored = folder.resolve("run/checkpoint-1/run.json");
         Files.writeString(stored, Files.readString(stored).replace("\"response\"", "\"draft\"")
                 .replaceAll("(\"descending\"\\s*:\\s*)true", "$1false"));
         TrainingChoice resumed = Launcher.choose(List.of("--model", Cli.MODEL.toString(), "--chat_template", "chatml",
-                "--out", folder.resolve("run").toString(), "--data", moved.toString(), "--resume"), List.of(),
+                "--out", folder.resolve("run").toString(), "--data", moved.toString(), scale, "--resume"), List.of(),
                 TrainingChoice.Site.local(1, _ -> {}));
         assertThat(resumed.task().sample()).map(row -> row.answers().getFirst().text() + Feedback.value(row))
                 .containsExactly("Sky.0.0", "Sea.1.0");

@@ -327,7 +327,7 @@ public final class SchemaDetector {
         return new DataException(sampled.rows().getFirst().origin().file() + ": the first line has texts, and no names of"
                 + " columns. Add a header, such as prompt and completion, or prompt, chosen and rejected. If each line"
                 + " ranks texts, these rankings have no prompts, which hone rlhf and hone dpo need. Add them; without"
-                + " prompts, only hone reward and hone data --kind ranked read such a .tsv file");
+                + " prompts, only hone reward-ranked and hone data --kind ranked read such a .tsv file");
     }
 
     private boolean looksLike(Shape shape) {

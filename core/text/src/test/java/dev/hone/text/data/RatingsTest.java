@@ -227,6 +227,12 @@ class RatingsTest {
     }
 
     @Test
+    void oneMistypedScoreDoesNotMoveTheMean() throws IOException {
+        write("prompt;response;rating", "q;x;80\nq;y;120\n".repeat(60) + "q;z;111111");
+        assertThat(read(DataKind.GRADED).schema().scale().orElseThrow().middle()).isBetween(100.0, 101.0);
+    }
+
+    @Test
     void aStatedScaleIsNoThumb() throws IOException {
         write("prompt;response;rating", "q;x;1/10", "q;y;0/10");
         assertThat(read(DataKind.JUDGED).samples()).map(Feedback::value).containsOnly(0.0);

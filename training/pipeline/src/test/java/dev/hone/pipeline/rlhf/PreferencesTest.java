@@ -12,6 +12,7 @@ import dev.hone.text.data.Label;
 import dev.hone.text.data.PairOptions;
 import dev.hone.text.data.ReadOptions;
 import dev.hone.text.data.file.JsonText;
+import dev.hone.text.data.rating.Rating;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -94,6 +95,7 @@ class PreferencesTest {
             score | rating             | 0/5 1/4 5/10 75% 5/5      | 2   |             | false
             score | rating             | ★☆☆☆☆ ★★☆☆☆ ★★★☆☆ ★★★★☆   | 2   |             | false
             score | Rating (1-7)       | 1 2 3 4 5                 | 3   |             | false
+            score | rating_1_7         | 1 2 3 4 5                 | 3   |             | false
             score | rating out of 8    | 1 2 3 4 5                 | 3   |             | false
             score | rating             | 1 2 3 4 5                 | 3   | 1..7        | false
             score | grade              | 6 5 4 3 2 1               | 2.5 | 6..1        | false

@@ -13,6 +13,7 @@ import dev.hone.text.data.Seams;
 import dev.hone.text.encode.EncodedDataset;
 import dev.hone.text.encode.LostWords;
 import dev.hone.text.encode.RewrittenSamples;
+import dev.hone.text.encode.ScorerInput;
 import dev.hone.text.encode.UnwrittenCalls;
 import dev.hone.text.template.ChatTemplate;
 
@@ -22,16 +23,19 @@ final class DataWarnings {
 
     /**
      * @param evaluation held-out samples
-     * @param paired whether special tokens separate prompt and answer
+     * @param scorer how a model with a score head reads the rows
      */
     static List<String> of(Dataset training, Optional<Dataset> evaluation, DataKind kind,
-            Optional<ChatTemplate> template, boolean paired) {
+            Optional<ChatTemplate> template, Optional<ScorerInput> scorer) {
+        boolean paired = scorer.filter(input -> input.format() == ScorerInput.Format.PAIR).isPresent();
+        boolean readsCalls = scorer.filter(input -> input.reasoning() != ScorerInput.Reasoning.AUTO).isPresent();
         boolean demonstrations = kind == DataKind.DEMONSTRATIONS;
         Optional<String> form = template.isEmpty()
                 ? Seams.warning(training).or(() -> kind == DataKind.PROMPTS ? answered(training) : Optional.empty())
                 : demonstrations ? unwrittenTools(training, template.get()) : unmarked(training);
         return Stream
-                .of(form.filter(_ -> !paired), UnwrittenCalls.warning(training, template),
+                .of(form.filter(_ -> !paired),
+                        readsCalls ? Optional.<String>empty() : UnwrittenCalls.warning(training, template),
                         LostWords.warning(training, template),
                         RewrittenSamples.warning(training, template),
                         evaluation.flatMap(held -> seen(training.samples(), held.samples())))

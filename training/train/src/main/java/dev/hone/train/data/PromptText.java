@@ -144,7 +144,7 @@ public record PromptText(ModelText modelText, List<PromptRow> training,
                     encoded.counts().tooLong() + read.skipped().rows(), read.skipped().rows(),
                     encoded.counts().tooLong()));
         }
-        warnings.addAll(DataWarnings.of(read, Optional.empty(), DataKind.PROMPTS, template, false));
+        warnings.addAll(DataWarnings.of(read, Optional.empty(), DataKind.PROMPTS, template, Optional.empty()));
         return RowList.derived(encoded.size(), i -> new PromptRow(i, read.samples().get(encoded.places()[i]),
                 encoded.examples().get(i).packed().ids()), read.samples(), encoded.examples());
     }

@@ -102,7 +102,7 @@ public record TrainingData(DataKind kind, ModelText modelText, EncodedDataset tr
     @Internal
     public String describe(Schema columns) {
         return columns.describe() + columns.feedback().map("; "::concat).orElse("")
-                + columns.ratings().stream().map(rating -> "; " + rating.describe()).collect(Collectors.joining())
+                + columns.describeRatings().stream().map("; "::concat).collect(Collectors.joining())
                 + order.mixture().map(mixture -> "; " + mixture).orElse("")
                 + defaults.describe().map(text -> "; " + text).orElse("");
     }
@@ -170,7 +170,7 @@ public record TrainingData(DataKind kind, ModelText modelText, EncodedDataset tr
         if (mixture.isPresent()) { report = report.fact("mixture", mixture.get().toString()); }
         if (defaults.describe().isPresent()) { report = report.fact("defaults", defaults.describe().orElseThrow()); }
         List<String> warnings = new ArrayList<>(DataWarnings.of(split.training(), split.evaluation(), kind, encoding,
-                scorer.filter(input -> input.format() == ScorerInput.Format.PAIR).isPresent()));
+                scorer));
         if (prompted) {
             warnings.addAll(new PromptCheck(tokenizer, template.orElseThrow(), defaults, kind, options.loss())
                     .warnings(training.samples()));

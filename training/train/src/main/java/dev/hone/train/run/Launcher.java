@@ -113,7 +113,7 @@ public final class Launcher {
                 .map(manifest -> manifest.method().flatMap(Objectives::find)
                         .orElseGet(() -> UnnamedMethod.of(manifest.settings().keySet())));
         Map<String, Object> columns = earlier.given();
-        columns.keySet().removeIf(key -> !Set.of("columns", "rating_scale").contains(key) || common.origins().containsKey(key));
+        columns.keySet().removeIf(key -> !key.equals("columns") || common.origins().containsKey(key));
         Map<String, Object> fetched = common.given();
         fetched.keySet().retainAll(Set.of("model", "data", "eval_data")); // a method may read other keys differently
         return TimeAccount.planning(() -> earlier.during(() -> RunRules.of(earlier).during(() -> {

@@ -34,8 +34,7 @@ public final class RatingColumn {
     private final boolean clearTruths;
     private final boolean clearNumbers;
     private final DoubleSummaryStatistics numbers = new DoubleSummaryStatistics();
-    /** The sum is exact, so that the order of the rows does not matter. */
-    private BigDecimal sum = BigDecimal.ZERO;
+    private double[] values = new double[1];
     /** The different maxima in cells such as {@code 4/10}. Cells are converted to the first. */
     private final SequencedSet<Double> maxima = new LinkedHashSet<>();
     private double highestBare = Double.NEGATIVE_INFINITY;
@@ -92,8 +91,9 @@ public final class RatingColumn {
             if (!clearNumbers && !settled) { throw unclearDirection(cell, !kind.givesScores()); }
         }
         onlySigns &= number == Math.signum(number);
+        if (numbers.getCount() == values.length) { values = Arrays.copyOf(values, 2 * values.length); }
+        values[(int) numbers.getCount()] = number;
         numbers.accept(number);
-        sum = sum.add(BigDecimal.valueOf(number));
         double score = descending ? 0 - number : number;
         if (best == null || score > best.score) { best = new Example(cell, score); }
         if (worst == null || score < worst.score) { worst = new Example(cell, score); }
@@ -132,9 +132,19 @@ public final class RatingColumn {
         if (onlySigns && (hasWords || !kind.givesScores() || numbers.getMin() < 1)) {
             return rating(new Range(Math.min(0, numbers.getMin()), 1), true, Source.VALUES);
         }
-        double mean = sum.divide(BigDecimal.valueOf(numbers.getCount()), MathContext.DECIMAL128).doubleValue();
         return Range.usual(numbers).filter(_ -> kind != Kind.RANK).map(range -> rating(range, false, Source.VALUES))
-                .orElse(new Rating(name, kind, descending, numbers.getMin(), numbers.getMax(), mean, false, Source.MEAN));
+                .orElseGet(this::aroundMean);
+    }
+
+    /** The outer hundredths count like their neighbours, because one mistyped number would make all others bad. */
+    private Rating aroundMean() {
+        double[] sorted = Arrays.stream(values, 0, (int) numbers.getCount()).sorted().toArray();
+        int last = sorted.length - 1;
+        int outer = sorted[last / 100] < sorted[last - last / 100] ? last / 100 : 0;
+        double low = sorted[outer];
+        double high = sorted[last - outer];
+        double mean = Arrays.stream(sorted).map(number -> Math.clamp(number, low, high)).average().orElseThrow();
+        return new Rating(name, kind, descending, low, high, Math.clamp(mean, low, high), false, Source.MEAN);
     }
 
     private Rating rating(Range range, boolean binary, Source source) {
