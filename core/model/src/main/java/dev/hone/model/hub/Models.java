@@ -274,11 +274,19 @@ public final class Models {
     }
 
     private static void save(Path adapter, Path base, Path out, ModelFolder.Format format, Quantisation codes) {
-        try (Model model = AdapterFolder.scores(adapter)
-                ? reward(adapter, base, DType.FLOAT32, Device.CPU, codes)
-                : with(restored(Decoder.load(base, DType.FLOAT32, Device.CPU, codes), adapter), adapter)) {
-            ModelFolder.saveDequantised(model, out, format, Parameter::value);
+        try (Model model = forMerging(adapter, base, codes)) {
+            if (Files.exists(out.resolve("config.json"))) { // the result may replace the files of its base
+                model.parameters().stream().map(Parameter::value).filter(Tensor::isSharded).forEach(Tensor::keep);
+            }
+            ModelFolder.saveDequantised(model, out, format, parameter -> parameter.value().here());
         }
+    }
+
+    /** Dense layers stay in their files, and quantised ones stay codes. Each becomes float32 only while it is written. */
+    static Model forMerging(Path adapter, Path base, Quantisation codes) {
+        return CheckpointSource.leaving(new ArrayList<>(), () -> AdapterFolder.scores(adapter)
+                ? reward(adapter, base, DType.FLOAT32, Device.CPU, codes)
+                : with(restored(Decoder.load(base, DType.FLOAT32, Device.CPU, codes), adapter), adapter));
     }
 
     private static Decoder restored(Decoder base, Path adapter) {

@@ -205,13 +205,20 @@ public final class SettingChoice {
             Map<String, Object> given) {
         ParameterCount count = GpuWeights.count(model.model());
         double frozen = weightBytes(count, hardware.computed().bytes());
-        double merging = weightBytes(count, Float.BYTES) + (hardware.onHost() ? frozen : 0);
+        double merging = mergingBytes(count) + (hardware.onHost() ? frozen : 0);
         return new ModelProfile(count.parameters(), count.load().hidden(), stacks(model.model()), frozen,
                 hardware.memory() - others, hardware.onHost() ? 0 : hardware.devices(), hardware.devices(),
                 adapter.former(model).isPresent(),
                 merging <= MERGE_SHARE * Machine.memory(Device.CPU), count.load().layers(),
                 TextClassifier.classes(model.model()),
                 given.containsKey(SettingRules.RATE) ? OptionalDouble.empty() : WeightScale.of(model.model()));
+    }
+
+    /** Merging holds the tables and the codes of a quantised base, and up to three copies of the tensor that it writes. */
+    static double mergingBytes(ParameterCount count) {
+        long largest = count.matrices().stream().reduce(Math.max(count.tables(), count.head()), Math::max);
+        return (count.parameters() - count.projected() + 3.0 * largest) * Float.BYTES
+                + count.projected() * count.frozenBytes(0);
     }
 
     private static Stacks stacks(Path model) {

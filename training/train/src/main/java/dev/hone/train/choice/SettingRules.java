@@ -60,7 +60,7 @@ final class SettingRules {
      * @param gpus the number of GPUs; 0 on a CPU
      * @param ranks that share a step
      * @param adapted whether the run continues a saved adapter
-     * @param mergeable whether the host has the memory to merge an adapter into dense float32 weights
+     * @param mergeable whether the host has the memory to merge an adapter
      * @param classes empty unless the model is a classifier
      * @param scale the size of the weights; empty if they are not at hand
      */

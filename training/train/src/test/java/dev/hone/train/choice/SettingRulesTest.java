@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
 import module java.base;
+import dev.hone.model.HubConfig;
+import dev.hone.model.hub.ParameterCount;
 import dev.hone.objective.registry.Objectives;
 import dev.hone.objective.registry.Supervision;
 import dev.hone.text.data.ClassColumns;
@@ -175,6 +177,15 @@ class SettingRulesTest {
         assertThat((int) chosen.getOrDefault("num_train_epochs", 1))
                 .isLessThanOrEqualTo(supervision == Supervision.CLASSES ? 6 : 3);
         assertThat(chosen.containsKey("uld_use_hybrid_loss")).isEqualTo(supervision == Supervision.FOREIGN_TEACHER);
+    }
+
+    @Test
+    void mergingEightBillionParametersFitsAHostWith16Gigabytes() {
+        ParameterCount count = ParameterCount.of(HubConfig.parse("""
+                {"model_type": "llama", "vocab_size": 128256, "hidden_size": 4096, "intermediate_size": 14336,
+                 "num_hidden_layers": 32, "num_attention_heads": 32, "num_key_value_heads": 8}"""));
+        assertThat(count.parameters()).isGreaterThan((long) 8e9);
+        assertThat(SettingChoice.mergingBytes(count)).isBetween(4e9, 12e9);
     }
 
     @Test
