@@ -107,6 +107,25 @@ class ScorerInputTest {
         assertThat(reward(model, answer)).isEqualTo(reward(model, "green"));
     }
 
+    @Test
+    void theGateOpensAMergedQloraModelAsItsTrainingDid() throws IOException {
+        Path data = data("both", Stream.of(Map.of("prompt", "house", "chosen", "green", "rejected", "red"),
+                Map.of("prompt", "house", "chosen", "red", "rejected", "green")));
+        Path model = folder.resolve("run/model");
+        run("reward", "--model", Cli.MODEL, "--data", data, "--out", folder.resolve("run"), "--max_steps", 2,
+                "--train_mode", "qlora", "--merge_adapter", true, "--normalise_scores", true, "--verdict", false);
+        Function<String, String> gate = out -> run("gate", "--reward_model", model, "--data", data, "--gate_accuracy", 0.5,
+                "--out", folder.resolve(out)).err();
+
+        Path aside = Files.move(model.resolve("model.safetensors"), folder.resolve("aside"));
+        assertThat(gate.apply("quantised")).contains("on its quantised base");
+        Files.move(aside, model.resolve("model.safetensors"));
+        Files.writeString(folder.resolve("run/model-adapter/adapter_config.json"), "{}");
+        assertThat(gate.apply("dense")).doesNotContain("quantised base");
+        assertThat(first(folder.resolve("quantised/scores.jsonl"), "chosen"))
+                .isCloseTo(first(folder.resolve("dense/scores.jsonl"), "chosen"), within(1e-3));
+    }
+
     private static double first(Path rows, String key) throws IOException {
         return Json.MAPPER.readTree(Files.readAllLines(rows).getFirst()).path(key).doubleValue();
     }

@@ -2,6 +2,7 @@ package dev.hone.model.hub;
 
 import module java.base;
 import dev.hone.model.AdapterFolder;
+import dev.hone.model.ModelException;
 import dev.hone.model.TrainingRecord;
 import dev.hone.model.layer.Quantisation;
 
@@ -27,6 +28,17 @@ public final class MergedQlora {
                         + " again rounds away much of that training. Use the adapter"
                         + adapterOfRun(model).map(folder -> " " + folder).orElse("")
                         + " as the model, or use the merged model without quantisation, as with train_mode lora");
+    }
+
+    /** The QLoRA adapter from which a run has merged this model. Empty if it or its unchanged base is gone. */
+    public static Optional<Path> adapter(Path model) {
+        try {
+            return adapterOfRun(model).filter(adapter -> mergedWith(model).isPresent()
+                    && rounding(WeightFormat.trained(adapter)).isPresent()
+                    && TrainingRecord.changedBase(adapter).isEmpty());
+        } catch (ModelException missingBase) {
+            return Optional.empty();
+        }
     }
 
     private static Optional<String> rounding(Quantisation quantisation) {

@@ -13,8 +13,10 @@ import dev.hone.model.hub.DTypeChoice;
 import dev.hone.model.hub.Models;
 import dev.hone.model.hub.WeightFormat;
 import dev.hone.rollout.ModelText;
+import dev.hone.tensor.Device;
 import dev.hone.tensor.Engine;
 import dev.hone.tensor.EngineStart;
+import dev.hone.tensor.Gpu;
 import dev.hone.text.data.ImageOptions;
 import dev.hone.text.encode.EncodeOptions;
 import dev.hone.text.encode.ExampleEncoder;
@@ -40,11 +42,17 @@ public record LoadedModel<M extends Model>(M model, ModelText text) implements A
     /** @param input the setting {@code scorer_input} */
     public static LoadedModel<RewardModel> reward(ModelSettings settings, WeightFormat format, String chatTemplate,
             Map<String, String> variables, Map<String, String> input, Consumer<String> notes) {
+        return reward(settings, settings.model(), format, chatTemplate, variables, input, notes);
+    }
+
+    /** @param weights the model's folder, or the adapter from which it was merged */
+    public static LoadedModel<RewardModel> reward(ModelSettings settings, Path weights, WeightFormat format,
+            String chatTemplate, Map<String, String> variables, Map<String, String> input, Consumer<String> notes) {
         Path folder = settings.model();
         LoadedModel<RewardModel> loaded = open(settings, () -> ModelText.open(folder, chatTemplate, variables), notes,
                 () -> {
                     ScorerReading reading = ScorerReading.of(folder, chatTemplate, input);
-                    return Models.reward(folder, settings.computed(), settings.place(), format).reading(reading);
+                    return Models.reward(weights, settings.computed(), settings.place(), format).reading(reading);
                 });
         loaded.model.report(loaded.template(), notes);
         return loaded;
@@ -101,5 +109,10 @@ public record LoadedModel<M extends Model>(M model, ModelText text) implements A
 
     public int positions() { return model.backbone().longest(); }
 
-    @Override public void close() { model.close(); }
+    /** Also returns the memory to the driver, because a pipeline can start other processes on the same GPU. */
+    @Override public void close() {
+        Device device = model.backbone().device();
+        model.close();
+        Gpu.releaseMemory(device);
+    }
 }

@@ -14,11 +14,12 @@ import dev.hone.model.head.RewardModel;
 import dev.hone.model.head.RewardScorer;
 import dev.hone.model.head.ScoreMeaning;
 import dev.hone.model.head.ScoreNormaliser;
+import dev.hone.model.hub.MergedQlora;
 import dev.hone.model.hub.WeightFormat;
 import dev.hone.pipeline.io.LoadedModel;
 import dev.hone.pipeline.io.Results;
-import dev.hone.runtime.classify.TextClassifier.Scored;
 import dev.hone.runtime.classify.TextClassifier;
+import dev.hone.runtime.classify.TextClassifier.Scored;
 import dev.hone.text.DataException;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Dataset;
@@ -67,7 +68,7 @@ public final class RewardRun {
                 .require(labelled.spoiledPairs() == 0, "spoiled_pairs", labelled.spoiledPairs(), "0, for scoring",
                         "It adds training rows. hone gate tests a reward model on spoiled answers.")
                 .done();
-        try (LoadedModel<RewardModel> model = open(files, format, settings, notes)) {
+        try (LoadedModel<RewardModel> model = open(files, files.model(), format, settings, notes)) {
             RewardRun run = new RewardRun(model, data, settings, files.text(), notes);
             if (data.kind() == DataKind.PREFERENCES) {
                 run.pairs(labelled, results);
@@ -85,7 +86,7 @@ public final class RewardRun {
     public static Tested test(RewardData pairs, ModelSettings files, ScoreSettings settings, Results results,
             Consumer<String> notes) {
         LabelledSettings labelled = skippingLongRows();
-        try (LoadedModel<RewardModel> model = open(files, WeightFormat.AUTO, settings, notes)) {
+        try (LoadedModel<RewardModel> model = openAsTrained(files, settings, notes)) {
             RewardRun run = new RewardRun(model, pairs, settings, files.text(), notes);
             RewardQuality quality = run.pairs(labelled, ScoredRow.into(results));
             SpoiledWins spoiled = SpoiledWins.of(run.scorer, run.encoder(labelled), pairs.dataset().samples(),
@@ -98,7 +99,7 @@ public final class RewardRun {
     /** Scores pairs with safety labels, and prints a summary. */
     public static CostQuality testCosts(RewardData pairs, ModelSettings files, ScoreSettings settings,
             Consumer<String> notes) {
-        try (LoadedModel<RewardModel> model = open(files, WeightFormat.AUTO, settings, notes)) {
+        try (LoadedModel<RewardModel> model = openAsTrained(files, settings, notes)) {
             RewardRun run = new RewardRun(model, pairs, settings, files.text(), notes);
             run.requireSingleScore();
             model.model().normaliser(ScoreNormaliser.empty(1)); // a probability needs the raw score
@@ -116,9 +117,17 @@ public final class RewardRun {
         return ConfigReader.record(LabelledSettings.class, Map.of("skip_long_rows", true));
     }
 
-    private static LoadedModel<RewardModel> open(ModelSettings files, WeightFormat format, ScoreSettings settings,
+    /** The dense weights of a model that was merged after QLoRA may not fit the device of its training. */
+    private static LoadedModel<RewardModel> openAsTrained(ModelSettings files, ScoreSettings settings,
             Consumer<String> notes) {
-        return LoadedModel.reward(files, format, settings.chatTemplate(), settings.chatTemplateKwargs(),
+        Optional<Path> adapter = MergedQlora.adapter(files.model());
+        adapter.ifPresent(folder -> notes.accept("opening " + folder + " on its quantised base, as in its training"));
+        return open(files, adapter.orElse(files.model()), WeightFormat.AUTO, settings, notes);
+    }
+
+    private static LoadedModel<RewardModel> open(ModelSettings files, Path weights, WeightFormat format,
+            ScoreSettings settings, Consumer<String> notes) {
+        return LoadedModel.reward(files, weights, format, settings.chatTemplate(), settings.chatTemplateKwargs(),
                 settings.scorerInput(), notes);
     }
 
