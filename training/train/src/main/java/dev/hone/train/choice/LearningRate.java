@@ -14,6 +14,8 @@ final class LearningRate {
     /** The size with which transformers initialises weights. Most published models stay near it. */
     private static final double USUAL_SCALE = 0.02;
     private static final double MEASURED_WIDTH = 576;
+    /** The rule was measured on no larger model. */
+    private static final double MEASURED_PARAMETERS = 4e8;
     /**
      * Both factors of an adapter learn, so its change grows faster than the rate. This exponent gives the published 2e-4
      * to 3e-4 for weights of the usual size.
@@ -39,6 +41,9 @@ final class LearningRate {
         if (run.model.scale().isEmpty()) {
             run.notices.add(Notice.info("learning_rate assumes weights of the usual size, because the model's weights"
                     + " are not at hand. The run measures them, and can choose another rate."));
+        } else if (run.model.parameters() > MEASURED_PARAMETERS) {
+            run.notices.add(Notice.info("learning_rate is extrapolated from smaller models. Published recipes"
+                    + " can differ from it, so also try another --learning_rate."));
         }
     }
 

@@ -159,6 +159,16 @@ class SettingRulesTest {
                 .containsEntry("learning_rate", 5.3e-6);
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"DEMONSTRATIONS", "PAIRS", "REWARD"})
+    void aRunSaysIfItsChosenRateIsExtrapolated(Supervision supervision) {
+        Task task = task(supervision, 100, AnswerForm.LONG);
+        ModelProfile large = model(8e9, 4096, 24);
+        assertThat(SettingRules.choose(task, large, Map.of(), true).notices()).singleElement().asString()
+                .contains("learning_rate is extrapolated");
+        assertThat(SettingRules.choose(task, large, Map.of("learning_rate", 1e-4), true).notices()).isEmpty();
+    }
+
     @Test
     void aPlanWithoutWeightsSaysThatItAssumesTheirSize() {
         assertThat(SettingRules.choose(task(Supervision.PAIRS, 100, AnswerForm.LONG),
