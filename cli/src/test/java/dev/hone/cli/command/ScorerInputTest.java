@@ -115,7 +115,7 @@ class ScorerInputTest {
         run("reward", "--model", Cli.MODEL, "--data", data, "--out", folder.resolve("run"), "--max_steps", 2,
                 "--train_mode", "qlora", "--merge_adapter", true, "--normalise_scores", true, "--verdict", false);
         Function<String, String> gate = out -> run("gate", "--reward_model", model, "--data", data, "--gate_accuracy", 0.5,
-                "--out", folder.resolve(out)).err();
+                "--out", folder.resolve(out)).out();
 
         Path aside = Files.move(model.resolve("model.safetensors"), folder.resolve("aside"));
         assertThat(gate.apply("quantised")).contains("on its quantised base");
