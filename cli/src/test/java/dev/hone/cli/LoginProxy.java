@@ -15,6 +15,7 @@ public final class LoginProxy implements AutoCloseable {
     /** The part of the password that no encoding changes. */
     public static final String SECRET = "s3cr3t";
     private static final String LOGIN = Base64.getEncoder().encodeToString(("me:" + SECRET + "@#&< +%").getBytes(UTF_8));
+    private static final String HEADER = "Proxy-Authorization: Basic " + LOGIN;
     private static final String STORE_PASSWORD = "for-tests";
     private static final Pattern TUNNEL = Pattern.compile("CONNECT 127\\.0\\.0\\.1:(\\d+) ");
     private static byte[] storedKey;
@@ -88,7 +89,7 @@ public final class LoginProxy implements AutoCloseable {
             StringBuilder head = new StringBuilder();
             while (head.indexOf("\r\n\r\n") < 0) { head.append((char) request.readByte()); }
             Matcher tunnel = TUNNEL.matcher(head);
-            if (!tunnel.lookingAt() || head.indexOf("Proxy-Authorization: Basic " + LOGIN + "\r\n") < 0) {
+            if (!tunnel.lookingAt() || head.toString().lines().noneMatch(HEADER::equalsIgnoreCase)) {
                 client.getOutputStream().write(("HTTP/1.1 407 Login\r\nProxy-Authenticate: Basic realm=\"tests\"\r\n"
                         + "Content-Length: 0\r\nConnection: close\r\n\r\n").getBytes(UTF_8));
                 return null;
