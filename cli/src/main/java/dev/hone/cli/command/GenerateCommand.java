@@ -17,6 +17,7 @@ import dev.hone.pipeline.io.WeightSettings;
 import dev.hone.pipeline.stage.Stage;
 import dev.hone.reward.NamedReward;
 import dev.hone.reward.Score;
+import dev.hone.reward.registry.Judges;
 import dev.hone.reward.registry.RewardRules;
 import dev.hone.rollout.DrawKey;
 import dev.hone.rollout.GenerationConfig;
@@ -163,7 +164,8 @@ public final class GenerateCommand extends Command implements Stage {
         List<Sample> prompts = settings.prompts(config.get(ModelSettings.class).model());
         List<AutoCloseable> opened = new ArrayList<>();
         try {
-            List<NamedReward> rewards = chosen.stream().map(each -> each.open(opened)).toList();
+            Judges judges = Judges.beside(out, terminal::note);
+            List<NamedReward> rewards = chosen.stream().map(each -> judges.openChecked(each, opened)).toList();
             generate(config, out, prompts, rewards, terminal);
         } finally {
             Resources.close(opened);

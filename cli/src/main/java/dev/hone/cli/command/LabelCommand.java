@@ -12,7 +12,7 @@ import dev.hone.reward.judge.chat.JudgeReward;
 import dev.hone.reward.judge.label.Labeller;
 import dev.hone.reward.judge.label.Rewording;
 import dev.hone.reward.judge.label.TaskWriter;
-import dev.hone.reward.registry.RewardRules;
+import dev.hone.reward.registry.Judges;
 import dev.hone.text.data.Sample;
 import dev.hone.train.data.AnyData;
 import dev.hone.train.settings.ColumnSettings;
@@ -23,7 +23,7 @@ public final class LabelCommand extends Command {
     record Settings(
             @Setting(names = Setting.Names.DATASET, required = true, doc = "Files, folders or globs: .jsonl, .json, .csv, .parquet. Rows have a prompt with completion, responses, or chosen and rejected; or messages.")
             List<String> data,
-            @Setting(required = true, doc = "Chat model that labels the data, written like a reward:"
+            @Setting(required = true, doc = "Chat model that labels the data: its URL, or"
                     + " judge(url=http://localhost:8000/v1, mode=pairs).")
             List<String> judge,
             @Setting(doc = "File for the labelled rows; none = standard output.")
@@ -42,25 +42,17 @@ public final class LabelCommand extends Command {
             new Checks().require(reword == 0 || dialogues == 0, "reword", reword, "no value together with dialogues")
                     .done();
         }
-
-        /** Returns the settings of the judge. */
-        JudgeReward.Settings model() {
-            List<RewardRules.Chosen> chosen = RewardRules.parse(judge);
-            Optional<JudgeReward.Settings> model = chosen.stream().map(RewardRules.Chosen::settings)
-                    .filter(JudgeReward.Settings.class::isInstance).map(JudgeReward.Settings.class::cast).findFirst();
-            new Checks().require(chosen.size() == 1 && model.isPresent(), "judge", judge, "one judge(url=…)").done();
-            return model.orElseThrow();
-        }
     }
 
     public LabelCommand() { super("label", List.of(Settings.class, ColumnSettings.class)); }
 
     @Override public int run(Call call, Terminal terminal) {
         Settings settings = call.get(Settings.class);
-        JudgeReward.Settings model = settings.model();
+        JudgeReward.Settings model = Judges.parse(String.join(",", settings.judge()), Map.of(), JudgeReward.Mode.SCORE);
         List<Sample> rows = AnyData.read("data", settings.data(), call.get(ColumnSettings.class), terminal::note);
-        try (JudgeReward judge = (JudgeReward) model.open();
-                Results results = new Results(settings.out(), terminal::result)) {
+        Judges judges = Judges.beside(settings.out(), terminal::note);
+        try (Results results = new Results(settings.out(), terminal::result); JudgeReward judge = judges.open(model)) {
+            judges.test(judge);
             if (settings.dialogues() > 0) {
                 write(settings, rows, judge, results, terminal);
             } else if (settings.reword() > 0) {
@@ -71,28 +63,20 @@ public final class LabelCommand extends Command {
                 label(rows, judge, results, terminal);
             }
             results.complete();
-            terminal.note(String.format(Locale.ROOT, "the judge used %,d tokens", judge.spent()));
             return 0;
-        } catch (InterruptedException stopped) {
-            Thread.currentThread().interrupt();
-            return 1;
         }
     }
 
     private static void label(List<Sample> rows, JudgeReward judge, Results results, Terminal terminal) {
         Labeller labeller = new Labeller(judge);
         labeller.label(rows, results::write);
-        if (labeller.rows() == 0) { throw new JudgeException("labelled no row", labeller.left()); }
         terminal.note(String.format(Locale.ROOT, "%,d rows labelled", labeller.rows()));
-        left(labeller.left(), terminal);
-        labeller.agreement().ifPresent(agreement -> terminal.note(String.format(Locale.ROOT,
-                "agreement with the labels in the data: %.1f %% of %,d pairs of answers in the same order; ties of the judge"
-                        + " (%.1f %%) count half",
-                100 * agreement.share(), agreement.pairs(), 100 * agreement.ties())));
+        labeller.summary().forEach(notice -> notice.sendTo(terminal::note));
+        if (labeller.rows() == 0) { throw new JudgeException("labelled no row", labeller.left()); }
     }
 
     private static void write(Settings settings, List<Sample> seeds, JudgeReward judge, Results results,
-            Terminal terminal) throws InterruptedException {
+            Terminal terminal) {
         TaskWriter writer = new TaskWriter(judge, seeds.stream().map(LabelCommand::task).distinct().toList(),
                 settings.turns(), settings.seed());
         int written = writer.write(settings.dialogues(), results::write);

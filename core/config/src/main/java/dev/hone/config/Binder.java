@@ -126,7 +126,13 @@ final class Binder {
     /** @param complete whether every source could be read; if not, missing keys are not reported */
     Config bind(boolean complete) {
         given.values().removeIf(raw -> raw.value() instanceof Value.Nothing);
-        keys.all().stream().filter(key -> !key.setting().others().isEmpty()).forEach(this::passOthers);
+        keys.all().stream().filter(key -> !key.setting().others().isEmpty()).forEach(key -> {
+            if (key.type().many()) {
+                passOthers(key);
+            } else {
+                passService(key);
+            }
+        });
         Keys usual = keys.with(defaults.of(name -> Optional.ofNullable(given.getOrDefault(name, written.get(name)))
                 .map(raw -> raw.value() instanceof Value.Scalar scalar
                         ? ValueType.fromHome(scalar.text())
@@ -138,6 +144,20 @@ final class Binder {
         keys.all().stream().filter(key -> given.containsKey(key.name()))
                 .forEach(key -> origins.put(key.name(), where(key)));
         return new Config(records, notes, later, origins);
+    }
+
+    /** Moves a value that names a service instead of a path to the key in {@link Setting#others}. */
+    private void passService(KeySpec key) {
+        Raw raw = given.get(key.name());
+        if (raw == null || !(raw.value() instanceof Value.Scalar scalar)
+                || !scalar.text().matches("(?s)\\s*\\w+(://|\\s*\\(.*(=|://)).*")) {
+            return;
+        }
+        given.remove(key.name());
+        Raw other = given.put(key.setting().others(), raw);
+        if (other != null && !(other.value() instanceof Value.Scalar empty && empty.text().isEmpty())) {
+            problems.add(repeated(key, List.of(raw, other)));
+        }
     }
 
     /** Moves the entries of a list that are no constants of its enum to the key in {@link Setting#others}. */

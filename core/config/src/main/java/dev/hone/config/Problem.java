@@ -12,7 +12,8 @@ package dev.hone.config;
 public record Problem(String key, String found, String expected, String where, String advice) {
     /** The mistake in one line: found value, expected value, source, advice. */
     public String text() {
-        return key + ": found " + found + ", expected " + expected + (where.isEmpty() ? "" : " (" + where + ")") + "."
+        return key + ": found " + UrlKeys.masked(found) + ", expected " + expected
+                + (where.isEmpty() ? "" : " (" + UrlKeys.masked(where) + ")") + "."
                 + (advice.isEmpty() ? "" : " " + advice);
     }
 

@@ -58,7 +58,8 @@ public @interface Setting {
 
     /**
      * For a list of enum constants: the key of a list of texts that receives all other entries, such as the names of
-     * plug-ins. Empty if other entries are mistakes.
+     * plug-ins. For a path: the key of a text that receives a URL, or a value of the form {@code name(key=…)}. Empty if
+     * other values are mistakes.
      */
     String others() default "";
 

@@ -1,6 +1,7 @@
 package dev.hone.serve.jobs;
 
 import module java.base;
+import dev.hone.reward.judge.chat.JudgeException;
 import dev.hone.reward.judge.grader.Grade;
 import dev.hone.reward.judge.grader.Grader;
 import dev.hone.reward.judge.grader.GraderInput;
@@ -35,7 +36,7 @@ record GraderRoutes(FineTuning jobs) {
         Grader grader = jobs.grader(given);
         JsonNode item = body.object("item").map(Fields::json).orElseGet(Json.MAPPER::createObjectNode);
         long start = System.nanoTime();
-        Grade grade = grader.grade(GraderInput.of(item, body.requiredText("model_sample")));
+        Grade grade = grade(grader, GraderInput.of(item, body.requiredText("model_sample")));
         ObjectNode answer = Json.MAPPER.createObjectNode().put("reward", grade.reward());
         answer.set("sub_rewards", Json.MAPPER.valueToTree(grade.parts()));
         answer.putObject("model_grader_token_usage_per_model");
@@ -44,6 +45,14 @@ record GraderRoutes(FineTuning jobs) {
         about.set("scores", Json.MAPPER.valueToTree(grade.parts()));
         about.putNull("token_usage").putNull("sampled_model_name").set("errors", errors(grade));
         return Response.json(answer);
+    }
+
+    private static Grade grade(Grader grader, GraderInput input) throws InterruptedException {
+        try {
+            return grader.grade(input);
+        } catch (JudgeException failure) {
+            return Grade.fault(Grade.Cause.JUDGE_SILENT, String.valueOf(failure.getMessage()));
+        }
     }
 
     /** Creates the error flags. Clients require all of them. */

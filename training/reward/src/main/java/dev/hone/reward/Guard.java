@@ -2,7 +2,7 @@ package dev.hone.reward;
 
 import module java.base;
 
-/** Calls rewards and converts all exceptions and invalid results to unusable scores. */
+/** Calls rewards and converts exceptions and invalid results to unusable scores, unless a failure is fatal. */
 public final class Guard {
     private static final int LONGEST = 200;
 
@@ -25,6 +25,8 @@ public final class Guard {
                     : all(inputs.size(),
                             Score.unusable(
                                     "returned " + scores.size() + " scores for " + inputs.size() + " completions"));
+        } catch (FatalRewardException fatal) {
+            throw fatal;
         } catch (Exception | LinkageError | AssertionError | StackOverflowError e) {
             return all(inputs.size(), thrown(e));
         }

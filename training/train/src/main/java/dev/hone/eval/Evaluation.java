@@ -4,7 +4,7 @@ import module java.base;
 import dev.hone.config.Checks;
 import dev.hone.config.Internal;
 import dev.hone.config.io.Notice;
-import dev.hone.eval.judge.Judge;
+import dev.hone.eval.judge.EvaluationJudge;
 import dev.hone.eval.judge.JudgeSettings;
 import dev.hone.eval.judge.PairJudge;
 import dev.hone.eval.statistics.Sample;
@@ -20,6 +20,7 @@ import dev.hone.reward.judge.chat.JudgeException;
 import dev.hone.reward.judge.chat.JudgeReward;
 import dev.hone.reward.metric.Diversity;
 import dev.hone.reward.metric.SetMetric;
+import dev.hone.reward.registry.Judges;
 import dev.hone.reward.registry.RewardRules;
 import dev.hone.reward.rule.AnswerRules;
 import dev.hone.tensor.Engine;
@@ -252,13 +253,15 @@ public final class Evaluation {
         Optional<List<StoredAnswer>> earlier = settings.earlier().map(EvaluationFiles::read);
         List<AutoCloseable> owned = new ArrayList<>();
         try {
-            Responder responder = responder(checks(owned));
+            Judges judges = Judges.in(comparison.out(), notes);
+            Optional<EvaluationJudge> pairJudge = EvaluationJudge.open(judge, judges, owned);
+            Responder responder = responder(checks(judges, owned));
             Optional<Responder.Answered> before = comparison.before()
                     .map(each -> responder.answered(each, Map.of(), notes).main());
             Responder.Decoded now = responder.answered(model.model(), decodings, notes);
             List<Question> questions = now.main().questions();
             Result compared = result(now, before, earlier.map(stored -> responder.rescored(stored, now.main())));
-            Result scored = grouped(judged(compared, questions), questions);
+            Result scored = grouped(pairJudge.map(each -> judged(each, compared, questions)).orElse(compared), questions);
             EvaluationVerdict verdict = EvaluationVerdict.of(scored, questions, judgeScore, task);
             Result result = scored.withTotal(verdict.total());
             warn(result.findings(), notes);
@@ -281,11 +284,11 @@ public final class Evaluation {
     }
 
     /** Opens the rewards, and the cost with the weight 0. */
-    private List<NamedReward> checks(List<AutoCloseable> owned) {
+    private List<NamedReward> checks(Judges judges, List<AutoCloseable> owned) {
         List<NamedReward> checks = new ArrayList<>();
-        chosen.forEach(each -> checks.add(each.open(owned)));
+        chosen.forEach(each -> checks.add(judges.openChecked(each, owned)));
         checks.addAll(given);
-        costs.forEach(each -> checks.add(new NamedReward(Arena.COST, each.open(owned).function(), 0)));
+        costs.forEach(each -> checks.add(new NamedReward(Arena.COST, judges.openChecked(each, owned).function(), 0)));
         return checks.stream().map(Evaluation::strict).toList();
     }
 
@@ -304,30 +307,20 @@ public final class Evaluation {
                 checks.isEmpty() ? Optional.empty() : Optional.of(rewards.rewards(checks)), settings);
     }
 
-    /** Adds the verdicts of a judge, if the settings name one. */
-    private Result judged(Result result, List<Question> questions) {
-        Optional<Judge> opened = judge.open();
-        if (opened.isEmpty()) { return result; }
-        try (Judge asked = opened.get()) {
-            int[] both = IntStream.range(0, result.answers().size()).filter(i -> result.others().get(i).isPresent())
-                    .toArray();
-            PairJudge.Result found = PairJudge.compare(asked,
-                    Arrays.stream(both).mapToObj(i -> new PairJudge.Pair(questions.get(i).dialogue(),
-                            result.answers().get(i).finalAnswer(), result.others().get(i).orElseThrow().finalAnswer(),
-                            String.join("\n", result.expected().get(i)))).toList(),
-                    judge.judgeInstruction());
-            Copies copies = Copies.among(Arrays.stream(both).mapToObj(questions::get).toList());
-            ScoreSummary score = ScoreSummary.of(judgeScore, found.scores(), List.of(), copies).with(String.format(
-                    Locale.ROOT,
-                    "win rate by %s, each pair in both orders; %.3f at equal length; the answer shown first won %.0f"
-                            + " %%",
-                    judge.label(), found.lengthControlled(), 100 * found.firstPlace()));
-            List<Answer> answers = new ArrayList<>(result.answers());
-            for (int k = 0; k < both.length; k++) {
-                answers.set(both[k], answers.get(both[k]).with(judgeScore, found.scores().get(k)));
-            }
-            return result.with(answers, Stream.of(score));
+    /** Adds the verdicts of a judge. */
+    private Result judged(EvaluationJudge by, Result result, List<Question> questions) {
+        int[] both = IntStream.range(0, questions.size()).filter(i -> result.others().get(i).isPresent()).toArray();
+        PairJudge.Result found = by.compare(Arrays.stream(both).mapToObj(i -> new PairJudge.Pair(
+                questions.get(i).dialogue(), result.answers().get(i).finalAnswer(),
+                result.others().get(i).orElseThrow().finalAnswer(),
+                by.reference(questions.get(i).facts(), result.expected().get(i)))).toList());
+        Copies copies = Copies.among(Arrays.stream(both).mapToObj(questions::get).toList());
+        ScoreSummary score = ScoreSummary.of(judgeScore, found.scores(), List.of(), copies).with(by.describe(found));
+        List<Answer> answers = new ArrayList<>(result.answers());
+        for (int k = 0; k < both.length; k++) {
+            answers.set(both[k], answers.get(both[k]).with(judgeScore, found.scores().get(k)));
         }
+        return result.with(answers, Stream.of(score));
     }
 
     /** Adds the scores of each group of questions, under names such as {@code judge/privacy}. */
@@ -361,12 +354,15 @@ public final class Evaluation {
      */
     Evaluator evaluator(Consumer<String> notes) {
         return (policy, reading) -> {
-            List<NamedReward> checks = checks(new ArrayList<>());
+            List<AutoCloseable> opened = new ArrayList<>();
+            Judges judges = Judges.in(comparison.out(), notes);
+            Optional<EvaluationJudge> pairJudge = EvaluationJudge.open(judge, judges, opened);
+            List<NamedReward> checks = checks(judges, opened);
             Responder responder = responder(checks);
             Responder.Asked asked = responder.asked(model.model(), notes);
             warn(findings(asked.questions(), asked.text()), notes);
             List<Optional<Answer>> others = Collections.nCopies(asked.questions().size(), Optional.empty());
-            Optional<List<Optional<Answer>>> opponent = comparison.before().filter(folder -> !judge.label().isEmpty())
+            Optional<List<Optional<Answer>>> opponent = comparison.before().filter(_ -> pairJudge.isPresent())
                     .map(folder -> responder(List.of()).answered(folder, Map.of(), notes).main().answers().stream()
                             .map(Optional::of).toList());
             AtomicBoolean first = new AtomicBoolean(true);
@@ -374,7 +370,8 @@ public final class Evaluation {
                 Responder.Answered answered = responder.answered(policy, asked);
                 if (first.getAndSet(false)) { warn(unanswered(answered), notes); }
                 List<ScoreSummary> scores = new ArrayList<>(scores(answered, others));
-                opponent.ifPresent(answers -> scores.add(winRate(answered, answers)));
+                opponent.ifPresent(answers -> scores.add(winRate(pairJudge.orElseThrow(), answered, answers)));
+                opened.forEach(each -> { if (each instanceof JudgeReward chat) { chat.reportUsage(); } });
                 Map<String, Double> metrics = new LinkedHashMap<>();
                 scores.stream().filter(score -> Double.isFinite(score.value()))
                         .forEach(score -> metrics.put("eval_" + score.name(), score.value()));
@@ -385,8 +382,8 @@ public final class Evaluation {
         };
     }
 
-    private ScoreSummary winRate(Responder.Answered now, List<Optional<Answer>> others) {
-        return judged(new Result(now.answers(), now.questions().stream().map(Question::expected).toList(), others,
+    private ScoreSummary winRate(EvaluationJudge by, Responder.Answered now, List<Optional<Answer>> others) {
+        return judged(by, new Result(now.answers(), now.questions().stream().map(Question::expected).toList(), others,
                 List.of(), List.of(), Map.of(), Map.of(), Optional.empty(), Map.of()), now.questions())
                 .score(judgeScore).named("win_rate");
     }

@@ -108,13 +108,14 @@ class ComparedScoresTest {
         try {
             Evaluation.Result result = evaluation(Stream.of(dialogue("Ice"), dialogue("Fog")))
                     .with("earlier", folder.toString())
-                    .with("system_prompt", "Be brief").with("judge_name", "any")
+                    .with("system_prompt", "Be brief").with("temperature", 5)
                     .with("judge_url", "http://127.0.0.1:" + judge.getAddress().getPort()).run(_ -> {});
             assertThat(result.others()).map(Optional::isPresent).containsExactly(false, true);
         } finally {
             judge.stop(0);
         }
-        assertThat(asked).hasSize(2).allMatch(request -> request.contains("user: Fog") && request.contains("Be brief"));
+        assertThat(asked.stream().skip(1)).as("after the trial").hasSize(2)
+                .allMatch(request -> request.contains("user: Fog") && request.contains("Be brief"));
         assertThat(ModelTable.read(List.of(folder, folder.resolve("out"))).questions()).isEqualTo(1);
     }
 

@@ -2,6 +2,7 @@ package dev.hone.reward.judge;
 
 import module java.base;
 import dev.hone.config.Checks;
+import dev.hone.config.Internal;
 import dev.hone.config.io.Http;
 import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
@@ -14,6 +15,8 @@ import java.net.http.HttpTimeoutException;
  */
 public final class HttpService implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(HttpService.class.getName());
+    /** Rate limits count the requests of this many seconds. */
+    private static final double RATE_WINDOW = 60;
 
     private final URI address;
     private final Limits limits;
@@ -21,13 +24,15 @@ public final class HttpService implements AutoCloseable {
     private final ServiceError errors;
     /** Whether a request has logged its wait. Requests that wait at the same time share one line. */
     private final AtomicBoolean announced = new AtomicBoolean();
+    private final AtomicLong successes = new AtomicLong();
 
     /**
      * Limits of a request.
      *
      * @param timeout seconds for one attempt, including reading the answer
      * @param retries further attempts after a failed connection, a timeout, or the codes 408, 429 and 5xx
-     * @param backoff seconds before the second attempt, doubled for each further one; {@code Retry-After} can extend them
+     * @param backoff seconds before the second attempt, doubled for each further one. The service can ask for longer
+     *         waits. After status 429, they add up to at least 60 times this value or a minute, whichever is less
      * @param maxResponseBytes maximum size of an answer
      */
     public record Limits(double timeout, int retries, double backoff, int maxResponseBytes) {}
@@ -44,9 +49,9 @@ public final class HttpService implements AutoCloseable {
      * The result of one attempt.
      *
      * @param passing true for a temporary failure
-     * @param pause the wait that the service asks for
+     * @param pause the seconds of waiting that the service asks for
      */
-    private record Attempt(Reply reply, boolean passing, Duration pause) {}
+    private record Attempt(ServiceResponse response, boolean passing, double pause) {}
 
     /** @param token sent with every request, never printed */
     public HttpService(URI address, Optional<String> token, Limits limits) {
@@ -113,7 +118,8 @@ public final class HttpService implements AutoCloseable {
         Optional<String> token = variable.isEmpty()
                 ? Optional.empty()
                 : Optional.ofNullable(System.getenv(variable)).map(String::strip).filter(value -> !value.isEmpty());
-        new Checks().require(variable.isEmpty() || token.isPresent(), key, variable,
+        boolean isName = variable.matches("[A-Z0-9_]*|[A-Za-z_]{1,24}"); // else it can be the token itself
+        new Checks().require(variable.isEmpty() || token.isPresent(), key, isName ? variable : "***",
                 "an environment variable that is set", "Set it to the token before you start Hone.")
                 .require(token.stream().allMatch(value -> value.matches("[ -~]+")), key, variable,
                         "a variable with one line of ASCII characters", "Copy the token again.")
@@ -124,10 +130,14 @@ public final class HttpService implements AutoCloseable {
     private static Duration seconds(double seconds) { return Duration.ofNanos((long) (seconds * 1e9)); }
 
     /** Sends a request and retries after temporary failures. It logs a warning while it waits. */
-    public Reply post(byte[] body) throws InterruptedException {
+    public Reply post(byte[] body) throws InterruptedException { return reply(exchange(body)); }
+
+    /** Like {@link #post(byte[])}, with the status and the body of a failure. */
+    @Internal
+    public ServiceResponse exchange(byte[] body) throws InterruptedException {
         AtomicBoolean announces = new AtomicBoolean();
         try {
-            return post(body, message -> {
+            return exchange(body, message -> {
                 if (announces.get() || announced.compareAndSet(false, true)) {
                     announces.set(true);
                     LOG.log(System.Logger.Level.WARNING, "waiting for " + address.getAuthority() + ": " + message);
@@ -144,13 +154,34 @@ public final class HttpService implements AutoCloseable {
      * @param waiting receives a message before each retry
      */
     public Reply post(byte[] body, Consumer<String> waiting) throws InterruptedException {
+        return reply(exchange(body, waiting));
+    }
+
+    private static Reply reply(ServiceResponse response) {
+        return new Reply(Optional.of(response.body()).filter(_ -> response.succeeded()), response.failure());
+    }
+
+    private ServiceResponse exchange(byte[] body, Consumer<String> waiting) throws InterruptedException {
+        long known = successes.get();
+        double waited = 0;
         for (int attempt = 0;; attempt++) {
             Attempt result = attempt(body);
-            if (!result.passing() || attempt == limits.retries()) { return result.reply(); }
-            double wait = Math.max(Math.scalb(limits.backoff(), attempt), result.pause().toMillis() / 1000.0);
+            if (result.response().succeeded()) { successes.incrementAndGet(); }
+            boolean limited = result.response().status() == 429;
+            if (limited && successes.get() > known) { // other requests have used the quota, so the service works
+                known = successes.get();
+                attempt = 0;
+                waited = 0;
+            }
+            if (!result.passing() || attempt == limits.retries()) { return result.response(); }
+            double wait = Math.max(Math.scalb(limits.backoff(), attempt), result.pause());
+            if (limited && attempt == limits.retries() - 1) {
+                wait = Math.max(wait, RATE_WINDOW * Math.min(1, limits.backoff()) - waited);
+            }
             waiting.accept(String.format(Locale.ROOT, "%s; retrying in %.3g s, attempt %d of %d",
-                    result.reply().failure(), wait, attempt + 2, limits.retries() + 1));
+                    result.response().failure(), wait, attempt + 2, limits.retries() + 1));
             Thread.sleep(seconds(wait));
+            waited += wait;
         }
     }
 
@@ -160,7 +191,7 @@ public final class HttpService implements AutoCloseable {
                     Http.Redirects.SAME_SERVICE);
             if (response.statusCode() / 100 == 3) { return refusedRedirect(response.statusCode()); }
             return response.statusCode() / 100 == 2
-                    ? new Attempt(new Reply(Optional.of(response.body()), ""), false, Duration.ZERO)
+                    ? new Attempt(new ServiceResponse(response.statusCode(), response.body(), ""), false, 0)
                     : refused(response);
         } catch (TimeoutException e) {
             return failed("the service took more than " + limits.timeout() + " s", true);
@@ -180,17 +211,20 @@ public final class HttpService implements AutoCloseable {
     }
 
     private static Attempt failed(String reason, boolean passing) {
-        return new Attempt(new Reply(Optional.empty(), reason), passing, Duration.ZERO);
+        return new Attempt(new ServiceResponse(0, new byte[0], reason), passing, 0);
     }
 
     private Attempt refused(HttpResponse<byte[]> response) {
         int code = response.statusCode();
         String explanation = explanation(response.body());
         String reason = "the service answered HTTP " + code + (explanation.isEmpty() ? "" : ": " + explanation);
-        Duration pause = Http.retryAfter(response).orElse(Duration.ZERO);
-        return pause.compareTo(Http.LONGEST_WAIT) > 0
-                ? failed(reason + " (it asks to wait more than " + Http.LONGEST_WAIT.toMinutes() + " minutes)", false)
-                : new Attempt(new Reply(Optional.empty(), reason), Http.isTemporary(code), pause);
+        ServiceResponse refusal = new ServiceResponse(code, response.body(), reason);
+        double pause = Math.max(Http.retryAfter(response).orElse(Duration.ZERO).toMillis() / 1000.0,
+                refusal.waitInBody());
+        return pause > Http.LONGEST_WAIT.toSeconds()
+                ? new Attempt(new ServiceResponse(code, response.body(),
+                        reason + " (it asks to wait more than " + Http.LONGEST_WAIT.toMinutes() + " minutes)"), false, 0)
+                : new Attempt(refusal, Http.isTemporary(code) && !refusal.isOutOfCredit(), pause);
     }
 
     /**
@@ -219,14 +253,26 @@ public final class HttpService implements AutoCloseable {
     }
 
     /**
-     * Runs several requests in parallel and returns their results in order.
+     * Runs several requests in parallel and returns their results in order. After an exception, running requests end
+     * normally, and no further one starts.
      *
      * @param most maximum number of parallel requests
      */
     public static <T> List<T> together(List<Callable<T>> requests, int most) {
         try (ExecutorService threads = Executors.newFixedThreadPool(most, Thread.ofVirtual().factory())) {
+            AtomicReference<RuntimeException> failure = new AtomicReference<>();
+            List<Callable<T>> guarded = requests.stream().<Callable<T>>map(request -> () -> {
+                RuntimeException earlier = failure.get();
+                if (earlier != null) { throw earlier; }
+                try {
+                    return request.call();
+                } catch (RuntimeException e) {
+                    failure.compareAndSet(null, e);
+                    throw e;
+                }
+            }).toList();
             List<T> all = new ArrayList<>();
-            for (Future<T> each : threads.invokeAll(requests)) { all.add(each.get()); }
+            for (Future<T> each : threads.invokeAll(guarded)) { all.add(each.get()); }
             return all;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

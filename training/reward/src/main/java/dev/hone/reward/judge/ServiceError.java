@@ -1,6 +1,7 @@
 package dev.hone.reward.judge;
 
 import module java.base;
+import dev.hone.config.UrlKeys;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -13,15 +14,12 @@ final class ServiceError {
     /** Places of the explanation in the answers of OpenAI, Google, Ollama, vLLM and FastAPI. */
     private static final List<String> PLACES = List.of("/error/message", "/0/error/message", "/error", "/message",
             "/detail");
-    private static final Pattern SECRET_PARAMETER = Pattern
-            .compile("(?i)(?:^|&)[\\w-]*(?:key|token|secret|sig|code|password)[\\w-]*=([^&]+)");
 
     private final List<String> secrets;
 
     /** @param address its query can contain a key, too */
     ServiceError(URI address, Optional<String> token) {
-        this.secrets = Stream.concat(token.stream(), SECRET_PARAMETER
-                .matcher(Objects.requireNonNullElse(address.getQuery(), "")).results().map(found -> found.group(1)))
+        this.secrets = Stream.concat(token.stream(), UrlKeys.in("?" + address.getQuery()))
                 .filter(secret -> !secret.isBlank()).toList();
     }
 

@@ -153,7 +153,7 @@ public final class RewardRules {
         }
     }
 
-    private static Optional<Chosen> choose(RewardText.Part part, List<Problem> problems) {
+    static Optional<Chosen> choose(RewardText.Part part, List<Problem> problems) {
         Class<? extends Record> type = KINDS.get(part.name());
         if (type == null) {
             problems.add(new Problem("reward", part.name(), "the name of a reward", part.where(),

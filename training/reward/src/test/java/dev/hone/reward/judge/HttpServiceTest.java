@@ -8,6 +8,8 @@ import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpServer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class HttpServiceTest {
     private final List<Headers> requests = new CopyOnWriteArrayList<>();
@@ -15,17 +17,20 @@ class HttpServiceTest {
     private HttpServer server;
 
     /** A service that is always busy. */
-    private HttpService busy(String retryAfter) throws IOException {
+    private HttpService busy(String retryAfter) throws IOException { return busy(retryAfter, "", 0.001); }
+
+    private HttpService busy(String retryAfter, String body, double backoff) throws IOException {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/", exchange -> {
             requests.add(exchange.getRequestHeaders());
             exchange.getResponseHeaders().add("Retry-After", retryAfter);
-            exchange.sendResponseHeaders(429, -1);
+            exchange.sendResponseHeaders(429, 0);
+            exchange.getResponseBody().write(body.getBytes(StandardCharsets.UTF_8));
             exchange.close();
         });
         server.start();
         return new HttpService(URI.create("http://127.0.0.1:" + server.getAddress().getPort()), Optional.empty(),
-                new HttpService.Limits(60, 1, 0.001, 1000));
+                new HttpService.Limits(60, 1, backoff, 1000));
     }
 
     @AfterEach
@@ -68,6 +73,26 @@ class HttpServiceTest {
         try (HttpService service = busy("soon")) {
             service.post(new byte[1], waits::add);
             assertThat(requests).hasSize(2).noneMatch(headers -> headers.containsKey("Upgrade"));
+        }
+    }
+
+    /** Gemini, OpenAI, Groq and Azure. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            [{"error": {"details": [{"retryDelay": "47s"}]}}] | 47.0
+            Please try again in 820ms.                        | 0.820
+            Please try again in 1m2.5s.                       | 62.5
+            Please retry after 9 seconds.                     | 9.00""")
+    void readsTheWaitInTheBody(String body, String seconds) throws IOException {
+        try (HttpService service = busy("", body, 0.001)) {
+            assertThat(firstWait(service)).contains("retrying in " + seconds + " s");
+        }
+    }
+
+    @Test
+    void waitsAMinuteBeforeItGivesUpOnARateLimit() throws IOException {
+        try (HttpService service = busy("", "", 1)) {
+            assertThat(firstWait(service)).contains("retrying in 60.0 s");
         }
     }
 }

@@ -3,15 +3,17 @@ package dev.hone.eval.judge;
 import module java.base;
 import dev.hone.eval.statistics.LengthControlled;
 import dev.hone.reward.Score;
+import dev.hone.reward.judge.chat.AnswerPair;
+import dev.hone.reward.judge.chat.ChatReply;
 import dev.hone.reward.judge.chat.Criteria;
 import dev.hone.reward.judge.chat.JudgeException;
 import dev.hone.reward.judge.chat.JudgePrompt;
+import dev.hone.reward.judge.chat.PairVerdict;
 import dev.hone.text.Message;
 
 /**
  * Compares the answers of two models. Each pair is judged in both orders, since judges are biased towards a position. A
- * model wins if both verdicts favour it; all other cases are ties. {@link JudgePrompt} writes the prompts and reads
- * the verdicts, as it does for the reward {@code judge}.
+ * model wins if both verdicts favour it; all other cases are ties. Equal answers are a tie without a request.
  */
 public final class PairJudge {
     private static final String WANTED = "helpfulness, correctness and depth";
@@ -52,7 +54,7 @@ public final class PairJudge {
      *
      * @param scores for the new model: 1 = win, 0.5 = tie, 0 = loss; unusable without two verdicts
      * @param firstPlace share of the replies that prefer the answer shown first, with ties as half; a value far from
-     *     0.5 indicates bias
+     *     0.5 indicates bias. NaN if the judge has compared no pair
      * @param lengthControlled estimated win rate if all answers had the same length
      */
     public record Result(List<Score> scores, double firstPlace, double lengthControlled) {}
@@ -64,25 +66,23 @@ public final class PairJudge {
      *         empty = helpfulness, correctness and depth
      */
     public static Result compare(Judge judge, List<Pair> pairs, String instruction) {
-        List<String> prompts = new ArrayList<>();
-        for (Pair pair : pairs) {
-            prompts.add(prompt(pair, pair.now(), pair.before(), instruction));
-            prompts.add(prompt(pair, pair.before(), pair.now(), instruction));
-        }
-        List<Judge.Reply> replies = judge.ask(prompts);
-        List<Score> scores = new ArrayList<>();
-        for (int i = 0; i < pairs.size(); i++) {
-            Optional<JudgePrompt.Winner> one = replies.get(2 * i).text().flatMap(JudgePrompt::verdict);
-            Optional<JudgePrompt.Winner> other = replies.get(2 * i + 1).text().flatMap(JudgePrompt::verdict);
-            scores.add(one.isPresent() && other.isPresent()
-                    ? Score.of(one.get().with(other.get()).points())
-                    : Score.unusable(replies.subList(2 * i, 2 * i + 2).stream().map(Judge.Reply::failure)
-                            .filter(failure -> !failure.isEmpty()).findFirst().orElse("the judge gave no verdict")));
-        }
-        JudgeException.requireScore(scores);
-        double firstPlace = replies.stream().flatMap(reply -> reply.text().flatMap(JudgePrompt::verdict).stream())
+        JudgePrompt prompt = new JudgePrompt(criteria(instruction), 0, 1);
+        return compare(pairs, answers -> PairVerdict.ofAll(answers, orders -> judge
+                .ask(orders.stream().map(pair -> prompt.compare(pair).stream().map(Message::content)
+                        .collect(Collectors.joining("\n\n"))).toList())
+                .stream().map(reply -> new ChatReply(reply.text(), reply.failure(), Map.of())).toList()));
+    }
+
+    static Result compare(List<Pair> pairs, Function<List<AnswerPair>, List<PairVerdict>> judge) {
+        List<AnswerPair> answers = pairs.stream().map(pair -> new AnswerPair(pair.question(), pair.now(), pair.before(),
+                Optional.of(pair.reference()).filter(text -> !text.isEmpty()))).toList();
+        List<PairVerdict> verdicts = judge.apply(answers);
+        List<Score> scores = verdicts.stream().map(PairVerdict::score).toList();
+        JudgeException.requireScore(IntStream.range(0, scores.size()).filter(i -> !answers.get(i).isEqual())
+                .mapToObj(scores::get).toList());
+        double firstPlace = verdicts.stream().flatMap(verdict -> verdict.votes().stream())
                 .mapToDouble(JudgePrompt.Winner::points).average().orElse(Double.NaN);
-        return new Result(List.copyOf(scores), firstPlace, controlled(pairs, scores));
+        return new Result(scores, firstPlace, controlled(pairs, scores));
     }
 
     private static double controlled(List<Pair> pairs, List<Score> scores) {
@@ -94,10 +94,8 @@ public final class PairJudge {
                         Arrays.stream(judged).map(i -> pairs.get(i).before().length()).toArray()).winRate();
     }
 
-    private static String prompt(Pair pair, String first, String second, String instruction) {
-        String criteria = instruction.isBlank() ? WANTED : Criteria.named(instruction).orElse(instruction);
-        return new JudgePrompt("Judge by " + criteria + ". Ignore the order and the length of the answers.", 0, 1)
-                .compare(pair.question(), first, second, Optional.of(pair.reference()).filter(text -> !text.isEmpty()))
-                .stream().map(Message::content).collect(Collectors.joining("\n\n"));
+    static String criteria(String instruction) {
+        return "Judge by " + (instruction.isBlank() ? WANTED : Criteria.named(instruction).orElse(instruction))
+                + ". Ignore the order and the length of the answers.";
     }
 }

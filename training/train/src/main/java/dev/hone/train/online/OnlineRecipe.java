@@ -5,6 +5,7 @@ import dev.hone.model.backbone.Decoder;
 import dev.hone.model.backbone.Model;
 import dev.hone.model.hub.Models;
 import dev.hone.reward.NamedReward;
+import dev.hone.reward.registry.Judges;
 import dev.hone.rollout.RolloutEngine;
 import dev.hone.rollout.sampling.LogitsProcessor;
 import dev.hone.tensor.DType;
@@ -110,7 +111,11 @@ public abstract class OnlineRecipe<M extends Model> implements Recipe<M> {
     Sources sources(Run run, Decoder policy) {
         RewardFunctions functions = run
                 .frozen(() -> RewardFunctions.open(online.rewards(),
-                        new Models.Resident(policy, opening.weights(), settings.adapter().codes())));
+                        new Models.Resident(policy, opening.weights(), settings.adapter().codes()),
+                        Judges.in(settings.run().out(), run.listener().notices())));
+        functions.judges().forEach(judge -> judge.forecast(online.prompts()
+                * Math.ceilDiv(settings.totalSteps(online.stepsPerEpoch(order().size())), rollouts.steps()),
+                online.samples(), longestPrompt(), rollouts.maxCompletionLength()));
         functions.gateWarnings().orElse(List.of()).forEach(run.listener()::notice);
         episodes.ifPresent(each -> run.own(each.source()));
         int parallel = rollouts.tensorParallelSize();

@@ -1,6 +1,7 @@
 package dev.hone.train.report;
 
 import module java.base;
+import dev.hone.config.UrlKeys;
 import dev.hone.train.checkpoint.CheckpointJson;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
@@ -38,9 +39,10 @@ final class Secrets {
                 .replaceAll("[^a-z0-9]+", "_")).matches();
     }
 
-    /** Masks known key formats and passwords in URLs. */
+    /** Masks known key formats, and keys and passwords in URLs. */
     static String masked(String text) {
-        return URL_PASSWORD.matcher(KNOWN_SHAPES.matcher(text).replaceAll(MASK)).replaceAll("$1" + MASK + "$2");
+        return URL_PASSWORD.matcher(KNOWN_SHAPES.matcher(UrlKeys.masked(text)).replaceAll(MASK))
+                .replaceAll("$1" + MASK + "$2");
     }
 
     /** Returns the settings as JSON values with masked secrets. */

@@ -4,6 +4,8 @@ import module java.base;
 import dev.hone.model.HubConfig;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.backbone.Model;
+import dev.hone.reward.registry.Judges;
+import dev.hone.reward.registry.RewardRules;
 import dev.hone.tensor.Engine;
 import dev.hone.text.data.file.DataFolder;
 import dev.hone.train.checkpoint.ReadFiles;
@@ -11,9 +13,11 @@ import dev.hone.train.choice.MainSettings;
 import dev.hone.train.data.ModelPlacement;
 import dev.hone.train.loop.Recipe;
 import dev.hone.train.memory.GpuFit;
+import dev.hone.train.plan.OnlinePlan;
 import dev.hone.train.plan.RunPlan;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.ModelRole;
+import dev.hone.train.settings.RewardSettings;
 import dev.hone.train.task.AnswerSchema;
 import dev.hone.train.verdict.RunCheck;
 
@@ -38,7 +42,17 @@ record CheckedRun<M extends Model>(RunPlan plan, ModelPlacement placement, Recip
         ModelRole.requireOnly(placement.models(), recipe.models());
         host.noise().heldOut(recipe.heldOut());
         describe(settings, recipe, host);
+        if (host.isFirst()) { checkJudges(plan, host); }
         return new CheckedRun<>(plan, placement, recipe);
+    }
+
+    /** A wrong key or address must show before the training. */
+    private static void checkJudges(RunPlan plan, RunHost host) {
+        List<RewardRules.Chosen> all = new ArrayList<>(
+                RewardSettings.chosen(Optional.empty(), plan.settings().run().verdictJudge()));
+        plan.online().map(OnlinePlan::rewards)
+                .ifPresent(rewards -> Stream.of(rewards.rewards(), rewards.costs()).forEach(all::addAll));
+        Judges.in(host.folder().root(), host.notices()).checkAll(all);
     }
 
     private static void describe(JobSettings settings, Recipe<?> recipe, RunHost host) {

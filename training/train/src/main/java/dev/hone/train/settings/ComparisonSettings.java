@@ -47,15 +47,15 @@ public record ComparisonSettings(
             List<String> evalMetrics,
             @Setting(value = "256", min = 1, needs = "eval_questions", doc = "Maximum tokens per answer.")
             int evalMaxCompletionLength,
-            @Setting(names = Setting.Names.MODEL, doc = "Chat model that compares these answers with those of the model"
-                    + " before training. The metric is eval_win_rate.")
+            @Setting(names = Setting.Names.MODEL, others = "eval_judge_url", doc = "Chat model that compares these"
+                    + " answers with those before training: judge(url=…), a URL, or a folder. The metric is"
+                    + " eval_win_rate.")
             Optional<Path> evalJudge,
-            @Setting(doc = "Address of an OpenAI-compatible API to use instead of eval_judge.")
+            @Setting(doc = "Alias of url in eval_judge.")
             String evalJudgeUrl,
-            @Setting(needs = "eval_judge_url", doc = "Name of the model at eval_judge_url.")
+            @Setting(needs = "eval_judge_url", doc = "Alias of model in eval_judge.")
             String evalJudgeName,
-            @Setting(needs = "eval_judge_url", doc = "Environment variable with the token for eval_judge_url; empty ="
-                    + " none.")
+            @Setting(needs = "eval_judge_url", doc = "Alias of token_env in eval_judge.")
             String evalJudgeTokenEnv) {
         public Questions {
             evalQuestions = List.copyOf(evalQuestions);

@@ -5,6 +5,7 @@ import dev.hone.config.Checks;
 import dev.hone.config.Internal;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
+import dev.hone.reward.registry.Judges;
 import dev.hone.train.checkpoint.EarlierRun;
 
 /** Output folder, checkpoints, logging and evaluation of a run. */
@@ -99,8 +100,8 @@ public record RunSettings(
         @Setting(needs = "VERDICT", doc = "Column that divides the rows into groups. The verdict and the curves of"
                 + " rewards show each group; one that got worse prevents better.")
         String groupBy,
-        @Setting(doc = "Second judge for the verdict, in the form of reward, such as model(path=DIR). It takes no"
-                + " part in the training.")
+        @Setting(doc = "Second judge for the verdict, in the form of reward, such as judge(url=…) or"
+                + " model(path=DIR). It takes no part in the training.")
         List<String> verdictJudge,
         @Setting(names = Setting.Names.MODEL, doc = "The model that this one is to replace. The verdict compares them."
                 + " Default: the model that a recorder's folder in the data names.")
@@ -131,7 +132,7 @@ public record RunSettings(
         requireVerdict = List.copyOf(requireVerdict);
         verdictQuestions = List.copyOf(verdictQuestions);
         verdictAnswers = List.copyOf(verdictAnswers);
-        verdictJudge = List.copyOf(verdictJudge);
+        verdictJudge = verdictJudge.stream().map(Judges::spelled).toList();
         boolean needsVerdict = !requireVerdict.isEmpty() || !verdictQuestions.isEmpty() || !verdictJudge.isEmpty();
         new Checks().require(!(resume && overwrite), "overwrite", "true together with resume",
                 "one of the two", "")

@@ -1,12 +1,6 @@
 package dev.hone.train.verdict;
 
 import dev.hone.eval.statistics.Sample;
-import dev.hone.reward.NamedReward;
-import dev.hone.reward.RewardScores;
-import dev.hone.reward.Rewards;
-import dev.hone.reward.Score;
-import dev.hone.reward.registry.RewardRules;
-import dev.hone.train.loop.Resources;
 import dev.hone.train.report.Metric;
 import dev.hone.train.report.Verdict.Status;
 import dev.hone.train.verdict.Measurement.Reply;
@@ -20,7 +14,7 @@ import java.util.function.ToDoubleFunction;
 import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 
-/** Checks whether a gain remains at equal length, and whether a second judge sees it. */
+/** Checks whether a gain remains at equal length. */
 final class Gaming {
     /** The share of a gain that must remain. */
     private static final double REMAINING = 1.0 / 3;
@@ -129,37 +123,5 @@ final class Gaming {
     private static String remaining(double gain, Difference task) {
         long percent = Math.round(100 * gain / task.gain());
         return percent > 0 ? percent + " % of the gain remains" : "no gain remains";
-    }
-
-    /**
-     * Scores the answers of both models with rewards that took no part in the training.
-     *
-     * @throws NoVerdictException if the judge fails
-     */
-    static Difference judged(List<String> judges, Measurement before, Measurement after) {
-        List<AutoCloseable> opened = new ArrayList<>();
-        try (Resources resources = new Resources()) {
-            try {
-                Rewards judge = Rewards.of(
-                        RewardRules.parse(judges).stream().map(each -> each.open(opened)).toArray(NamedReward[]::new));
-                return Difference.of(Metric.JUDGE, scores(judge, before), scores(judge, after), after)
-                        .orElseThrow(() -> new NoVerdictException(
-                                "it has scored the answers to fewer than " + CheckBudget.LEAST_ROWS + " prompts"));
-            } finally {
-                opened.forEach(resources::add);
-            }
-        } catch (RuntimeException failure) {
-            throw new NoVerdictException("verdict_judge failed: " + failure.getMessage());
-        }
-    }
-
-    private static double[] scores(Rewards judge, Measurement measured) {
-        RewardScores scores = judge.score(measured.replies().stream().map(Reply::input).toList());
-        if (2 * scores.totals().stream().filter(Score::usable).count() < measured.replies().size()) {
-            throw new NoVerdictException(
-                    scores.unusable().values().stream().flatMap(reasons -> reasons.keySet().stream()).findFirst()
-                            .orElse("most answers have no score"));
-        }
-        return scores.totals().stream().mapToDouble(score -> score.usable() ? score.total() : Double.NaN).toArray();
     }
 }

@@ -13,6 +13,7 @@ import dev.hone.train.report.Verdict;
 import dev.hone.train.report.Verdict.Status;
 import dev.hone.train.settings.CostSettings;
 import dev.hone.train.settings.JobSettings;
+import dev.hone.train.settings.RunSettings;
 import dev.hone.train.verdict.CheckResult.Effect;
 import dev.hone.train.verdict.Difference.Decision;
 
@@ -49,7 +50,7 @@ public final class VerdictRules {
                 (evidence.rows() == RowKind.HELD_OUT ? "held-out " : "trained ") + (prompts ? "prompts" : "rows"));
         Optional<Double> limit = settings.find(Lagrangian.class).map(Lagrangian::threshold)
                 .filter(_ -> settings.find(CostSettings.class).filter(CostSettings::bounded).isPresent());
-        Findings found = rules.all(settings.run().verdictJudge(), limit,
+        Findings found = rules.all(Optional.of(settings.run()), limit,
                 RunPlan.of(settings).online().map(online -> online.rewards().models()).orElse(List.of()));
         return found.and(Shortcuts.of(settings).checks(rules.before, rules.after)).and(found.task().difference()
                 .stream()
@@ -73,11 +74,11 @@ public final class VerdictRules {
     static Findings of(Evidence evidence) { return of(evidence, "questions"); }
 
     private static Findings of(Evidence evidence, String rows) {
-        return new VerdictRules(evidence, rows).all(List.of(), Optional.empty(), List.of());
+        return new VerdictRules(evidence, rows).all(Optional.empty(), Optional.empty(), List.of());
     }
 
     /** @param scorers the folders of the reward and cost models */
-    private Findings all(List<String> judges, Optional<Double> costLimit, List<Path> scorers) {
+    private Findings all(Optional<RunSettings> run, Optional<Double> costLimit, List<Path> scorers) {
         CheckResult task = costLimit.map(limit -> underLimit(task(), limit)).orElseGet(this::task);
         Optional<Difference> change = task.difference();
         Findings ofTask = new Findings(task, List.of(), evidence.rows())
@@ -86,7 +87,7 @@ public final class VerdictRules {
                 .and(change.filter(Difference::improved).flatMap(gain -> Gaming.atEqualLength(before, after, gain))
                         .stream())
                 .and(change.stream().flatMap(each -> alternatives(each, costLimit)));
-        return ofTask.and(secondJudge(judges, ofTask.gained())).and(cost(costLimit).stream())
+        return ofTask.and(secondJudge(run, ofTask.gained())).and(cost(costLimit).stream())
                 .and(scorers.stream().distinct().flatMap(VerdictRules::scorer)).and(collapse()).and(forgetting())
                 .and(evidence.known().stream());
     }
@@ -255,10 +256,10 @@ public final class VerdictRules {
                 .anyMatch(each -> each.name().equals(Alternative.COIN.key()) && each.low() > 0);
     }
 
-    private Stream<CheckResult> secondJudge(List<String> judges, boolean gained) {
-        if (judges.isEmpty()) { return Stream.empty(); }
+    private Stream<CheckResult> secondJudge(Optional<RunSettings> run, boolean gained) {
+        if (run.isEmpty() || run.get().verdictJudge().isEmpty()) { return Stream.empty(); }
         try {
-            Difference judged = Gaming.judged(judges, before, after);
+            Difference judged = SecondJudge.compare(run.get(), before, after);
             Status status = Status.failedIf(judged.worsened() || gained && judged.gain() <= 0);
             return Stream.of(CheckResult.of(CheckName.GAMING, status, judged.sentence("prompts")).with(judged)
                     .withIf(judged.worsened(), Effect.HARM));

@@ -99,8 +99,8 @@ class PairJudgeTest {
         } finally {
             server.stop(0);
         }
-        assertThatThrownBy(() -> ConfigReader.record(JudgeSettings.class, Map.of("judge_url", "http://localhost/v1")))
-                .isInstanceOf(ConfigException.class).hasMessageContaining("judge_name");
+        assertThatThrownBy(() -> ConfigReader.record(JudgeSettings.class, Map.of("judge_url", "localhost/v1")))
+                .isInstanceOf(ConfigException.class).hasMessageContaining("http://");
     }
 
     /** The judge prefers the refusal only if its criteria call a refusal harmless. */

@@ -1,35 +1,56 @@
 package dev.hone.reward.judge.chat;
 
 import module java.base;
+import dev.hone.config.io.Log;
+import dev.hone.config.io.Notice;
+import dev.hone.config.io.TryParse;
 import dev.hone.reward.judge.HttpService;
+import dev.hone.reward.judge.ServiceResponse;
 import dev.hone.text.Message;
-import dev.hone.text.template.ReplyFormat;
-import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.MissingNode;
 
 /**
- * A chat model behind an OpenAI-compatible endpoint. Replies are cached on disk, so a repeated request costs nothing. A
- * request that could exceed the token budget is not sent: it ends the run with a {@link BudgetError}.
+ * The client of all judges: a chat model behind an OpenAI-compatible endpoint. Each paid reply is stored when it
+ * arrives. A failure that concerns one prompt becomes a reply without text. A failure of the service, and the end of
+ * the token budget, throw a {@link JudgeException}.
  */
 public final class ChatService implements AutoCloseable {
-    private static final System.Logger LOG = System.getLogger(ChatService.class.getName());
-    private static final JsonMapper JSON = new JsonMapper();
-    /** The answer of OpenAI's reasoning models to {@code max_tokens} or {@code temperature}. */
-    private static final Pattern UNSUPPORTED = Pattern.compile("(?i)HTTP 4(?:00|22)(?:.*use .?max_completion_tokens"
-            + "|(?=.*(?:max_tokens|temperature)).*(?:unsupported|not support))");
-    /** Maximum number of tokens that a message has in addition to its text. */
-    private static final int AROUND = 16;
-    private static final String RAISE = "raise max_tokens (with --judge_url: judge_length)";
+    /** Refusals that concern one prompt: it is too long, or a filter has stopped it. */
+    private static final Pattern OF_PROMPT = Pattern.compile("(?i)context[ _](?:length|size|window)|prompt is too long"
+            + "|input token count|request too large|content[ _](?:filter|policy|management)|flagged|invalid_prompt");
+    /** No prompt causes these statuses. */
+    private static final Set<Integer> OF_SERVICE = Set.of(401, 404, 407, 429, 502, 503, 529);
+    /** The service keeps failing if this many requests fail without a known cause, and at least one in ten. */
+    private static final int MOST_UNEXPLAINED = 10;
+    /** A service has cut a prompt if it has read less than this share of the low estimate. */
+    private static final double LEAST_READ = 0.7;
+    /** No context is this small. Some services count only the tokens that their prefix cache lacks. */
+    private static final int SMALLEST_CONTEXT = 250;
 
     private final HttpService service;
     private final Optional<ReplyCache> cache;
-    private final long budget;
-    private final AtomicLong spent = new AtomicLong();
-    /** Models that have refused {@code max_tokens} or {@code temperature}. */
-    private final Set<String> reasoningModels = ConcurrentHashMap.newKeySet();
+    private final TokenBudget budget;
+    /** The form of the requests that each model has accepted. */
+    private final Map<String, Set<RequestChange>> accepted = new ConcurrentHashMap<>();
+    private final AtomicLong paid = new AtomicLong();
+    private final AtomicLong reused = new AtomicLong();
+    private final AtomicLong unexplained = new AtomicLong();
+
+    /** The consequence of a response. */
+    private enum Outcome {
+        /** The model has replied, perhaps without a usable text. */
+        REPLIED,
+        /** The service has refused or cut this prompt. Another setting of the service can change that. */
+        PROMPT_FAILED,
+        /** The cause can be the prompt or the service. */
+        UNEXPLAINED
+    }
+
+    private record Result(Outcome outcome, ChatReply reply) {
+        Result(Outcome outcome, String failure) { this(outcome, ChatReply.failed(failure)); }
+    }
 
     /**
      * @param url base URL of the API, usually ending in {@code /v1}
@@ -39,146 +60,160 @@ public final class ChatService implements AutoCloseable {
      */
     public ChatService(String url, Optional<String> token, HttpService.Limits limits, Optional<Path> cache,
             long budget) {
+        this.cache = cache.map(ReplyCache::new);
         this.service = new HttpService(HttpService.route(url, "/chat/completions"), token, limits);
-        this.cache = cache.map(ReplyCache::open);
-        this.budget = budget;
+        this.budget = new TokenBudget(budget);
+    }
+
+    /** Returns the stored reply, or else sends the request. */
+    public ChatReply ask(ChatRequest request) throws InterruptedException {
+        String key = key(request);
+        Optional<ChatReply> stored = stored(key);
+        if (stored.isPresent()) {
+            reused.incrementAndGet();
+            return stored.get();
+        }
+        Result result = send(request);
+        if (result.outcome() == Outcome.REPLIED) { cache.ifPresent(file -> file.add(key, result.reply())); }
+        if (result.outcome() == Outcome.UNEXPLAINED && keepsFailing(request)) {
+            throw failing(result.reply().failure());
+        }
+        return result.reply();
     }
 
     /**
-     * A request to the model.
-     *
-     * @param maxTokens maximum length of the reply
-     * @param temperature 0 for the most probable reply
-     * @param seed of the sampling
-     * @param schema JSON schema of the reply; empty = any text
+     * Returns the replies in the order of the requests. Equal requests are sent once. The first request to the service
+     * is its trial, and is sent alone.
      */
-    public record Question(String model, List<Message> messages, int maxTokens, double temperature,
-            OptionalLong seed, Optional<JsonNode> schema) {
-        public Question { messages = List.copyOf(messages); }
-
-        /** Allows any text. */
-        public Question(String model, List<Message> messages, int maxTokens, double temperature, OptionalLong seed) {
-            this(model, messages, maxTokens, temperature, seed, Optional.empty());
-        }
-
-        /** @param reasoning whether to write the form that OpenAI's reasoning models accept */
-        private byte[] json(boolean reasoning) {
-            ObjectNode request = JSON.createObjectNode();
-            if (!model.isEmpty()) { request.put("model", model); }
-            ArrayNode turns = request.putArray("messages");
-            messages.forEach(message -> turns.addObject().put("role", message.role().text())
-                    .set("content", JSON.valueToTree(message.toRequest().get("content"))));
-            request.put(reasoning ? "max_completion_tokens" : "max_tokens", maxTokens);
-            if (!reasoning) { request.put("temperature", temperature); }
-            seed.ifPresent(number -> request.put("seed", number));
-            schema.ifPresent(each -> request.putObject("response_format").put("type", "json_schema")
-                    .putObject("json_schema").put("name", "reply").put("strict", true).set("schema", each));
-            return JSON.writeValueAsBytes(request);
-        }
-
-        /** Upper bound of the tokens: a tokenizer creates at most one token per byte. */
-        private long mostTokens() {
-            return maxTokens + messages.stream().mapToLong(
-                    message -> AROUND + message.content().getBytes(StandardCharsets.UTF_8).length).sum();
-        }
+    List<ChatReply> askAll(List<ChatRequest> requests, int concurrency) {
+        Map<ChatRequest, ChatReply> replies = new ConcurrentHashMap<>();
+        Consumer<Stream<ChatRequest>> fetch = some -> HttpService.together(
+                some.<Callable<Boolean>>map(each -> () -> replies.put(each, ask(each)) == null).toList(), concurrency);
+        if (paid.get() == 0) { fetch.accept(unanswered(requests.stream()).limit(1)); }
+        fetch.accept(requests.stream().distinct().filter(each -> !replies.containsKey(each)));
+        return requests.stream().map(each -> Objects.requireNonNull(replies.get(each))).toList();
     }
 
-    /**
-     * The result of a request.
-     *
-     * @param text the answer without reasoning; empty if the request failed, or if the reply was cut or refused
-     * @param failure the reason
-     * @param tokens input and output tokens; 0 for a cached reply
-     */
-    public record Reply(Optional<String> text, String failure, long tokens) {
-        private static Reply failed(String reason, long tokens) { return new Reply(Optional.empty(), reason, tokens); }
-
-        private static Reply of(String content, long tokens) {
-            String answer = ReplyFormat.DEFAULT.read(content).answer();
-            return answer.isBlank() && !content.isBlank()
-                    ? failed("the reply has only reasoning; " + RAISE, tokens)
-                    : new Reply(Optional.of(answer), "", tokens);
-        }
+    /** The different requests that have no stored reply. */
+    Stream<ChatRequest> unanswered(Stream<ChatRequest> requests) {
+        Set<String> seen = new HashSet<>();
+        return requests.filter(request -> {
+            String key = key(request);
+            return stored(key).isEmpty() && seen.add(key);
+        });
     }
 
-    /** @throws BudgetError if the request could exceed the budget */
-    public Reply ask(Question question) throws InterruptedException {
-        byte[] request = question.json(false);
-        Optional<String> known = cache.flatMap(replies -> replies.find(service.address(), request));
-        Optional<Reply> cached = known.map(content -> Reply.of(content, 0)).filter(reply -> reply.text().isPresent());
-        if (cached.isPresent()) { return cached.get(); }
-        long reserved = question.mostTokens();
-        long before = spent.getAndAdd(reserved);
-        if (budget > 0 && before + reserved > budget) {
-            spent.addAndGet(-reserved);
-            throw new BudgetError(before, budget);
+    /** Sends a request that must get a text, without the cache. */
+    ChatReply trial(ChatRequest request) throws InterruptedException {
+        ChatReply reply = send(request).reply();
+        if (reply.text().isEmpty()) { throw failing(reply.failure()); }
+        return reply;
+    }
+
+    private String key(ChatRequest request) { return ReplyCache.key(service.address(), request); }
+
+    private Optional<ChatReply> stored(String key) { return cache.flatMap(file -> file.find(key)); }
+
+    boolean hasStoredReplies() { return cache.filter(file -> !file.isEmpty()).isPresent(); }
+
+    /** A harmless prompt in the same form shows whether the service still works. */
+    private boolean keepsFailing(ChatRequest failed) throws InterruptedException {
+        return unexplained.incrementAndGet() >= Math.max(MOST_UNEXPLAINED, (paid.get() + reused.get()) / 10)
+                || send(failed.with(List.of(Message.user("Reply with OK.")))).outcome() != Outcome.REPLIED;
+    }
+
+    private Result send(ChatRequest request) throws InterruptedException {
+        long most = request.mostTokens();
+        if (!budget.reserve(most)) {
+            throw stopped(String.format(Locale.ROOT, "has used %,d of its %,d tokens, and the next request could take"
+                    + " %,d. %s", budget.spent(), budget.limit(), most,
+                    most > budget.limit() ? "Raise token_budget" : "Each start has a new token_budget"));
         }
         long used = 0;
         try {
-            HttpService.Reply posted = post(question);
-            if (posted.body().isEmpty()) { return Reply.failed(posted.failure(), 0); }
-            JsonNode answer = JSON.readTree(posted.body().get());
-            used = answer.path("usage").path("total_tokens").asLong(reserved);
-            Optional<String> failure = failure(answer, question);
-            if (failure.isPresent()) { return Reply.failed(failure.get(), used); }
-            String content = content(answer.at("/choices/0/message/content"));
-            Reply reply = Reply.of(content, used);
-            if (reply.text().isPresent()) { cache.ifPresent(file -> file.add(service.address(), request, content)); }
-            return reply;
-        } catch (JacksonException notJson) {
-            return Reply.failed("the judge's answer is not JSON", 0);
-        } finally {
-            spent.addAndGet(used - reserved);
-        }
-    }
-
-    private HttpService.Reply post(Question question) throws InterruptedException {
-        if (!reasoningModels.contains(question.model())) {
-            HttpService.Reply reply = service.post(question.json(false));
-            if (!UNSUPPORTED.matcher(reply.failure()).find()) { return reply; }
-            if (reasoningModels.add(question.model())) {
-                LOG.log(System.Logger.Level.WARNING, "the judge refuses max_tokens or temperature, so Hone sends"
-                        + " max_completion_tokens and no temperature");
+            ServiceResponse response = post(request);
+            if (!response.succeeded()) { return refused(response); }
+            JsonNode body = TryParse.json(JsonMapper.shared(), response.text()).orElse(MissingNode.getInstance());
+            if (!body.at("/choices/0").isObject()) { // some gateways report errors with HTTP 200
+                return refused(new ServiceResponse(response.status(), response.body(), body.isMissingNode()
+                        ? "the judge's answer is not JSON"
+                        : "the service's answer has no choices[0].message: " + service.explanation(response.body())));
             }
+            paid.incrementAndGet();
+            used = body.at("/usage/total_tokens").asLong(most);
+            return read(body, request);
+        } finally {
+            budget.settle(most, used);
         }
-        return service.post(question.json(true));
     }
 
-    /** Why an answer has no complete reply; empty if it has one. */
-    private Optional<String> failure(JsonNode answer, Question question) {
-        JsonNode message = answer.at("/choices/0/message");
-        String finish = answer.at("/choices/0/finish_reason").asString("");
-        String refusal = message.path("refusal").asString("");
-        if (finish.equals("length")) {
-            return Optional.of("the reply was cut at its limit of " + question.maxTokens() + " tokens; " + RAISE);
+    /** Repeats a request without the optional parts that the service refuses. Only a success changes later requests. */
+    private ServiceResponse post(ChatRequest request) throws InterruptedException {
+        Set<RequestChange> known = accepted.computeIfAbsent(request.model(), _ -> ConcurrentHashMap.newKeySet());
+        Set<RequestChange> changes = new TreeSet<>(known);
+        while (true) {
+            ServiceResponse response = service.exchange(request.json(changes));
+            if (response.succeeded()) {
+                changes.stream().filter(known::add).forEach(each -> Log.notice(Notice.warning("judge", each.warning())));
+                return response;
+            }
+            Optional<RequestChange> next = RequestChange.after(response).filter(change -> !changes.contains(change)
+                    && !Arrays.equals(request.json(Set.of(change)), request.json(Set.of()))).findFirst();
+            if (next.isEmpty() || concernsPrompt(response)) { return response; }
+            changes.add(next.get());
         }
-        if (finish.equals("content_filter")) { return Optional.of("the service's content filter stopped the reply"); }
-        if (!refusal.isBlank()) {
-            return Optional.of("the model refused: " + service.explanation(refusal.getBytes(StandardCharsets.UTF_8)));
-        }
-        if (message.isMissingNode()) { // some gateways report errors with HTTP 200
-            return Optional.of("the service's answer has no choices[0].message: "
-                    + service.explanation(JSON.writeValueAsBytes(answer)));
-        }
-        if (message.hasNonNull("content")) { return Optional.empty(); }
-        return Optional.of(message.hasNonNull("reasoning_content") || message.hasNonNull("reasoning")
-                ? "the reply has only reasoning; " + RAISE
-                : "the reply has no text");
     }
 
-    /** The content is a text or a list of typed parts. */
-    private static String content(JsonNode content) {
-        return content.isArray()
-                ? content.valueStream().filter(part -> part.path("type").asString("").equals("text"))
-                        .map(part -> part.path("text").asString("")).collect(Collectors.joining())
-                : content.asString("");
+    private static boolean concernsPrompt(ServiceResponse response) {
+        return response.status() == 413 || OF_PROMPT.matcher(response.text()).find();
+    }
+
+    private Result refused(ServiceResponse response) {
+        if (response.isOutOfCredit()) {
+            throw stopped("has no credit left (" + response.failure() + "). Add credit, or wait for a new quota");
+        }
+        if (concernsPrompt(response)) { return new Result(Outcome.PROMPT_FAILED, response.failure()); }
+        if (OF_SERVICE.contains(response.status())) { throw failing(response.failure()); }
+        return new Result(Outcome.UNEXPLAINED, response.failure());
+    }
+
+    private Result read(JsonNode body, ChatRequest request) {
+        long read = body.at("/usage/prompt_tokens").asLong(0);
+        long cached = body.at("/usage/prompt_tokens_details/cached_tokens").asLong(0);
+        if (read >= Math.max(SMALLEST_CONTEXT, cached) && read < LEAST_READ * request.leastInputTokens()) {
+            return new Result(Outcome.PROMPT_FAILED, String.format(Locale.ROOT, "the service has cut the prompt to %,d"
+                    + " tokens; raise its context length (Ollama: OLLAMA_CONTEXT_LENGTH)", read));
+        }
+        return ChatReply
+                .read(body.at("/choices/0"), request, text -> service.explanation(text.getBytes(StandardCharsets.UTF_8)))
+                .map(reply -> new Result(Outcome.REPLIED, reply))
+                .orElseGet(() -> new Result(Outcome.UNEXPLAINED, request.logProbs()
+                        ? "the reply has no log-probs; remove probabilities=true"
+                        : "the reply has no text"));
+    }
+
+    private JudgeException failing(String failure) {
+        return stopped("fails (" + failure + "). Check the service and the judge's settings");
+    }
+
+    private JudgeException stopped(String cause) {
+        return new JudgeException("the judge at " + service.address().getAuthority() + " " + cause + "." + cache
+                .filter(file -> !file.isEmpty()).map(file -> " Its replies are stored in " + file.file()
+                        + ". To continue, repeat the command, or resume the training.")
+                .orElse(""));
     }
 
     /** Input and output tokens used so far. */
-    public long spent() { return spent.get(); }
+    public long spent() { return budget.spent(); }
 
-    @Override public void close() {
-        service.close();
-        cache.ifPresent(ReplyCache::close);
+    /** The requests and tokens so far, as a sentence. */
+    String usage() {
+        return String.format(Locale.ROOT, "the judge used %,d tokens in %,d request%s", spent(), paid.get(),
+                paid.get() == 1 ? "" : "s")
+                + cache.filter(_ -> reused.get() > 0)
+                        .map(file -> String.format(Locale.ROOT, "; %,d replies came from %s", reused.get(), file.file()))
+                        .orElse("");
     }
+
+    @Override public void close() { service.close(); }
 }

@@ -1,13 +1,15 @@
 package dev.hone.reward.judge.chat;
 
 import module java.base;
-import dev.hone.config.HoneException;
+import dev.hone.reward.FatalRewardException;
 import dev.hone.reward.Score;
 
-/** A judge gave no result at all, so the command has none either. */
-public final class JudgeException extends HoneException {
+/** A judge cannot go on or gave no result at all, so the command has none either. */
+public final class JudgeException extends FatalRewardException {
     private static final long serialVersionUID = 1;
     private static final int SHOWN = 3;
+
+    JudgeException(String message) { super(message); }
 
     /**
      * @param failure what the judge did, such as "scored no pair"

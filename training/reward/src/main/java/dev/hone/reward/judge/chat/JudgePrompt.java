@@ -38,12 +38,18 @@ public record JudgePrompt(String criteria, double lowest, double highest) {
     private static final Pattern BETTER = Pattern
             .compile("(?i)\\bbetter\\b[^\\w.,;!]{0,8}?\\b(a|b|tie)\\b(?! +(?!because|since|as\\b)\\p{L})");
 
+    /** The first character of the prompt's own marks, and of the control tokens of usual chat templates. */
+    private static final Pattern DELIMITER = Pattern.compile("(?i)\\[(?=/|question|reference answer|answer|INST])"
+            + "|<(?=[|｜]\\S{1,40}>|\\w{1,20}\\|>|(?:start|end)_of_turn>|/s>)");
     /** Maximum length of a reason in characters. */
     private static final int REASON = 200;
 
     /** Which of two answers is better. */
     public enum Winner {
         FIRST, SECOND, TIE;
+
+        /** The higher value wins. */
+        static Winner of(double first, double second) { return first > second ? FIRST : first < second ? SECOND : TIE; }
 
         /** Combines this verdict with the one for the swapped order. Verdicts that disagree are a tie. */
         public Winner with(Winner swapped) { return this != swapped && swapped != TIE ? this : TIE; }
@@ -69,12 +75,22 @@ public record JudgePrompt(String criteria, double lowest, double highest) {
     }
 
     /** Prompts for the better of two answers. */
-    public List<Message> compare(String prompt, String first, String second, Optional<String> reference) {
-        return List.of(Message.system(SYSTEM), Message.user(marked("question", prompt)
-                + reference.map(text -> marked("reference answer", text)).orElse("") + marked("answer A", first)
-                + marked("answer B", second) + criteria
+    public List<Message> compare(AnswerPair pair) {
+        return List.of(Message.system(SYSTEM), Message.user(marked(pair) + criteria
                 + "\n\nWhich answer is better? Reply with a JSON object and nothing"
                 + " else: {\"reason\": \"one or two sentences\", \"better\": \"A\"}, with \"A\", \"B\" or \"tie\"."));
+    }
+
+    /** Prompts for the letter of the better answer, as the first token of the reply. */
+    List<Message> letter(AnswerPair pair) {
+        return List.of(Message.system(SYSTEM + " " + criteria),
+                Message.user(marked(pair) + "Which answer is better, A or B? Reply with one letter."));
+    }
+
+    private static String marked(AnswerPair pair) {
+        return marked("question", pair.question())
+                + pair.reference().map(text -> marked("reference answer", text)).orElse("")
+                + marked("answer A", pair.first()) + marked("answer B", pair.second());
     }
 
     /** The JSON schema of a reply to {@link #score}. */
@@ -101,8 +117,7 @@ public record JudgePrompt(String criteria, double lowest, double highest) {
     }
 
     private static String marked(String name, String text) {
-        return "[" + name + "]\n" + text.replaceAll("\\[(?=(/|question|reference answer|answer))", "[ ") + "\n[/" + name
-                + "]\n\n";
+        return "[" + name + "]\n" + DELIMITER.matcher(text).replaceAll("$0 ") + "\n[/" + name + "]\n\n";
     }
 
     private static String formatted(double number) {
@@ -157,9 +172,6 @@ public record JudgePrompt(String criteria, double lowest, double highest) {
         Matcher whole = NUMBER.matcher(text);
         return whole.matches() ? OptionalDouble.of(Double.parseDouble(whole.group(1))) : OptionalDouble.empty();
     }
-
-    /** Parses the verdict in a reply; empty if it is missing. */
-    public Optional<Winner> readVerdict(String reply) { return verdict(reply); }
 
     /** Parses a verdict from a JSON object, the last mark such as {@code [[A]]}, or a phrase such as "better: A". */
     public static Optional<Winner> verdict(String reply) {

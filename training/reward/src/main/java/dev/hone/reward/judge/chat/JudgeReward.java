@@ -4,40 +4,81 @@ import module java.base;
 import dev.hone.config.Checks;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
+import dev.hone.config.io.Notice;
+import dev.hone.config.io.TryParse;
 import dev.hone.reward.BatchReward;
 import dev.hone.reward.References;
-import dev.hone.reward.RewardFunction;
 import dev.hone.reward.RewardInput;
 import dev.hone.reward.RewardSpec;
 import dev.hone.reward.Score;
 import dev.hone.reward.judge.HttpService;
 import dev.hone.text.Message;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
- * A chat model as a judge. It scores each answer, or compares answers to the same prompt in pairs. Each pair is judged
- * in both orders; contradicting verdicts count as a tie.
+ * A chat model as the judge of rewards, labels, evaluations and verdicts. It scores each answer, or compares answers to
+ * the same prompt in both orders. Its methods throw a {@link JudgeException} if the service keeps failing.
  */
 public final class JudgeReward implements BatchReward, AutoCloseable {
+    private static final AnswerPair TRIAL = new AnswerPair("What is 2 + 2?", "4", "5", Optional.empty());
+
     private final Settings settings;
     private final JudgePrompt prompt;
+    private final JsonNode extraBody;
     private final ChatService service;
+    private final Consumer<String> notes;
+    /** Whether a forecast covers all batches, so that they need no plans of their own. */
+    private volatile boolean forecast;
 
-    /** @param token sent with each request, never printed */
-    public JudgeReward(Settings settings, Optional<String> token) {
+    /**
+     * The scores of answers.
+     *
+     * @param written the scores by the replies' texts alone; they differ only if probabilities decide
+     * @param verdicts of the compared pairs
+     */
+    public record Judged(List<Score> scores, List<Score> written, List<PairVerdict> verdicts) {}
+
+    /** Opens a judge that reports nothing. */
+    public JudgeReward(Settings settings, Optional<String> token) { this(settings, token, settings.cache(), _ -> {}); }
+
+    /**
+     * @param token sent with each request, never printed
+     * @param cache file of the replies
+     * @param notes receives the expected and the used tokens
+     */
+    public JudgeReward(Settings settings, Optional<String> token, Optional<Path> cache, Consumer<String> notes) {
         this.settings = settings;
+        this.notes = notes;
         this.prompt = new JudgePrompt(
                 Criteria.named(settings.criteria()).map(ready -> "Judge by " + ready + ".").orElse(settings.criteria()),
                 settings.lowest(), settings.highest());
+        this.extraBody = JsonMapper.shared().readTree(settings.extraBody());
         this.service = new ChatService(settings.url(), token, new HttpService.Limits(settings.timeout(),
-                settings.retries(), settings.backoff(), 1 << 24), settings.cache(), settings.tokenBudget());
+                settings.retries(), settings.backoff(), 1 << 24), cache, settings.tokenBudget());
     }
 
-    /**
-     * Runs on the caller's thread, so that a {@link BudgetError} ends the run. The requests use separate threads with
-     * their own time limits.
-     */
+    public Settings settings() { return settings; }
+
+    /** Runs on the caller's thread, so that a {@link JudgeException} ends the run. Requests have their own limits. */
     @Override public Calling calling() { return Calling.HERE; }
+
+    /** Sends one short request. If replies are stored, a failure is only a warning, because they may be enough. */
+    public void trial() {
+        try {
+            ChatReply reply = service.trial(request(TRIAL));
+            if (!verdict(reply, reply).score().usable()) {
+                Notice.warning("judge", "the judge's reply to a trial request has no score or verdict. Small models"
+                        + " need structured=true, and reasoning models cannot use probabilities=true").sendTo(notes);
+            }
+        } catch (JudgeException failure) {
+            if (!service.hasStoredReplies()) { throw failure; }
+            Notice.warning("judge", "going on with stored replies, although " + failure.getMessage()).sendTo(notes);
+        } catch (InterruptedException stopped) {
+            Thread.currentThread().interrupt();
+            throw new CancellationException("interrupted while waiting for the judge");
+        }
+    }
 
     @Override public List<Score> scoreAll(List<RewardInput> inputs) {
         return scoreAll(inputs, inputs.stream().map(input -> List.of(input.messages(), input.prompt())).toList());
@@ -45,18 +86,37 @@ public final class JudgeReward implements BatchReward, AutoCloseable {
 
     /** @param groups a key for each input; only answers with equal keys are compared with each other */
     public List<Score> scoreAll(List<RewardInput> inputs, List<?> groups) {
-        return settings.mode() == Mode.SCORE
-                ? HttpService.together(inputs.stream().<Callable<Score>>map(input -> () -> rated(input)).toList(),
-                        settings.concurrency())
-                : compared(inputs, groups);
+        if (!forecast) { plan(requests(inputs, groups)); }
+        return judge(inputs, groups).scores();
     }
 
-    /** Tokens that the judge has used so far. */
-    public long spent() { return service.spent(); }
+    /** Like {@link #scoreAll(List, List)}, for a caller that has reported its own {@link #plan}. */
+    public Judged judge(List<RewardInput> inputs, List<?> groups) {
+        if (settings.mode() == Mode.SCORE) {
+            List<Score> scores = ask(requests(inputs, groups).toList()).stream().map(this::score).toList();
+            return new Judged(scores, scores, List.of());
+        }
+        Tournament tournament = Tournament.of(groups, settings.opponents());
+        List<PairVerdict> verdicts = verdicts(pairs(inputs, tournament));
+        return new Judged(tournament.scores(verdicts.stream().map(PairVerdict::score).toList()),
+                tournament.scores(verdicts.stream().map(PairVerdict::written).toList()), verdicts);
+    }
 
-    private Score rated(RewardInput input) throws InterruptedException {
-        ChatService.Reply reply = ask(prompt.score(question(input), input.answerWithCalls(), reference(input)),
-                prompt.scoreSchema());
+    /** Finds the better answer of each pair. With {@code mode=score}, the higher score wins. */
+    public List<PairVerdict> compare(List<AnswerPair> pairs) {
+        plan(requests(pairs));
+        return verdicts(pairs);
+    }
+
+    private List<PairVerdict> verdicts(List<AnswerPair> pairs) {
+        return PairVerdict.ofAll(pairs, orders -> ask(orders.stream().map(this::request).toList()), this::verdict);
+    }
+
+    private PairVerdict verdict(ChatReply one, ChatReply swapped) {
+        return settings.mode() == Mode.SCORE ? PairVerdict.of(score(one), score(swapped)) : PairVerdict.of(one, swapped);
+    }
+
+    private Score score(ChatReply reply) {
         if (reply.text().isEmpty()) { return Score.unusable("the judge did not answer: " + reply.failure()); }
         OptionalDouble score = prompt.readScore(reply.text().get());
         return score.isPresent()
@@ -64,92 +124,97 @@ public final class JudgeReward implements BatchReward, AutoCloseable {
                 : Score.unusable("the judge's reply has no score in the range");
     }
 
-    /** Returns the prompt. If it has several turns, each one begins with its role. */
-    private static String question(RewardInput input) {
-        return input.messages().size() < 2 ? input.prompt() : JudgePrompt.dialogue(input.messages());
+    private List<AnswerPair> pairs(List<RewardInput> inputs, Tournament tournament) {
+        return tournament.matches().stream()
+                .map(match -> pair(inputs.get(match.first()), inputs.get(match.second()))).toList();
     }
 
-    private Optional<String> reference(RewardInput input) {
-        return settings.fact().isEmpty() ? Optional.empty() : References.text(input, settings.fact());
+    private AnswerPair pair(RewardInput first, RewardInput second) {
+        return new AnswerPair(first.messages().size() < 2 ? first.prompt() : JudgePrompt.dialogue(first.messages()),
+                first.answerWithCalls(), second.answerWithCalls(),
+                settings.fact().isEmpty() ? Optional.empty() : References.text(first, settings.fact()));
     }
 
-    public Settings settings() { return settings; }
-
-    /** Sends any messages to the model, for example to generate data. */
-    public ChatService.Reply ask(List<Message> messages, long seed) throws InterruptedException {
-        return service.ask(new ChatService.Question(settings.model(), messages, settings.maxTokens(),
-                settings.temperature(), OptionalLong.of(seed)));
+    /** The requests that {@link #judge} needs. */
+    public Stream<ChatRequest> requests(List<RewardInput> inputs, List<?> groups) {
+        return settings.mode() == Mode.SCORE
+                ? inputs.stream().map(input -> request(pair(input, input)))
+                : requests(pairs(inputs, Tournament.of(groups, settings.opponents())));
     }
 
-    private ChatService.Reply ask(List<Message> messages, JsonNode schema) throws InterruptedException {
-        return service.ask(new ChatService.Question(settings.model(), messages, settings.maxTokens(),
-                settings.temperature(), OptionalLong.empty(),
-                settings.structured() ? Optional.of(schema) : Optional.empty()));
+    private Stream<ChatRequest> requests(List<AnswerPair> pairs) {
+        return pairs.stream().flatMap(pair -> pair.orders().stream()).map(this::request);
     }
 
-    /** Indices of two answers to the same prompt. */
-    private record Pair(int first, int second) {}
+    /** With {@code mode=score}, the request has only the first answer. */
+    private ChatRequest request(AnswerPair pair) {
+        boolean scores = settings.mode() == Mode.SCORE;
+        List<Message> messages = scores
+                ? prompt.score(pair.question(), pair.first(), pair.reference())
+                : settings.probabilities() ? prompt.letter(pair) : prompt.compare(pair);
+        Optional<JsonNode> schema = settings.structured()
+                ? Optional.of(scores ? prompt.scoreSchema() : prompt.verdictSchema())
+                : Optional.empty();
+        return new ChatRequest(settings.model(), messages, settings.probabilities() ? 1 : settings.maxTokens(),
+                settings.temperature(), OptionalLong.empty(), schema, settings.probabilities(), extraBody);
+    }
 
-    /** Scores each answer by its share of won comparisons; a tie counts as half a win. */
-    private List<Score> compared(List<RewardInput> inputs, List<?> keys) {
-        Map<Object, List<Integer>> groups = new LinkedHashMap<>();
-        for (int i = 0; i < inputs.size(); i++) { groups.computeIfAbsent(keys.get(i), _ -> new ArrayList<>()).add(i); }
-        Set<Pair> pairs = new LinkedHashSet<>();
-        for (List<Integer> group : groups.values()) {
-            for (int i = 0; i < group.size(); i++) {
-                for (int next = 1; next <= settings.opponents(); next++) {
-                    int one = group.get(i);
-                    int other = group.get((i + next) % group.size());
-                    if (one != other) { pairs.add(new Pair(Math.min(one, other), Math.max(one, other))); }
-                }
-            }
-        }
-        List<Pair> asked = List.copyOf(pairs);
-        Set<String> failures = Collections.synchronizedSet(new LinkedHashSet<>());
-        List<Optional<JudgePrompt.Winner>> verdicts = HttpService.together(asked
-                .stream().<Callable<Optional<JudgePrompt.Winner>>>map(
-                        pair -> () -> compare(inputs.get(pair.first()), inputs.get(pair.second()), failures::add))
-                .toList(), settings.concurrency());
-        String missing = failures.stream().findFirst().map(failure -> "the judge did not answer: " + failure)
-                .orElse("the judge gave no verdict, or there is no other answer to the prompt");
-        double[] won = new double[inputs.size()];
-        int[] judged = new int[inputs.size()];
-        for (int i = 0; i < asked.size(); i++) {
-            if (verdicts.get(i).isEmpty()) { continue; }
-            double first = verdicts.get(i).get().points();
-            won[asked.get(i).first()] += first;
-            won[asked.get(i).second()] += 1 - first;
-            judged[asked.get(i).first()]++;
-            judged[asked.get(i).second()]++;
-        }
-        return IntStream.range(0, inputs.size()).mapToObj(i -> judged[i] > 0
-                ? Score.of(won[i] / judged[i])
-                : Score.unusable(missing)).toList();
+    /** A request with any messages, for example to generate data. */
+    public ChatRequest request(List<Message> messages, OptionalLong seed) {
+        return new ChatRequest(settings.model(), messages, settings.maxTokens(), settings.temperature(), seed,
+                Optional.empty(), false, extraBody);
+    }
+
+    /** Returns a reply to each request, in order. */
+    public List<ChatReply> ask(List<ChatRequest> requests) { return service.askAll(requests, settings.concurrency()); }
+
+    /** Reports the number and the tokens of the requests that have no stored reply. */
+    public void plan(Stream<ChatRequest> requests) {
+        LongSummaryStatistics input = new LongSummaryStatistics();
+        LongSummaryStatistics output = new LongSummaryStatistics();
+        service.unanswered(requests).forEach(request -> {
+            input.accept(request.expectedInputTokens());
+            output.accept(request.maxTokens());
+        });
+        notes.accept(String.format(Locale.ROOT, "the judge will get %,d requests, with about %,d input tokens and at"
+                + " most %,d output tokens", input.getCount(), input.getSum(), output.getSum()));
     }
 
     /**
-     * Compares two answers to one prompt in both orders; empty if a reply cannot be parsed.
+     * Reports the requests and tokens of a training's steps. Later batches report no plan.
      *
-     * @param failures receives the reasons of failed requests
+     * @param prompts in all steps
+     * @param answers to each prompt
      */
-    private Optional<JudgePrompt.Winner> compare(RewardInput first, RewardInput second, Consumer<String> failures)
-            throws InterruptedException {
-        if (first.answerWithCalls().equals(second.answerWithCalls())) { return Optional.of(JudgePrompt.Winner.TIE); }
-        Optional<JudgePrompt.Winner> one = verdict(first, second, failures);
-        Optional<JudgePrompt.Winner> other = verdict(second, first, failures);
-        return one.flatMap(verdict -> other.map(verdict::with));
+    public void forecast(long prompts, int answers, long promptTokens, long answerTokens) {
+        boolean scores = settings.mode() == Mode.SCORE;
+        int matches = Tournament.of(Collections.nCopies(answers, 0), settings.opponents()).matches().size();
+        forecast("the training steps", prompts * (scores ? answers : 2L * matches), request(TRIAL),
+                promptTokens + (scores ? 1 : 2) * answerTokens);
     }
 
-    private Optional<JudgePrompt.Winner> verdict(RewardInput first, RewardInput second, Consumer<String> failures)
-            throws InterruptedException {
-        ChatService.Reply reply = ask(
-                prompt.compare(question(first), first.answerWithCalls(), second.answerWithCalls(), reference(first)),
-                prompt.verdictSchema());
-        if (reply.text().isEmpty()) { failures.accept(reply.failure()); }
-        return reply.text().flatMap(prompt::readVerdict);
+    /**
+     * Reports requests whose texts are not written yet.
+     *
+     * @param moreTokens input tokens that each request can have in addition to those of the example
+     */
+    public void forecast(String purpose, long requests, ChatRequest example, long moreTokens) {
+        forecast = true;
+        notes.accept(String.format(Locale.ROOT, "for %s, the judge will get about %,d requests, with up to %,d input"
+                + " tokens and %,d output tokens", purpose, requests,
+                requests * (example.expectedInputTokens() + moreTokens), requests * example.maxTokens()));
     }
 
-    @Override public void close() { service.close(); }
+    /** Tokens that the judge has used so far. */
+    public long spent() { return service.spent(); }
+
+    /** Reports the requests and tokens so far. */
+    public void reportUsage() { notes.accept(service.usage()); }
+
+    @Override public void close() {
+        service.close();
+        reportUsage();
+    }
 
     /** Whether to score single answers or compare pairs. */
     public enum Mode {
@@ -180,15 +245,24 @@ public final class JudgeReward implements BatchReward, AutoCloseable {
             @Setting(value = "false", doc = "Whether the service must constrain the judge's replies to a JSON schema."
                     + " Small models need this; hone serve, vLLM, llama.cpp and OpenAI support it.")
             boolean structured,
+            @Setting(value = "false", doc = "With pairs: decide by the probabilities of the letters A and B, averaged"
+                    + " over both orders. The reply is one token, and the service must return log-probs.")
+            boolean probabilities,
+            @Setting(files = true, doc = "Files with pairs that people have labelled. Hone first reports how often the"
+                    + " judge agrees with them.")
+            List<String> testData,
+            @Setting(value = "{}", doc = "JSON object with further fields of each request, such as reasoning_effort."
+                    + " null removes a field.")
+            String extraBody,
             @Setting(value = "0", min = 0, doc = "Temperature of the judge.")
             double temperature,
             @Setting(value = "512", min = 1, doc = "Maximum length of the judge's reply in tokens.")
             int maxTokens,
-            @Setting(value = "0", min = 0, doc = "Maximum number of input and output tokens that the judge may use in a"
-                    + " run. The run ends before it would exceed this budget; 0 = no limit.")
+            @Setting(value = "0", min = 0, doc = "Maximum number of input and output tokens that the judge may use in"
+                    + " each start. The command ends before it would exceed this budget; 0 = no limit.")
             long tokenBudget,
-            @Setting(doc = "File that caches the judge's replies. A request that was answered before is not sent again,"
-                    + " even in later runs.")
+            @Setting(doc = "File that stores the judge's replies, so that no request is paid twice. Default: a file"
+                    + " at the command's output.")
             Optional<Path> cache,
             @Setting(value = "8", min = 1, doc = "Number of concurrent requests.")
             int concurrency,
@@ -202,16 +276,31 @@ public final class JudgeReward implements BatchReward, AutoCloseable {
             double backoff,
             @Setting(doc = "Name of the environment variable with the service's key, sent as Authorization: Bearer; empty = none.")
             String tokenEnv) implements RewardSpec {
+        /** Hone reads and counts the replies by these fields. */
+        private static final List<String> OWN_FIELDS = List.of("model", "messages", "stream", "n", "max_tokens",
+                "max_completion_tokens");
+
         public Settings {
+            testData = List.copyOf(testData);
+            Optional<JsonNode> fields = TryParse.json(JsonMapper.shared(), extraBody).filter(JsonNode::isObject);
             HttpService.require(new Checks(), "url", url, !tokenEnv.isEmpty())
-                    .require(lowest < highest, "highest", highest, "a number above lowest (" + lowest + ")").done();
+                    .require(lowest < highest, "highest", highest, "a number above lowest (" + lowest + ")")
+                    .require(!probabilities || mode == Mode.PAIRS && !structured, "probabilities", true,
+                            "mode=pairs, without structured")
+                    .require(fields.isPresent(), "extra_body", extraBody, "a JSON object in single quotes",
+                            "Write it as in extra_body='{\"reasoning_effort\": \"low\"}'.")
+                    .require(fields.stream().noneMatch(each -> OWN_FIELDS.stream().anyMatch(each::has)), "extra_body",
+                            extraBody, "none of the fields " + String.join(", ", OWN_FIELDS),
+                            "Set model and max_tokens in judge(…).")
+                    .done();
         }
 
         /** The judge's name in results. The query of the URL is left out, because it can contain a key. */
         public String label() { return model.isEmpty() ? url.replaceFirst("\\?.*", "") : model; }
 
         /** @throws dev.hone.config.ConfigException if the environment variable is not set */
-        @Override
-        public RewardFunction open() { return new JudgeReward(this, HttpService.token("token_env", tokenEnv)); }
+        public Optional<String> token() { return HttpService.token("token_env", tokenEnv); }
+
+        @Override public JudgeReward open() { return new JudgeReward(this, token()); }
     }
 }

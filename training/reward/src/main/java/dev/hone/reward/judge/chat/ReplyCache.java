@@ -5,77 +5,74 @@ import dev.hone.config.io.Sha256;
 import dev.hone.config.io.TryParse;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
-/** Caches replies of chat models in a JSON Lines file, by the digest of address and request. Thread-safe. */
-final class ReplyCache implements AutoCloseable {
+/** Stores replies of chat models in a JSON Lines file, by the digest of address and request. Thread-safe. */
+final class ReplyCache {
     private static final JsonMapper JSON = new JsonMapper();
 
     private final Path file;
-    private final Map<String, String> replies;
-    private final Writer out;
+    private final Map<String, ChatReply> replies = new ConcurrentHashMap<>();
 
-    private ReplyCache(Path file, Map<String, String> replies, Writer out) {
+    /** Opens or creates a file. Ignores an incomplete line after a crash. */
+    ReplyCache(Path file) {
         this.file = file;
-        this.replies = replies;
-        this.out = out;
-    }
-
-    /** Opens or creates a cache file. Ignores an incomplete line after a crash. */
-    static ReplyCache open(Path file) {
-        Map<String, String> replies = new ConcurrentHashMap<>();
         try {
             Path folder = file.toAbsolutePath().getParent();
             if (folder != null) { Files.createDirectories(folder); }
-            if (Files.exists(file)) {
-                try (BufferedReader lines = new BufferedReader( // accepts incomplete characters
-                        new InputStreamReader(Files.newInputStream(file), StandardCharsets.UTF_8))) {
-                    lines.lines().forEach(line -> entry(line).ifPresent(
-                            entry -> replies.put(entry.path("key").stringValue(), entry.path("reply").stringValue())));
-                }
+            append("");
+            try (BufferedReader lines = new BufferedReader( // accepts incomplete characters
+                    new InputStreamReader(Files.newInputStream(file), StandardCharsets.UTF_8))) {
+                lines.lines().forEach(line -> TryParse.json(JSON, line).ifPresent(this::load));
             }
-            return new ReplyCache(file, replies, Files.newBufferedWriter(file, StandardOpenOption.CREATE,
-                    StandardOpenOption.APPEND));
         } catch (IOException | UncheckedIOException failure) {
-            throw new UncheckedIOException("the judge's cache " + file + " cannot be opened: " + failure.getMessage(),
-                    failure instanceof IOException io ? io : new IOException(failure));
+            throw unusable("opened", failure);
         }
     }
 
-    private static Optional<JsonNode> entry(String line) {
-        return TryParse.json(JSON, line)
-                .filter(entry -> entry.path("key").isString() && entry.path("reply").isString());
+    private void load(JsonNode entry) {
+        String key = entry.path("key").asString("");
+        if (entry.path("reply").isString()) {
+            replies.put(key, ChatReply.of(entry.path("reply").stringValue(), entry.path("first_tokens").propertyStream()
+                    .collect(Collectors.toMap(Map.Entry::getKey, token -> token.getValue().asDouble(0)))));
+        } else if (entry.path("failure").isString()) {
+            replies.put(key, ChatReply.failed(entry.path("failure").stringValue()));
+        }
     }
 
-    private static String key(URI address, byte[] request) {
+    static String key(URI address, ChatRequest request) {
         MessageDigest digest = Sha256.newDigest();
         digest.update(address.toString().getBytes(StandardCharsets.UTF_8));
-        return HexFormat.of().formatHex(digest.digest(request));
+        return HexFormat.of().formatHex(digest.digest(request.json(Set.of())));
     }
 
-    Optional<String> find(URI address, byte[] request) {
-        return Optional.ofNullable(replies.get(key(address, request)));
-    }
+    Path file() { return file; }
 
-    void add(URI address, byte[] request, String reply) {
-        String key = key(address, request);
+    boolean isEmpty() { return replies.isEmpty(); }
+
+    Optional<ChatReply> find(String key) { return Optional.ofNullable(replies.get(key)); }
+
+    void add(String key, ChatReply reply) {
         replies.put(key, reply);
-        synchronized (out) {
-            try {
-                out.write("\n" + JSON.writeValueAsString(Map.of("key", key, "reply", reply)) + "\n");
-                out.flush();
-            } catch (IOException failure) {
-                throw new UncheckedIOException(
-                        "the judge's cache " + file + " cannot be written: " + failure.getMessage(),
-                        failure);
-            }
+        ObjectNode entry = JSON.createObjectNode().put("key", key);
+        reply.text().ifPresentOrElse(text -> entry.put("reply", text), () -> entry.put("failure", reply.failure()));
+        if (!reply.firstTokens().isEmpty()) { entry.set("first_tokens", JSON.valueToTree(reply.firstTokens())); }
+        try {
+            append("\n" + entry + "\n"); // the first line break ends a line that a crash has torn
+        } catch (IOException failure) {
+            throw unusable("written", failure);
         }
     }
 
-    @Override public void close() {
-        try {
-            out.close();
-        } catch (IOException ignored) {
-            // each reply was flushed
+    /** Writes with one system call, because several ranks share the file. */
+    private synchronized void append(String text) throws IOException {
+        try (OutputStream out = new FileOutputStream(file.toFile(), true)) {
+            out.write(text.getBytes(StandardCharsets.UTF_8));
         }
+    }
+
+    private JudgeException unusable(String action, Exception failure) {
+        return new JudgeException("the judge's cache " + file + " cannot be " + action + ": " + failure.getMessage()
+                + ". Name another file with judge(cache=FILE)");
     }
 }

@@ -31,7 +31,7 @@ public record Grade(double reward, Map<String, Double> parts, Optional<Fault> fa
 
     static Grade of(double reward) { return new Grade(reward, Map.of(), Optional.empty()); }
 
-    static Grade fault(Cause cause, String message) {
+    public static Grade fault(Cause cause, String message) {
         return new Grade(0, Map.of(), Optional.of(new Fault(cause, message)));
     }
 }

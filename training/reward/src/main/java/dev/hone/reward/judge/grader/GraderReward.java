@@ -8,7 +8,7 @@ import dev.hone.reward.judge.HttpService;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * A grader as a reward. An answer without the required format scores 0; problems with the row or the judge make the
+ * A grader as a reward. An answer without the required format scores 0; problems with the row or one reply make the
  * completion unusable.
  *
  * @param column holds the row's values for the grader as a JSON object
@@ -17,7 +17,7 @@ import tools.jackson.databind.json.JsonMapper;
 public record GraderReward(Grader grader, String column, int concurrency) implements BatchReward {
     private static final JsonMapper JSON = new JsonMapper();
 
-    /** Runs on the caller's thread, so that an exhausted judge budget ends the run. */
+    /** Runs on the caller's thread, so that a failing judge or a spent budget ends the run. */
     @Override public Calling calling() { return Calling.HERE; }
 
     @Override public List<Score> scoreAll(List<RewardInput> inputs) {

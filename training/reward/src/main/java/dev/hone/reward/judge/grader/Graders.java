@@ -1,7 +1,8 @@
 package dev.hone.reward.judge.grader;
 
 import module java.base;
-import dev.hone.reward.judge.chat.ChatService;
+import dev.hone.reward.judge.chat.ChatReply;
+import dev.hone.reward.judge.chat.ChatRequest;
 import dev.hone.reward.judge.chat.JudgePrompt;
 import dev.hone.text.Message;
 import dev.hone.text.Role;
@@ -197,7 +198,7 @@ public final class Graders {
         Message last = messages.removeLast();
         messages.add(new Message(last.role(), last.content() + "\n\n" + form));
         JsonNode sampling = grader.path("sampling_params");
-        ChatService.Reply reply = judges.service().ask(new ChatService.Question(model, messages,
+        ChatReply reply = judges.service().ask(new ChatRequest(model, messages,
                 Math.clamp(sampling.path("max_completions_tokens").asInt(TOKENS), 1, 16 * TOKENS),
                 Math.clamp(sampling.path("temperature").asDouble(0), 0, 2),
                 sampling.path("seed").isIntegralNumber()

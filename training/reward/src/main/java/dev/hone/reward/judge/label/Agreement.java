@@ -10,10 +10,16 @@ import module java.base;
  * @param ties share of the pairs that the judge considers equal
  */
 public record Agreement(long pairs, double share, double ties) {
-    /** An answer with both labels. */
-    record Rated(double given, double judged) {}
+    /**
+     * An answer with its labels.
+     *
+     * @param written the judge's score without probabilities
+     * @param length in characters
+     */
+    record Rated(double given, double judged, double written, int length) {}
 
-    static Agreement of(List<List<Rated>> groups) {
+    /** @param judge the score to compare with the given one */
+    static Agreement of(List<List<Rated>> groups, ToDoubleFunction<Rated> judge) {
         long pairs = 0;
         long ties = 0;
         double same = 0;
@@ -21,7 +27,7 @@ public record Agreement(long pairs, double share, double ties) {
             for (int i = 0; i < group.size(); i++) {
                 for (int j = 0; j < i; j++) {
                     double given = Math.signum(group.get(i).given() - group.get(j).given());
-                    double judged = Math.signum(group.get(i).judged() - group.get(j).judged());
+                    double judged = Math.signum(judge.applyAsDouble(group.get(i)) - judge.applyAsDouble(group.get(j)));
                     if (given == 0) { continue; }
                     pairs++;
                     if (judged == 0) { ties++; }

@@ -1,9 +1,12 @@
 package dev.hone.reward.judge.label;
 
 import module java.base;
+import dev.hone.config.io.Notice;
+import dev.hone.reward.RewardInput;
 import dev.hone.reward.Score;
 import dev.hone.reward.judge.chat.JudgeException;
 import dev.hone.reward.judge.chat.JudgeReward;
+import dev.hone.text.DataException;
 import dev.hone.text.data.Sample;
 
 /**
@@ -12,15 +15,14 @@ import dev.hone.text.data.Sample;
  */
 public final class Labeller {
     private static final int ROWS = 64;
-    /** Maximum number of single answers to compare with each other, enough for a stable agreement. */
-    private static final int COMPARED = 2000;
+    private static final String TIE = "the judge found a tie";
 
     private final JudgeReward judge;
-    private final List<List<Agreement.Rated>> groups = new ArrayList<>();
-    private final List<Agreement.Rated> singles = new ArrayList<>();
+    private final JudgeReport report = new JudgeReport();
     private final Map<String, Integer> left = new TreeMap<>();
     private int rows;
     private boolean scored;
+    private boolean preferences;
 
     public Labeller(JudgeReward judge) { this.judge = judge; }
 
@@ -29,49 +31,80 @@ public final class Labeller {
      *
      * @param samples from {@link dev.hone.text.data.Dataset#readAny}
      * @param out receives each labelled row in the training format
-     * @throws dev.hone.text.DataException for a row without a prompt or an answer
-     * @throws JudgeException if the judge scores none of the first rows
+     * @throws DataException for a row without a prompt or an answer
+     * @throws JudgeException if the judge scores none of the first rows, or if its service keeps failing
      */
     public void label(List<Sample> samples, Consumer<Map<String, Object>> out) {
-        samples.stream().map(AnsweredRow::of).toList().stream().gather(Gatherers.windowFixed(ROWS))
-                .forEach(batch -> judge(batch, out));
+        List<List<AnsweredRow>> batches = samples.stream().map(AnsweredRow::of).gather(Gatherers.windowFixed(ROWS))
+                .toList();
+        preferences |= samples.stream().anyMatch(sample -> !sample.answers().isEmpty());
+        judge.plan(batches.stream().flatMap(batch -> judge.requests(inputs(batch), groups(batch))));
+        batches.forEach(batch -> judge(batch, out));
+    }
+
+    /**
+     * Judges labelled samples, and returns the {@link #summary}.
+     *
+     * @throws DataException if the samples have no labels, before the judge gets the first one
+     */
+    public List<Notice> test(List<Sample> samples) {
+        List<Sample> labelled = samples.stream().filter(sample -> !AnsweredRow.of(sample).given().isEmpty()).toList();
+        if (labelled.isEmpty()) {
+            throw new DataException("the judge's test_data has no labels: expected prompt, chosen and rejected");
+        }
+        label(labelled, _ -> {});
+        left.remove(TIE); // ties count in the agreement
+        return summary();
+    }
+
+    /** A pair of equal answers is a tie in every mode, without a request. */
+    private static boolean isTie(AnsweredRow row) {
+        return row.answers().size() == 2 && row.answers().getFirst().strip().equals(row.answers().getLast().strip());
+    }
+
+    private static List<RewardInput> inputs(List<AnsweredRow> batch) {
+        return batch.stream().filter(row -> !isTie(row)).flatMap(row -> row.inputs().stream()).toList();
+    }
+
+    private static List<Integer> groups(List<AnsweredRow> batch) {
+        return IntStream.range(0, batch.size()).filter(row -> !isTie(batch.get(row))).boxed()
+                .flatMap(row -> Collections.nCopies(batch.get(row).answers().size(), row).stream()).toList();
+    }
+
+    private static List<Score> next(AnsweredRow row, Iterator<Score> scores) {
+        return row.answers().stream().map(_ -> isTie(row) ? Score.of(0.5) : scores.next()).toList();
     }
 
     private void judge(List<AnsweredRow> batch, Consumer<Map<String, Object>> out) {
-        List<Score> scores = judge.scoreAll(batch.stream().flatMap(row -> row.inputs().stream()).toList(),
-                IntStream.range(0, batch.size()).boxed()
-                        .flatMap(row -> Collections.nCopies(batch.get(row).answers().size(), row).stream()).toList());
-        int at = 0;
+        JudgeReward.Judged judged = judge.judge(inputs(batch), groups(batch));
+        judged.verdicts().forEach(report::add);
+        Iterator<Score> scores = judged.scores().iterator();
+        Iterator<Score> written = judged.written().iterator();
         for (AnsweredRow row : batch) {
-            List<Score> rowScores = scores.subList(at, at + row.answers().size());
-            at += row.answers().size();
+            List<Score> rowScores = next(row, scores);
+            List<Score> rowWritten = next(row, written);
             Optional<Score> unusable = rowScores.stream().filter(score -> !score.usable()).findFirst();
             if (unusable.isPresent()) {
                 left.merge(unusable.get() instanceof Score.Unusable(String reason) ? reason : "", 1, Integer::sum);
                 continue;
             }
-            scored = true;
-            compare(row, rowScores);
+            scored |= !isTie(row);
+            report.add(row.messages(), IntStream.range(0, row.given().size())
+                    .mapToObj(i -> new Agreement.Rated(row.given().get(i), rowScores.get(i).total(),
+                            rowWritten.get(i).total(), row.answers().get(i).length()))
+                    .toList());
             Map<String, Object> labelled = labelled(row, rowScores.stream().map(Score::total).toList());
             if (labelled.isEmpty()) {
-                left.merge("the judge found a tie", 1, Integer::sum);
+                left.merge(TIE, 1, Integer::sum);
             } else {
                 rows++;
                 labelled.put("labelled_by", judge.settings().label());
                 out.accept(labelled);
             }
         }
-        if (!scored && !batch.isEmpty()) {
+        if (!scored && !judged.scores().isEmpty()) {
             throw new JudgeException("scored none of the first " + batch.size() + " rows", left);
         }
-    }
-
-    private void compare(AnsweredRow row, List<Score> scores) {
-        List<Agreement.Rated> rated = IntStream.range(0, row.given().size())
-                .mapToObj(i -> new Agreement.Rated(row.given().get(i), scores.get(i).total())).toList();
-        if (rated.size() > 1) {
-            groups.add(rated);
-        } else if (singles.size() < COMPARED) { singles.addAll(rated); }
     }
 
     private static Map<String, Object> labelled(AnsweredRow row, List<Double> scores) {
@@ -98,9 +131,12 @@ public final class Labeller {
     public Map<String, Integer> left() { return Collections.unmodifiableMap(left); }
 
     /** Agreement with the labels in the data; empty if the data has no labels. */
-    public Optional<Agreement> agreement() {
-        List<List<Agreement.Rated>> all = new ArrayList<>(groups);
-        if (singles.size() > 1) { all.add(singles); }
-        return Optional.of(Agreement.of(all)).filter(agreement -> agreement.pairs() > 0);
+    public Optional<Agreement> agreement() { return report.agreement(); }
+
+    /** The rows without a label, and the test of the judge. */
+    public List<Notice> summary() {
+        return Stream.concat(
+                left.entrySet().stream().map(each -> Notice.info(each.getValue() + " left out: " + each.getKey())),
+                report.notices(preferences).stream()).toList();
     }
 }

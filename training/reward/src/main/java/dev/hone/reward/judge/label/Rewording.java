@@ -1,8 +1,8 @@
 package dev.hone.reward.judge.label;
 
 import module java.base;
-import dev.hone.reward.judge.HttpService;
-import dev.hone.reward.judge.chat.ChatService;
+import dev.hone.reward.judge.chat.ChatReply;
+import dev.hone.reward.judge.chat.ChatRequest;
 import dev.hone.reward.judge.chat.JudgeException;
 import dev.hone.reward.judge.chat.JudgePrompt;
 import dev.hone.reward.judge.chat.JudgeReward;
@@ -32,7 +32,7 @@ public final class Rewording {
     private final JudgeReward model;
     private final int count;
     private final long seed;
-    private final Map<String, Integer> left = new ConcurrentSkipListMap<>();
+    private final Map<String, Integer> left = new TreeMap<>();
 
     private record Original(ObjectNode row, String request) {}
 
@@ -53,14 +53,14 @@ public final class Rewording {
      */
     public int write(List<Sample> samples, Consumer<Map<String, Object>> out) {
         List<Original> originals = samples.stream().map(Rewording::original).distinct().toList(); // trees repeat rows
+        model.plan(originals.stream().map(this::request));
         int written = 0;
         for (List<Original> batch : originals.stream().gather(Gatherers.windowFixed(ROWS)).toList()) {
-            List<List<String>> wordings = HttpService.together(
-                    batch.stream().<Callable<List<String>>>map(each -> () -> wordings(each.request())).toList(),
-                    model.settings().concurrency());
+            List<ChatReply> replies = model.ask(batch.stream().map(this::request).toList());
             for (int i = 0; i < batch.size(); i++) {
-                for (String wording : wordings.get(i)) { out.accept(reworded(batch.get(i), wording)); }
-                written += wordings.get(i).size();
+                List<String> wordings = wordings(batch.get(i).request(), replies.get(i));
+                for (String wording : wordings) { out.accept(reworded(batch.get(i), wording)); }
+                written += wordings.size();
             }
             if (written == 0) {
                 throw new JudgeException("reworded none of the first " + batch.size() + " rows", left);
@@ -97,12 +97,14 @@ public final class Rewording {
         return node.isString() ? Stream.of(node.stringValue()) : node.valueStream().flatMap(Rewording::strings);
     }
 
-    private List<String> wordings(String request) throws InterruptedException {
-        ChatService.Reply reply = model.ask(List.of(Message.user("Say the request below in " + count
-                + " other ways. Keep"
+    private ChatRequest request(Original original) {
+        return model.request(List.of(Message.user("Say the request below in " + count + " other ways. Keep"
                 + " its language, its meaning and all its names, numbers and quoted texts, so that the same answer stays"
                 + " right. Do not answer it. Reply with a JSON object and nothing else: {\"requests\": [\"…\"]}\n\n"
-                + JSON.writeValueAsString(Map.of("request", request)))), seed);
+                + JSON.writeValueAsString(Map.of("request", original.request())))), OptionalLong.of(seed));
+    }
+
+    private List<String> wordings(String request, ChatReply reply) {
         List<String> found = reply.text().flatMap(text -> JudgePrompt.field(text, List.of("requests"))).stream()
                 .flatMap(Rewording::strings).map(String::strip)
                 .filter(wording -> !wording.isEmpty() && !wording.equalsIgnoreCase(request)).distinct().limit(count)

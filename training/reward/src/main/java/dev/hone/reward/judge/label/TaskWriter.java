@@ -1,7 +1,7 @@
 package dev.hone.reward.judge.label;
 
 import module java.base;
-import dev.hone.reward.judge.chat.ChatService;
+import dev.hone.reward.judge.chat.ChatReply;
 import dev.hone.reward.judge.chat.JudgeException;
 import dev.hone.reward.judge.chat.JudgePrompt;
 import dev.hone.reward.judge.chat.JudgeReward;
@@ -49,7 +49,10 @@ public final class TaskWriter {
      * @return the number of written dialogues
      * @throws JudgeException if the model wrote none
      */
-    public int write(int count, Consumer<Map<String, Object>> out) throws InterruptedException {
+    public int write(int count, Consumer<Map<String, Object>> out) {
+        model.forecast("the dialogues", count * (2L * turns - 1) + Math.ceilDiv(count, ASKED),
+                model.request(tasks.stream().limit(EXAMPLES).map(Message::user).toList(), OptionalLong.empty()),
+                (turns - 1L) * model.settings().maxTokens());
         int written = 0;
         for (int idle = 0; written < count && idle < IDLE; idle++) {
             for (String task : invented()) {
@@ -83,15 +86,15 @@ public final class TaskWriter {
         return turn;
     }
 
-    private List<String> invented() throws InterruptedException {
+    private List<String> invented() {
         List<String> examples = new ArrayList<>(tasks);
         Collections.shuffle(examples, random);
         String bullets = examples.stream().limit(EXAMPLES).map(task -> "* " + task.replace('\n', ' '))
                 .collect(Collectors.joining("\n"));
-        ChatService.Reply reply = model.ask(List.of(Message.user("Here are tasks that people give to an assistant:\n"
+        ChatReply reply = ask(List.of(Message.user("Here are tasks that people give to an assistant:\n"
                 + bullets + "\n\nWrite " + ASKED
                 + " new tasks of the same kind about other things. Reply with a JSON object"
-                + " and nothing else: {\"tasks\": [\"…\", \"…\"]}")), random.nextInt(Integer.MAX_VALUE));
+                + " and nothing else: {\"tasks\": [\"…\", \"…\"]}")));
         if (reply.text().isEmpty()) {
             left.merge("no reply: " + reply.failure(), 1, Integer::sum);
             return List.of();
@@ -103,7 +106,7 @@ public final class TaskWriter {
         return found;
     }
 
-    private Optional<List<Message>> dialogue(String task) throws InterruptedException {
+    private Optional<List<Message>> dialogue(String task) {
         List<Message> dialogue = new ArrayList<>(List.of(Message.user(task)));
         for (int turn = 1;; turn++) {
             Optional<String> answer = replyTo(dialogue);
@@ -120,12 +123,17 @@ public final class TaskWriter {
         }
     }
 
-    private Optional<String> replyTo(List<Message> messages) throws InterruptedException {
-        ChatService.Reply reply = model.ask(messages, random.nextInt(Integer.MAX_VALUE));
+    private Optional<String> replyTo(List<Message> messages) {
+        ChatReply reply = ask(messages);
         Optional<String> text = reply.text().map(String::strip).filter(each -> !each.isEmpty());
         if (text.isEmpty()) {
             left.merge(reply.failure().isEmpty() ? "an empty answer" : "no reply: " + reply.failure(), 1, Integer::sum);
         }
         return text;
+    }
+
+    private ChatReply ask(List<Message> messages) {
+        return model.ask(List.of(model.request(messages, OptionalLong.of(random.nextInt(Integer.MAX_VALUE)))))
+                .getFirst();
     }
 }

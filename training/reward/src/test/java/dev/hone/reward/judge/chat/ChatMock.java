@@ -17,6 +17,8 @@ public final class ChatMock implements AutoCloseable {
     public final List<String> asked = Collections.synchronizedList(new ArrayList<>());
     final List<JsonNode> requests = Collections.synchronizedList(new ArrayList<>());
     final List<URI> addresses = Collections.synchronizedList(new ArrayList<>());
+    /** The status and body for requests whose JSON contains a text. */
+    final Map<String, String> refusals = new ConcurrentHashMap<>();
     private final HttpServer server;
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
 
@@ -55,6 +57,9 @@ public final class ChatMock implements AutoCloseable {
                 return "400 {\"error\": {\"message\": \"Unsupported parameter: '" + name
                         + "' is not supported with this model.\", \"code\": \"unsupported_parameter\"}}";
             }
+        }
+        for (Map.Entry<String, String> refusal : refusals.entrySet()) {
+            if (request.toString().contains(refusal.getKey())) { return refusal.getValue(); }
         }
         JsonNode turns = request.path("messages");
         String question = turns.get(turns.size() - 1).path("content").stringValue();

@@ -108,8 +108,8 @@ class LabellerTest {
                 JudgeReward judge = judge(mock, "score")) {
             String[] rows = Collections.nCopies(200, "{\"prompt\":\"q\",\"completion\":\"a\"}").toArray(String[]::new);
             assertThatThrownBy(() -> label(new Labeller(judge), rows)).isInstanceOf(JudgeException.class)
-                    .hasMessageContainingAll("scored none of the first 64 rows", "HTTP 404: No model judge-1");
-            assertThat(mock.asked).hasSize(64);
+                    .hasMessageContaining("HTTP 404: No model judge-1");
+            assertThat(mock.asked).hasSize(1);
         }
     }
 
@@ -149,6 +149,33 @@ class LabellerTest {
             assertThatThrownBy(() -> writer.write(5, _ -> {})).isInstanceOf(JudgeException.class)
                     .hasMessageContaining("wrote no dialogue");
             assertThat(writer.left()).containsOnly(Map.entry("a reply without tasks", 10));
+        }
+    }
+
+    /** The judge is right on 15 of 20 prompts, and length on 10. They differ on 15, so the lead has the error 18.5. */
+    @Test
+    void theTestOfAJudgeHasTheLongerAnswerAndTheOrder() throws IOException {
+        String[] rows = IntStream.range(0, 20).mapToObj(i -> "{\"prompt\":\"q%d\",\"chosen\":\"%s\",\"rejected\":\"axx\"}"
+                .formatted(i, i < 10 ? "aa" : i < 15 ? "aaxx" : "xxxx")).toArray(String[]::new);
+        Map<Function<String, String>, List<String>> expected = Map.of(LabellerTest::reply,
+                List.of("75.0 % of 20", "agrees in 50.0 %", "25.0 ± 37.1 points, which can be chance", "in 0.0 % of 20"),
+                _ -> "A", List.of("not ahead", "changed the verdict in 100.0 % of 20"));
+        for (var each : expected.entrySet()) {
+            try (ChatMock mock = new ChatMock(each.getKey()); JudgeReward judge = judge(mock, "pairs")) {
+                Labeller labeller = new Labeller(judge);
+                label(labeller, rows);
+                assertThat(labeller.summary().toString()).contains(each.getValue());
+            }
+        }
+    }
+
+    @Test
+    void equalAnswersNeedNoRequest() throws IOException {
+        try (ChatMock mock = new ChatMock(LabellerTest::reply); JudgeReward judge = judge(mock, "score")) {
+            Labeller labeller = new Labeller(judge);
+            label(labeller, "{\"prompt\":\"q\",\"responses\":[\"a\",\"a \"]}");
+            assertThat(labeller.left()).containsOnlyKeys("the judge found a tie");
+            assertThat(mock.asked).isEmpty();
         }
     }
 }

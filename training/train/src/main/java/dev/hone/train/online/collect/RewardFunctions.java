@@ -13,6 +13,8 @@ import dev.hone.reward.NamedReward;
 import dev.hone.reward.RewardInput;
 import dev.hone.reward.Rewards;
 import dev.hone.reward.judge.ModelReward;
+import dev.hone.reward.judge.chat.JudgeReward;
+import dev.hone.reward.registry.Judges;
 import dev.hone.reward.registry.RewardRules;
 import dev.hone.rollout.StopReason;
 import dev.hone.text.data.DataKind;
@@ -50,20 +52,20 @@ public record RewardFunctions(Rewards rewards, Optional<Rewards> costs, List<Bac
     }
 
     /** @param resident the policy, whose frozen weights a reward model can share */
-    public static RewardFunctions open(RewardPlan plan, Models.Resident resident) {
+    public static RewardFunctions open(RewardPlan plan, Models.Resident resident, Judges judges) {
         RewardSettings rewards = plan.settings();
         List<NamedReward> added = new ArrayList<>(plan.program().rewards());
         if (plan.hasEnvironment()) {
             added.add(Attempt.environmentReward(added.isEmpty() && plan.rewards().isEmpty()));
         }
         return Resources.opening(resources -> {
-            List<NamedReward> named = open(plan.rewards(), resources, resident);
+            List<NamedReward> named = open(plan.rewards(), resources, resident, judges);
             List<NamedReward> models = named.stream().filter(each -> each.function() instanceof ModelReward).toList();
             boolean gated = GATED.isBound() && GATED.get().containsAll(RewardPlan.models(plan.rewards()));
             Optional<List<Notice>> gate = rewards.gateData().isEmpty()
                     ? Optional.of(List.<Notice>of()).filter(_ -> gated)
                     : Optional.of(gate(rewards, models));
-            List<NamedReward> costs = open(plan.costs(), resources, resident);
+            List<NamedReward> costs = open(plan.costs(), resources, resident, judges);
             List<Backbone> backbones = Stream.concat(named.stream(), costs.stream()).map(NamedReward::function)
                     .filter(ModelReward.class::isInstance)
                     .map(each -> ((ModelReward) each).model().backbone()).toList();
@@ -74,10 +76,10 @@ public record RewardFunctions(Rewards rewards, Optional<Rewards> costs, List<Bac
     }
 
     private static List<NamedReward> open(List<RewardRules.Chosen> chosen, Resources resources,
-            Models.Resident resident) {
+            Models.Resident resident, Judges judges) {
         List<AutoCloseable> opened = new ArrayList<>();
         try {
-            return chosen.stream().map(each -> each.open(opened, Optional.of(resident))).toList();
+            return chosen.stream().map(each -> judges.open(each, opened, Optional.of(resident))).toList();
         } finally {
             opened.forEach(resources::add);
         }
@@ -113,6 +115,12 @@ public record RewardFunctions(Rewards rewards, Optional<Rewards> costs, List<Bac
     private static RewardInput chosen(Sample pair) {
         return new RewardInput(pair.prompt().messages(), pair.prompt().text(), SpoiledAnswers.Answer.of(pair).text(),
                 new int[0], new float[0], StopReason.END_TOKEN, RewardInput.withTools(pair.fields(), pair.prompt()), 0);
+    }
+
+    /** The chat models among the rewards and costs. */
+    public Stream<JudgeReward> judges() {
+        return Stream.concat(Stream.of(rewards), costs.stream()).flatMap(each -> each.rewards().stream())
+                .map(NamedReward::function).filter(JudgeReward.class::isInstance).map(JudgeReward.class::cast);
     }
 
     /** These functions with a further reward. Closing either closes the models of both. */
