@@ -367,7 +367,7 @@ data:
     Warns if the loss covers no tokens or the wrong ones. Without a model, it checks only rows and columns.
     Options after a file set the part that an epoch uses: 'b.jsonl(share=0.2)', size=1000, weight=2,
     priority=COLUMN.
-    Demonstrations are the default. --kind reads other data: preferences (pairs), judged (completions labelled
+    The default is what hone train reads. --kind chooses: demonstrations, preferences (pairs), judged (completions labelled
     good or bad), ranked (lists in order), graded (scores or classes), safety (safety pairs), steps (labelled
     solution steps) or prompts.
   examples:
@@ -474,10 +474,10 @@ label:
     Asks a chat model behind any OpenAI-compatible endpoint about the answers in a data set. A single answer gets a
     score from 0 to 1, two answers become chosen and rejected, more get scores. With mode=pairs the model compares
     two answers at a time, in both orders. Each row names the model that labelled it. If the data has labels, the
-    summary reports how often the model agrees with them.
+    summary reports how often the model agrees with them, beside the longer answer.
     With --dialogues N the model writes N new dialogues on tasks like those in the data.
     With --reword N it writes N copies of each row, with the first request in other words.
-    The settings of judge(…) are in docs/rewards.md: cache keeps replies on disk, token_budget limits the cost.
+    Replies are stored beside --out, so a repeated command continues. docs/rewards.md describes judge(…).
   examples:
     - hone label --data answers.jsonl --judge 'judge(url=http://localhost:8000/v1, mode=pairs)' --out pairs.jsonl
     - hone label --data tasks.jsonl --judge 'judge(url=http://localhost:8000/v1, temperature=1)' --dialogues 500
