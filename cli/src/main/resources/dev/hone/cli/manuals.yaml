@@ -367,7 +367,7 @@ data:
     Warns if the loss covers no tokens or the wrong ones. Without a model, it checks only rows and columns.
     Options after a file set the part that an epoch uses: 'b.jsonl(share=0.2)', size=1000, weight=2,
     priority=COLUMN.
-    The default is what hone train reads. --kind chooses: demonstrations, preferences (pairs), judged (completions labelled
+    The default is what hone train reads. --kind chooses: demonstrations, preferences (pairs), judged (labelled
     good or bad), ranked (lists in order), graded (scores or classes), safety (safety pairs), steps (labelled
     solution steps) or prompts.
   examples:

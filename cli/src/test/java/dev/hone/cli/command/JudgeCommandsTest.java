@@ -109,7 +109,7 @@ class JudgeCommandsTest {
 
     private Cli sft(String out) throws IOException {
         return Cli.model("sft", "--data", rows(40), "--max_steps", "15", "--learning_rate", "2e-2", "--eval_split",
-                "20", "--out", at(out), "--verdict_judge", judge(", mode=pairs"));
+                "20", "--out", at(out), "--verdict_judge", judge(", mode=pairs, extra_body='{\"a\": [1, 2], \"b\": 3}'"));
     }
 
     private Cli evaluate(String before, String... judge) {
@@ -121,7 +121,8 @@ class JudgeCommandsTest {
     @Test
     void aVerdictAndAnEvaluationCompareOldAndNewAnswers() throws IOException {
         assertThat(output(sft("run"))).containsPattern("judge.* rose from 0");
-        assertThat(paid).as("a trial, and 20 pairs in both orders").hasSize(41);
+        assertThat(paid).as("a trial, and 20 pairs in both orders").hasSize(41)
+                .allMatch(request -> request.endsWith("\"a\":[1,2],\"b\":3}"));
 
         paid.clear();
         assertThat(output(evaluate(at("run/model"), "--judge", judge("")))).contains("will get 6 requests",

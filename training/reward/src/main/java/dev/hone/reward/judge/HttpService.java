@@ -197,11 +197,15 @@ public final class HttpService implements AutoCloseable {
             return failed("the service took more than " + limits.timeout() + " s", true);
         } catch (Http.RedirectException e) {
             return refusedRedirect(e.status());
+        } catch (Http.ProxyException e) {
+            return new Attempt(new ServiceResponse(407, new byte[0], String.valueOf(e.getMessage())), false, 0);
         } catch (IOException e) {
             boolean large = Http.isTooLarge(e);
             return failed(large
                     ? "the service answered with more than " + limits.maxResponseBytes() + " bytes"
-                    : "the connection failed: " + e.getClass().getSimpleName(), !large);
+                    : "the connection failed: "
+                            + errors.line(Objects.requireNonNullElse(e.getMessage(), e.getClass().getSimpleName())),
+                    !large);
         }
     }
 
@@ -267,7 +271,7 @@ public final class HttpService implements AutoCloseable {
                 try {
                     return request.call();
                 } catch (RuntimeException e) {
-                    failure.compareAndSet(null, e);
+                    failure.set(e);
                     throw e;
                 }
             }).toList();

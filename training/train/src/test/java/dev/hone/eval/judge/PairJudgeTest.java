@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import module java.base;
 import com.sun.net.httpserver.HttpServer;
+import dev.hone.config.Config;
 import dev.hone.config.ConfigException;
 import dev.hone.config.ConfigReader;
 import dev.hone.eval.judge.PairJudge.Pair;
@@ -14,6 +15,8 @@ import dev.hone.eval.judge.PairJudge.Verdict;
 import dev.hone.reward.Score;
 import dev.hone.testkit.Shared;
 import dev.hone.testkit.UsedJson;
+import dev.hone.train.settings.ComparisonSettings;
+import dev.hone.train.settings.RewardSettings;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -131,5 +134,14 @@ class PairJudgeTest {
             The second is better. A has two mistakes. | error""")
     void theExplanationIsNotTheVerdict(String reply, String expected) {
         assertThat(Verdict.of(reply)).isEqualTo(verdict(expected));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"judge", "eval_judge", "reward"})
+    void theJudgesOfLaterStagesAreTried(String key) {
+        Config stage = ConfigReader.of(key.equals("judge") ? JudgeSettings.class : RewardSettings.class,
+                ComparisonSettings.Questions.class)
+                .bind(Map.of(key, "judge(url=http://localhost/v1, token_env=UNSET_KEY)", "eval_questions", "q.jsonl"), "");
+        assertThatThrownBy(() -> JudgeTrials.send(List.of(stage))).hasMessageContaining("UNSET_KEY");
     }
 }

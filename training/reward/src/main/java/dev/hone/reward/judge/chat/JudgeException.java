@@ -4,7 +4,7 @@ import module java.base;
 import dev.hone.reward.FatalRewardException;
 import dev.hone.reward.Score;
 
-/** A judge cannot go on or gave no result at all, so the command has none either. */
+/** Ends a command whose judge keeps failing, has spent its budget, or gave no result. */
 public final class JudgeException extends FatalRewardException {
     private static final long serialVersionUID = 1;
     private static final int SHOWN = 3;

@@ -1,0 +1,40 @@
+package dev.hone.eval.judge;
+
+import module java.base;
+import dev.hone.config.Config;
+import dev.hone.reward.judge.chat.JudgeReward;
+import dev.hone.reward.registry.RewardRules;
+import dev.hone.train.settings.ComparisonSettings;
+
+/** Tries the judges of commands that run later, so that a wrong key shows before the first stage of a pipeline. */
+public final class JudgeTrials {
+    /** The settings that select rewards. */
+    private static final List<String> REWARDS = List.of("reward", "cost", "eval_reward", "verdict_judge");
+
+    private JudgeTrials() {}
+
+    /** Sends one request to each different judge, and throws if one fails. */
+    public static void send(List<Config> commands) {
+        commands.stream().flatMap(config -> Stream.concat(rewards(config), ofEvaluations(config))).distinct()
+                .forEach(settings -> {
+                    try (JudgeReward judge = settings.open()) {
+                        judge.trial();
+                    }
+                });
+    }
+
+    private static Stream<JudgeReward.Settings> rewards(Config config) {
+        Map<String, Object> values = config.toMap();
+        return REWARDS.stream().flatMap(key -> values.get(key) instanceof List<?> texts && !texts.isEmpty()
+                ? RewardRules.parse(texts.stream().map(String::valueOf).toList()).stream()
+                : Stream.<RewardRules.Chosen>empty()).map(RewardRules.Chosen::settings)
+                .filter(JudgeReward.Settings.class::isInstance).map(JudgeReward.Settings.class::cast);
+    }
+
+    private static Stream<JudgeReward.Settings> ofEvaluations(Config config) {
+        return config.find(JudgeSettings.class)
+                .or(() -> config.find(ComparisonSettings.Questions.class).map(each -> new JudgeSettings(each.evalJudge(),
+                        each.evalJudgeUrl(), each.evalJudgeName(), each.evalJudgeTokenEnv(), "", JudgeSettings.LENGTH)))
+                .flatMap(JudgeSettings::service).stream();
+    }
+}
