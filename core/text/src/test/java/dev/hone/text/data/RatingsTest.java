@@ -62,7 +62,8 @@ class RatingsTest {
                 "r;w;" + bad);
         assertThat(SchemaDetector.kinds(files, options())).element(1).isEqualTo(kind);
         assertThat(pairs()).containsExactly("q: y > x");
-        assertThat(Feedback.choose(read(kind).samples(), read(kind).schema().scale()).preferred()).map(RatingsTest::text).containsExactly("q: y");
+        assertThat(Feedback.choose(read(kind).samples(), read(kind).schema().scale()).preferred())
+                .map(RatingsTest::text).containsExactly("q: y");
         Schema schema = read(DataKind.PREFERENCES).schema();
         assertThat(schema.feedback()).contains(
                 "5 judgements read, 2 combined with an earlier one, 1 unused; 1 answer with contradictory judgements");
