@@ -18,7 +18,7 @@ import dev.hone.train.settings.ModelSettings;
 @SettingGroup("Speculative decoding")
 public record DraftSettings(
         @Setting(value = "true", doc = "Propose tokens from the prompt and from earlier answers, and check them in one pass."
-                + " It changes only the speed.")
+                + " It changes only the speed. It is off in bf16 and fp16, so that the seed fixes the text.")
         boolean drafts,
         @Setting(names = Setting.Names.MODEL, aliases = "assistant_model", doc = "Small model with the same tokenizer"
                 + " that proposes tokens. The distribution of the completions does not change.")

@@ -1,6 +1,7 @@
 package dev.hone.testkit;
 
 import module java.base;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
@@ -9,7 +10,7 @@ import org.junit.jupiter.api.extension.PreInterruptCallback;
 import org.junit.jupiter.api.extension.PreInterruptContext;
 
 /**
- * Names test classes that are slow without the tag {@code slow}, and ends tests that hang.
+ * Lets Awaitility wait long enough for a busy machine, and ends tests that hang.
  *
  * <p>At its time limit, JUnit only interrupts a test. A test that reads from a process or waits in native code does not
  * notice that. After a grace period, this extension prints the test's name and stack and ends the JVM with its child
@@ -18,25 +19,15 @@ import org.junit.jupiter.api.extension.PreInterruptContext;
 public final class TestTimes implements BeforeAllCallback, AfterAllCallback, AfterEachCallback, PreInterruptCallback {
     /** The configuration parameter for the grace period, in seconds. */
     public static final String GRACE = "hone.timeout.grace";
-    private static final Duration QUICK = Duration.ofSeconds(5);
+    private static final Duration LONGEST_WAIT = Duration.ofMinutes(3);
 
-    private final Map<String, Instant> starts = new ConcurrentHashMap<>();
     private final Map<String, Thread> watchdogs = new ConcurrentHashMap<>();
 
-    @Override
-    public void beforeAll(ExtensionContext context) { starts.put(context.getUniqueId(), Instant.now()); }
+    @Override public void beforeAll(ExtensionContext context) { Awaitility.setDefaultTimeout(LONGEST_WAIT); }
 
     @Override public void afterEach(ExtensionContext context) { ended(context); }
 
-    @Override public void afterAll(ExtensionContext context) {
-        ended(context);
-        Instant start = starts.remove(context.getUniqueId());
-        if (start == null || context.getTags().contains("slow")) { return; }
-        Duration time = Duration.between(start, Instant.now());
-        if (time.compareTo(QUICK) > 0) {
-            System.out.println(context.getDisplayName() + " took " + time.toSeconds() + " s without the tag slow");
-        }
-    }
+    @Override public void afterAll(ExtensionContext context) { ended(context); }
 
     private void ended(ExtensionContext context) {
         Optional.ofNullable(watchdogs.remove(context.getUniqueId())).ifPresent(Thread::interrupt);

@@ -15,6 +15,7 @@ final class ActiveRow {
 
     private final DecodingRules rules;
     private final CacheKey cacheKey;
+    private final boolean seeded;
     private final Prompt prompt;
     private final DrawKey key;
     private final int limit;
@@ -33,15 +34,15 @@ final class ActiveRow {
     private boolean readsWhole;
 
     /**
-     * @param salt as in {@link CacheKey}
      * @param limit maximum number of new tokens
      * @param conversation the conversation that the row continues
      * @param queue contains the row until it gets a slot
      */
-    ActiveRow(DecodingRules rules, String salt, Prompt prompt, DrawKey key, int limit, ReportedLogProbs reported,
+    ActiveRow(DecodingRules rules, Reuse reuse, Prompt prompt, DrawKey key, int limit, ReportedLogProbs reported,
             TokenListener listener, Optional<Conversation> conversation, RequestQueue queue) {
         this.rules = rules;
-        this.cacheKey = new CacheKey(rules.batch(), salt);
+        this.cacheKey = new CacheKey(rules.batch(), reuse.digest());
+        this.seeded = reuse.seeded();
         this.prompt = prompt;
         this.key = key;
         this.limit = limit;
@@ -99,6 +100,9 @@ final class ActiveRow {
 
     /** Only rows with equal keys share cached prompts and drafts. */
     CacheKey cacheKey() { return cacheKey; }
+
+    /** As in {@link Reuse}. */
+    boolean seeded() { return seeded; }
 
     /** A token of the completion. */
     int token(int index) { return ids[index]; }

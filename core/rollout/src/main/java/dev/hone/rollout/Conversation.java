@@ -49,7 +49,7 @@ public final class Conversation implements AutoCloseable {
         requireIdle();
         Prompt input = new Prompt(ids(), sequence.images());
         Request request = new Request(input.ids(), generation, key.after(logProbs.length));
-        CompletableFuture<Rollout> next = engine.submit(request, "", input, new TokenListener() {
+        CompletableFuture<Rollout> next = engine.submit(request, Reuse.SEEDED, input, new TokenListener() {
             @Override public void onToken(Token token) { listener.onToken(token); }
 
             @Override public void onPrompt(List<Token> tokens) { listener.onPrompt(tokens); }

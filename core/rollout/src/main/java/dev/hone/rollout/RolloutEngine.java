@@ -2,7 +2,6 @@ package dev.hone.rollout;
 
 import module java.base;
 import dev.hone.config.Internal;
-import dev.hone.config.io.Sha256;
 import dev.hone.model.ModelException;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.layer.Linear;
@@ -148,7 +147,8 @@ public final class RolloutEngine {
         /**
          * While only one request runs, proposes tokens from its prompt, from earlier answers and from its constraint,
          * and checks them in one pass. Answers stay the same within rounding. Models with recurrent layers or an
-         * encoder, several ranks, and requests with a guide or a draft model get no such proposals. Default: false.
+         * encoder, several ranks, and requests with a guide or a draft model get no such proposals. Neither do
+         * requests with a seed in bf16 and fp16, because rounding would change their text. Default: false.
          */
         public Builder drafts(boolean value) {
             drafts = value;
@@ -250,7 +250,7 @@ public final class RolloutEngine {
             int room = roomAfter(prompt.index(), accepted.length());
             if (room < generation.maxNewTokens()) { listener.onShortened(prompt.index(), room); }
             for (int sample = 0; sample < generation.samplesPerPrompt(); sample++) {
-                rows.add(new ActiveRow(rules, "", accepted, new DrawKey(prompt.index(), sample, 0),
+                rows.add(new ActiveRow(rules, Reuse.SEEDED, accepted, new DrawKey(prompt.index(), sample, 0),
                         Math.min(generation.limit(prompt.index(), sample), room), ReportedLogProbs.CHOSEN,
                         listening(listener, prompt.index(), sample), Optional.empty(), queue));
             }
@@ -314,7 +314,12 @@ public final class RolloutEngine {
      * @param cacheSalt empty for none
      */
     public CompletableFuture<Rollout> submit(Request request, String cacheSalt, TokenListener listener) {
-        return submit(request, cacheSalt, accept(request.key().prompt(), request.ids()), listener, Optional.empty());
+        return submit(request, new Reuse(cacheSalt, true), listener);
+    }
+
+    @Internal
+    public CompletableFuture<Rollout> submit(Request request, Reuse reuse, TokenListener listener) {
+        return submit(request, reuse, accept(request.key().prompt(), request.ids()), listener, Optional.empty());
     }
 
     /**
@@ -330,7 +335,7 @@ public final class RolloutEngine {
      * @param prompt the tokens of the request, with their images
      * @param conversation the conversation that the request continues
      */
-    CompletableFuture<Rollout> submit(Request request, String salt, Prompt prompt, TokenListener listener,
+    CompletableFuture<Rollout> submit(Request request, Reuse reuse, Prompt prompt, TokenListener listener,
             Optional<Conversation> conversation) {
         requireFirst();
         int room = roomAfter(request.key().prompt(), prompt.length());
@@ -345,17 +350,11 @@ public final class RolloutEngine {
         }
         if (room < generation.maxNewTokens()) { listener.onShortened(room); }
         ActiveRow row = new ActiveRow(
-                DecodingRules.of(generation, decoding, text, onDevice, request.adapter(), suppressed), digest(salt),
-                prompt,
+                DecodingRules.of(generation, decoding, text, onDevice, request.adapter(), suppressed), reuse, prompt,
                 request.key(), Math.min(generation.limit(request.key().prompt(), request.key().sample()), room),
                 request.reported(), listener, conversation, queue);
         queue.add(List.of(row), limits.waiting());
         return row.result();
-    }
-
-    /** The engine remembers salts, so they must not be long. */
-    private static String digest(String salt) {
-        return salt.isEmpty() ? "" : Sha256.hex(salt.getBytes(StandardCharsets.UTF_8));
     }
 
     /**

@@ -244,7 +244,10 @@ final class RunningBatch implements AutoCloseable {
 
     /** The number of tokens of a row that are cached from another sequence. */
     private int parkedTokens(ActiveRow row) {
-        boolean looks = (limits.joinsAtOnce() || row.conversation().isPresent()) && models.extendsSequences();
+        // Running rows change the passes anyway, so a busy engine keeps the speed of its cache.
+        boolean fresh = rows.isEmpty() && models.needsFixedPasses(row);
+        boolean looks = (limits.joinsAtOnce() && !fresh || row.conversation().isPresent())
+                && models.extendsSequences();
         return looks ? row.boundary(parked.known(row.cacheKey(), row.owner(), row.sequence(), models.shortens())) : 0;
     }
 

@@ -152,6 +152,12 @@ final class SlotModels implements AutoCloseable {
                 && !parts.getFirst().model.spec().attention().rotatesByLength();
     }
 
+    /**
+     * Whether a row needs the same forward passes each time. Drafts and cached prompts divide its tokens into other
+     * passes, which round differently. In 16 bits, that often changes the text of a seed.
+     */
+    boolean needsFixedPasses(ActiveRow row) { return row.seeded() && parts.getFirst().model.dtype().bytes() == 2; }
+
     /** The number of tokens in a slot. */
     int length(int slot) { return parts.getFirst().cache.length(slot); }
 

@@ -24,7 +24,7 @@ record Speculation(ActiveRow row, SlotModels models, TokenChooser chooser, int r
         Speculation speculation = new Speculation(row, models, chooser, room);
         Optional<Draft> draft = row.rules().decoding().draft();
         if (draft.isPresent()) { return OptionalInt.of(speculation.withModel(draft.get())); }
-        return drafter.isPresent() && models.checksProposals()
+        return drafter.isPresent() && models.checksProposals() && !models.needsFixedPasses(row)
                 ? OptionalInt.of(speculation.withGuesses(drafter.get()))
                 : OptionalInt.empty();
     }

@@ -23,6 +23,7 @@ import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.testkit.Golden;
 import dev.hone.text.tokenizer.Tokenizer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -94,6 +95,29 @@ class DrafterTest {
     void answersAndLogProbsStayTheSame(GenerationConfig config) {
         try (Decoder model = SmallModel.make(3)) {
             assertThat(requireSameAnswers(model, requests(config))).isGreaterThan(0.15);
+        }
+    }
+
+    @Tag("rounding")
+    @ParameterizedTest
+    @CsvSource({"BFLOAT16", "FLOAT16"})
+    void aSeedRepeatsItsAnswerIn16Bits(DType dtype) {
+        try (Decoder model = SmallModel.make(3, dtype)) {
+            Request request = requests(GREEDY.withSampling(Sampling.of(0.8, 5)).withMaxNewTokens(40)).getFirst();
+            Rollout expected = answer(builder(model).build(), request, "").getKey();
+            RolloutEngine engine = drafting(model);
+            // The second request comes in the same call of drive, so the prompt is still cached.
+            CompletableFuture<Rollout> first = engine.submit(request, TokenListener.NONE);
+            CompletableFuture<Rollout> second = first.thenCompose(_ -> engine.submit(request, TokenListener.NONE));
+            engine.drive(second::isDone);
+            assertThat(List.of(first.join(), second.join())).allSatisfy(found -> {
+                assertThat(found.completionIds()).containsExactly(expected.completionIds());
+                assertThat(found.logProbs()).containsExactly(expected.logProbs());
+            });
+            assertThat(engine.draftedTokens()).isZero();
+
+            engine.drive(engine.submit(request, new Reuse("", false), TokenListener.NONE)::isDone);
+            assertThat(engine.draftedTokens()).as("drafts without a seed").isPositive();
         }
     }
 

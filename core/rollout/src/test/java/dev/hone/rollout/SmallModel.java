@@ -17,10 +17,12 @@ public final class SmallModel {
 
     private SmallModel() {}
 
-    public static Decoder make(long seed) { return Decoder.random(HubConfig.parse("""
+    public static Decoder make(long seed) { return make(seed, DType.FLOAT32); }
+
+    static Decoder make(long seed, DType dtype) { return Decoder.random(HubConfig.parse("""
             {"model_type": "qwen2", "hidden_size": 64, "num_hidden_layers": 2, "num_attention_heads": 4,
              "num_key_value_heads": 2, "intermediate_size": 48, "vocab_size": 26, "max_position_embeddings": 200,
-             "initializer_range": 0.3, "tie_word_embeddings": true}"""), seed, DType.FLOAT32, Device.CPU); }
+             "initializer_range": 0.3, "tie_word_embeddings": true}"""), seed, dtype, Device.CPU); }
 
     public static RolloutEngine engine(Decoder model, int slots) {
         return new RolloutEngine(model, new EngineLimits(slots, Long.MAX_VALUE, Long.MAX_VALUE), Optional.empty());

@@ -1,11 +1,16 @@
 package dev.hone.spring;
 
 import module java.base;
+import org.awaitility.Awaitility;
 
 /** BootVersionsTest also runs this package's tests in a project outside the clone, so they do not use the testkit. */
 final class TinyModels {
     private static final Path CLONE = Path.of(System.getProperty("clone", "../.."));
     private static final Path GOLDEN = CLONE.resolve("testkit/src/main/resources/golden");
+
+    static {
+        Awaitility.setDefaultTimeout(Duration.ofMinutes(3)); // as the testkit does
+    }
 
     private TinyModels() {}
 

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.within;
 
 import module java.base;
 import dev.hone.serve.RawClient;
+import dev.hone.tensor.DType;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -90,6 +92,19 @@ class OpenAiRoutesTest {
         assertThat(draftedTokens()).isLessThan(before + 5);
         for (int i = 0; i < 200 && draftedTokens() < before + 15; i++) { server.json(route, body.formatted("a")); }
         assertThat(draftedTokens()).isGreaterThanOrEqualTo(before + 15);
+    }
+
+    @Tag("rounding")
+    @Test
+    void aSeedRepeatsItsAnswerInBf16(@TempDir Path model) throws IOException {
+        try (SmallServer half = SmallServer.start(model, DType.BFLOAT16, true)) {
+            String body = "{" + HI + ",'max_tokens':30,'temperature':0.8,'seed':3,'ignore_eos':true,'logprobs':true}";
+            JsonNode first = half.json("/v1/chat/completions", body).get("choices");
+            for (int i = 0; i < 3; i++) {
+                assertThat(half.json("/v1/chat/completions", body).get("choices")).isEqualTo(first);
+            }
+            assertThat(half.models().open()).singleElement().matches(served -> served.model().draftedTokens() == 0);
+        }
     }
 
     private static double draftedTokens() throws IOException {

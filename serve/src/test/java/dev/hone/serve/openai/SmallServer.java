@@ -4,6 +4,7 @@ import static dev.hone.serve.Waiting.patiently;
 
 import module java.base;
 import dev.hone.model.hub.Models;
+import dev.hone.rollout.ModelText;
 import dev.hone.rollout.chat.LocalModel;
 import dev.hone.serve.Metrics;
 import dev.hone.serve.RawClient;
@@ -25,10 +26,19 @@ public record SmallServer(ServedModels models, WebServer server, List<String> lo
 
     public static SmallServer start(Path folder, int queue, ServerSettings settings, Optional<String> key)
             throws IOException {
+        return start(folder, queue, settings, key, DType.FLOAT32, true);
+    }
+
+    static SmallServer start(Path folder, DType dtype, boolean drafts) throws IOException {
+        return start(folder, 8, ServerSettings.local(), Optional.empty(), dtype, drafts);
+    }
+
+    private static SmallServer start(Path folder, int queue, ServerSettings settings, Optional<String> key, DType dtype,
+            boolean drafts) throws IOException {
         List<String> log = Collections.synchronizedList(new ArrayList<>());
         ServedModels models = new ServedModels(
-                model -> LocalModel.open(model, () -> Models.decoder(model, DType.FLOAT32, Device.CPU),
-                        "chatml", queue),
+                model -> LocalModel.open(model, () -> Models.decoder(model, dtype, Device.CPU),
+                        each -> ModelText.open(each, "chatml"), queue, drafts),
                 Map::of);
         models.add(MODEL, folder(folder));
         return new SmallServer(models, WebServer.start(settings, key, OpenAiRoutes.of(models, new Metrics()), log::add),

@@ -16,10 +16,12 @@ import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
+@Tag("rounding")
 class WeightRoutesTest {
     private static final String KEY = "key-of-the-test";
 
@@ -32,7 +34,8 @@ class WeightRoutesTest {
     @BeforeEach
     void start() throws IOException {
         shared = Files.createDirectory(folder.resolve("shared"));
-        small = SmallServer.start(Files.createDirectory(folder.resolve("model")), 8);
+        // Drafts would change the last bits of a repeated answer.
+        small = SmallServer.start(Files.createDirectory(folder.resolve("model")), DType.FLOAT32, false);
         weights = WebServer.start(ServerSettings.local(), Optional.of(KEY), WeightRoutes.of(small.models(), shared),
                 small.log()::add);
     }
@@ -93,7 +96,6 @@ class WeightRoutesTest {
 
     @Test
     void onlyFoldersBelowTheChosenOneAreOpened() throws IOException {
-        completion(); // later answers use the cached prompt, which can change the last bit
         JsonNode before = completion().get("logprobs");
         Path outside = otherWeights(folder.resolve("shared-too"));
         Path linkedFile = otherWeights(shared.resolve("files"));
@@ -117,7 +119,6 @@ class WeightRoutesTest {
 
     @Test
     void badRequestsChangeNothing() throws IOException {
-        completion(); // later answers use the cached prompt, which can change the last bit
         JsonNode before = completion().get("logprobs");
         Path cut = otherWeights(shared.resolve("cut")).resolve("model.safetensors");
         Files.write(cut, Arrays.copyOf(Files.readAllBytes(cut), 5000));

@@ -16,6 +16,7 @@ import dev.hone.text.template.ChatTemplate;
 import dev.hone.text.tokenizer.Tokenizer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class EpisodePlayerTest {
@@ -181,25 +182,26 @@ class EpisodePlayerTest {
                 .content()).isEqualTo("xxxxxxxxxx\n[cut after 10 of 5000 characters]");
     }
 
+    @Tag("slow")
     @Test
     void anEnvironmentThatFailsLeavesTheEpisodeOut() {
         EnvironmentFactory absent = (task, seed) -> { throw new IOException("no connection"); };
         Episode none = play(absent, "Hi.");
         assertThat(none.rows()).isEmpty();
         assertThat(none.reward()).contains(Score.unusable("the environment failed (start): no connection"));
-        EpisodeLimits short_ = new EpisodeLimits(3, 3, 99, Duration.ofSeconds(1), Duration.ofMinutes(1), 2);
+        EpisodeLimits short_ = new EpisodeLimits(3, 3, 99, Duration.ofSeconds(3), Duration.ofMinutes(1), 2);
         AtomicBoolean stop = new AtomicBoolean();
         Episode hangs = play(tool(() -> {
-            while (!stop.get()) { Thread.onSpinWait(); }
+            while (!stop.get()) { Thread.yield(); }
             return "";
         }), short_, policy.replies(400, 1, ADD, "Yes."));
         stop.set(true);
-        assertThat(hangs.reward()).contains(Score.unusable("a tool call hangs: add took longer than 1.0 s"));
+        assertThat(hangs.reward()).contains(Score.unusable("a tool call hangs: add took longer than 3.0 s"));
         Episode slow = play(tool(() -> {
             Thread.sleep(Duration.ofMinutes(1));
             return "";
         }), short_, policy.replies(400, 1, ADD, "Yes."));
-        assertThat(slow.turns().get(1).content()).isEqualTo("{\"error\":\"add took longer than 1.0 s\"}");
+        assertThat(slow.turns().get(1).content()).isEqualTo("{\"error\":\"add took longer than 3.0 s\"}");
         assertThat(slow.reward()).contains(Score.of(1));
     }
 

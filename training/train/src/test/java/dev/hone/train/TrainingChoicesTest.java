@@ -59,13 +59,18 @@ class TrainingChoicesTest {
         assertThat(weights("mapped")).isEqualTo(weights("resident"));
     }
 
+    /** Compared runs share the reference's log-probs, because other micro-batches would round them differently. */
+    private String reference() { return folder.resolve("reference").toString(); }
+
+    @Tag("rounding")
     @Test
     void stepsInsideOfBackwardEqualThoseAfterIt() {
         RecipeRuns runs = RecipeRuns.in(folder);
         Path data = runs.data("dpo");
-        runs.run("dpo", "after", RecipeRuns.POLICY, data, "--max_steps", "3", "--max_grad_norm", "0");
+        runs.run("dpo", "after", RecipeRuns.POLICY, data, "--max_steps", "3", "--max_grad_norm", "0",
+                "--reference_cache", reference());
         runs.run("dpo", "inside", RecipeRuns.POLICY, data, "--max_steps", "3", "--max_grad_norm", "0",
-                "--optim_fused_backward", "true");
+                "--optim_fused_backward", "true", "--reference_cache", reference());
         assertThat(weights("inside")).isEqualTo(weights("after"));
     }
 
@@ -85,6 +90,7 @@ class TrainingChoicesTest {
         assertThat(ended).isNotEqualTo(begun);
     }
 
+    @Tag("rounding")
     @Test
     void theLongestRowGoesFirstAndChangesNothing() throws IOException {
         RecipeRuns runs = RecipeRuns.in(folder);
@@ -95,7 +101,7 @@ class TrainingChoicesTest {
         for (String inBackward : List.of("false", "true")) {
             String[] words = {"--max_steps", "4", "--optim_fused_backward", inBackward, "--max_grad_norm", "0",
                     "--shuffle_dataset", "false", "--max_length", "4096", "--save_steps", "3", "--lr_scheduler_type",
-                    "constant"};
+                    "constant", "--reference_cache", reference()};
             runs.told().reset();
             runs.run("dpo", "short" + inBackward, RecipeRuns.POLICY, other, words);
             assertThat(runs.told().toString()).doesNotContain("dry run");

@@ -106,12 +106,14 @@ public class PrefixSharingTest {
                 3e-5f);
     }
 
+    /** In fp32, the rounding errors of some small gradients exceed the tolerance. */
+    @Tag("rounding")
     @ParameterizedTest
     @ValueSource(strings = {"gemma4", "gpt_oss", "lfm2", "nemotron_h", "qwen3_5"})
     void mixedStacksShareBeginnings(String name) {
         Path folder = Golden.folders("mixed_models").stream().filter(each -> each.endsWith(name)).findFirst()
                 .orElseThrow();
-        try (Decoder model = Decoder.load(folder, DType.FLOAT32, TestDevice.HERE); Scope scope = Scope.open()) {
+        try (Decoder model = Decoder.load(folder, DType.FLOAT64, TestDevice.HERE); Scope scope = Scope.open()) {
             rowsThatBeginAlikeAgree(model, model.vocabulary() - 4);
         }
     }

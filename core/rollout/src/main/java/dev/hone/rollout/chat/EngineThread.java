@@ -6,6 +6,7 @@ import dev.hone.model.adapter.Adapter;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.rollout.Request;
 import dev.hone.rollout.RequestEvents;
+import dev.hone.rollout.Reuse;
 import dev.hone.rollout.Rollout;
 import dev.hone.rollout.RolloutEngine;
 import dev.hone.rollout.TokenListener;
@@ -84,12 +85,12 @@ final class EngineThread implements AutoCloseable {
         });
     }
 
-    CompletableFuture<Rollout> submit(Request request, String salt, TokenListener listener) {
+    CompletableFuture<Rollout> submit(Request request, Reuse reuse, TokenListener listener) {
         requireOpen();
         long start = System.nanoTime();
         CompletableFuture<Rollout> future;
         try {
-            future = engine().submit(request, salt, listener);
+            future = engine().submit(request, reuse, listener);
         } catch (RuntimeException refused) {
             events.failed(start, refused);
             throw refused;

@@ -17,6 +17,7 @@ import dev.hone.rollout.GenerationDefaults;
 import dev.hone.rollout.ModelText;
 import dev.hone.rollout.Request;
 import dev.hone.rollout.RequestEvents;
+import dev.hone.rollout.Reuse;
 import dev.hone.rollout.Rollout;
 import dev.hone.rollout.RolloutEngine;
 import dev.hone.rollout.TokenListener;
@@ -336,7 +337,7 @@ public class LocalModel implements AutoCloseable {
         Optional<String> adapter = request.options().adapter();
         SequencedMap<String, E> texts = AnswerType.of(type, trainedAnswers(adapter)).constants();
         double[] byText = protocol(adapter).probabilities(request, List.copyOf(texts.keySet()),
-                (each, listener) -> submit(each, adapter, listener));
+                (each, listener) -> submit(each, adapter, false, listener));
         double[] found = new double[constants.size()];
         int text = 0;
         for (E constant : texts.values()) { found[constant.ordinal()] += byText[text++]; }
@@ -385,11 +386,12 @@ public class LocalModel implements AutoCloseable {
      */
     public Replies complete(int[] prompt, ReplyOptions options, DrawKey key) {
         ChatProtocol selected = protocol(options.adapter());
+        // A trainer's seed only names the draws. Its episodes need the cached prompts of their earlier turns.
         return selected.ask(selected.plain(prompt, options), options, (request, listener) -> submit(
                 new Request(request.ids(), request.generation(),
                         new DrawKey(key.prompt(), key.sample() + request.key().sample(), key.drawn()))
                         .reporting(request.reported()),
-                options.adapter(), listener));
+                options.adapter(), false, listener));
     }
 
     /** The prompt tokens of a conversation. */
@@ -406,13 +408,15 @@ public class LocalModel implements AutoCloseable {
 
     private Replies ask(ChatProtocol.Prompt prompt, ReplyOptions options) {
         return protocol(options.adapter()).ask(prompt, options,
-                (request, listener) -> submit(request, options.adapter(), listener));
+                (request, listener) -> submit(request, options.adapter(), options.seed().isPresent(), listener));
     }
 
-    private CompletableFuture<Rollout> submit(Request request, Optional<String> adapter, TokenListener listener) {
-        if (adapter.isEmpty()) { return engine.submit(request, salt, listener); }
+    private CompletableFuture<Rollout> submit(Request request, Optional<String> adapter, boolean seeded,
+            TokenListener listener) {
+        Reuse reuse = new Reuse(salt, seeded);
+        if (adapter.isEmpty()) { return engine.submit(request, reuse, listener); }
         synchronized (adapters) { // removeAdapter must find every request
-            return engine.submit(request.with(added(adapter.get()).weights), salt, listener);
+            return engine.submit(request.with(added(adapter.get()).weights), reuse, listener);
         }
     }
 

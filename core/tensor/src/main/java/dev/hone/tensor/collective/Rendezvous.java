@@ -33,7 +33,7 @@ final class Rendezvous {
      */
     private record Place(String host, int port, String id) {}
 
-    private Rendezvous(Rank rank, String address, Duration arrival) {
+    Rendezvous(Rank rank, String address, Duration arrival) {
         this.rank = rank;
         this.address = address;
         this.end = System.nanoTime() + arrival.toNanos();
@@ -163,7 +163,7 @@ final class Rendezvous {
      *
      * @return whether the rank has joined; otherwise the connection is closed
      */
-    private boolean enter(TCPStore store, String id, BooleanSupplier isLatest) {
+    boolean enter(TCPStore store, String id, BooleanSupplier isLatest) {
         try {
             boolean ours = id.isEmpty() || get(store, ID).filter(id::equals).isPresent();
             if (ours && store.add(JOINED + rank.rank(), 1) == 1) { return true; }

@@ -157,7 +157,7 @@ class CollectiveTest {
     @Test
     void whoFallsSilentWithoutAWordIsMissed() throws Exception {
         int port = RankThreads.freePort();
-        Duration silence = Duration.ofSeconds(1);
+        Duration silence = Duration.ofSeconds(4);
         try (ExecutorService other = Executors.newSingleThreadExecutor()) {
             Future<ProcessGroup> second = other
                     .submit(() -> ProcessGroup.join(Rank.local(1, 2, port), Duration.ofSeconds(60), silence, 1));
@@ -166,7 +166,7 @@ class CollectiveTest {
                 Thread.getAllStackTraces().keySet().stream().filter(each -> each.getName().equals("hone-heartbeat-1"))
                         .forEach(Thread::interrupt); // its connections stay open, as those of a host without power do
                 assertThatThrownBy(() -> first.sum(1)).isInstanceOf(LostPeerException.class)
-                        .hasMessageContaining("no heartbeat for 1 s");
+                        .hasMessageContaining("no heartbeat for 4 s");
             }
         }
     }

@@ -66,6 +66,18 @@ class RendezvousTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"", "id"})
+    void aStoreThatEndsJustAfterTheConnectionIsLeft(String id) {
+        Rank early;
+        TCPStore connection;
+        try (TCPStore old = agent()) {
+            early = rank(1, old);
+            connection = Rendezvous.client(early.masterAddress(), early.masterPort(), 2, ARRIVAL);
+        }
+        assertThat(new Rendezvous(early, "127.0.0.1", ARRIVAL).enter(connection, id, () -> true)).isFalse();
+    }
+
     @Test
     void missingRanksAreNamed() throws Exception {
         Rank first = Rank.local(0, 3, RankThreads.freePort());

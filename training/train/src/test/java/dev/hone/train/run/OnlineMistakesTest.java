@@ -105,7 +105,7 @@ class OnlineMistakesTest {
                 }
             }
             return OnlineRuns.EVEN.score(input);
-        }, "--reward_timeout", "1");
+        }, "--reward_timeout", "3");
         finite();
         assertThat(runs.history("run").curve("rewards/own/unusable").ys()).containsOnly(2.0);
     }

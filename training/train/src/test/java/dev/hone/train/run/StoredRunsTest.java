@@ -19,12 +19,15 @@ import tools.jackson.databind.json.JsonMapper;
 /**
  * Runs of released versions go on from their checkpoints and end with the weights of the unbroken run. Each folder of the
  * resource {@code stored} is {@code COMMIT/METHOD}; those called {@code METHOD-generation} were stopped in the middle of a
- * generation. Most runs on rewards have a constant reward; in {@code grpo-learning} the weights change.
+ * generation. Most runs on rewards have a constant reward; in {@code METHOD-learning} the weights change.
  */
 @Tag("slow")
 class StoredRunsTest {
     private static final JsonMapper JSON = new JsonMapper();
     private static final Path STORED = Clone.path("training/train/src/test/resources/stored");
+    /** In one step of these runs, all rewards are tied, so the exact gradient is 0. */
+    private static final Set<String> TIED_REWARDS = Set.of("8a667c1c/nash-md-generation",
+            "af91cae2/nash-md-generation");
 
     @TempDir
     Path folder;
@@ -32,7 +35,8 @@ class StoredRunsTest {
     static Stream<String> runs() throws IOException {
         try (Stream<Path> files = Files.walk(STORED, 3)) {
             return files.filter(file -> file.endsWith("manifest.json") && !Files.exists(file.resolveSibling("model")))
-                    .map(file -> STORED.relativize(file.getParent()).toString()).sorted().toList().stream();
+                    .map(file -> STORED.relativize(file.getParent()).toString().replace('\\', '/')).sorted()
+                    .toList().stream();
         }
     }
 
@@ -49,7 +53,7 @@ class StoredRunsTest {
         assertThat(summary.end()).isEqualTo(RunLoop.End.FINISHED);
         assertThat(told.toString()).contains("resuming after step");
         // Adam turns a gradient of mere rounding errors into a whole step, which then differs between processors.
-        assumeFalse(Files.readAllLines(out.resolve("metrics.jsonl")).stream()
+        assumeFalse(TIED_REWARDS.contains(run) && Files.readAllLines(out.resolve("metrics.jsonl")).stream()
                 .map(line -> JSON.readTree(line).path("grad_norm").asDouble(0))
                 .anyMatch(norm -> norm > 0 && norm < 1e-6),
                 "on this processor, a step has a gradient of only rounding errors");
