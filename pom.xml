@@ -19,6 +19,7 @@
   <developers><developer><name>The Hone developers</name></developer></developers>
   <scm><url>${hone.repository}</url></scm>
 
+  <!-- Spark has 175 MB of libraries and no quick test, so profiles add integrations/spark. -->
   <modules>
     <module>packaging/bom</module>
     <module>packaging/natives</module>
@@ -47,7 +48,6 @@
     <module>integrations/spring-boot</module>
     <module>packaging/compat</module>
     <module>api</module>
-    <module>integrations/spark</module>
     <module>examples</module>
     <module>bench</module>
     <module>testing/architecture</module>
@@ -129,6 +129,10 @@
     <hone.attach>install</hone.attach>
     <!-- When the class path for ./hone is written. -->
     <hone.classPath>process-test-classes</hone.classPath>
+    <!-- When Spotless checks the format. -->
+    <hone.format>none</hone.format>
+    <!-- Whether Surefire leaves out its lines for each class. -->
+    <hone.quiet>false</hone.quiet>
     <hone.heap>2g</hone.heap>
     <!-- Each test process computes on one thread, so two of them use a small machine fully. -->
     <hone.forks>2</hone.forks>
@@ -138,7 +142,7 @@
          because tiny models only lose by waiting for a second one. -->
     <hone.jvm>-Dorg.bytedeco.javacpp.nopointergc=true -DOPT_OUT_TRACKING=true --enable-native-access=ALL-UNNAMED
       --add-modules=jdk.incubator.vector -Dhone.threads=1 -Djava.awt.headless=true -XX:+UseSerialGC -Xmx${hone.heap}
-      -Dhone.jvm.warning=false ${hone.compiler}</hone.jvm>
+      -Dsun.net.httpserver.nodelay=true -Dhone.jvm.warning=false ${hone.compiler}</hone.jvm>
     <!-- Tests call much code a few thousand times, for which the optimising compiler took 40 % of their processor time. So it
          begins ten times later, but for kernels in Java, which are very slow without it. Classes that javac has just written
          need no verification. -->
@@ -148,6 +152,7 @@
       -XX:CompileCommand=CompileThresholdScaling,dev.hone.tensor.*::*,0.1</hone.compiler>
     <!-- Error Prone only looks for what fails the build, which is faster; -Dhone.warnings= shows its warnings, too. -->
     <hone.warnings>-XepDisableAllWarnings</hone.warnings>
+    <playwright.excluded>nothing</playwright.excluded>
     <argLine/>
   </properties>
 
@@ -210,7 +215,10 @@
       <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><version>${assertj.version}</version><scope>test</scope></dependency>
       <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><version>${archunit.version}</version><scope>test</scope></dependency>
       <dependency><groupId>com.openai</groupId><artifactId>openai-java</artifactId><version>${openai.version}</version><scope>test</scope></dependency>
-      <dependency><groupId>com.microsoft.playwright</groupId><artifactId>playwright</artifactId><version>${playwright.version}</version><scope>test</scope></dependency>
+      <dependency>
+        <groupId>com.microsoft.playwright</groupId><artifactId>playwright</artifactId><version>${playwright.version}</version><scope>test</scope>
+        <exclusions><exclusion><groupId>com.microsoft.playwright</groupId><artifactId>${playwright.excluded}</artifactId></exclusion></exclusions>
+      </dependency>
     </dependencies>
   </dependencyManagement>
 
@@ -293,6 +301,7 @@
               junit.jupiter.execution.timeout.mode = disabled_on_debug
             </configurationParameters>
           </properties>
+          <statelessTestsetInfoReporter><disable>${hone.quiet}</disable></statelessTestsetInfoReporter>
           <trimStackTrace>false</trimStackTrace>
           <!-- No test asks the hub about a name; those about the hub have a server of their own. -->
           <environmentVariables><HF_HUB_OFFLINE>1</HF_HUB_OFFLINE><ORT_DISABLE_TELEMETRY>1</ORT_DISABLE_TELEMETRY></environmentVariables>
@@ -337,7 +346,7 @@
         </configuration>
         <executions>
           <execution>
-            <phase>verify</phase>
+            <phase>${hone.format}</phase>
             <goals><goal>check</goal></goals>
           </execution>
         </executions>
@@ -390,9 +399,10 @@
       </build>
     </profile>
     <profile>
-      <!-- The build of ./hone and -Dquickly leave these out: they compile twice as fast without, and fetch less. -->
+      <!-- ./mvnw clean verify -Pchecks: Error Prone, NullAway, Spotless and japicmp. Compiling takes over twice as long. -->
       <id>checks</id>
-      <activation><property><name>!quickly</name></property></activation>
+      <properties><hone.format>verify</hone.format></properties>
+      <modules><module>integrations/spark</module></modules>
       <build>
         <plugins>
           <plugin>
@@ -442,6 +452,7 @@
            because Maven would fetch their libraries even for a skipped step. -->
       <id>quickly</id>
       <activation><property><name>quickly</name></property></activation>
+      <modules><module>integrations/spark</module></modules>
       <properties>
         <hone.classPath>none</hone.classPath>
         <maven.javadoc.skip>true</maven.javadoc.skip>
@@ -464,11 +475,6 @@
             <artifactId>maven-jar-plugin</artifactId>
             <executions><execution><id>tests</id><phase>none</phase></execution></executions>
           </plugin>
-          <plugin>
-            <groupId>com.diffplug.spotless</groupId>
-            <artifactId>spotless-maven-plugin</artifactId>
-            <executions><execution><phase>none</phase></execution></executions>
-          </plugin>
         </plugins>
       </build>
     </profile>
@@ -483,20 +489,35 @@
       <modules><module>testing/suite</module></modules>
     </profile>
     <profile>
-      <!-- ./mvnw verify leaves out the tag slow. A class that -Dtest names runs with any tag. -->
+      <!-- ./mvnw verify leaves out the tag slow, and the 200 MB of the browser's driver. It prints only failures and totals;
+           target/surefire-reports has the rest. A class that -Dtest names runs with any tag, and prints everything. -->
       <id>quick</id>
       <activation><property><name>!test</name></property></activation>
-      <properties><excludedGroups>slow</excludedGroups></properties>
+      <properties>
+        <excludedGroups>slow</excludedGroups>
+        <playwright.excluded>driver-bundle</playwright.excluded>
+        <hone.quiet>true</hone.quiet>
+        <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
+      </properties>
     </profile>
     <profile>
-      <!-- ./mvnw verify -Pslow: the tests that ./mvnw verify leaves out, without its static checks. -->
+      <!-- ./mvnw verify -Pslow: the tests that ./mvnw verify leaves out. Its properties replace those of the profile above. -->
       <id>slow</id>
       <properties>
         <groups>slow</groups>
         <excludedGroups/>
+        <playwright.excluded>nothing</playwright.excluded>
+        <hone.quiet>false</hone.quiet>
         <spotless.check.skip>true</spotless.check.skip>
         <japicmp.skip>true</japicmp.skip>
       </properties>
+      <modules><module>integrations/spark</module></modules>
+    </profile>
+    <profile>
+      <!-- -Dtest can name a test of Spark. -->
+      <id>spark</id>
+      <activation><property><name>test</name></property></activation>
+      <modules><module>integrations/spark</module></modules>
     </profile>
     <profile>
       <!-- ./mvnw -Pcoverage,-suite verify: which lines the tests run, in target/site/jacoco. -->
@@ -540,6 +561,7 @@
     <profile>
       <!-- What Maven Central asks for (CONTRIBUTING.md, "Release"). -->
       <id>release</id>
+      <modules><module>integrations/spark</module></modules>
       <properties><hone.attach>package</hone.attach></properties>
       <build>
         <plugins>

@@ -19,8 +19,10 @@ jobs:
           distribution: temurin
           java-version: 25
           cache: maven
-      - run: ./mvnw -B -ntp verify
-      - run: ./mvnw -B -ntp verify -Pslow
+      - run: ./mvnw verify -Pchecks -DskipTests
+      - run: ./mvnw verify -Dhone.quiet=false
+      - run: ./mvnw verify -Pslow,checks
+      - run: testing/checks/rounding/run.sh
       - run: testing/run JdkDownloadTest "-Dhone.shell=$(command -v pwsh)"
 
   # The README's commands, without a JDK. Hone has never run on these systems, so a release does not wait for them.
@@ -35,7 +37,7 @@ jobs:
       - run: ./hone quickstart
       - run: ls ~/.cache/hone/jdks/temurin-*
       - run: ./hone doctor | grep 'native, for neon'
-      - run: ./mvnw -B -ntp verify
+      - run: ./mvnw verify -Dhone.quiet=false
         if: ${{ !cancelled() }}
 
   windows:
@@ -51,7 +53,7 @@ jobs:
       - uses: actions/checkout@v7
       - run: hone.cmd quickstart
       - run: cd /d "%LOCALAPPDATA%/hone/jdks" && dir temurin-*
-      - run: mvnw.cmd -B -ntp verify
+      - run: mvnw.cmd verify -Dhone.quiet=false
         if: ${{ !cancelled() }}
 
   installed:

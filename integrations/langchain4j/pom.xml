@@ -18,6 +18,13 @@
     <langchain4j.version>1.24.0</langchain4j.version>
   </properties>
 
+  <dependencyManagement>
+    <dependencies>
+      <!-- The version of the server's tests. Otherwise Spring AI fetches a second one, of 75 MB. -->
+      <dependency><groupId>com.openai</groupId><artifactId>openai-java-core</artifactId><version>${openai.version}</version></dependency>
+    </dependencies>
+  </dependencyManagement>
+
   <dependencies>
     <dependency><groupId>dev.hone</groupId><artifactId>hone-runtime</artifactId></dependency>
     <dependency><groupId>dev.langchain4j</groupId><artifactId>langchain4j-core</artifactId><version>${langchain4j.version}</version></dependency>

@@ -37,9 +37,8 @@
 
   <profiles>
     <profile>
-      <!-- As in the parent: a quick build needs neither the check nor the integrations. -->
+      <!-- As in the parent. Other builds need neither the check nor the integrations. -->
       <id>checks</id>
-      <activation><property><name>!quickly</name></property></activation>
       <!-- They are built first, because japicmp reads their jars. -->
       <dependencies>
         <dependency>

@@ -68,6 +68,18 @@
         <executions><execution><phase>initialize</phase><goals><goal>clean</goal></goals></execution></executions>
       </plugin>
       <plugin>
+        <!-- For the scripts in testing/checks that run these tests without Maven. -->
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>class-path</id>
+            <phase>${hone.classPath}</phase>
+            <goals><goal>build-classpath</goal></goals>
+            <configuration><outputFile>${project.build.directory}/test-classpath</outputFile></configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <!-- The slowest classes are then not the last ones. -->
         <configuration><runOrder>alphabetical</runOrder></configuration>

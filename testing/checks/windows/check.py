@@ -1,7 +1,7 @@
 """Runs Hone with its Windows natives under Wine: the quickstart, and the quick tests of system, files and commands.
 
     apt-get install wine wine64 binutils-mingw-w64-x86-64
-    ./mvnw -DskipTests package dependency:build-classpath -Dmdep.outputFile=target/test-classpath
+    ./mvnw -DskipTests package
     python testing/checks/windows/check.py --runtime WINDOWS_JDK_25 --work DIR
 
 JAVA_HOME must be a JDK 25 for Linux. Wine allows some things that Windows refuses, so a pass is not a proof.

@@ -5,6 +5,7 @@ import dev.hone.config.Setting;
 import dev.hone.testkit.Clone;
 import java.lang.classfile.Attributes;
 import java.lang.reflect.AccessFlag;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -14,6 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Record patterns and exhaustive switches of programs keep compiling. A new component or case breaks them, but japicmp
  * accepts both.
  */
+@Tag("slow")
 class PatternsTest {
     @TempDir
     Path folder;

@@ -32,6 +32,7 @@ class BootVersionsTest {
     private static final Path TINY = ROOT.resolve("cli/src/main/resources/dev/hone/cli/quickstart/base");
     private static final String VERSION = System.getProperty("hone.version");
     private static final List<String> MAVEN = List.of(ROOT.resolve("mvnw").toString(), "-B", "-ntp",
+            "-Dorg.slf4j.simpleLogger.log.org.apache.maven.cli=info", // .mvn/maven.config hides modules and goals
             "-Dmaven.repo.local=" + REPOSITORY, "-Dmaven.repo.local.tail=" + System.getProperty("localRepository"),
             "-Dhone.version=" + VERSION);
     /**
