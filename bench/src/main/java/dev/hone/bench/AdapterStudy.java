@@ -25,7 +25,7 @@ import dev.hone.text.encode.Packed;
 
 /**
  * Measures adapters. {@code AdapterStudy write OUT_DIR BASE_DIR...} writes several kinds of adapters for each base,
- * with logits that {@code bench/adapters/peft_opens.py} compares. {@code AdapterStudy time} measures forward and
+ * with logits that {@code testing/checks/peft_opens.py} compares. {@code AdapterStudy time} measures forward and
  * backward passes with and without an adapter.
  */
 public final class AdapterStudy {

@@ -30,7 +30,8 @@ class PagesTest {
 
     static Stream<Path> pages() {
         Path root = Project.root();
-        return Stream.concat(Stream.of("README.md", "README.zh-CN.md", "CONTRIBUTING.md").map(root::resolve),
+        return Stream.concat(
+                Stream.of("README.md", "README.zh-CN.md", "CONTRIBUTING.md", "testing/README.md").map(root::resolve),
                 Project.files(root.resolve("docs"), ".md").stream());
     }
 
@@ -67,11 +68,11 @@ class PagesTest {
         assertThat(missing).isEmpty();
     }
 
-    /** Pages about other tools name the settings of those tools, too. */
+    /** Pages about other tools name the settings of those tools, too. So does the list of scripts. */
     @ParameterizedTest
     @MethodSource("pages")
     void settingsExist(Path page) {
-        if (page.getFileName().toString().startsWith("from-")) { return; }
+        if (page.getFileName().toString().startsWith("from-") || page.endsWith("testing/README.md")) { return; }
         List<String> unknown = SETTING.matcher(Project.read(page)).results().map(match -> match.group(1)).distinct()
                 .filter(name -> !SETTINGS.contains(name)).toList();
         assertThat(unknown).isEmpty();

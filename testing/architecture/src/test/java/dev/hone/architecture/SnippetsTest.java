@@ -42,8 +42,9 @@ class SnippetsTest {
                 .list(Project.root().resolve("cli/src/main/resources/dev/hone/cli/quickstart/base"))) {
             for (Path file : files.toList()) { Files.copy(file, model.resolve(file.getFileName())); }
         }
+        // The tiny model cannot calculate. Only some of its replies have digits, so an empty answer gives varied rewards.
         Files.write(folder.resolve("questions.jsonl"),
-                IntStream.range(0, 8).mapToObj("{\"prompt\": \"Sort 3 %d 5\"}"::formatted).toList());
+                IntStream.range(0, 8).mapToObj("{\"prompt\": \"Sort 3 %d 5\", \"answer\": \"\"}"::formatted).toList());
         compiles(snippet.replace("HuggingFaceTB/SmolLM2-135M-Instruct", model.toString())
                 .replace("Path.of(", "Path.of(\"" + folder + "\", ").replace(".run()", ".maxSteps(2).run()"));
         try (URLClassLoader loader = new URLClassLoader(new URL[]{folder.toUri().toURL()},
