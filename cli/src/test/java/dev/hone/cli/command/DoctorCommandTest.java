@@ -10,10 +10,12 @@ import dev.hone.tensor.Device;
 import dev.hone.tensor.SelfTest;
 import dev.hone.tensor.natives.NativeKernels;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
+@Tag("slow")
 class DoctorCommandTest {
     /** The command measures speeds for a second, so the tests share one run. */
     private static Cli doctor;

@@ -8,12 +8,14 @@ import dev.hone.cli.main.Cli;
 import dev.hone.cli.main.Main;
 import dev.hone.config.ConfigException;
 import dev.hone.testkit.Golden;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code hone train} finds the method that a person who knows them all would begin with, or says what is unclear. */
+@Tag("slow")
 class InferredCommandTest {
     private static final Map<String, String> ROWS = Map.ofEntries(
             Map.entry("demonstrations", "{\"prompt\": \"Say %d\", \"completion\": \" It is %d.\"}"),

@@ -18,9 +18,11 @@ import dev.hone.tensor.RandomKey;
 import dev.hone.tensor.Scope;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** One model serves several adapters at the same time. */
+@Tag("slow")
 class AdapterRequestsTest {
     private static final GenerationConfig CONFIG = new GenerationConfig(20, 1, Sampling.of(1, 4),
             StoppingCriteria.NEVER);

@@ -32,6 +32,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Drafts without a draft model change no answer. The clock stands still, so that they always seem to pay. */
+@Tag("slow")
 class DrafterTest {
     private static final int[] PROMPT = {3, 1, 4, 1, 5, 9, 2, 6};
     private static final GenerationConfig GREEDY = new GenerationConfig(90, 1, Sampling.GREEDY, StoppingCriteria.NEVER);

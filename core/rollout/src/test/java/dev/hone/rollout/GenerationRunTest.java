@@ -10,9 +10,11 @@ import dev.hone.rollout.sampling.AllowedTokens;
 import org.assertj.core.data.Offset;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Whatever runs beside it and however often it is broken off, a completion is the same. */
+@Tag("slow")
 class GenerationRunTest {
     private static Decoder model;
 

@@ -15,11 +15,13 @@ import dev.hone.tensor.Device;
 import dev.hone.tensor.Engine;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** With each layout of the weights, a request gets the same answer alone and in a batch. */
+@Tag("slow")
 class PrepackedBatchTest {
     @TempDir
     static Path folder;

@@ -15,10 +15,12 @@ import dev.hone.text.tokenizer.TokenSet;
 import org.assertj.core.data.Offset;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
 /** Requests from several threads, each with its own settings, share a running batch without changing each other. */
+@Tag("slow")
 class SubmittedRequestsTest {
     private static Decoder model;
     private static int threads;

@@ -25,11 +25,13 @@ import dev.hone.serve.ServerSettings;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** OpenAI's own client works with a base URL and a key alone. */
 @SuppressWarnings("deprecation") // clients still send a seed
+@Tag("slow")
 class OpenAiClientTest {
     private static final String KEY = "the-key-of-this-test";
 

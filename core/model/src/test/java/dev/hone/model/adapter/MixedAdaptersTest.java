@@ -21,12 +21,14 @@ import dev.hone.tensor.autograd.Tape;
 import dev.hone.tensor.safetensors.SafetensorsFile;
 import dev.hone.tensor.safetensors.SafetensorsWriter;
 import dev.hone.testkit.Golden;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** LoRA on the families with wrappers, mixed stacks and stacked experts. */
+@Tag("slow")
 class MixedAdaptersTest {
     @TempDir
     Path out;

@@ -18,6 +18,7 @@ import dev.hone.tensor.autograd.Tape;
 import dev.hone.tensor.kernel.DecodeCache;
 import dev.hone.testkit.Golden;
 import dev.hone.text.encode.Packed;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Learned initial states of RWKV. */
+@Tag("slow")
 class StateTuningTest {
     /** Two sequences; the first one is longer than a piece of the recurrence. */
     private static final int[] IDS = new Random(1).ints(45, 0, 100).toArray();

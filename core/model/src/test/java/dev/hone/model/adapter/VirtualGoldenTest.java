@@ -30,6 +30,7 @@ import tools.jackson.databind.JsonNode;
 
 /** Every adapter of virtual tokens that PEFT saved: logits, generation, gradients, and what we save of it. */
 @Tag("golden")
+@Tag("slow")
 class VirtualGoldenTest {
     private static final double ABSOLUTE = 2e-4;
     private static final double RELATIVE = 1e-4;

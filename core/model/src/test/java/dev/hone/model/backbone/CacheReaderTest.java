@@ -18,6 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** However a sequence came into a cache, what follows it is what follows the sequence read as a whole. */
+@Tag("slow")
 class CacheReaderTest {
     static Stream<Path> models() {
         return Golden.folders("models").stream()

@@ -14,10 +14,12 @@ import dev.hone.tensor.autograd.Parameter;
 import dev.hone.tensor.autograd.Tape;
 import dev.hone.testkit.Golden;
 import dev.hone.text.encode.Packed;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** What a training pass keeps and computes again, and where its backward ends. */
+@Tag("slow")
 class ForwardOptionsTest {
     static Stream<Path> models() {
         return Golden.folders("models").stream().filter(model -> !model.getFileName().toString().contains("seqcls"));

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * The law that continuing with a cache gives what reading the whole sequence gives, through every change of the slots.
  */
+@Tag("slow")
 class KvCacheTest {
     private static final String TINY = """
             {"model_type": "llama", "hidden_size": 32, "num_hidden_layers": 2, "num_attention_heads": 4,

@@ -15,6 +15,7 @@ import dev.hone.tensor.Tensors;
 import dev.hone.tensor.autograd.Tape;
 import dev.hone.tensor.kernel.DecodeCache;
 import dev.hone.testkit.Golden;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Every model family on a device without numbers. Code that reads a number of the device between two ops, or mixes in a
  * tensor of the host, fails here with its place; on a GPU it would wait for the device or fail.
  */
+@Tag("slow")
 class MetaDeviceTest {
     private static final List<int[]> ROWS = List.of(new int[]{3, 5, 7, 9, 11}, new int[]{4, 6, 8});
 

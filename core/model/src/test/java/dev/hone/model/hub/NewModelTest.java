@@ -17,6 +17,7 @@ import dev.hone.tensor.Tensor;
 import dev.hone.tensor.autograd.Tape;
 import dev.hone.testkit.Golden;
 import dev.hone.text.encode.Packed;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.node.ObjectNode;
 
+@Tag("slow")
 class NewModelTest {
     private static final int[] IDS = {5, 17, 3, 0, 22, 9}; // behind 0 an encoder-decoder writes
 

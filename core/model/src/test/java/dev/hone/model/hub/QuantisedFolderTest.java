@@ -34,6 +34,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Folders that the packages of their formats have quantised, see {@code testing/fixtures/quantised.py}. */
 @Tag("golden")
+@Tag("slow")
 class QuantisedFolderTest {
     private static final ModelFolder.Format FLOAT32 = ModelFolder.Format.of(DType.FLOAT32);
 

@@ -34,6 +34,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** A quantised model against the dense model of the numbers that its codes stand for. */
+@Tag("slow")
 class QuantisedModelTest {
     @TempDir
     Path temporary;

@@ -22,6 +22,7 @@ import tools.jackson.databind.JsonNode;
 
 /** Decoding, resizing and normalising against Pillow and the processors of transformers. */
 @Tag("golden")
+@Tag("slow")
 class PixelsGoldenTest {
     private static final String ALL = "dev.hone.model.vision.VisionFixture#all";
     private static final VisionFixture DECODING = VisionFixture.named("decoding");

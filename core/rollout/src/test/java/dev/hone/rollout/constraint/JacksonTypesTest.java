@@ -21,6 +21,7 @@ import com.fasterxml.jackson.annotation.JsonValue;
 import dev.hone.config.ConfigException;
 import dev.hone.text.DataException;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.PropertyNamingStrategies;
@@ -32,6 +33,7 @@ import tools.jackson.databind.ser.std.NullSerializer;
 import tools.jackson.databind.ser.std.ToStringSerializer;
 
 /** Answers with Jackson's annotations, and the types other than plain records. */
+@Tag("slow")
 class JacksonTypesTest {
     enum Team {
         @JsonProperty("billing-team")

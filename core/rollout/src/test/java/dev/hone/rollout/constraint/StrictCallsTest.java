@@ -17,6 +17,7 @@ import dev.hone.testkit.Golden;
 import dev.hone.text.template.ChatTemplate;
 import dev.hone.text.tokenizer.TokenSet;
 import dev.hone.text.tokenizer.Tokenizer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.json.JsonMapper;
 
 /** A model that wants to write a given text. If the constraint forbids its next token, it chooses at random. */
+@Tag("slow")
 class StrictCallsTest {
     private static final Tokenizer TOKENIZER = Tokenizer.load(Golden.path("runs", "init"));
     private static final int END = 505;

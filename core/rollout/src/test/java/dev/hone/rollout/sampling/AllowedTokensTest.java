@@ -18,9 +18,11 @@ import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the record of a completion says beside the model's full forward: log-probs, supports, minima, constraints. */
+@Tag("slow")
 class AllowedTokensTest {
     private static final StoppingCriteria ENDS = StoppingCriteria.at(1, 2, 3);
 

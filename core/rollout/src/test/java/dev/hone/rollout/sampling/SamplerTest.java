@@ -9,12 +9,14 @@ import dev.hone.rollout.sampling.Sampler.Choice;
 import dev.hone.text.tokenizer.TokenSet;
 import dev.hone.model.ModelException;
 import dev.hone.rollout.sampling.Sampler.Question;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Distributions, draws and log-probabilities for known scores. */
+@Tag("slow")
 class SamplerTest {
     private static final int DRAWS = 20_000;
     /** ln of 10, 2, 30, 8, 50 hundredths. */

@@ -11,11 +11,13 @@ import dev.hone.tensor.RandomKey;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Attention by the kernels of this device beside the plain ops, and these beside the definition. */
+@Tag("slow")
 class AttentionTest {
     private static final Kernels HERE = Kernels.of(Device.CPU);
     private static final Kernels PLAIN = new ReferenceKernels(Device.CPU);

@@ -19,9 +19,11 @@ import dev.hone.tensor.fused.FusedOps;
 import org.bytedeco.pytorch.Dispatcher;
 import org.bytedeco.pytorch.FunctionSchema;
 import org.bytedeco.pytorch.IntOptional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** As much of the fused ops as can be seen without a CUDA device. */
+@Tag("slow")
 class CudaKernelsTest {
     private static final Kernels FAST = Kernels.with(Device.CPU, Set.of(FastPath.values()));
 

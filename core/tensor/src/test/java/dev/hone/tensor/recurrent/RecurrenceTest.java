@@ -10,11 +10,13 @@ import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
 import dev.hone.tensor.kernel.Kernels;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Recurrences in the lanes of this processor beside the plain ops, and these beside the definitions. */
+@Tag("slow")
 class RecurrenceTest {
     /** Shorter and longer than what backward runs again at a time. */
     private static final int[] STARTS = {0, 1, 70, 103, 103, 135};

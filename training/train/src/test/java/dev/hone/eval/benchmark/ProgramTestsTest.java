@@ -7,9 +7,11 @@ import module java.base;
 import dev.hone.eval.benchmark.Item.Written;
 import dev.hone.reward.Score;
 import dev.hone.reward.code.CodeRunner;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.json.JsonMapper;
 
+@Tag("slow")
 class ProgramTestsTest {
     private static Written question(Suite suite, String json) {
         return (Written) suite.item(new JsonMapper().readTree(json), "");

@@ -6,6 +6,7 @@ import module java.base;
 import dev.hone.eval.statistics.Ratings.Game;
 import dev.hone.reward.metric.SetMetric;
 import dev.hone.train.offline.RewardQuality.Interval;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -14,6 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Repeated samples of two models with a known small difference: each kind of interval must have the true value in 95 % of
  * them, less three standard errors of the number of samples.
  */
+@Tag("slow")
 class IntervalCoverageTest {
     private static final double SHARE = 0.95;
     private static final int SAMPLES = 400;

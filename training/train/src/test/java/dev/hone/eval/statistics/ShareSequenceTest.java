@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.within;
 
 import module java.base;
 import dev.hone.train.offline.RewardQuality.Interval;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Seeded replays of 3,000 ratings, with a look after every 20. */
+@Tag("slow")
 class ShareSequenceTest {
     private static final int RATINGS = 3000;
     private static final int LOOK = 20;

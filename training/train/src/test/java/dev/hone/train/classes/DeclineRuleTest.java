@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.within;
 
 import module java.base;
 import dev.hone.model.head.ClassifierSpec;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The threshold on simulated scores, for which the accuracy above each threshold is known. */
+@Tag("slow")
 class DeclineRuleTest {
     private static final int TRIALS = 400;
 

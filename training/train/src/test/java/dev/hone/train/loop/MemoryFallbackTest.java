@@ -24,11 +24,13 @@ import dev.hone.train.optim.Optimizer;
 import dev.hone.train.optim.OptimizerMemory;
 import dev.hone.train.optim.ParameterGroups;
 import dev.hone.train.optim.Shards;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The memory runs out at the end of the backward pass, when the layers have their gradients. */
+@Tag("slow")
 class MemoryFallbackTest {
     private static final int ALL = Integer.MAX_VALUE;
 

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import module java.base;
 import dev.hone.tensor.collective.Collective;
 import dev.hone.tensor.collective.RankThreads;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class RankPaceTest {
     /** Seconds of an interval: the working time of the slowest rank. */
     private static final long LAP = 4;

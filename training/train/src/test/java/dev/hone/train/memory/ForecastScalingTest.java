@@ -10,9 +10,11 @@ import dev.hone.model.hub.ParameterCount;
 import dev.hone.testkit.Golden;
 import dev.hone.train.settings.ForecastSettings;
 import dev.hone.train.settings.ForecastSettings.Sharding;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class ForecastScalingTest {
     private static final ForecastSpeed SPEED = new ForecastSpeed(1e11, 0.5, 1e9, "given");
     private static final ParameterCount MODEL = ParameterCount.of(HubConfig.read(Golden.path("runs", "init")));

@@ -9,8 +9,10 @@ import dev.hone.model.HubConfig;
 import dev.hone.model.hub.ParameterCount;
 import dev.hone.train.memory.SamplerDivision.Split;
 import dev.hone.train.settings.ForecastSettings;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class SamplerDivisionTest {
     private static final HubConfig SEVEN_BILLION = HubConfig.parse("""
             {"model_type": "llama", "vocab_size": 32000, "hidden_size": 4096, "intermediate_size": 11008,

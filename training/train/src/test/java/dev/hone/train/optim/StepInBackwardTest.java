@@ -20,10 +20,12 @@ import dev.hone.text.encode.Packed;
 import dev.hone.train.data.Batch;
 import dev.hone.train.loop.TokenStep;
 import dev.hone.train.loop.Trainer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("slow")
 class StepInBackwardTest {
     private static Optimizer optimizer(OptimizerKind kind, Decoder model) {
         return OptimizerTest.settings(kind, 0.1).optimizer(ParameterGroups.of(model.parameters()));

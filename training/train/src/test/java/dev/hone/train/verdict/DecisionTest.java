@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import module java.base;
 import dev.hone.train.report.Metric;
 import dev.hone.train.verdict.Difference.Decision;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Simulates the decision on models whose true quality is known. */
+@Tag("slow")
 class DecisionTest {
     private static final int RUNS = 2000;
 
