@@ -44,7 +44,7 @@ public record PipelineOutput(Terminal terminal) implements Pipeline.Listener {
             run.origin().ifPresent(origin -> terminal.result("model:       " + run.model() + " (" + origin + ")"));
             terminal.result("report:      " + run.report());
             run.requireComplete();
-            return 0;
+            return interrupts.exitCode().orElse(0);
         }
     }
 }

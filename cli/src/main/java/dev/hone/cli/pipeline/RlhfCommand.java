@@ -22,9 +22,9 @@ public final class RlhfCommand extends Command {
     @Override public int run(Call call, Terminal terminal) {
         List<String> words = call.words().subList(1, call.words().size());
         Rlhf rlhf = new Rlhf(reader().parse(arguments(words), bare(words)), StageFlags.parse(words, reader()),
-                terminal::note).write();
+                call.commands().stages(), terminal::note).write();
         if (call.get(RlhfSettings.class).writeOnly()) { return 0; }
         PipelineOutput output = new PipelineOutput(terminal);
-        return output.run(stop -> rlhf.run(call.commands().stages(), output, stop));
+        return output.run(stop -> rlhf.run(output, stop));
     }
 }

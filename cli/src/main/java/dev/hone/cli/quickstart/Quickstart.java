@@ -77,12 +77,14 @@ final class Quickstart implements Pipeline.Listener {
         files.writeBase();
         converse();
         files.write(settings.seed(), this::size, settings.overwrite());
-        PipelineSettings selection = new PipelineSettings(files.stages(), !settings.overwrite(),
+        PipelineSettings selection = new PipelineSettings(files.stages(), !settings.overwrite(), true,
                 Optional.of("base" + ANSWERS).filter(_ -> settings.overwrite()), Optional.empty(), List.of());
         Pipeline pipeline = new Pipeline(selection, new PipelinePlan(files.stages(), call.commands().stages()),
                 call.words(), terminal::note);
         try (Interrupts interrupts = terminal.listen()) {
-            if (!pipeline.run(this, interrupts::requested, this::finish)) { return interrupts.exitCode().orElse(1); }
+            if (!pipeline.run(this, interrupts::requested, this::finish) || interrupts.requested()) {
+                return interrupts.exitCode().orElse(1);
+            }
         }
         return terminal.interactive() ? chat() : 0;
     }

@@ -6,13 +6,7 @@ import dev.hone.config.Config;
 import dev.hone.model.hub.Models;
 import dev.hone.pipeline.PipelinePlan;
 import dev.hone.pipeline.PipelineStage;
-import dev.hone.pipeline.stage.TrainingStage;
-import dev.hone.train.memory.Forecast;
-import dev.hone.train.memory.Hardware;
-import dev.hone.train.memory.StepShape;
-import dev.hone.train.plan.RunPlan;
 import dev.hone.train.settings.ForecastSettings.DeviceKind;
-import dev.hone.train.settings.JobSettings;
 
 /**
  * The least memory that a training stage needs on each device, by the estimate of {@code hone plan}. A run reaches it
@@ -24,12 +18,7 @@ record StageMemory(String stage, int devices, double bytes) {
         List<StageMemory> all = new ArrayList<>();
         for (PipelineStage stage : plan.stages().stream().filter(PipelineStage::makesModel).toList()) {
             Config config = ModelNames.configurations(plan.provisional(stage), Models.names(notes));
-            JobSettings settings = ((TrainingStage) stage.kind()).job(config);
-            RunPlan run = RunPlan.of(settings);
-            int devices = plan.devices(stage);
-            Hardware hardware = Hardware.of(device, settings.model(), devices).thrifty();
-            all.add(new StageMemory(stage.name(), devices,
-                    Forecast.of(run, hardware, StepShape.limits(run)).peak().total()));
+            all.add(new StageMemory(stage.name(), plan.devices(stage), plan.forecast(stage, config, device).peak().total()));
         }
         return all;
     }

@@ -7,6 +7,7 @@ import dev.hone.cli.sweep.SweepState.Trial;
 import dev.hone.config.ConfigException;
 import dev.hone.config.Problem;
 import dev.hone.config.YamlFile.Section;
+import dev.hone.pipeline.LegacyDigest;
 import dev.hone.pipeline.PipelineStage;
 import dev.hone.pipeline.stage.Stage;
 import dev.hone.train.checkpoint.RunFolder;
@@ -41,7 +42,7 @@ final class Sweep {
         SweepState fresh = fresh(stages.getFirst().digest(Map.of()));
         Optional<SweepState> before = SweepState.read(plan.run().out());
         boolean same = before.isPresent() && (before.get().same(fresh) || stages.stream()
-                .flatMap(trial -> stages.getFirst().earlierDigests(trial.folder())).map(this::fresh)
+                .flatMap(trial -> new LegacyDigest(stages.getFirst()).earlierDigests(trial.folder())).map(this::fresh)
                 .anyMatch(before.get()::same));
         if (before.isPresent() && plan.run().overwrite()) {
             IntStream.rangeClosed(1, before.get().trials().size())

@@ -65,7 +65,7 @@ class FinishedStagesTest {
             Files.writeString(folder.resolve("out/" + model + "/model/config.json"), "\n", StandardOpenOption.APPEND);
         }
         assertThat(run(stages).err()).contains("gkd: runs again, because teacher_model changed",
-                "ppo-lag: runs again, because cost_model, ptx_data, reward changed", "sft: runs again");
+                "ppo-lag: runs again, because cost_model, ptx_data, reward, stage gkd changed", "sft: runs again");
     }
 
     @Test
@@ -89,11 +89,15 @@ class FinishedStagesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"max_time: 1h", "update_share: auto"})
-    void anotherBudgetTrainsAgainIfResumingCouldChangeTheWeights(String setting) throws IOException {
+    void aCheckThatCouldChangeTheWeightsIsRepeatedOnlyInTheLastTraining(String setting) throws IOException {
         String stages = "- {command: sft, verdict: true, %s, verdict_time: %d}";
         run(stages.formatted(setting, 10));
 
-        assertThat(run(stages.formatted(setting, 20)).err()).contains("sft: runs again, because verdict_time changed");
+        assertThat(run(stages.formatted(setting, 20)).err()).contains("sft: continues with the new verdict_time");
+        stages += "\n- {command: sft, name: last}";
+        run(stages.formatted(setting, 20));
+        assertThat(run(stages.formatted(setting, 30)).err())
+                .contains("sft: already done, with the earlier verdict_time", "last (sft): already done");
     }
 
     @Test
@@ -106,7 +110,7 @@ class FinishedStagesTest {
             assertThat(run(stages).out()).doesNotContain(" ran ");
             recorder.correct(id, "Grace.");
         }
-        assertThat(run(stages).err()).contains("sft: runs again, because feedback changed");
+        assertThat(run(stages).err()).contains("sft: runs again, because data changed");
     }
 
     @Test

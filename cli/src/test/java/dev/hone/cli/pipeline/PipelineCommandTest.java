@@ -6,6 +6,7 @@ import module java.base;
 import dev.hone.cli.Runs;
 import dev.hone.cli.main.Cli;
 import dev.hone.cli.main.Main;
+import dev.hone.pipeline.LegacyDigest;
 import dev.hone.pipeline.PipelinePlan;
 import dev.hone.pipeline.PipelineStage;
 import dev.hone.pipeline.PipelineState;
@@ -231,12 +232,12 @@ class PipelineCommandTest {
         write("pairs.jsonl", "{\"prompt\": \"Say %d\", \"chosen\": \" Yes.\", \"rejected\": \" No, %d.\"}");
         Cli data = run(folder.resolve("pipeline.yaml"));
         ended(data);
-        assertThat(data.err()).contains("[1/2] sft: already done", "[2/2] dpo: runs again, because its data changed");
+        assertThat(data.err()).contains("[1/2] sft: already done", "[2/2] dpo: runs again, because data changed");
         assertThat(written("sft")).isEqualTo(sft);
 
-        Cli settings = run(file(stage("sft", "rows.jsonl", "max_steps: 2"), second));
+        Cli settings = run(file(stage("sft", "rows.jsonl", "max_steps: 1", "learning_rate: 0.01"), second));
         ended(settings);
-        assertThat(settings.err()).contains("[1/2] sft: runs again, because max_steps changed",
+        assertThat(settings.err()).contains("[1/2] sft: runs again, because learning_rate changed",
                 "[2/2] dpo: runs again");
         assertThat(written("sft")).isGreaterThan(sft);
     }
@@ -252,11 +253,21 @@ class PipelineCommandTest {
         Map<String, String> settings = new TreeMap<>(entry.settings());
         assertThat(settings.remove("property_dropout")).isNotNull();
         assertThat(settings.replace("logging_steps", "10")).isEqualTo("10.0");
-        state.put(stage, new PipelineState.Entry("done", stage.digest(settings, Map.of(), Map.of()), 1, Map.of(),
-                settings, Map.of(), Map.of()));
+        state.write(stage, new PipelineState.Entry("done", new LegacyDigest(stage).digest(settings, Map.of(), Map.of()), 1, Map.of(),
+                settings, Map.of(), Map.of(), Map.of()));
         assertThat(run(file, "--resume").err()).contains("[1/1] sft: already done");
         Cli changed = run(file(stage("sft", "rows.jsonl", "max_steps: 1", "property_dropout: 0.25")));
         assertThat(changed.err()).contains("sft: runs again, because property_dropout changed");
+    }
+
+    @Test
+    void aFileInsideItsOutFolderMovesWithIt() throws IOException {
+        Path out = Files.createDirectory(folder.resolve("out"));
+        Files.move(folder.resolve("rows.jsonl"), out.resolve("rows.jsonl"));
+        ended(run(Files.move(file(stage("sft", "out/rows.jsonl", "max_steps: 1")), out.resolve("own.yaml"))));
+        Path moved = Files.move(out, folder.resolve("moved"));
+        assertThat(run(moved.resolve("own.yaml"), "--resume").err()).contains("sft: already done");
+        assertThat(out).doesNotExist();
     }
 
     @Test

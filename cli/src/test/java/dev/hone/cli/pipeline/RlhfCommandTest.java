@@ -4,13 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
 import dev.hone.cli.main.Cli;
-import dev.hone.cli.main.HoneProcess;
 import dev.hone.pipeline.io.Results;
 import dev.hone.text.data.RowImages;
-import dev.hone.train.checkpoint.CheckpointFolder;
 import dev.hone.train.report.Advice;
-import dev.hone.train.report.RunVerdict;
 import dev.hone.train.report.RunVerdict.Outcome;
+import dev.hone.train.report.RunVerdict;
 import dev.hone.train.report.Verdict;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -167,28 +165,6 @@ class RlhfCommandTest {
         assertThat(cli.code()).as(cli.err()).isZero();
         assertThat(cli.err().lines().filter(line -> line.contains("the initial model answers 0 prompts"))).hasSize(2)
                 .allMatch(line -> line.endsWith("demonstrations/rehearsed-answers.json"));
-    }
-
-    @Test
-    void aKillInEachStageChangesNothing() throws Exception {
-        List<String> words = words("killed", pairs);
-        words.add("--resume");
-        for (String stage : STAGES) {
-            try (HoneProcess hone = HoneProcess.start(List.of(), folder.resolve(stage + ".log"), words)) {
-                CheckpointFolder checkpoints = new CheckpointFolder(folder.resolve("killed").resolve(stage), _ -> {});
-                hone.await(() -> !checkpoints.steps().isEmpty());
-                hone.kill();
-                assertThat(hone.exitCode()).as(hone.log()).isEqualTo(137);
-            }
-        }
-        Cli last = Cli.run(words.toArray(String[]::new));
-
-        assertThat(last.code()).as(last.err()).isZero();
-        STAGES.forEach(
-                stage -> assertThat(weights("killed/" + stage)).hasSameBinaryContentAs(weights("whole/" + stage)));
-        assertThat(weights("killed")).hasSameBinaryContentAs(weights("whole"));
-        assertThat(verdict("killed").lines()).as("only the unbroken run has groups")
-                .isEqualTo(verdict("whole").lines().stream().filter(line -> !line.contains("group:")).toList());
     }
 
     private static void endsWithTheSftModel(String out, Path preferences, String reason) {

@@ -118,6 +118,7 @@ class RlhfFileTest {
                 ? "prompt,response,rating"
                 : "#,good,4\n#,good,4\n#,good,1\n#,bad,5\n#,bad,1.5\n#,bad,1.5".replace("#", "Say " + i));
         TokenRules.SECOND.during(() -> plan(table));
+        Files.delete(folder.resolve("out/inputs.json")); // that version did not write it
         plan(table, "--resume");
         assertThat(rows("preferred")).asString().contains("bad");
 

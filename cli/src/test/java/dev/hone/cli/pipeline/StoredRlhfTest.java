@@ -4,20 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
 import dev.hone.cli.main.Cli;
-import dev.hone.cli.main.Main;
 import dev.hone.model.HubFolder;
-import dev.hone.pipeline.PipelinePlan;
-import dev.hone.pipeline.PipelineStage;
 import dev.hone.pipeline.PipelineState;
 import dev.hone.testkit.Shared;
 import dev.hone.train.report.RunVerdict;
 import org.junit.jupiter.api.Assumptions;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** A finished {@code hone rlhf} of commit 0714b485 stays finished, and an interrupted one continues. */
+/** A finished {@code hone rlhf} of a release stays finished, and an interrupted one continues. All their paths have changed. */
 @Tag("slow")
 class StoredRlhfTest {
     @TempDir
@@ -25,17 +23,16 @@ class StoredRlhfTest {
     private Path stored;
     private Path original;
 
-    @BeforeEach
-    void copy() throws IOException {
+    private void copy(String run) throws IOException {
         stored = Shared.path("stored").orElseGet(() -> Assumptions.abort("the stored runs are missing"));
-        original = stored.resolve("0714b485/rlhf-finished");
-        copy(original);
-        updateDigests(PipelineState.read(original));
+        original = stored.resolve(run);
+        TinyRlhf.copy(original, out);
     }
 
     private Cli resume() throws IOException {
-        String heading = Files.readAllLines(out.resolve("pipeline.yaml")).getFirst();
-        Cli cli = Cli.run((heading.replace("# hone ", "") + " --resume").split(" "));
+        String heading = Files.readAllLines(original.resolve("pipeline.yaml")).getFirst();
+        Cli cli = Cli.run(Stream.of((heading.replace("# hone ", "") + " --resume").split(" "))
+                .map(word -> word.startsWith("/data/runs/") ? out.toString() : word.replace("/data/", stored + "/")).toArray(String[]::new));
         assertThat(cli.code()).as(cli.err()).isZero();
         return cli;
     }
@@ -43,6 +40,7 @@ class StoredRlhfTest {
     /** The stored stage has no checkpoints. So it runs once, and then gets back its manifest with verdict_baseline. */
     @Test
     void anInterruptedLastStageContinuesAndIsComparedWithTheFirstModel() throws IOException {
+        copy("0714b485/rlhf-finished");
         Path stage = out.resolve("grpo");
         Path state = out.resolve(PipelineState.FILE);
         String begun = Files.readString(state).replaceFirst("(\"grpo\" : \\{\\s*\"state\" : )\"done\"", "$1\"begun\"");
@@ -64,44 +62,24 @@ class StoredRlhfTest {
     }
 
     @Test
-    void theSameCommandFindsAllStagesDone() throws IOException {
+    void aStoppedRunContinuesOnlyItsLastStage() throws IOException {
+        copy("f3661ea5/rlhf-stopped");
         Cli cli = resume();
+        assertThat(cli.lines()).filteredOn(line -> line.contains("already done")).hasSize(3);
+        assertThat(cli.err()).contains("resuming after step 3");
+        TinyRlhf.assertSameWeights(out.resolve("grpo/model/model.safetensors"),
+                original.resolveSibling("rlhf-stopped-end.safetensors"), 1e-6f);
+    }
 
-        assertThat(cli.lines()).filteredOn(line -> line.contains("already done")).hasSize(4);
+    @ParameterizedTest
+    @ValueSource(strings = {"0714b485", "f3661ea5"})
+    void theSameCommandFindsAllStagesDone(String release) throws IOException {
+        copy(release + "/rlhf-finished");
+        for (Cli cli : List.of(resume(), resume())) { // the first one adds today's digests
+            assertThat(cli.lines()).filteredOn(line -> line.contains("already done")).hasSize(4);
+        }
         assertThat(out.resolve("model/model.safetensors"))
                 .hasSameBinaryContentAs(original.resolve("model/model.safetensors"));
         assertThat(RunVerdict.read(out)).isPresent().isEqualTo(RunVerdict.read(original));
-    }
-
-    /** The files of the pipeline name its first place, which is replaced. */
-    private void copy(Path original) throws IOException {
-        try (Stream<Path> files = Files.walk(original)) {
-            for (Path file : files.filter(Files::isRegularFile).toList()) {
-                Path target = out.resolve(original.relativize(file));
-                Files.createDirectories(target.getParent());
-                Files.write(target, Files.readAllBytes(file));
-            }
-        }
-        for (Path file : List.of(out.resolve("pipeline.yaml"), out.resolve(PipelineState.FILE),
-                out.resolve("grpo/manifest.json"))) {
-            Files.writeString(file, Pattern.compile("(?<!\\w)/data(/runs/0714b485/rlhf)?")
-                    .matcher(Files.readString(file))
-                    .replaceAll(place -> Matcher.quoteReplacement((place.group(1) == null ? stored : out).toString())));
-        }
-    }
-
-    /** Digests include the paths. With the stored paths, today's code must give the stored digests. */
-    private void updateDigests(PipelineState original) throws IOException {
-        PipelineState moved = PipelineState.read(out);
-        Map<String, String> former = new HashMap<>();
-        Map<String, String> now = new HashMap<>();
-        Path file = out.resolve(PipelineState.FILE);
-        for (PipelineStage stage : new PipelinePlan(out.resolve("pipeline.yaml"), Main.COMMANDS.stages()).stages()) {
-            PipelineState.Entry entry = original.find(stage).orElseThrow();
-            assertThat(stage.digest(entry.settings(), entry.inputs(), former)).isEqualTo(entry.digest());
-            former.put(stage.name(), entry.digest());
-            now.put(stage.name(), stage.digest(moved.find(stage).orElseThrow().settings(), entry.inputs(), now));
-            Files.writeString(file, Files.readString(file).replace(entry.digest(), now.get(stage.name())));
-        }
     }
 }

@@ -1,6 +1,7 @@
 package dev.hone.config;
 
 import module java.base;
+import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.api.lowlevel.Compose;
 import org.snakeyaml.engine.v2.api.lowlevel.Parse;
@@ -271,6 +272,40 @@ public final class YamlFile {
         public Section with(String key, Section other, String name) {
             return new Section(Stream.concat(without(key).raws.stream(),
                     other.find(name).map(raw -> new Raw(key, raw.value(), raw.where())).stream()).toList(), place);
+        }
+
+        /** Changes the texts of single values and of lists. */
+        @Internal
+        public Section mapTexts(UnaryOperator<String> change) {
+            return new Section(raws.stream().map(raw -> new Raw(raw.name(), mapTexts(raw.value(), change), raw.where())).toList(), place);
+        }
+
+        private static Value mapTexts(Value value, UnaryOperator<String> change) {
+            return switch (value) {
+                case Value.Scalar(Value.Kind kind, String text) -> new Value.Scalar(kind, change.apply(text));
+                case Value.Items(List<Value> items) -> new Value.Items(items.stream().map(each -> mapTexts(each, change)).toList());
+                default -> value;
+            };
+        }
+
+        /** The values for {@link ConfigWriter#yaml}, without the keys that have none. */
+        @Internal
+        public Map<String, Object> toMap() {
+            Map<String, Object> values = new LinkedHashMap<>();
+            raws.forEach(raw -> plain(raw.value()).ifPresent(value -> values.put(raw.name(), value)));
+            return values;
+        }
+
+        private static Optional<Object> plain(Value value) {
+            return switch (value) {
+                case Value.Scalar(Value.Kind kind, String text) -> Optional.of(kind == Value.Kind.NUMBER || kind == Value.Kind.TRUTH
+                        ? new Load(LoadSettings.builder().setSchema(new CoreSchema()).build()).loadFromString(text)
+                        : text);
+                case Value.Items(List<Value> items) -> Optional.of(items.stream().flatMap(each -> plain(each).stream()).toList());
+                case Value.Entries entries -> Optional.of(new Section(entries.values().entrySet().stream()
+                        .map(each -> new Raw(each.getKey(), each.getValue(), "")).toList(), "").toMap());
+                default -> Optional.empty();
+            };
         }
 
         List<Raw> raws() { return raws; }

@@ -1,6 +1,7 @@
 package dev.hone.model;
 
 import module java.base;
+import dev.hone.config.Internal;
 import dev.hone.hub.Hub;
 import dev.hone.hub.HubException;
 import dev.hone.text.tokenizer.Tokenizer;
@@ -33,8 +34,8 @@ public final class AdapterFolder {
         String name = base(folder).orElseThrow(() -> new ModelException(folder.resolve(CONFIG)
                 + " has no base_model_name_or_path: expected the folder of the adapter's base model. Add it there, or"
                 + " merge the adapter with hone merge --base"));
-        Path found = Stream.of(folder.resolve(name), Path.of(name)).map(GgufFolder::of).filter(Files::isDirectory)
-                .findFirst()
+        Path found = Stream.concat(movedBase(folder, name).stream(), Stream.of(folder.resolve(name), Path.of(name)))
+                .map(GgufFolder::of).filter(Files::isDirectory).findFirst()
                 .orElseGet(() -> fetched(folder, name + config.text("revision").map(each -> "@" + each).orElse("")));
         if (!Files.isDirectory(found)) {
             throw new ModelException("no folder " + name + " (base_model_name_or_path in " + folder.resolve(CONFIG)
@@ -46,6 +47,22 @@ public final class AdapterFolder {
                     + " expected a full model. Merge it first with hone merge");
         }
         return found;
+    }
+
+    /**
+     * The base inside the adapter's pipeline, if that folder was moved or copied. The configuration has an absolute path,
+     * because PEFT resolves others against the working directory. So the end of that path and the fingerprint decide.
+     */
+    @Internal
+    public static Optional<Path> movedBase(Path folder, String name) {
+        Path named = Path.of(name);
+        return Stream.of("..", "../..").map(up -> folder.toAbsolutePath().resolve(up).normalize())
+                .filter(run -> named.isAbsolute() && !named.startsWith(run) && Files.exists(run.resolve(StoredManifest.PIPELINE)))
+                .flatMap(run -> IntStream.range(0, named.getNameCount())
+                        .mapToObj(from -> run.resolve(named.subpath(from, named.getNameCount()))))
+                .filter(base -> Files.isDirectory(base) && !isAdapter(base) && TrainingRecord.read(folder).baseFingerprint()
+                        .equals(Optional.of(TrainingRecord.fingerprint(base))))
+                .findFirst();
     }
 
     private static Path fetched(Path folder, String name) {

@@ -11,6 +11,8 @@ import tools.jackson.databind.json.JsonMapper;
  */
 public final class StoredManifest {
     public static final String FILE = "manifest.json";
+    /** The file that marks the folder of a pipeline. The runs of its stages are beside it. */
+    public static final String PIPELINE = "pipeline.json";
     public static final StoredManifest NONE = new StoredManifest(JsonMapper.shared().createObjectNode());
     private static final Map<String, String> RENAMED = Map.of("steps_per_generation", "num_mini_batches");
 

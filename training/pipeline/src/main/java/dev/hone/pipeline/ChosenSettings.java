@@ -7,7 +7,7 @@ import dev.hone.train.choice.RlhfStage;
 
 /** The values in a pipeline file that Hone has chosen, by stage and key. Advice distinguishes them from the user's. */
 public record ChosenSettings(Map<String, Map<String, Object>> stages) {
-    private static final String FILE = "chosen.json";
+    static final String FILE = "chosen.json";
 
     public ChosenSettings { stages = new TreeMap<>(stages); }
 

@@ -5,6 +5,7 @@ import dev.hone.config.ConfigReader;
 import dev.hone.config.Problem;
 import dev.hone.config.YamlFile.Section;
 import dev.hone.train.choice.TrainingChoice;
+import dev.hone.train.run.Launcher;
 
 /** Replaces settings of a pipeline: {@code key} in all stages that know it, {@code STAGE.key} in one stage. */
 public final class Overrides {
@@ -66,7 +67,10 @@ public final class Overrides {
      * @param unshared keys that apply only in the form {@code STAGE.key}
      */
     public Section values(String stage, ConfigReader reader, List<String> unshared) {
-        Section shared = shared(NONE, reader);
+        // A gate's reader knows keys such as optim only as those of another tool, and would refuse them.
+        List<String> ofTrainings = new ArrayList<>(Launcher.commonReader().keys());
+        ofTrainings.removeIf(key -> !flags.keys().contains(key) || reader.keys().contains(canonical(key, reader)));
+        Section shared = shared(NONE, reader).without(ofTrainings.toArray(String[]::new));
         for (String key : unshared) { shared = shared.without(spellings(shared, key, reader).toArray(String[]::new)); }
         Section given = stage(stage, shared, reader);
         Section values = NONE;

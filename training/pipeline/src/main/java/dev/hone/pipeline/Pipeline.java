@@ -10,10 +10,12 @@ import dev.hone.hub.Hub;
 import dev.hone.model.ModelException;
 import dev.hone.pipeline.PipelineSettings.Part;
 import dev.hone.pipeline.PipelineState.Entry;
+import dev.hone.pipeline.StageDecision.Action;
 import dev.hone.pipeline.StageResult.State;
 import dev.hone.pipeline.score.CostQuality;
 import dev.hone.pipeline.stage.Gate;
 import dev.hone.pipeline.stage.Stage;
+import dev.hone.pipeline.stage.TrainingStage;
 import dev.hone.tensor.collective.Collective;
 import dev.hone.train.checkpoint.CheckpointException;
 import dev.hone.train.checkpoint.CheckpointLock;
@@ -34,10 +36,7 @@ public final class Pipeline {
     private final Consumer<String> notes;
     /** The time for fetching and checking the inputs of all stages. */
     private final double checkedSeconds;
-    /** The stages whose last run had the same settings and inputs, apart from the budget of the verdict. */
-    private final Set<String> unchanged = new HashSet<>();
-    /** By stage, the entry that identifies its settings and inputs now. */
-    private final Map<String, Entry> entries = new HashMap<>();
+    private final List<StageDecision> decisions;
 
     /** Follows the stages. */
     public interface Listener {
@@ -65,19 +64,10 @@ public final class Pipeline {
         long begun = System.nanoTime();
         this.settings = settings;
         this.plan = stages.fetch(settings, notes);
-        this.state = PipelineState.read(plan.out());
+        this.state = PipelineState.of(plan);
         this.words = words;
         this.notes = notes;
-        Map<String, String> digests = new HashMap<>();
-        for (PipelineStage stage : plan.stages()) {
-            Optional<Entry> former = state.find(stage);
-            Entry entry = former.map(each -> new FormerStage(stage, each))
-                    .filter(each -> unchanged.containsAll(stage.uses()) && each.hasSameTraining(digests))
-                    .map(FormerStage::updated).orElseGet(() -> Entry.of(stage, digests));
-            entries.put(stage.name(), entry);
-            digests.put(stage.name(), entry.digest());
-            former.filter(each -> each.digest().equals(entry.digest())).ifPresent(_ -> unchanged.add(stage.name()));
-        }
+        this.decisions = StageDecision.all(settings, plan, state);
         requireStages();
         requireData();
         this.checkedSeconds = (System.nanoTime() - begun) / 1e9;
@@ -85,17 +75,32 @@ public final class Pipeline {
 
     private Part part(PipelineStage stage) { return settings.part(stage.name(), plan.names()); }
 
-    private boolean same(PipelineStage stage) { return unchanged.contains(stage.name()); }
-
-    /** Whether the stage was interrupted and can continue. */
-    private boolean interrupted(PipelineStage stage) {
-        return same(stage) && !state.isDone(stage) && stage.hasCheckpoint();
+    /** The trainings that a plan would discard in its folder, each with its causes; empty if there are none. */
+    public static Optional<String> losses(PipelineSettings settings, PipelinePlan plan) {
+        return losses(StageDecision.all(settings, plan.fetch(settings, _ -> {}), PipelineState.of(plan)));
     }
 
-    /**
-     * Checks that named stages exist, that the models of skipped stages are available, and that an interrupted stage is
-     * not repeated by accident.
-     */
+    private static Optional<String> losses(List<StageDecision> decisions) {
+        return decisions.stream().filter(each -> each.action() == Action.REPLACE)
+                .map(each -> each.stage().name() + " (" + String.join(", ", each.changes()) + " changed)")
+                .reduce((first, next) -> first + ", " + next);
+    }
+
+    /** Refuses to continue an interrupted stage, or to discard a training, without the user's consent. */
+    private Optional<Problem> missingConsent() {
+        if (settings.overwrite()) { return Optional.empty(); }
+        Optional<PipelineStage> interrupted = decisions.stream()
+                .filter(each -> each.action() == Action.CONTINUE || each.action() == Action.REPLACE).map(StageDecision::stage)
+                .filter(stage -> state.find(stage).filter(Entry::done).isEmpty()).findFirst();
+        return losses(decisions).filter(_ -> settings.resume() || interrupted.isPresent())
+                .map(losses -> new Problem("out", "changes that need new training", "the settings and inputs of the earlier run",
+                        plan.out().toString(), "Restore them, or add --overwrite true. It discards the training of " + losses + "."))
+                .or(() -> interrupted.filter(_ -> !settings.resume()).map(stage -> new Problem("stage " + stage.name(),
+                        "a checkpoint of an interrupted run", "--resume, or --from " + stage.name(), stage.folder().toString(),
+                        "Continue from the checkpoint with --resume, or repeat the stage with --from " + stage.name() + ".")));
+    }
+
+    /** Checks that named stages exist, that the models of skipped stages are available, and that no work is lost. */
     private void requireStages() {
         List<Problem> problems = new ArrayList<>();
         Stream.of(settings.from().stream(), settings.only().stream(), settings.skip().stream()).flatMap(each -> each)
@@ -116,13 +121,8 @@ public final class Pipeline {
                                 "no cost limit of the stage " + gate.name() + ", which is skipped", "that limit",
                                 gate.folder().toString(), "Run that stage first, or set --threshold.")));
             }
-            if (part(stage) == Part.RUNS_IF_NEEDED && !settings.resume() && interrupted(stage)
-                    && state.find(stage).filter(Entry::done).isEmpty()) {
-                problems.add(new Problem("stage " + name, "a checkpoint of an interrupted run",
-                        "--resume, or --from " + name, stage.folder().toString(),
-                        "Continue from the checkpoint with --resume, or repeat the stage with --from " + name + "."));
-            }
         }
+        missingConsent().ifPresent(problems::add);
         if (!problems.isEmpty()) { throw new ConfigException(problems); }
     }
 
@@ -130,39 +130,32 @@ public final class Pipeline {
         return state.find(gate).filter(Entry::done).map(entry -> entry.numbers().get(CostQuality.LIMIT));
     }
 
-    private boolean runs(PipelineStage stage) {
-        return part(stage) == Part.RUNS_ANEW
-                || part(stage) != Part.STAYS && (!state.isDone(stage) || !same(stage) || needsNewVerdict(stage));
-    }
-
-    /** Whether only the budget of the verdict has changed since the stage ran. */
-    private boolean needsNewVerdict(PipelineStage stage) {
-        return same(stage) && !state.find(stage).equals(Optional.ofNullable(entries.get(stage.name())));
-    }
-
     /** Reads the data of the stages that will run. The first one does this itself before it trains. */
     private void requireData() {
-        plan.requireData(plan.stages().stream().filter(this::runs).skip(1).toList(),
+        plan.requireData(decisions.stream().filter(StageDecision::runs).map(StageDecision::stage).skip(1).toList(),
                 stage -> stage.kind().requireData(plan.provisional(stage)));
     }
 
     /** @param finish runs while the pipeline's folder is still locked; usually {@link PipelineRun#save} */
     public <T> T run(Listener listener, BooleanSupplier stop, Function<PipelineRun, T> finish) {
         try (CheckpointLock _ = CheckpointLock.ofRuns(plan.out(), notes)) {
-            if (!state.equals(PipelineState.read(plan.out()))) {
+            if (!state.equals(PipelineState.of(plan))) {
                 throw new CheckpointException("Another pipeline has changed " + plan.out() + " while this one was"
                         + " starting. No stage has run: start the command again.");
             }
+            PipelineDisk.require(plan, decisions.stream().filter(each -> each.runs() && each.action() != Action.CHECK)
+                    .map(StageDecision::stage).filter(stage -> stage.kind() instanceof TrainingStage).toList());
             return finish.apply(passAll(listener, stop));
         }
     }
 
     private PipelineRun passAll(Listener listener, BooleanSupplier stop) {
         PipelineRun run = new PipelineRun(plan, TimeAccount.takePlanning() + checkedSeconds);
-        for (PipelineStage stage : plan.stages()) {
+        for (StageDecision decision : decisions) {
+            PipelineStage stage = decision.stage();
             if (stop.getAsBoolean()) { return run.stopIn(stage); }
             try {
-                StageResult result = pass(stage, listener, stop);
+                StageResult result = pass(decision, listener, stop);
                 run.add(result);
                 listener.ended(result);
                 if (result.state() == State.STOPPED) { return run.stopIn(stage); }
@@ -175,29 +168,22 @@ public final class Pipeline {
         return run;
     }
 
-    private StageResult pass(PipelineStage stage, Listener listener, BooleanSupplier stop) {
-        Part part = part(stage);
+    private StageResult pass(StageDecision decision, Listener listener, BooleanSupplier stop) {
+        PipelineStage stage = decision.stage();
+        Entry entry = decision.entry();
         Optional<Entry> before = state.find(stage);
-        boolean done = part == Part.RUNS_IF_NEEDED && state.isDone(stage);
         String title = "[" + (plan.stages().indexOf(stage) + 1) + "/" + plan.stages().size() + "] " + stage.name()
                 + (stage.name().equals(stage.kind().name()) ? "" : " (" + stage.kind().name() + ")");
-        if (!runs(stage)) {
-            State kept = part == Part.STAYS ? State.SKIPPED : State.ALREADY_DONE;
-            listener.begins(stage, title, ": " + kept);
-            return new StageResult(stage, kept, before.map(Entry::seconds).orElse(0.0),
-                    before.map(Entry::numbers).orElse(Map.of()));
+        PrintStream progress = listener.begins(stage, title, decision.describe());
+        if (!decision.runs()) {
+            boolean kept = decision.action() == Action.KEEP;
+            if (kept && !before.equals(Optional.of(entry))) { state.end(stage, entry); }
+            return new StageResult(stage, kept ? State.ALREADY_DONE : State.SKIPPED, entry.seconds(), entry.numbers());
         }
-        boolean resumes = done
-                ? needsNewVerdict(stage) && stage.hasCheckpoint()
-                : settings.resume() && interrupted(stage);
-        String again = resumes ? ": is checked again" : ": runs again";
-        PrintStream progress = listener.begins(stage, title,
-                done ? again + ", because " + changed(stage) + " changed" : resumes ? ": continues" : "");
-        Entry entry = Objects.requireNonNull(entries.get(stage.name()));
-        double seconds = resumes ? before.map(Entry::seconds).orElse(0.0) : 0;
-        state.put(stage, entry.after(seconds, Stage.Outcome.UNFINISHED));
+        double seconds = decision.resumes() ? before.map(Entry::seconds).orElse(0.0) : 0;
+        state.begin(stage, entry.after(seconds, Stage.Outcome.UNFINISHED));
         long begun = System.nanoTime();
-        Map<String, Object> added = new LinkedHashMap<>(Map.of(resumes ? "resume" : "overwrite", true));
+        Map<String, Object> added = new LinkedHashMap<>(Map.of(decision.resumes() ? "resume" : "overwrite", true));
         if (stage.values(List.of(PipelineVerdict.BASELINE)).findAny().isEmpty()) {
             PipelineVerdict.firstModel(stage, plan).ifPresent(model -> added.put(PipelineVerdict.BASELINE, model));
         }
@@ -211,7 +197,8 @@ public final class Pipeline {
                 ? listener.onRanks(() -> StageLaunch.perform(stage, added, plan.devices(stage), context))
                 : perform(stage, config, context);
         seconds += (System.nanoTime() - begun) / 1e9;
-        state.put(stage, entry.after(seconds, outcome));
+        if (stage.lacksCheck()) { outcome = new Stage.Outcome(false, outcome.numbers()); }
+        state.end(stage, entry.after(seconds, outcome));
         return new StageResult(stage, outcome.finished() ? State.RAN : State.STOPPED, seconds, outcome.numbers());
     }
 
@@ -234,11 +221,5 @@ public final class Pipeline {
                 stage.kind() instanceof Gate
                         ? () -> Activity.during("testing the reward model", () -> ResultCache.inMemory().during(work))
                         : () -> RewardFunctions.afterGates(gated, work));
-    }
-
-    private String changed(PipelineStage stage) {
-        String names = state.find(stage).map(entry -> String.join(", ", new FormerStage(stage, entry).changed()))
-                .orElse("");
-        return names.isEmpty() ? "its data" : names;
     }
 }

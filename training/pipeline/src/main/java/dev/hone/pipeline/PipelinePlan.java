@@ -20,8 +20,15 @@ import dev.hone.text.DataException;
 import dev.hone.text.annotation.AnnotationFolder;
 import dev.hone.text.data.file.DataFiles;
 import dev.hone.train.checkpoint.ReadFiles;
-import dev.hone.train.task.DataCheck;
+import dev.hone.train.memory.Forecast;
+import dev.hone.train.memory.Hardware;
+import dev.hone.train.memory.StepShape;
+import dev.hone.train.plan.RunPlan;
+import dev.hone.train.run.InputDigests;
+import dev.hone.train.settings.ForecastSettings.DeviceKind;
+import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.ModelSettings;
+import dev.hone.train.task.DataCheck;
 
 /** The stages of a file in their order, with validated settings. */
 public final class PipelinePlan {
@@ -37,6 +44,7 @@ public final class PipelinePlan {
 
     private final List<Stage> kinds;
     private final Path out;
+    private final String writtenOut;
     private final Section common;
     private final List<String> results;
     private final Overrides overrides;
@@ -49,7 +57,9 @@ public final class PipelinePlan {
 
     /** Reads no model and no data; see {@link #fetch}. */
     public PipelinePlan(Path file, List<Stage> kinds, Overrides overrides) {
-        YamlFile.Staged staged = YamlFile.staged(file, "stages");
+        PipelineFile written = new PipelineFile(file);
+        YamlFile.Staged staged = written.resolved();
+        this.writtenOut = overrides.take("out").isPresent() ? "" : written.out();
         this.kinds = kinds;
         this.overrides = overrides;
         Optional<String> folder = overrides.take("out").or(() -> staged.shared().text("out"));
@@ -71,8 +81,18 @@ public final class PipelinePlan {
                     "names of stages with a model: " + String.join(", ", models),
                     "The result goes into the folder model, so no stage can have this name."));
         }
+        stages.forEach(this::refuseOwnModels);
         problems.addAll(overrides.problems(made.keySet()));
         if (!problems.isEmpty()) { throw new ConfigException(problems); }
+    }
+
+    /** A training cannot read a model that a later stage or the pipeline's result will replace. */
+    private void refuseOwnModels(PipelineStage stage) {
+        if (!stage.makesModel()) { return; }
+        List<String> written = new ArrayList<>(names().subList(stages.indexOf(stage) + 1, stages.size()));
+        if (!results.isEmpty()) { written.add(PipelineResult.MODEL); }
+        stage.config().inputs(Setting.Names.MODEL::equals).forEach((key, models) -> models.forEach(model -> ReadFiles
+                .modelInside(STAGE + stage.name() + ": " + key, model, out, written).ifPresent(problems::add)));
     }
 
     /** Downloads the data sets and then the models of all stages, and replaces their names by paths. */
@@ -98,7 +118,7 @@ public final class PipelinePlan {
     /** Whether an input of this kind names a repository on the hub. */
     private boolean downloads(Setting.Names kind) {
         return stages.stream().flatMap(stage -> stage.config().inputs(kind::equals).values().stream())
-                .flatMap(List::stream).map(PipelineStage::withoutOptions).anyMatch(Hub::isRemote);
+                .flatMap(List::stream).map(InputDigests::withoutOptions).anyMatch(Hub::isRemote);
     }
 
     /** Reports the faults of all these stages together. Data that an earlier stage will write cannot be checked. */
@@ -135,6 +155,17 @@ public final class PipelinePlan {
         return config.with(Map.of(TEMPLATE, template));
     }
 
+    /**
+     * Estimates a training with its least memory.
+     *
+     * @param config its {@linkplain #provisional provisional} settings, with local folders
+     */
+    public Forecast forecast(PipelineStage stage, Config config, DeviceKind device) {
+        JobSettings settings = ((TrainingStage) stage.kind()).job(config);
+        RunPlan run = RunPlan.of(settings);
+        return Forecast.of(run, Hardware.of(device, settings.model(), devices(stage)).thrifty(), StepShape.limits(run));
+    }
+
     private String origin(String model) {
         return maker(model).map(stage -> origin(text(stage.config(), "model"))).orElse(model);
     }
@@ -153,6 +184,9 @@ public final class PipelinePlan {
     public static String reference(String stage) { return STAGE + stage; }
 
     Path out() { return out; }
+
+    /** The value of {@code out} in the file; empty if a flag replaces it. */
+    String writtenOut() { return writtenOut; }
 
     /** The stages whose model can become the pipeline's, see {@link PipelineResult}. */
     public List<String> results() { return results; }
@@ -309,10 +343,10 @@ public final class PipelinePlan {
         private void data(String key) {
             List<String> given = section.texts(key);
             if (given.size() != 1 || !given.getFirst().startsWith(STAGE)
-                    || Files.exists(Path.of(PipelineStage.withoutOptions(given.getFirst())))) {
+                    || Files.exists(Path.of(InputDigests.withoutOptions(given.getFirst())))) {
                 return;
             }
-            String reference = PipelineStage.withoutOptions(given.getFirst());
+            String reference = InputDigests.withoutOptions(given.getFirst());
             String stage = reference.substring(STAGE.length()).strip();
             List<String> makers = makers(each -> each.makes() == Makes.DATA);
             if (!makers.contains(stage)) {
@@ -352,7 +386,7 @@ public final class PipelinePlan {
         /** Paths that do not exist, except results of other stages. */
         private void missing(Section in) {
             Stream.concat(PipelineStage.DATA.stream(), Stream.of("dataset_name", "dataset")).forEach(key -> in
-                    .texts(key).stream().map(PipelineStage::withoutOptions)
+                    .texts(key).stream().map(InputDigests::withoutOptions)
                     .filter(text -> !PipelineStage.GLOB.matcher(text).find()
                             && !Files.exists(DataFiles.onDisk(Path.of(text)))
                             && !Files.exists(Path.of(AnnotationFolder.withoutPart(text)))

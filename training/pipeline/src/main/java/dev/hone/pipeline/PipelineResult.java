@@ -2,10 +2,13 @@ package dev.hone.pipeline;
 
 import module java.base;
 import dev.hone.config.io.AtomicFiles;
+import dev.hone.model.AdapterFolder;
+import dev.hone.pipeline.io.Results;
 import dev.hone.train.checkpoint.RunFiles;
 import dev.hone.train.checkpoint.RunFolder;
 import dev.hone.train.report.RunVerdict;
 import dev.hone.train.report.Verdict;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The stage whose model becomes the model of a pipeline: of the stages under {@code result}, the first one that
@@ -62,6 +65,13 @@ public record PipelineResult(PipelineStage stage, Map<String, Verdict> rejected)
     void save(Path out) {
         new RunFolder(out).put(MODEL, place -> RunFiles.names(stage.model()).stream().map(stage.model()::resolve)
                 .filter(Files::isRegularFile).forEach(file -> link(file, place.resolve(file.getFileName()))));
+        Path model = out.resolve(MODEL);
+        if (!AdapterFolder.isAdapter(model)) { return; }
+        AdapterFolder.base(model).flatMap(name -> AdapterFolder.movedBase(model, name)).ifPresent(base -> { // for PEFT
+            Path config = model.resolve(AdapterFolder.CONFIG);
+            Results.replace(config,
+                    Results.read(config, ObjectNode.class).orElseThrow().put("base_model_name_or_path", base.toString()));
+        });
     }
 
     private static void link(Path file, Path target) {

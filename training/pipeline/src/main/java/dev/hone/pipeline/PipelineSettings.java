@@ -10,8 +10,10 @@ import dev.hone.config.SettingGroup;
 public record PipelineSettings(
         @Setting(required = true, doc = "YAML file with out, common settings, and stages.")
         Path file,
-        @Setting(value = "false", doc = "Continue the interrupted stage from its last checkpoint.")
+        @Setting(value = "false", doc = "Continue the interrupted stage from its last checkpoint, and discard no training.")
         boolean resume,
+        @Setting(value = "false", doc = "Like resume, but train the stages again whose settings or inputs have changed.")
+        boolean overwrite,
         @Setting(doc = "Run this stage and all later ones again, even if they are finished. Earlier stages"
                 + " do not run.")
         Optional<String> from,
@@ -24,6 +26,14 @@ public record PipelineSettings(
         new Checks().require(from.isEmpty() || only.isEmpty(), "only", only, "no value together with from",
                 "Use only one of them.").done();
     }
+
+    /** All stages of a file. */
+    public static PipelineSettings of(Path file, boolean resume, boolean overwrite) {
+        return new PipelineSettings(file, resume, overwrite, Optional.empty(), Optional.empty(), List.of());
+    }
+
+    /** Whether no finished training may be replaced. */
+    boolean keepsWork() { return resume && !overwrite; }
 
     enum Part {
         STAYS, RUNS_IF_NEEDED, RUNS_ANEW

@@ -6,20 +6,27 @@ import dev.hone.config.Config;
 import dev.hone.config.ConfigException;
 import dev.hone.config.ConfigWriter;
 import dev.hone.config.Problem;
+import dev.hone.config.Setting;
+import dev.hone.config.YamlFile.Section;
 import dev.hone.config.io.AtomicFiles;
 import dev.hone.config.io.Notice;
 import dev.hone.hub.HubException;
+import dev.hone.model.AdapterFolder;
 import dev.hone.model.HubConfig;
 import dev.hone.model.HubFolder;
 import dev.hone.model.hub.Models;
 import dev.hone.objective.registry.Objectives;
+import dev.hone.pipeline.ChosenSettings;
+import dev.hone.pipeline.CommandHeading;
 import dev.hone.pipeline.Overrides;
 import dev.hone.pipeline.Pipeline;
+import dev.hone.pipeline.PipelineFile;
 import dev.hone.pipeline.PipelinePlan;
 import dev.hone.pipeline.PipelineResult;
 import dev.hone.pipeline.PipelineRun;
 import dev.hone.pipeline.PipelineSettings;
 import dev.hone.pipeline.PipelineStage;
+import dev.hone.pipeline.PipelineState;
 import dev.hone.pipeline.io.Results;
 import dev.hone.pipeline.rlhf.RlhfSettings.Method;
 import dev.hone.pipeline.stage.EvaluationStage;
@@ -30,34 +37,45 @@ import dev.hone.text.DataException;
 import dev.hone.text.TokenRules;
 import dev.hone.train.checkpoint.CheckpointLock;
 import dev.hone.train.checkpoint.FileDigest;
+import dev.hone.train.checkpoint.ReadFiles;
 import dev.hone.train.checkpoint.RunFiles;
 import dev.hone.train.choice.PipelineEstimate;
 import dev.hone.train.choice.TrainingChoice;
 import dev.hone.train.report.RunListener;
 import dev.hone.train.report.TimeAccount;
+import dev.hone.train.run.InputDigests;
 import dev.hone.train.task.DataCheck;
 
 /** Writes a pipeline of SFT, a reward model, its test and reinforcement learning, and runs it. */
 public final class Rlhf {
     private static final String FILE = "pipeline.yaml";
     private static final String DATA = "data";
+    /** The rows are here until they replace those in {@link #DATA}. */
+    private static final String NEW_DATA = "data.tmp";
+    private static final List<String> DATA_SETS = List.of("preferences", "demonstrations", "prompts");
+    private static final List<String> MODEL_FILES = List.of("model", "reward_base", "chat_template");
 
     private final Config named;
     private final RlhfSettings settings;
     private final Overrides overrides;
+    private final List<Stage> kinds;
     private final Consumer<String> notes;
     /** The methods whose stages accept the user's flags. */
     private final List<Method> methods;
     private Method method;
     private Optional<String> obstacle = Optional.empty();
 
+    public Rlhf(Config named, Overrides overrides, Consumer<String> notes) { this(named, overrides, programKinds(), notes); }
+
     /**
      * @param named has the {@link RlhfSettings}, in which hub names are not yet replaced
+     * @param kinds the commands that the file can have
      * @param notes receives the messages about the data and the chosen settings
      * @throws ConfigException with the mistakes in the overrides
      */
-    public Rlhf(Config named, Overrides overrides, Consumer<String> notes) {
+    public Rlhf(Config named, Overrides overrides, List<Stage> kinds, Consumer<String> notes) {
         this.named = named;
+        this.kinds = kinds;
         this.settings = named.get(RlhfSettings.class);
         this.overrides = overrides;
         this.notes = notes;
@@ -85,101 +103,179 @@ public final class Rlhf {
                 .toList();
     }
 
-    private String heading(Method with) {
-        return "# hone " + Results.commandLine(words(with)).replaceAll("[\\p{Cc}\\p{Zl}\\p{Zp}]", " ") + "\n";
-    }
-
-    private boolean continues() { return Files.exists(file()) && !settings.overwrite(); }
-
-    private boolean beganWith(Method with) {
-        return continues() && new String(AtomicFiles.read(file()), StandardCharsets.UTF_8).startsWith(heading(with));
-    }
-
-    /** A pipeline keeps the method with which it began. */
-    private RlhfData writeRows(RlhfSettings local, Path folder, Consumer<String> receiver) {
-        return RlhfData.write(local, methods.stream().filter(this::beganWith).findFirst().map(List::of).orElse(methods),
-                folder, receiver);
-    }
-
     /**
-     * Writes the rows of the stages and the pipeline file. The files of an earlier start with the same arguments and
-     * rows stay, so the user's changes to the pipeline apply.
+     * Writes the rows of the stages and the pipeline file. If the folder has a pipeline for the same task, its rows and
+     * settings stay, with the user's edits. Its file gets the flags that may change on resume.
      */
     public Rlhf write() { return TimeAccount.planning(this::writeFiles); }
 
     private Rlhf writeFiles() {
+        refuseOwnModels();
         RlhfSettings local = DataCheck.resolve(named, Models.names(notes)).get(RlhfSettings.class);
         HubConfig.requireFolder(local.model());
         local.rewardBase().ifPresent(HubConfig::requireFolder);
-        Path written = settings.out().resolve(DATA + ".tmp");
         try (CheckpointLock _ = CheckpointLock.ofRuns(settings.out(), notes)) {
             try {
-                HubFolder.remove(written);
-                write(local, writeRows(local, written, notes), written);
-            } catch (DataException | ConfigException refused) {
-                if (!keepsEarlierRows(written)) { throw refused; }
+                if (!Files.exists(file()) || settings.overwrite()) {
+                    create(local);
+                } else if (!continues(local)) { throw otherTask(local); }
             } finally {
-                HubFolder.remove(written);
+                HubFolder.remove(newRows());
             }
         }
         notes.accept("the pipeline is in " + file() + "; after editing it, run it with hone pipeline " + file());
         return this;
     }
 
-    private void write(RlhfSettings local, RlhfData data, Path written) {
-        method = data.method();
-        obstacle = data.obstacle();
-        obstacle.ifPresent(reason -> Notice.warning("data", "only SFT will run: " + reason).sendTo(notes));
-        Path kept = settings.out().resolve(DATA);
-        List<String> files = data.rows().names().stream().map(StageRows::file).toList();
-        if (continues()) {
-            boolean same = beganWith(method)
-                    && files.stream().allMatch(name -> isSame(written.resolve(name), kept.resolve(name)));
-            new Checks().require(same, "out", settings.out() + " with a pipeline for other arguments or rows",
-                    "a new folder",
-                    "Run that one with hone pipeline " + file() + " --resume, or replace it with --overwrite true.")
-                    .done();
-            return;
+    private void refuseOwnModels() {
+        Set<String> written = new TreeSet<>(List.of("model", NEW_DATA));
+        Map<String, String> models = new TreeMap<>();
+        for (Method each : Method.values()) {
+            RlhfStages.kinds(settings, each).forEach((stage, kind) -> {
+                written.add(stage);
+                Section given = overrides.values(stage, kind.reader(), List.of());
+                given.keys().forEach(key -> given.text(key).filter(Rlhf::isModel).ifPresent(model -> models.put(key, model)));
+            });
         }
-        new Checks().require(Files.exists(file()) || !Files.exists(settings.out().resolve("model")), "out",
-                settings.out() + " with the model of another run", "a new folder", "Choose another --out.").done();
+        List<Problem> problems = Stream.concat(models.entrySet().stream(), named.inputs(Setting.Names.MODEL::equals).entrySet()
+                .stream().map(input -> Map.entry(input.getKey(), input.getValue().getFirst())))
+                .flatMap(model -> ReadFiles.modelInside(model.getKey(), model.getValue(), settings.out(), written).stream()).toList();
+        if (!problems.isEmpty()) { throw new ConfigException(problems); }
+    }
+
+    private static boolean isModel(String folder) {
+        return Stream.of("config.json", AdapterFolder.CONFIG).anyMatch(name -> new File(folder, name).isFile());
+    }
+
+    private Path newRows() { return settings.out().resolve(NEW_DATA); }
+
+    private RlhfData writeRows(RlhfSettings local, List<Method> possible, Consumer<String> receiver) {
+        HubFolder.remove(newRows());
+        return RlhfData.write(local, possible, newRows(), receiver);
+    }
+
+    /** @param text of the file after its first line */
+    private record Draft(String text, ChosenSettings chosen) {}
+
+    /** @param rows the folder in {@code out} from which the stages read */
+    private Draft draft(RlhfSettings local, RlhfData data, String rows, Consumer<String> receiver) {
         PipelineEstimate estimate = new PipelineEstimate();
         RlhfStages stages = new RlhfStages(settings, local, data,
-                new StageDraft.Common(settings, overrides, data.rows(), kept, notes, estimate));
+                new StageDraft.Common(settings, overrides, data.rows(), PipelineFile.FOLDER + "/" + rows, receiver, estimate));
         List<StageDraft> drafts = stages.all();
-        estimate.total().ifPresent(total -> total.sendTo(notes));
-        String text = heading(method)
-                + ConfigWriter.yaml(Results.row("out", settings.out().toString(), PipelineResult.KEY,
-                        stages.results(), "stages", drafts.stream().map(StageDraft::section).toList()));
+        estimate.total().ifPresent(total -> total.sendTo(receiver));
+        return new Draft(ConfigWriter.yaml(Results.row("out", PipelineFile.FOLDER, PipelineResult.KEY, stages.results(),
+                PipelineFile.STAGES, drafts.stream().map(StageDraft::section).toList())), StageDraft.chosen(drafts));
+    }
+
+    private void create(RlhfSettings local) {
+        new Checks().require(Files.exists(file()) || !Files.exists(settings.out().resolve("model")), "out",
+                settings.out() + " with the model of another run", "a new folder", "Choose another --out.").done();
+        Map<String, String> digests = InputDigests.of(List.of(local));
+        RlhfData data = writeRows(local, methods, notes);
+        method = data.method();
+        noteObstacle(data.obstacle());
+        Draft draft = draft(local, data, DATA, notes);
+        RlhfInputs.remove(settings.out()); // after a crash, it must not describe other rows
+        Path kept = settings.out().resolve(DATA);
         RunFiles.createFolder(kept);
-        for (String name : files) {
+        for (String name : files(data)) {
             Path target = kept.resolve(name);
-            AtomicFiles.writing(target, () -> AtomicFiles.install(written.resolve(name), target));
+            AtomicFiles.writing(target, () -> AtomicFiles.install(newRows().resolve(name), target));
         }
-        StageDraft.chosen(drafts).write(settings.out());
-        AtomicFiles.replace(file(), text.getBytes(StandardCharsets.UTF_8));
+        draft.chosen().write(settings.out());
+        writeFile(file(), draft.text());
+        new RlhfInputs(TokenRules.current(), digests, obstacle).write(settings.out());
     }
 
-    /** Whether the folder has this pipeline with the rows of earlier rules for files and judgements. They stay. */
-    private boolean keepsEarlierRows(Path written) {
-        if (!continues()) { return false; }
-        boolean kept = Stream.of(TokenRules.FOURTH, TokenRules.THIRD, TokenRules.SECOND)
-                .anyMatch(rules -> hasRowsOf(rules, written));
-        if (kept) {
-            notes.accept("the pipeline keeps the rows with which it began; --overwrite true reads the judgements anew");
-        }
-        return kept;
+    private static List<String> files(RlhfData data) { return data.rows().names().stream().map(StageRows::file).toList(); }
+
+    private void noteObstacle(Optional<String> found) {
+        obstacle = found;
+        obstacle.ifPresent(reason -> Notice.warning("data", "only SFT will run: " + reason).sendTo(notes));
     }
 
-    private boolean hasRowsOf(TokenRules rules, Path written) {
+    private void writeFile(Path file, String text) {
+        AtomicFiles.replace(file, (CommandHeading.of(words(method)).line() + "\n" + text).getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** The flags that differ from those of the folder's pipeline, apart from the paths of the folder and the data. */
+    private Set<String> changedFlags(CommandHeading began, Method with) {
+        Set<String> flags = began.differences(CommandHeading.of(words(with)));
+        flags.removeIf(flag -> flag.equals("out")
+                || DATA_SETS.contains(flag) && began.value(flag).isPresent() && named.inputs().containsKey(flag));
+        return flags;
+    }
+
+    /** Whether the folder's pipeline can continue with these arguments. If so, its files get the changed ones. */
+    private boolean continues(RlhfSettings local) {
+        CommandHeading began = CommandHeading.read(file());
+        method = methods.stream().filter(each -> !changedFlags(began, each).contains("method")).findFirst().orElse(method);
+        Set<String> flags = changedFlags(began, method);
+        Map<String, String> digests = InputDigests.of(List.of(local));
+        Optional<RlhfInputs> stored = RlhfInputs.read(settings.out());
+        Map<String, String> moved = new HashMap<>();
+        for (String key : MODEL_FILES) {
+            List<String> path = named.inputs().get(key);
+            // Without stored digests, the stages that have begun compare the files.
+            if (path != null && began.value(key).isPresent() && stored.map(inputs -> inputs.hasSame(List.of(key), digests))
+                    .orElseGet(() -> Files.exists(settings.out().resolve(PipelineState.FILE))) && flags.remove(key)) {
+                moved.put(began.value(key).orElseThrow(), PipelineFile.nameIn(settings.out(), path.getFirst()));
+            }
+        }
+        if (!Collections.disjoint(flags, Config.declarations(settings).keySet())) { return false; }
+        Optional<RlhfInputs> inputs = stored.filter(each -> each.hasSame(DATA_SETS, digests))
+                .or(() -> versions(stored).flatMap(rules -> derive(rules, local, digests).stream()).findFirst());
+        if (inputs.isEmpty()) { return false; }
+        if (!flags.isEmpty() || !moved.isEmpty()) {
+            Optional<String> text = new FileUpdate(RlhfStages.kinds(settings, method), overrides, flags, moved).text(file());
+            if (text.isEmpty() || losses(text.get()).isPresent()) { return false; }
+            writeFile(file(), text.get());
+        }
+        if (!inputs.equals(stored)) { inputs.get().write(settings.out()); }
+        notes.accept("the pipeline keeps the rows with which it began; --overwrite true reads the judgements anew");
+        noteObstacle(inputs.get().obstacle());
+        return true;
+    }
+
+    /** The rules that may have derived the folder's rows. The first pipelines had the second version. */
+    private static Stream<TokenRules> versions(Optional<RlhfInputs> stored) {
+        return stored.map(inputs -> Stream.of(inputs.rules()))
+                .orElseGet(() -> EnumSet.range(TokenRules.SECOND, TokenRules.LATEST).stream().sorted(Comparator.reverseOrder()));
+    }
+
+    /** Empty if the inputs give other rows than those in the folder. */
+    private Optional<RlhfInputs> derive(TokenRules rules, RlhfSettings local, Map<String, String> digests) {
         try {
-            HubFolder.remove(written);
-            var names = Models.names(notes);
-            RlhfSettings local = (rules.interpretsLabels() ? names : names.withFirstDataRules()).resolve(settings);
-            write(local, rules.during(() -> writeRows(local, written, _ -> {})), written);
-            return true;
+            RlhfSettings found = rules.interpretsLabels() ? local : Models.names(notes).withFirstDataRules().resolve(settings);
+            RlhfData data = rules.during(() -> writeRows(found, List.of(method), _ -> {}));
+            Path kept = settings.out().resolve(DATA);
+            return Optional.of(new RlhfInputs(rules, digests, data.obstacle()))
+                    .filter(_ -> files(data).stream().allMatch(name -> isSame(newRows().resolve(name), kept.resolve(name))));
         } catch (DataException | ConfigException | HubException different) {
-            return false;
+            return Optional.empty();
+        }
+    }
+
+    /** Plans the pipeline that {@code overwrite} would write, to name the stages that it would cost. */
+    private ConfigException otherTask(RlhfSettings local) {
+        Set<String> flags = changedFlags(CommandHeading.read(file()), method);
+        String cost = losses(draft(local, writeRows(local, methods, _ -> {}), NEW_DATA, _ -> {}).text())
+                .map(losses -> "the training of " + losses).orElse("no training");
+        return new ConfigException(new Problem("out", "a pipeline for other arguments or rows",
+                flags.isEmpty() ? "the same rows" : "the same rows and the earlier " + String.join(", ", flags),
+                settings.out().toString(), "Continue it with hone pipeline " + file() + " --resume, or choose another --out."
+                        + " --overwrite true replaces it, and discards " + cost + "."));
+    }
+
+    /** The trainings that a file with this text would discard. */
+    private Optional<String> losses(String text) {
+        Path trial = settings.out().resolve(FILE + ".new");
+        try {
+            writeFile(trial, text);
+            return Pipeline.losses(PipelineSettings.of(trial, true, false), new PipelinePlan(trial, kinds));
+        } finally {
+            RunFiles.remove(trial);
         }
     }
 
@@ -187,18 +283,20 @@ public final class Rlhf {
         return Files.isRegularFile(other) && FileDigest.of(file).sha256().equals(FileDigest.of(other).sha256());
     }
 
-    /** Runs the pipeline for a program. The listeners receive the notices and the metrics of all stages. */
-    public PipelineRun run(List<RunListener> listeners, BooleanSupplier stop) {
+    /** The commands that the pipeline of a program can have. */
+    private static List<Stage> programKinds() {
         List<Stage> kinds = new ArrayList<>(List.of(new Gate(), new EvaluationStage()));
         Objectives.commands().forEach(method -> kinds.add(new TrainingStage(method)));
         ServiceLoader.load(Stage.class).forEach(kinds::add); // for stages that the user adds to the file
-        return run(kinds, new Logged(notes, listeners), stop);
+        return kinds;
     }
 
+    /** Runs the pipeline for a program. The listeners receive the notices and the metrics of all stages. */
+    public PipelineRun run(List<RunListener> listeners, BooleanSupplier stop) { return run(new Logged(notes, listeners), stop); }
+
     /** Runs the pipeline that {@link #write} has written, and saves its result. */
-    public PipelineRun run(List<Stage> kinds, Pipeline.Listener listener, BooleanSupplier stop) {
-        PipelineSettings selection = new PipelineSettings(file(), settings.resume() || settings.overwrite(),
-                Optional.empty(), Optional.empty(), List.of());
+    public PipelineRun run(Pipeline.Listener listener, BooleanSupplier stop) {
+        PipelineSettings selection = PipelineSettings.of(file(), settings.resume(), settings.overwrite());
         return new Pipeline(selection, new PipelinePlan(file(), kinds), words(method), notes).run(listener, stop,
                 run -> {
                     obstacle.ifPresent(reason -> run.endEarly("reinforcement learning has not started: " + reason));

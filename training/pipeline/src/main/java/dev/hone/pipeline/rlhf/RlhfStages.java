@@ -18,7 +18,7 @@ import dev.hone.train.task.TaskReader;
  * @param local has their folders
  */
 record RlhfStages(RlhfSettings named, RlhfSettings local, RlhfData data, StageDraft.Common common) {
-    private static final String DEMONSTRATIONS = "demonstrations";
+    static final String DEMONSTRATIONS = "demonstrations";
     private static final String SFT = "sft";
     private static final String REWARD = "reward";
     private static final String COST = "cost";

@@ -7,6 +7,7 @@ import dev.hone.config.Problem;
 import dev.hone.config.YamlFile.Section;
 import dev.hone.pipeline.ChosenSettings;
 import dev.hone.pipeline.Overrides;
+import dev.hone.pipeline.PipelineFile;
 import dev.hone.pipeline.PipelinePlan;
 import dev.hone.pipeline.PipelineStage;
 import dev.hone.pipeline.io.Results;
@@ -20,7 +21,7 @@ import dev.hone.train.verdict.ReplacedModel;
 
 /** Builds one stage of a pipeline file. The user's values come before those set here, and those before chosen ones. */
 final class StageDraft {
-    private static final String ORIGIN = "hone rlhf";
+    static final String ORIGIN = "hone rlhf";
     private static final String TEMPLATE = "chat_template";
     private static final String BASELINE = "verdict_baseline";
 
@@ -31,10 +32,11 @@ final class StageDraft {
     /** By key, existing files that replace the files that the stage will read. */
     private final Map<String, Object> standIns = new HashMap<>();
     private final Map<String, Object> chosen = new LinkedHashMap<>();
+    private Set<String> inputKeys = Set.of();
     private Section given;
 
-    /** @param kept the folder in which the stages will find the rows */
-    record Common(RlhfSettings settings, Overrides overrides, StageRows rows, Path kept, Consumer<String> notes,
+    /** @param kept the name in the file for the folder in which the stages will find the rows */
+    record Common(RlhfSettings settings, Overrides overrides, StageRows rows, String kept, Consumer<String> notes,
             PipelineEstimate estimate) {}
 
     /** A model as the file names it, and an existing one with the same shape and tokenizer. */
@@ -68,7 +70,14 @@ final class StageDraft {
 
     String name() { return name; }
 
-    Map<String, Object> section() { return section; }
+    /** The values for the file. Paths inside the pipeline's folder are relative to it. */
+    Map<String, Object> section() {
+        Map<String, Object> values = new LinkedHashMap<>(section);
+        UnaryOperator<Object> relative = name -> PipelineFile.nameIn(common.settings().out(), name.toString());
+        inputKeys.forEach(key -> values.computeIfPresent(key,
+                (_, value) -> value instanceof List<?> list ? list.stream().map(relative).toList() : relative.apply(value)));
+        return values;
+    }
 
     StageDraft model(Model model) { return input("model", model.name(), model.standIn()); }
 
@@ -168,7 +177,9 @@ final class StageDraft {
     /** Checks and adds the user's values. Keys of other tools stay text. */
     private StageDraft complete(ConfigReader reader) {
         if (!common.settings().groupBy().isEmpty() && isChecked()) { set("group_by", RowGroups.COLUMN); }
-        Map<String, Object> values = read(reader).toMap();
+        Config config = read(reader);
+        inputKeys = config.inputs().keySet();
+        Map<String, Object> values = config.toMap();
         given.without(PipelineStage.DEVICES).keys()
                 .forEach(key -> set(key, values.getOrDefault(key, String.join(",", given.texts(key)))));
         return this;
@@ -184,7 +195,7 @@ final class StageDraft {
     private StageDraft rows(String key, String rows) {
         if (common.rows().count(rows) == 0) { return this; }
         String file = StageRows.file(rows);
-        return input(key, List.of(common.kept().resolve(file).toString()),
+        return input(key, List.of(common.kept() + "/" + file),
                 List.of(common.rows().folder().resolve(file)));
     }
 

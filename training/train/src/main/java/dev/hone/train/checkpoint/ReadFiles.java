@@ -3,6 +3,7 @@ package dev.hone.train.checkpoint;
 import module java.base;
 import dev.hone.config.ConfigException;
 import dev.hone.config.Described;
+import dev.hone.config.Internal;
 import dev.hone.config.Problem;
 import dev.hone.config.io.TryParse;
 import dev.hone.model.AdapterFolder;
@@ -46,6 +47,19 @@ public final class ReadFiles {
             }
         });
         return problems;
+    }
+
+    /**
+     * The mistake if a model, or the base of an adapter, is inside a folder that a pipeline writes.
+     *
+     * @param written the names of these folders in {@code out}
+     */
+    @Internal
+    public static Optional<Problem> modelInside(String key, String model, Path out, Collection<String> written) {
+        List<Path> folders = written.stream().map(out::resolve).filter(Files::exists).map(ReadFiles::real).toList();
+        return read("model", model).flatMap(file -> folders.stream().filter(file::startsWith)).findFirst()
+                .map(folder -> new Problem(key, model, "a model outside the folders that the pipeline writes",
+                        folder.toString(), "Choose another --out: the run would overwrite its own input."));
     }
 
     /** Returns the existing files that the command would replace. */

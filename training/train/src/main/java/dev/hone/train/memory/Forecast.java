@@ -2,6 +2,7 @@ package dev.hone.train.memory;
 
 import module java.base;
 import dev.hone.config.Checks;
+import dev.hone.config.Internal;
 import dev.hone.model.AdapterFolder;
 import dev.hone.model.HubConfig;
 import dev.hone.model.backbone.TokenHead;
@@ -17,8 +18,9 @@ import dev.hone.train.optim.OptimizerKind;
 import dev.hone.train.plan.OnlinePlan;
 import dev.hone.train.plan.PlannedModel.Use;
 import dev.hone.train.plan.RunPlan;
-import dev.hone.train.settings.ForecastSettings;
 import dev.hone.train.settings.ForecastSettings.Sharding;
+import dev.hone.train.settings.ForecastSettings;
+import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.ModelRole;
 import dev.hone.train.settings.TrainMode;
 
@@ -172,6 +174,21 @@ public final class Forecast {
         if (!run.learning().optimOffload()) { return 0; }
         return local().filter(ModelMemory::trains).mapToDouble(ModelMemory::trained).sum() * part.owned()
                 * stateBytes(OptimizerKind.of(run.learning().optim()), Short.BYTES);
+    }
+
+    /** The sizes of a checkpoint and of the saved models. */
+    @Internal
+    public DiskNeed disk() {
+        JobSettings settings = plan.settings();
+        double checkpoint = 0;
+        double saved = 0;
+        for (ModelMemory model : models.stream().filter(ModelMemory::trains).toList()) {
+            double all = model.isBranch() ? model.trained() : model.count().parameters();
+            double weights = whole ? all : model.trained();
+            checkpoint += weights * bytes + model.trained() * state();
+            saved += weights + (!whole && settings.adapter().mergeAdapter() ? all : 0);
+        }
+        return new DiskNeed(settings, (long) checkpoint, (long) saved * settings.run().saveDtype().dtype().bytes());
     }
 
     /** The moment with the highest memory use within a step. */

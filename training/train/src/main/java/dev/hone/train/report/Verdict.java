@@ -21,6 +21,7 @@ import tools.jackson.databind.node.ObjectNode;
 public record Verdict(Outcome verdict, String reason, List<Check> checks, Advice next, List<Answer> answers,
         Optional<String> checkpoint, List<String> inherited) {
     static final String OF_BASELINE = "verdict-baseline.json";
+    private static final String RESUME = ". Repeat the command with --resume true";
 
     public Verdict {
         Stream.of(verdict, reason, next).forEach(Objects::requireNonNull);
@@ -85,6 +86,12 @@ public record Verdict(Outcome verdict, String reason, List<Check> checks, Advice
     }
 
     public static Verdict unchecked(String reason) { return of(Outcome.UNCHECKED, reason, List.of(), Advice.NONE); }
+
+    /** The verdict of a check that was interrupted, or that lacked time, memory or a service. A resumed run completes it. */
+    public static Verdict unfinished(String cause) { return unchecked(cause + RESUME); }
+
+    /** The reason marks such a verdict, because older files have no other sign of it. */
+    public boolean isUnfinished() { return verdict == Outcome.UNCHECKED && reason.contains(RESUME); }
 
     public Verdict with(List<Answer> shown, Optional<String> healthy) {
         return new Verdict(verdict, reason, checks, next, shown, healthy, inherited);

@@ -99,7 +99,8 @@ final class JobRun implements Run, AutoCloseable {
         if (identity.isPresent()) { throw new IllegalStateException("Run.plan was called twice, expected once"); }
         MemoryPlan memory = memory(size);
         RunIdentity runIdentity = RunIdentity.of(settings, RunIdentity.content(settings, size.content(), weights),
-                settings.totalSteps(size.stepsPerEpoch()), memory.microbatchTokens());
+                settings.totalSteps(size.stepsPerEpoch()), memory.microbatchTokens())
+                .withInputs(InputDigests.of(settings.own()));
         runIdentity = resumption.continued(runIdentity, size, listener.notices());
         settings.learning().requireAveraging(runIdentity.totalSteps());
         resumption.requireSame(runIdentity, settings.learning()::schedule, listener.notices());

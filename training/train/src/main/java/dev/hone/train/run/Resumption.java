@@ -2,6 +2,7 @@ package dev.hone.train.run;
 
 import module java.base;
 import dev.hone.config.io.Notice;
+import dev.hone.model.StoredManifest;
 import dev.hone.train.checkpoint.Checkpoint;
 import dev.hone.train.checkpoint.CheckpointException;
 import dev.hone.train.checkpoint.CheckpointState;
@@ -124,21 +125,13 @@ final class Resumption implements AutoCloseable {
     }
 
     private List<String> differences(RunIdentity now, RunIdentity former, LongFunction<Schedule> schedule) {
-        List<String> differences = now.differences(former);
+        List<String> differences = now.differences(former.withPathsOf(now, Files.exists(settings.out().resolveSibling(StoredManifest.PIPELINE))));
         if (!differences.isEmpty()
-                || sameRates(schedule.apply(now.totalSteps()), schedule.apply(former.totalSteps()))) {
+                || ResumeRules.sameRates(schedule.apply(now.totalSteps()), schedule.apply(former.totalSteps()), step)) {
             return differences;
         }
         return List.of("max_steps or num_train_epochs: found " + now.totalSteps() + " steps in total, expected "
                 + former.totalSteps() + ", on which the learning rate schedule so far was based");
-    }
-
-    /**
-     * Returns whether both schedules have the same factors for all completed steps. If so, the total number of steps
-     * can change.
-     */
-    private boolean sameRates(Schedule now, Schedule former) {
-        return LongStream.range(0, step()).allMatch(step -> now.factor(step) == former.factor(step));
     }
 
     /** Loads the checkpoint and closes it. */

@@ -85,7 +85,7 @@ record RunFinish(PreparedRun run, TrainedRun trained, RunHost host) {
             throw new CheckpointException("The model was not saved: " + e.getMessage() + " " + (lost.isEmpty()
                     ? "Nothing is lost: remove the cause, then run the same command with --resume to save the model"
                             + " from the last checkpoint."
-                    : lost), e);
+                    : lost + "Then run the same command with --resume."), e);
         }
         if (!lost.isEmpty()) {
             throw new CheckpointException(

@@ -36,11 +36,12 @@ import org.jspecify.annotations.Nullable;
  * @param date date and time with offset for chat templates; empty for runs of older versions
  * @param sharesPrefixes whether rows share their beginnings, which changes dropout masks; empty for older versions
  * @param position in the data from which the steps have their current size; empty if that never changed
+ * @param inputs digests of the files in {@code settings}, such as a reward model; empty for older versions
  */
 @JsonInclude(JsonInclude.Include.NON_ABSENT)
 record RunIdentity(Map<String, Object> settings, Map<String, Object> data, Map<String, Object> content,
         Map<String, Object> arithmetic, long totalSteps, long microbatchTokens, Optional<String> date,
-        Optional<Boolean> sharesPrefixes, Optional<DataPosition> position) {
+        Optional<Boolean> sharesPrefixes, Optional<DataPosition> position, Optional<Map<String, String>> inputs) {
     static final String FILE = Checkpoint.RUN;
     private static final String ROWS_PER_STEP = "per_device_train_batch_size x gradient_accumulation_steps";
     private static final String ORDER = "shuffle_dataset";
@@ -65,7 +66,7 @@ record RunIdentity(Map<String, Object> settings, Map<String, Object> data, Map<S
         Map<String, Object> data = new LinkedHashMap<>(ConfigWriter.toMap(run.data()));
         data.remove(ORDER);
         return new RunIdentity(settings, data, content, RunArithmetic.identity(run.model()), totalSteps,
-                microbatchTokens, Optional.empty(), Optional.of(true), Optional.empty());
+                microbatchTokens, Optional.empty(), Optional.of(true), Optional.empty(), Optional.empty());
     }
 
     /** The values that may change on resume, or the others. */
@@ -121,7 +122,7 @@ record RunIdentity(Map<String, Object> settings, Map<String, Object> data, Map<S
             Optional.ofNullable(settings.get(key)).ifPresent(value -> merged.put(key, value));
         }
         return new RunIdentity(merged, same.data, content, arithmetic, totalSteps, microbatchTokens, date,
-                sharesPrefixes, position);
+                sharesPrefixes, position, inputs);
     }
 
     /**
@@ -138,19 +139,41 @@ record RunIdentity(Map<String, Object> settings, Map<String, Object> data, Map<S
     }
 
     RunIdentity with(long tokens) {
-        return new RunIdentity(settings, data, content, arithmetic, totalSteps, tokens, date, sharesPrefixes, position);
+        return new RunIdentity(settings, data, content, arithmetic, totalSteps, tokens, date, sharesPrefixes, position, inputs);
+    }
+
+    RunIdentity withInputs(Map<String, String> digests) {
+        return new RunIdentity(settings, data, content, arithmetic, totalSteps, microbatchTokens, date, sharesPrefixes,
+                position, Optional.of(digests));
+    }
+
+    /**
+     * Replaces the paths of the inputs that have only moved.
+     *
+     * @param inPipeline whether a pipeline has compared the inputs. Then an identity without digests needs only their names.
+     */
+    RunIdentity withPathsOf(RunIdentity now, boolean inPipeline) {
+        Map<String, Object> moved = new LinkedHashMap<>(settings);
+        now.inputs.orElse(Map.of()).forEach((key, digest) -> {
+            Object path = now.settings.getOrDefault(key, "");
+            boolean same = inputs.map(digests -> digest.equals(digests.get(key)))
+                    .orElseGet(() -> inPipeline && InputDigests.haveSameNames(path.toString(), String.valueOf(settings.get(key))));
+            if (same) { moved.replace(key, path); }
+        });
+        return new RunIdentity(moved, data, content, arithmetic, totalSteps, microbatchTokens, date, sharesPrefixes,
+                position, inputs);
     }
 
     RunIdentity at(RunRules rules) {
         return new RunIdentity(settings, rules.addedTo(data), content, arithmetic, totalSteps, microbatchTokens,
-                Optional.of(rules.began().toString()), sharesPrefixes, position);
+                Optional.of(rules.began().toString()), sharesPrefixes, position, inputs);
     }
 
     /** This identity for a run that continues another one, with a number of steps in total. */
     RunIdentity continuing(RunIdentity former, DataPosition start, long total) {
         return new RunIdentity(settings, data, content, arithmetic, total, microbatchTokens, date,
                 former.sharesPrefixes,
-                Optional.of(start).filter(place -> !place.equals(DataPosition.START)));
+                Optional.of(start).filter(place -> !place.equals(DataPosition.START)), inputs);
     }
 
     DataPosition start() { return position.orElse(DataPosition.START); }

@@ -19,6 +19,7 @@ import dev.hone.train.checkpoint.FileDigest;
 import dev.hone.train.checkpoint.RunFiles;
 import dev.hone.train.checkpoint.RunFolder;
 import dev.hone.train.loop.ModelOpening;
+import dev.hone.train.memory.DiskNeed;
 import dev.hone.train.plan.OnlinePlan;
 import dev.hone.train.plan.RunPlan;
 import dev.hone.train.report.RunManifest;
@@ -124,24 +125,16 @@ final class RunStart {
      * @param steps number of remaining steps
      */
     static void requireRoom(JobSettings settings, RunFolder folder, long checkpoint, long model, long steps) {
-        RunSettings run = settings.run();
-        boolean evaluates = !settings.data().evalData().isEmpty() || settings.data().evalSplit() > 0;
-        long kept = run.saveTotalLimit() + (evaluates ? 1 : 0);
-        long saves = evaluates ? steps : Math.min(steps, 1 + steps / run.savesEvery(steps, 1));
-        long there = new CheckpointFolder(folder.root(), warning -> {}).steps().size();
-        long most = Math.max(0, Math.min(there + saves, kept + 1) - there); // the oldest is deleted after a save
-        long last = Math.max(0, Math.min(there + saves, kept) - there);
-        long needed = Math.max(most * checkpoint, last * checkpoint + model);
+        DiskNeed need = new DiskNeed(settings, checkpoint, model);
+        long existing = new CheckpointFolder(folder.root(), warning -> {}).steps().size();
+        long needed = need.peak(steps, existing);
         long free = RunFiles.free(folder.root());
         if (free < needed) {
-            throw CheckpointException.of(megabytes(free) + " free", megabytes(needed) + " for " + most
-                    + " checkpoints of " + megabytes(checkpoint) + " and a model of " + megabytes(model),
-                    "the disk of " + folder.root(), "Free some space, give another --out, or keep fewer checkpoints"
-                            + " (--save_total_limit 1, --save_steps 0).");
+            throw CheckpointException.of(DiskNeed.megabytes(free) + " free", DiskNeed.megabytes(needed) + " for "
+                    + need.mostCheckpoints(steps, existing) + " checkpoints of " + DiskNeed.megabytes(checkpoint)
+                    + " and a model of " + DiskNeed.megabytes(model), "the disk of " + folder.root(), DiskNeed.REMEDY);
         }
     }
-
-    private static String megabytes(long bytes) { return String.format(Locale.ROOT, "%,.1f MB", bytes / 1e6); }
 
     /** Returns warnings about the adapter to continue from, and about programs that cannot open the result. */
     static List<String> warnings(JobSettings settings, Model policy) {

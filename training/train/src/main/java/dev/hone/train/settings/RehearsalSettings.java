@@ -17,7 +17,7 @@ public record RehearsalSettings(
         @Setting(names = Setting.Names.DATASET, needs = "rehearsal_rows", doc = "Files with the prompts to rehearse."
                 + " Without them, Hone uses its own questions and everyday requests, in English and Chinese.")
         List<String> rehearsalPrompts,
-        @Setting(needs = "rehearsal_rows", doc = "The file rehearsed-answers.json of an earlier run. Its answers replace"
+        @Setting(needs = "rehearsal_rows", files = true, doc = "The file rehearsed-answers.json of an earlier run. Its answers replace"
                 + " those of the initial model. A pipeline gives later stages the file of its first one.")
         Optional<Path> rehearsalAnswers) {
     public RehearsalSettings { rehearsalPrompts = List.copyOf(rehearsalPrompts); }

@@ -28,7 +28,7 @@ public record TeacherSettings(
                 + " lmbda 0 and seq_kd false. With teacher_url: tokens to request per position in addition to the"
                 + " actual one, for all completions.")
         int teacherTopK,
-        @Setting(doc = "Folder that caches the values of teacher_top_k for runs with the same teacher and rows."
+        @Setting(freeOnResume = true, doc = "Folder that caches the values of teacher_top_k for runs with the same teacher and rows."
                 + " Default: reference/ in --out.")
         Optional<Path> teacherCache,
         @Setting(value = "0.5", min = 0, max = 1, doc = "Share of the steps on the student's completions (on-policy);"

@@ -22,6 +22,7 @@ import dev.hone.tensor.Device;
 import dev.hone.tensor.Machine;
 import dev.hone.train.checkpoint.RunFolder;
 import dev.hone.train.data.RowGroups;
+import dev.hone.train.data.UnavailableException;
 import dev.hone.train.loop.ModelOpening;
 import dev.hone.train.loop.Recipe;
 import dev.hone.train.loop.Subject;
@@ -44,7 +45,7 @@ import dev.hone.train.verdict.ReplacedModel.Kind;
  * run: it becomes the reason of the verdict {@code unchecked}.
  */
 public final class RunCheck {
-    /** The clock ends a measurement only if it is this many times slower than planned. */
+    /** The clock ends a measurement only if it is this many times slower than planned, and never in a resumed run. */
     private static final int PATIENCE = 20;
     /** Fixed costs do not shrink with a smaller plan. */
     private static final int LEAST_SECONDS = 15;
@@ -61,6 +62,8 @@ public final class RunCheck {
     /** The general questions that choose {@code update_share}, with the initial model's results. */
     private Optional<Asked> tuning = Optional.empty();
     private String reason = "the verdict is switched off";
+    /** Why a measurement is missing that a resumed run can make. */
+    private Optional<String> unfinished = Optional.empty();
     private WorseAnswers worse = WorseAnswers.NONE;
     private HeldOutQuestions heldOut = HeldOutQuestions.NONE;
     private Optional<ReplacedModel> replaced = Optional.empty();
@@ -174,14 +177,16 @@ public final class RunCheck {
     }
 
     private void guard() {
-        if (stop.getAsBoolean()) {
-            throw new NoVerdictException("the check was interrupted. Repeat the command with --resume true");
-        }
+        if (stop.getAsBoolean()) { giveUp("the check was interrupted"); }
         // With update_share auto the measurements choose the saved weights, which must not depend on the machine's load.
-        if (!settings.run().updateShare().equals("auto") && (System.nanoTime() - begun) / 1e9 > allowedSeconds) {
-            throw new NoVerdictException(
-                    "the check took too much time. Repeat the command with --resume true when the machine is idle");
-        }
+        boolean timed = !settings.run().resume() && !settings.run().updateShare().equals("auto");
+        if (timed && (System.nanoTime() - begun) / 1e9 > allowedSeconds) { giveUp("the check took too much time"); }
+    }
+
+    /** Keeps the cause, because a single check can catch the exception. */
+    private void giveUp(String cause) {
+        unfinished = Optional.of(cause);
+        throw new NoVerdictException(cause);
     }
 
     private <T> Optional<T> attempt(Supplier<T> work) {
@@ -196,6 +201,10 @@ public final class RunCheck {
                 case OutOfMemoryError _ -> "there is no memory for the check: " + message;
                 default -> "the check failed: " + message;
             };
+            if (failure instanceof OutOfMemoryError || failure instanceof UncheckedIOException
+                    || failure instanceof UnavailableException) {
+                unfinished = Optional.of(reason.replaceFirst("\\.$", "") + ". Remove this cause, or set verdict to false");
+            }
             return Optional.empty();
         }
     }
@@ -273,6 +282,10 @@ public final class RunCheck {
         Verdict verdict = start.flatMap(each -> attempt(() -> compare(each, history, chosen)))
                 .orElseGet(() -> Verdict.of(RunVerdict.Outcome.UNCHECKED, reason,
                         known.stream().map(CheckResult::written).toList(), Advice.NONE));
+        if (unfinished.isPresent()) {
+            Verdict.removeOfBaseline(settings.run().out());
+            return Verdict.unfinished(unfinished.get());
+        }
         boolean collapsed = verdict.findings().contains(CheckName.COLLAPSE.key())
                 || known.stream().anyMatch(check -> check.name() == CheckName.COLLAPSE);
         if (collapsed && settings.find(RolloutSettings.class).isPresent()) {

@@ -56,7 +56,7 @@ record TrainedPrompts(Predicate<Sample> has, boolean guessed) {
     private static Stream<Path> runs(Path model) {
         if (!TrainingRecord.isIn(model)) { return Stream.empty(); }
         Path parent = RunFiles.folderOf(model);
-        return Files.exists(parent.resolve("pipeline.json"))
+        return Files.exists(parent.resolve(StoredManifest.PIPELINE))
                 ? RunFiles.names(parent).stream().map(parent::resolve)
                 : Stream.of(parent);
     }

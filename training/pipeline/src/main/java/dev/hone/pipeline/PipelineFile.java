@@ -1,0 +1,59 @@
+package dev.hone.pipeline;
+
+import module java.base;
+import dev.hone.config.YamlFile.Staged;
+import dev.hone.config.YamlFile;
+import dev.hone.config.io.TryParse;
+
+/**
+ * Reads a pipeline's file. A path that begins with {@value #FOLDER} is relative to the file. So is a path inside
+ * {@code out}, if the file was moved or copied together with that folder.
+ */
+public final class PipelineFile {
+    public static final String FOLDER = "$folder";
+    public static final String STAGES = "stages";
+
+    private final Path folder;
+    private final Staged written;
+    private final Optional<String> formerPlace;
+
+    public PipelineFile(Path file) {
+        this.folder = Objects.requireNonNullElse(file.getParent(), Path.of("."));
+        this.written = YamlFile.staged(file, STAGES);
+        // Older versions did not store out in the state, but hone rlhf wrote it into the first line.
+        Optional<String> ofRlhf = CommandHeading.read(file).value("out")
+                .filter(_ -> Stream.of(PipelineState.FILE, ChosenSettings.FILE).map(folder::resolve).anyMatch(Files::exists));
+        this.formerPlace = written.shared().text("out").filter(out -> !out.matches("(\\./?)?") && !out.startsWith(FOLDER))
+                .filter(out -> ofRlhf.equals(Optional.of(out)) || out.equals(PipelineState.read(folder).out()))
+                .map(out -> Path.of(out).toString());
+    }
+
+    /** The value of {@code out} as the file has it. */
+    String out() { return written.shared().text("out").orElse(""); }
+
+    /** The sections, in which all paths inside the file's folder begin with {@value #FOLDER}. */
+    public Staged relative() {
+        return formerPlace.map(place -> {
+            Staged moved = replace(written, Pattern.quote(place) + "(?=[/\\\\])", FOLDER);
+            return new Staged(moved.shared().with("out", FOLDER), moved.sections());
+        }).orElse(written);
+    }
+
+    Staged resolved() { return replace(relative(), Pattern.quote(FOLDER) + "(?![^/\\\\])", folder.toString()); }
+
+    /** A path is a whole value, or an option as in {@code model(path=DIR)}. */
+    private static Staged replace(Staged staged, String beginning, String replacement) {
+        Pattern pattern = Pattern.compile("(?<![^=])" + beginning);
+        UnaryOperator<String> change = text -> pattern.matcher(text).replaceAll(Matcher.quoteReplacement(replacement));
+        return new Staged(staged.shared().mapTexts(change),
+                staged.sections().stream().map(section -> section.mapTexts(change)).toList());
+    }
+
+    /** The name for a path in a file of this folder. Names outside the folder, or on the hub, stay as they are. */
+    public static String nameIn(Path folder, String name) {
+        Path root = folder.toAbsolutePath().normalize();
+        return TryParse.path(name).filter(Files::exists).map(path -> path.toAbsolutePath().normalize())
+                .filter(path -> path.startsWith(root))
+                .map(path -> FOLDER + "/" + root.relativize(path).toString().replace(File.separatorChar, '/')).orElse(name);
+    }
+}
