@@ -163,6 +163,7 @@ final class StageDraft {
         TrainingChoice choice = TrainingChoice.of(((TrainingStage) kind).method(), role, this::read,
                 TrainingChoice.Site.local(ranks, common.notes()));
         common.notes().accept("stage " + name + ": " + String.join(" ", choice.flags()));
+        choice.notices().forEach(each -> each.sendTo(common.notes()));
         common.estimate().add(name, role, choice.estimate()).forEach(each -> each.sendTo(common.notes()));
         complete(choice.methodReader());
         devices.ifPresent(count -> set(PipelineStage.DEVICES, count));
