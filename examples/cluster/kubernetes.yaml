@@ -16,7 +16,7 @@ spec:
             - name: pytorch
               image: registry.example.org/hone:latest
               workingDir: /work
-              command: [/opt/hone/hone, sft, --model, models/base, --data, train.jsonl, --out, runs/chat, --resume]
+              command: [/opt/hone/hone, rlhf, --model, models/base, --preferences, pairs.jsonl, --out, runs/rlhf, --resume]
               resources:
                 limits: {cpu: "8", memory: 32Gi}
               volumeMounts:

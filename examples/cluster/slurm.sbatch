@@ -8,4 +8,4 @@
 #SBATCH --requeue
 # srun starts a rank for each task and tells it by its own variables which one it is. Three minutes before the time is up
 # all end after their step with a checkpoint; the job that is queued again goes on from there.
-srun --kill-on-bad-exit=1 ./hone sft --model models/base --data train.jsonl --out runs/chat --resume
+srun --kill-on-bad-exit=1 ./hone rlhf --model models/base --preferences pairs.jsonl --out runs/rlhf --resume

@@ -5,4 +5,4 @@
 set -eu
 exec torchrun --nnodes "$NODES" --node-rank "$NODE" --nproc-per-node "${DEVICES:-1}" \
     --master-addr "$HEAD" --master-port "${PORT:-29500}" --max-restarts 3 --no-python \
-    ./hone sft --model models/base --data train.jsonl --out runs/chat --resume
+    ./hone rlhf --model models/base --preferences pairs.jsonl --out runs/rlhf --resume

@@ -40,6 +40,6 @@ metadata:
 spec:
   runtimeRef: {kind: TrainingRuntime, name: hone}
   trainer:
-    command: [/opt/hone/hone, sft, --model, models/base, --data, train.jsonl, --out, runs/chat, --resume]
+    command: [/opt/hone/hone, rlhf, --model, models/base, --preferences, pairs.jsonl, --out, runs/rlhf, --resume]
     resourcesPerNode:
       limits: {cpu: "8", memory: 32Gi}

@@ -18,7 +18,7 @@ public final class LaunchCommand extends Command {
     @SettingGroup("Launch")
     record Settings(
             @Setting(required = true, min = 1, doc = "Number of ranks to start: one per device, or parts of the"
-                    + " processor.")
+                    + " processor; all = one for each GPU.")
             int devices,
             @Setting(value = "0", min = 0, doc = "Number of restarts from the last checkpoint after a rank has"
                     + " failed.")
@@ -30,7 +30,10 @@ public final class LaunchCommand extends Command {
     @Override public List<String> arguments(List<String> words) {
         int end = 0;
         while (end < words.size() && words.get(end).startsWith("--")) { end += words.get(end).contains("=") ? 1 : 2; }
-        return words.subList(0, Math.min(end, words.size()));
+        return IntStream.range(0, Math.min(end, words.size())).mapToObj(i -> {
+            boolean all = words.get(i).equals("--devices=all") || words.get(i).equals("all") && words.get(i - 1).equals("--devices");
+            return all ? words.get(i).replace("all", Integer.toString(RankProcesses.allDevices())) : words.get(i);
+        }).toList();
     }
 
     @Override public int run(Call call, Terminal terminal) {
@@ -41,17 +44,9 @@ public final class LaunchCommand extends Command {
                 settings.devices(), terminal);
         Config config = config(method, call.commands());
         try (Interrupts interrupts = Interrupts.listen(signal -> {})) {
-            for (int restart = 0;; restart++) {
-                try (RankProcesses ranks = RankProcesses.start(settings.devices(),
-                        restart == 0 ? method : resumed(method), config)) {
-                    RankProcesses.End end = ranks.await(interrupts::requested);
-                    if (!end.died() || interrupts.requested()) { return interrupts.exitCode().orElse(end.code()); }
-                    terminal.note(end.reason());
-                    if (end.mistake() || restart == settings.maxRestarts()) { return end.code(); }
-                    terminal.note("hone: restarting all ranks from the last checkpoint, " + (restart + 1) + " of "
-                            + settings.maxRestarts());
-                }
-            }
+            int code = RankProcesses.run(settings.devices(), settings.maxRestarts(), method, config, interrupts::requested,
+                    terminal::note).code();
+            return interrupts.exitCode().orElse(code);
         }
     }
 
@@ -70,23 +65,10 @@ public final class LaunchCommand extends Command {
                 .orElseThrow(() -> new ConfigException(new Problem("launch",
                         method.isEmpty() ? "no method" : method.getFirst(),
                         "a command that trains, after launch's flags",
-                        "", "For example: hone launch --devices 2 sft --model …")));
+                        "", "For example: hone launch --devices 2 sft --model …. hone rlhf and hone pipeline take --devices themselves.")));
         List<String> words = method.subList(1, method.size());
         Config config = command.reader().parse(words, command.bare(words));
         command.stage().orElseThrow().require(config);
         return config;
-    }
-
-    /** The same arguments with --resume. */
-    static List<String> resumed(List<String> method) {
-        List<String> words = new ArrayList<>();
-        for (int i = 0; i < method.size(); i++) {
-            String flag = method.get(i).replace('-', '_');
-            if (!flag.matches("__(resume|resume_from_checkpoint|overwrite|overwrite_output_dir)(=.*)?")) {
-                words.add(method.get(i));
-            } else if (i + 1 < method.size() && method.get(i + 1).matches("true|false")) { i++; }
-        }
-        words.addAll(List.of("--overwrite=false", "--resume=true"));
-        return words;
     }
 }

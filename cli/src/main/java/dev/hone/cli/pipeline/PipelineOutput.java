@@ -2,6 +2,7 @@ package dev.hone.cli.pipeline;
 
 import module java.base;
 import dev.hone.cli.Heartbeat;
+import dev.hone.cli.RankProcess;
 import dev.hone.cli.Terminal;
 import dev.hone.pipeline.Pipeline;
 import dev.hone.pipeline.PipelinePlan;
@@ -9,7 +10,9 @@ import dev.hone.pipeline.PipelineRun;
 import dev.hone.pipeline.PipelineSettings;
 import dev.hone.pipeline.PipelineStage;
 import dev.hone.pipeline.PipelineState;
+import dev.hone.pipeline.rank.Cluster;
 import dev.hone.pipeline.stage.Stage;
+import dev.hone.tensor.collective.Collective;
 import dev.hone.train.report.Interrupts;
 
 /** Prints the progress of a pipeline, the table of its stages, and its verdict. */
@@ -24,8 +27,34 @@ public record PipelineOutput(Terminal terminal) implements Pipeline.Listener {
 
     /** Runs a pipeline until its end or Ctrl-C, and returns the exit code. */
     public int run(PipelineSettings settings, PipelinePlan plan, List<String> words) {
-        Pipeline pipeline = new Pipeline(settings, plan, words, terminal::note);
-        return run(stop -> pipeline.run(this, stop, PipelineRun::save));
+        return inFirstProcess(plan.out(), words, cluster -> {
+            Pipeline pipeline = new Pipeline(settings, plan, words, terminal::note).on(cluster);
+            return run(stop -> pipeline.run(this, stop, PipelineRun::save));
+        });
+    }
+
+    /** If a scheduler has started this command several times, only the first process runs it. The others follow. */
+    int inFirstProcess(Path out, List<String> words, ToIntFunction<Optional<Cluster>> command) {
+        RankProcess process = RankProcess.here();
+        try (Collective group = process.join(1)) {
+            Optional<Cluster> cluster = process.rank().map(rank -> new Cluster(rank, group)).filter(each -> each.agreesOn(words));
+            if (cluster.isPresent()) { return group.isFirst() ? lead(cluster.get(), out, command) : follow(cluster.get()); }
+        }
+        return command.applyAsInt(Optional.empty());
+    }
+
+    private static int lead(Cluster cluster, Path out, ToIntFunction<Optional<Cluster>> command) {
+        cluster.requireShared(out);
+        int code = command.applyAsInt(Optional.of(cluster));
+        cluster.exit(code);
+        return code;
+    }
+
+    private int follow(Cluster cluster) {
+        try (Interrupts interrupts = Interrupts.listen(_ -> {})) {
+            int code = cluster.follow(interrupts::requested, terminal::note);
+            return interrupts.exitCode().orElse(code);
+        }
     }
 
     int run(Function<BooleanSupplier, PipelineRun> pipeline) {

@@ -22,9 +22,12 @@ public final class RlhfCommand extends Command {
     @Override public int run(Call call, Terminal terminal) {
         List<String> words = call.words().subList(1, call.words().size());
         Rlhf rlhf = new Rlhf(reader().parse(arguments(words), bare(words)), StageFlags.parse(words, reader()),
-                call.commands().stages(), terminal::note).write();
-        if (call.get(RlhfSettings.class).writeOnly()) { return 0; }
+                call.commands().stages(), terminal::note);
+        RlhfSettings settings = call.get(RlhfSettings.class);
         PipelineOutput output = new PipelineOutput(terminal);
-        return output.run(stop -> rlhf.run(output, stop));
+        return output.inFirstProcess(settings.out(), words, cluster -> {
+            rlhf.on(cluster).write();
+            return settings.writeOnly() ? 0 : output.run(stop -> rlhf.run(output, stop));
+        });
     }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.within;
 import module java.base;
 import dev.hone.cli.main.Cli;
 import dev.hone.cli.main.HoneProcess;
+import dev.hone.pipeline.rank.RankProcesses;
 import dev.hone.tensor.WithReferenceKernels;
 import dev.hone.train.report.RunHistory;
 import org.junit.jupiter.api.BeforeEach;
@@ -112,7 +113,7 @@ class LaunchCommandTest {
 
     @Test
     void whatStartsAgainGoesOn() {
-        assertThat(LaunchCommand.resumed(List.of("sft", "--overwrite", "--out", "a", "--resume-from-checkpoint=true",
+        assertThat(RankProcesses.resumed(List.of("sft", "--overwrite", "--out", "a", "--resume-from-checkpoint=true",
                 "--resume", "false", "--packing", "true"))).containsExactly("sft", "--out", "a", "--packing", "true",
                         "--overwrite=false", "--resume=true");
     }

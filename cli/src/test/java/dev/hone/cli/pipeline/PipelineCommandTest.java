@@ -6,12 +6,14 @@ import module java.base;
 import dev.hone.cli.Runs;
 import dev.hone.cli.main.Cli;
 import dev.hone.cli.main.Main;
+import dev.hone.model.StoredManifest;
 import dev.hone.pipeline.LegacyDigest;
 import dev.hone.pipeline.PipelinePlan;
 import dev.hone.pipeline.PipelineStage;
 import dev.hone.pipeline.PipelineState;
 import dev.hone.train.report.RunVerdict;
 import dev.hone.train.report.WorseAnswers;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -205,11 +207,25 @@ class PipelineCommandTest {
 
     @Test
     @Tag("slow")
-    void aStageRunsOnSeveralDevices() throws IOException {
-        Cli cli = run(file(stage("sft", "rows.jsonl", "max_steps: 1", "devices: 2", "device: cpu")));
+    void aStageRunsOnSeveralDevicesAndRestartsItsRanks() throws IOException {
+        List<ProcessHandle> earlier = ProcessHandle.current().children().toList();
+        CompletableFuture<Void> kill = CompletableFuture.runAsync(() -> Awaitility.await().until(() -> Files.exists(folder.resolve("out/sft-rank-1.log")) && ProcessHandle.current()
+                .children().filter(child -> !earlier.contains(child) && child.info().command().orElse("").endsWith("java")).findAny().map(ProcessHandle::destroyForcibly).orElse(false)));
+        Cli cli = run(file(stage("sft", "rows.jsonl", "max_steps: 1", "devices: 2", "device: cpu", "max_restarts: 1")));
+        kill.join();
         ended(cli);
+        assertThat(cli.err()).contains("restarting all ranks from the last checkpoint, 1 of 1");
         assertThat(cli.out()).containsPattern("sft +ran .* loss ");
         assertThat(folder.resolve("out/sft/metrics.jsonl")).content().contains("ranks/slowest");
+    }
+
+    @Test
+    void aStageAlsoSavesByTime() throws IOException {
+        Path file = file(stage("sft", "rows.jsonl", "max_steps: 2", "save_time: 0.000001s"), stage("dpo", "pairs.jsonl", "max_steps: 2"));
+        ended(run(file, "--devices", "all"));
+        assertThat(folder.resolve("out/sft/checkpoint-1")).exists();
+        assertThat(folder.resolve("out/dpo/checkpoint-1")).doesNotExist();
+        assertThat(StoredManifest.read(folder.resolve("out/dpo")).text("save_time")).isEqualTo("15m");
     }
 
     @Test

@@ -100,7 +100,7 @@ public final class Overrides {
     }
 
     private static boolean knows(ConfigReader reader, String key) {
-        return reader.knows(key) || key.equals(PipelineStage.DEVICES);
+        return reader.knows(key) || StageRanks.KEYS.contains(key);
     }
 
     private Section set(Section section, String key, String flag, ConfigReader reader) {

@@ -12,6 +12,7 @@ import dev.hone.pipeline.PipelineSettings.Part;
 import dev.hone.pipeline.PipelineState.Entry;
 import dev.hone.pipeline.StageDecision.Action;
 import dev.hone.pipeline.StageResult.State;
+import dev.hone.pipeline.rank.Cluster;
 import dev.hone.pipeline.score.CostQuality;
 import dev.hone.pipeline.stage.Gate;
 import dev.hone.pipeline.stage.Stage;
@@ -26,9 +27,12 @@ import dev.hone.train.report.RunListener;
 import dev.hone.train.report.TimeAccount;
 import dev.hone.train.run.TrainingJob;
 import dev.hone.train.settings.RehearsalSettings;
+import dev.hone.train.settings.RunSettings;
 
 /** Runs the stages of a pipeline in order and skips finished ones. */
 public final class Pipeline {
+    private static final String SAVE_TIME = "15m";
+
     private final PipelineSettings settings;
     private final PipelinePlan plan;
     private final PipelineState state;
@@ -37,6 +41,7 @@ public final class Pipeline {
     /** The time for fetching and checking the inputs of all stages. */
     private final double checkedSeconds;
     private final List<StageDecision> decisions;
+    private Optional<Cluster> cluster = Optional.empty();
 
     /** Follows the stages. */
     public interface Listener {
@@ -71,6 +76,12 @@ public final class Pipeline {
         requireStages();
         requireData();
         this.checkedSeconds = (System.nanoTime() - begun) / 1e9;
+    }
+
+    /** Runs every training on all ranks of a cluster. */
+    public Pipeline on(Optional<Cluster> processes) {
+        cluster = processes;
+        return this;
     }
 
     private Part part(PipelineStage stage) { return settings.part(stage.name(), plan.names()); }
@@ -188,18 +199,25 @@ public final class Pipeline {
             PipelineVerdict.firstModel(stage, plan).ifPresent(model -> added.put(PipelineVerdict.BASELINE, model));
         }
         firstAnswers(stage).ifPresent(file -> added.put("rehearsal_answers", file.toString()));
+        if (savesByTime(stage)) { added.put("save_time", SAVE_TIME); }
         plan.thresholdGate(stage)
                 .ifPresent(gate -> added.put(PipelineStage.THRESHOLD, costLimit(gate).orElseThrow()));
         Config config = ChosenSettings.marked(stage).with(added);
         TrainingJob.RunContext context = new TrainingJob.RunContext(words, progress, stop, Collective.ALONE,
                 config.origins(), listener.ofStages(), List.of());
-        Stage.Outcome outcome = plan.devices(stage) > 1
-                ? listener.onRanks(() -> StageLaunch.perform(stage, added, plan.devices(stage), context))
+        Stage.Outcome outcome = plan.devices(stage) > 1 || cluster.isPresent() && stage.kind() instanceof TrainingStage
+                ? listener.onRanks(() -> StageLaunch.perform(stage, added, plan.ranks(stage), cluster, context))
                 : perform(stage, config, context);
         seconds += (System.nanoTime() - begun) / 1e9;
         if (stage.lacksCheck()) { outcome = new Stage.Outcome(false, outcome.numbers()); }
         state.end(stage, entry.after(seconds, outcome));
         return new StageResult(stage, outcome.finished() ? State.RAN : State.STOPPED, seconds, outcome.numbers());
+    }
+
+    /** A run with a KL limit returns to a checkpoint, so the clock must not choose its checkpoints. */
+    private static boolean savesByTime(PipelineStage stage) {
+        return stage.config().find(RunSettings.class).filter(run -> run.saveTime().isEmpty() && run.savesEvery(1, 1) < Long.MAX_VALUE).isPresent()
+                && stage.values(List.of("kl_limit")).allMatch(limit -> Double.parseDouble(limit) == 0);
     }
 
     /** A stage rehearses the answers of the first model, because the earlier stages can have spoiled them. */

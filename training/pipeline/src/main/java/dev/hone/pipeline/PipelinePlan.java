@@ -48,7 +48,7 @@ public final class PipelinePlan {
     private final Section common;
     private final List<String> results;
     private final Overrides overrides;
-    private final Map<String, Integer> devices = new HashMap<>();
+    private final Map<String, StageRanks> ranks = new HashMap<>();
     private final List<PipelineStage> stages = new ArrayList<>();
     private final Map<String, Made> made = new LinkedHashMap<>();
     private final List<Problem> problems = new ArrayList<>();
@@ -70,7 +70,7 @@ public final class PipelinePlan {
             problems.add(staged.shared().problem("out", "the folder of the pipeline",
                     "Write out: runs/NAME at the top."));
         }
-        Set<String> known = new HashSet<>(Set.of(PipelineStage.DEVICES));
+        Set<String> known = new HashSet<>(StageRanks.KEYS);
         staged.sections().forEach(section -> stage(section, known));
         common.keys().stream().filter(key -> !known.contains(key)).forEach(key -> problems.add(common.problem(key,
                 "a key of at least one stage",
@@ -136,7 +136,9 @@ public final class PipelinePlan {
     }
 
     /** The number of devices that train a stage together. */
-    public int devices(PipelineStage stage) { return devices.getOrDefault(stage.name(), 1); }
+    public int devices(PipelineStage stage) { return ranks(stage).devices(); }
+
+    StageRanks ranks(PipelineStage stage) { return ranks.getOrDefault(stage.name(), StageRanks.ONE); }
 
     /**
      * The settings of a stage for checks before its inputs exist. The model of each earlier stage is replaced by the
@@ -183,7 +185,7 @@ public final class PipelinePlan {
     /** The value that refers to the result of a stage. */
     public static String reference(String stage) { return STAGE + stage; }
 
-    Path out() { return out; }
+    public Path out() { return out; }
 
     /** The value of {@code out} in the file; empty if a flag replaces it. */
     String writtenOut() { return writtenOut; }
@@ -281,12 +283,9 @@ public final class PipelinePlan {
 
         /** Only training commands run on several devices. */
         private void devices() {
-            Section in = section.keys().contains(PipelineStage.DEVICES) ? section : shared;
-            String count = in.text(PipelineStage.DEVICES).orElse("1");
-            if (!count.matches("[1-9]\\d{0,3}")) {
-                stageProblems.add(in.problem(PipelineStage.DEVICES, "a whole number of at least 1", ""));
-            } else if (command instanceof TrainingStage) { devices.put(name, Integer.parseInt(count)); }
-            section = section.without(PipelineStage.DEVICES);
+            StageRanks given = StageRanks.of(List.of(section, shared), stageProblems::add);
+            if (command instanceof TrainingStage) { ranks.put(name, given); }
+            section = StageRanks.removeFrom(section);
         }
 
         private Optional<Config> bound() {

@@ -15,8 +15,6 @@ public record PipelineStage(String name, Stage kind, Section section, Section sh
     static final Pattern GLOB = Pattern.compile("[*?\\[{]");
     /** Keys that can refer to the rows of an earlier stage. */
     static final List<String> DATA = List.of("data", "eval_data", "gate_data");
-    /** Key for the number of devices of a stage. The pipeline reads it, not the command. */
-    public static final String DEVICES = "devices";
     /** Key for the limit of the cost, which can refer to the gate that measures it. */
     public static final String THRESHOLD = "threshold";
     /** Keys that only the pipeline sets. */

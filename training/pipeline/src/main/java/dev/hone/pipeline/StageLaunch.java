@@ -1,15 +1,18 @@
 package dev.hone.pipeline;
 
 import module java.base;
+import dev.hone.hub.Hub;
 import dev.hone.pipeline.io.Results;
+import dev.hone.pipeline.rank.Cluster;
 import dev.hone.pipeline.rank.RankProcesses;
 import dev.hone.pipeline.stage.Stage.Outcome;
 import dev.hone.pipeline.stage.Stage;
 import dev.hone.train.checkpoint.RunFolder;
 import dev.hone.train.report.RunHistory;
+import dev.hone.train.report.Verdict;
 import dev.hone.train.run.TrainingJob;
 
-/** Runs a stage on several devices, as {@code hone launch} does. */
+/** Runs a stage on several devices, as {@code hone launch} does, or on the ranks of a cluster. */
 final class StageLaunch {
     /** Exit codes above this one tell of a signal. */
     private static final int SIGNALLED = 128;
@@ -22,27 +25,27 @@ final class StageLaunch {
     }
 
     /** @param added the settings that the pipeline gives to the stage */
-    static Outcome perform(PipelineStage stage, Map<String, Object> added, int devices,
+    static Outcome perform(PipelineStage stage, Map<String, Object> added, StageRanks ranks, Optional<Cluster> cluster,
             TrainingJob.RunContext context) {
-        RankProcesses.requireTransport(devices);
         Map<String, Object> settings = new LinkedHashMap<>(stage.config().given());
         settings.putAll(added);
+        if (cluster.isPresent()) { // each host can have its own cache of models
+            settings.replaceAll((_, value) -> value instanceof String path ? Hub.named(path) : value);
+        }
         Path file = stage.folder().resolveSibling(stage.name() + ".launch.yaml");
         Results.replace(file, settings); // JSON is YAML
 
-        int code;
-        try (RankProcesses ranks = RankProcesses.start(devices, List.of(stage.kind().name(), file.toString()),
-                stage.config())) {
-            RankProcesses.End end = ranks.await(context.stop());
-            if (context.stop().getAsBoolean()) { return Outcome.UNFINISHED; }
-            if (end.died()) { Stage.notices(context).accept(end.reason()); }
-            code = end.code();
+        List<String> method = List.of(stage.kind().name(), file.toString());
+        RankProcesses.End end = cluster.map(hosts -> hosts.train(method, context.stop())).orElseGet(() -> RankProcesses
+                .run(ranks.devices(), ranks.maxRestarts(), method, stage.config(), context.stop(), Stage.notices(context)));
+        int code = end.code();
+        if (end.died() && !context.stop().getAsBoolean()) {
+            if (cluster.isPresent()) { Stage.notices(context).accept(end.reason()); }
+            if (code <= SIGNALLED && code != RankProcesses.LOST_PEER) {
+                throw new FailedException("the stage " + stage.name() + " has ended with exit code " + code + " (see above)");
+            }
         }
-        if (code != 0 && code <= SIGNALLED) {
-            throw new FailedException(
-                    "the stage " + stage.name() + " has ended with exit code " + code + " (see above)");
-        }
-        if (code != 0 || !Files.isDirectory(stage.model())) { return Outcome.UNFINISHED; }
+        if (end.died() || Verdict.read(stage.folder()).isEmpty()) { return Outcome.UNFINISHED; }
         RunHistory history = RunHistory.read(new RunFolder(stage.folder()).metrics());
         Map<String, Double> numbers = history.results(history.lastStep());
         // The saved weights may be those of an earlier evaluation, which only the ranks know.

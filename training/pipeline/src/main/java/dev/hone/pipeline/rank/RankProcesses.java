@@ -1,11 +1,14 @@
 package dev.hone.pipeline.rank;
 
 import module java.base;
-import module java.management;
 import dev.hone.config.Checks;
 import dev.hone.config.Config;
+import dev.hone.model.StoredManifest;
 import dev.hone.tensor.Gpu;
+import dev.hone.tensor.collective.Rank;
+import dev.hone.train.run.UnusedGpus;
 import dev.hone.train.settings.RunSettings;
+import module java.management;
 
 /**
  * The processes of a training's ranks. The first rank uses the terminal; the others log to files next to the run's
@@ -26,7 +29,9 @@ public final class RankProcesses implements AutoCloseable {
     private static final String GPUS = "CUDA_VISIBLE_DEVICES";
 
     private final List<Process> processes = new ArrayList<>();
-    private final List<Path> logs = new ArrayList<>();
+    private final List<Rank> ranks = new ArrayList<>();
+    /** The log of each process that does not use the terminal. */
+    private final List<Optional<Path>> logs = new ArrayList<>();
 
     private RankProcesses() {}
 
@@ -37,36 +42,85 @@ public final class RankProcesses implements AutoCloseable {
                 "Run the command without hone launch, or run Hone on Linux, for example in WSL 2.").done();
     }
 
-    /** @param method the arguments after {@code hone} that give this configuration */
-    public static RankProcesses start(int size, List<String> method, Config config) {
+    /** The number of ranks that use every GPU of this host; 1 without a GPU. */
+    public static int allDevices() { return Math.max(1, Gpu.count()); }
+
+    /**
+     * Trains on this host. If a rank dies, all start again from the last checkpoint.
+     *
+     * @param method the arguments after {@code hone} that give this configuration
+     */
+    public static End run(int size, int maxRestarts, List<String> method, Config config, BooleanSupplier stop, Consumer<String> notes) {
+        requireTransport(size);
+        UnusedGpus.note(config.toMap(), size, Gpu.count()).ifPresent(notes); // a rank sees only its own GPU
+        Supplier<Optional<Instant>> started = () -> StoredManifest.read(config.get(RunSettings.class).out()).started();
+        Optional<Instant> earlier = started.get();
+        for (int restart = 0;; restart++) {
+            // Until the run has written its manifest, the checkpoints belong to the run that it will overwrite.
+            try (RankProcesses ranks = start(size, started.get().equals(earlier) ? method : resumed(method), config)) {
+                End end = ranks.await(stop);
+                if (!end.died() || stop.getAsBoolean()) { return end; }
+                notes.accept(end.reason());
+                if (end.mistake() || restart == maxRestarts) { return end; }
+                notes.accept("hone: restarting all ranks from the last checkpoint, " + (restart + 1) + " of " + maxRestarts);
+            }
+        }
+    }
+
+    /** The same arguments with --resume. */
+    public static List<String> resumed(List<String> method) {
+        List<String> words = new ArrayList<>();
+        for (int i = 0; i < method.size(); i++) {
+            String flag = method.get(i).replace('-', '_');
+            if (!flag.matches("__(resume|resume_from_checkpoint|overwrite|overwrite_output_dir)(=.*)?")) {
+                words.add(method.get(i));
+            } else if (i + 1 < method.size() && method.get(i + 1).matches("true|false")) { i++; }
+        }
+        words.addAll(List.of("--overwrite=false", "--resume=true"));
+        return words;
+    }
+
+    private static RankProcesses start(int size, List<String> method, Config config) {
         Path out = config.get(RunSettings.class).out();
         List<String> gpus = gpus(size, config.toMap().values().stream().map(String::valueOf).toList(),
                 Optional.ofNullable(System.getenv(GPUS)), Gpu.count());
         RankProcesses ranks = new RankProcesses();
+        int port = freePort();
+        for (int rank = 0; rank < size; rank++) {
+            Path log = out.toAbsolutePath().resolveSibling(out.getFileName() + "-rank-" + rank + ".log");
+            ranks.add(Rank.local(rank, size, port), method, gpus.isEmpty() ? Map.of() : Map.of(GPUS, gpus.get(rank)),
+                    rank == 0 ? Optional.empty() : Optional.of(log));
+        }
+        return ranks;
+    }
+
+    /** Starts one rank of a training whose other ranks have their own launchers. */
+    static RankProcesses startOne(Rank rank, List<String> method) {
+        RankProcesses ranks = new RankProcesses();
+        ranks.add(rank, method, Map.of(), Optional.empty());
+        return ranks;
+    }
+
+    private void add(Rank rank, List<String> method, Map<String, String> variables, Optional<Path> log) {
+        ProcessBuilder builder = new ProcessBuilder(command(method));
+        Map.of("RANK", rank.rank(), "WORLD_SIZE", rank.size(), "LOCAL_RANK", rank.localRank(), "LOCAL_WORLD_SIZE", rank.localSize(),
+                "MASTER_ADDR", rank.masterAddress(), "MASTER_PORT", rank.masterPort(), "TORCHELASTIC_USE_AGENT_STORE", rank.hosted())
+                .forEach((name, value) -> builder.environment().put(name, value.toString()));
+        builder.environment().putAll(variables);
         try {
-            int port = freePort();
-            for (int rank = 0; rank < size; rank++) {
-                Path log = out.toAbsolutePath().resolveSibling(out.getFileName() + "-rank-" + rank + ".log");
-                ProcessBuilder builder = new ProcessBuilder(command(method));
-                builder.environment().putAll(Map.of("RANK", String.valueOf(rank), "WORLD_SIZE", String.valueOf(size),
-                        "LOCAL_RANK", String.valueOf(rank), "LOCAL_WORLD_SIZE", String.valueOf(size), "MASTER_ADDR",
-                        "127.0.0.1", "MASTER_PORT", String.valueOf(port)));
-                if (!gpus.isEmpty()) { builder.environment().put(GPUS, gpus.get(rank)); }
-                if (rank == 0) {
-                    builder.redirectOutput(ProcessBuilder.Redirect.INHERIT)
-                            .redirectError(ProcessBuilder.Redirect.INHERIT);
-                } else {
-                    Files.createDirectories(log.getParent());
-                    builder.redirectErrorStream(true).redirectOutput(log.toFile());
-                }
-                ranks.processes.add(builder.start());
-                ranks.logs.add(log);
+            if (log.isEmpty()) {
+                builder.redirectOutput(ProcessBuilder.Redirect.INHERIT).redirectError(ProcessBuilder.Redirect.INHERIT);
+            } else {
+                Files.createDirectories(log.get().getParent());
+                builder.redirectErrorStream(true).redirectOutput(log.get().toFile());
             }
-            return ranks;
+            processes.add(builder.start());
         } catch (IOException e) {
-            ranks.close();
+            close();
             throw new UncheckedIOException("the ranks cannot be started: " + e.getMessage(), e);
         }
+        ranks.add(rank);
+        logs.add(log);
     }
 
     /**
@@ -87,9 +141,11 @@ public final class RankProcesses implements AutoCloseable {
                 : IntStream.range(0, ranks).mapToObj(rank -> all.get(rank % all.size())).toList();
     }
 
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+    public static int freePort() {
+        try (ServerSocket socket = new ServerSocket(0, 1)) {
             return socket.getLocalPort();
+        } catch (IOException e) {
+            throw new UncheckedIOException("the ranks get no port: " + e.getMessage(), e);
         }
     }
 
@@ -148,11 +204,11 @@ public final class RankProcesses implements AutoCloseable {
         return found;
     }
 
-    private End ended(int rank) {
-        int code = processes.get(rank).exitValue();
-        return new End(code, "hone: rank " + rank + " of " + processes.size() + " "
+    private End ended(int index) {
+        int code = processes.get(index).exitValue();
+        return new End(code, "hone: rank " + ranks.get(index).rank() + " of " + ranks.get(index).size() + " "
                 + (code > SIGNALLED ? "was killed by signal " + (code - SIGNALLED) : "ended with exit code " + code)
-                + ", so all other ranks were stopped" + (rank == 0 ? "" : ": " + words(logs.get(rank))));
+                + ", so all other ranks were stopped" + logs.get(index).map(log -> ": " + words(log)).orElse(""));
     }
 
     /** If every rank ended because of a lost rank, the one that still runs has hung. */

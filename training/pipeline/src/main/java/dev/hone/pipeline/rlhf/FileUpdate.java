@@ -9,6 +9,7 @@ import dev.hone.pipeline.FormerStage;
 import dev.hone.pipeline.Overrides;
 import dev.hone.pipeline.PipelineFile;
 import dev.hone.pipeline.PipelineStage;
+import dev.hone.pipeline.StageRanks;
 import dev.hone.pipeline.io.Results;
 import dev.hone.pipeline.stage.Gate;
 import dev.hone.pipeline.stage.Stage;
@@ -58,9 +59,11 @@ record FileUpdate(Map<String, Stage> kinds, Overrides overrides, Set<String> fla
     private boolean update(String name, Stage kind, Map<String, Object> section) {
         Set<String> keys = changedKeys(name, kind, section);
         Section given = overrides.values(name, kind.reader(), List.of());
-        if (keys.remove(PipelineStage.DEVICES) && kind instanceof TrainingStage) {
-            section.remove(PipelineStage.DEVICES);
-            given.text(PipelineStage.DEVICES).ifPresent(count -> section.put(PipelineStage.DEVICES, count));
+        for (String key : StageRanks.KEYS) {
+            if (keys.remove(key) && kind instanceof TrainingStage) {
+                section.remove(key);
+                given.text(key).ifPresent(value -> section.put(key, value));
+            }
         }
         Map<String, Object> others = new LinkedHashMap<>(section);
         others.keySet().removeIf(key -> keys.contains(key) || !kind.reader().knows(key) || key.equals(PipelineStage.THRESHOLD));

@@ -28,6 +28,7 @@ import dev.hone.pipeline.PipelineSettings;
 import dev.hone.pipeline.PipelineStage;
 import dev.hone.pipeline.PipelineState;
 import dev.hone.pipeline.io.Results;
+import dev.hone.pipeline.rank.Cluster;
 import dev.hone.pipeline.rlhf.RlhfSettings.Method;
 import dev.hone.pipeline.stage.EvaluationStage;
 import dev.hone.pipeline.stage.Gate;
@@ -63,6 +64,7 @@ public final class Rlhf {
     /** The methods whose stages accept the user's flags. */
     private final List<Method> methods;
     private Method method;
+    private Optional<Cluster> cluster = Optional.empty();
     private Optional<String> obstacle = Optional.empty();
 
     public Rlhf(Config named, Overrides overrides, Consumer<String> notes) { this(named, overrides, programKinds(), notes); }
@@ -90,6 +92,12 @@ public final class Rlhf {
 
     private List<Problem> problems(Method of) {
         return StageDraft.problems(overrides.unread(), RlhfStages.kinds(settings, of));
+    }
+
+    /** Chooses the settings for the ranks of a cluster, and trains on them. */
+    public Rlhf on(Optional<Cluster> processes) {
+        cluster = processes;
+        return this;
     }
 
     private Path file() { return settings.out().resolve(FILE); }
@@ -161,7 +169,8 @@ public final class Rlhf {
     private Draft draft(RlhfSettings local, RlhfData data, String rows, Consumer<String> receiver) {
         PipelineEstimate estimate = new PipelineEstimate();
         RlhfStages stages = new RlhfStages(settings, local, data,
-                new StageDraft.Common(settings, overrides, data.rows(), PipelineFile.FOLDER + "/" + rows, receiver, estimate));
+                new StageDraft.Common(settings, overrides, data.rows(), PipelineFile.FOLDER + "/" + rows, receiver, estimate,
+                        cluster.map(each -> each.rank().size())));
         List<StageDraft> drafts = stages.all();
         estimate.total().ifPresent(total -> total.sendTo(receiver));
         return new Draft(ConfigWriter.yaml(Results.row("out", PipelineFile.FOLDER, PipelineResult.KEY, stages.results(),
@@ -297,7 +306,7 @@ public final class Rlhf {
     /** Runs the pipeline that {@link #write} has written, and saves its result. */
     public PipelineRun run(Pipeline.Listener listener, BooleanSupplier stop) {
         PipelineSettings selection = PipelineSettings.of(file(), settings.resume(), settings.overwrite());
-        return new Pipeline(selection, new PipelinePlan(file(), kinds), words(method), notes).run(listener, stop,
+        return new Pipeline(selection, new PipelinePlan(file(), kinds), words(method), notes).on(cluster).run(listener, stop,
                 run -> {
                     obstacle.ifPresent(reason -> run.endEarly("reinforcement learning has not started: " + reason));
                     return run.save();

@@ -10,6 +10,7 @@ import dev.hone.pipeline.Overrides;
 import dev.hone.pipeline.PipelineFile;
 import dev.hone.pipeline.PipelinePlan;
 import dev.hone.pipeline.PipelineStage;
+import dev.hone.pipeline.StageRanks;
 import dev.hone.pipeline.io.Results;
 import dev.hone.pipeline.stage.Stage;
 import dev.hone.pipeline.stage.TrainingStage;
@@ -37,7 +38,7 @@ final class StageDraft {
 
     /** @param kept the name in the file for the folder in which the stages will find the rows */
     record Common(RlhfSettings settings, Overrides overrides, StageRows rows, String kept, Consumer<String> notes,
-            PipelineEstimate estimate) {}
+            PipelineEstimate estimate, Optional<Integer> clusterSize) {}
 
     /** A model as the file names it, and an existing one with the same shape and tokenizer. */
     record Model(String name, Path standIn) {
@@ -158,15 +159,14 @@ final class StageDraft {
         if (common.settings().skipBadRows()) { set("skip_bad_rows", true); }
         // a former run has no influence
         standIns.putAll(Map.of("out", common.settings().out().resolve(name), "overwrite", true));
-        Optional<String> devices = given.text(PipelineStage.DEVICES);
-        int ranks = devices.filter(count -> count.matches("[1-9]\\d{0,3}")).map(Integer::parseInt).orElse(1);
+        int ranks = common.clusterSize().orElseGet(() -> StageRanks.of(List.of(given), _ -> {}).devices());
         TrainingChoice choice = TrainingChoice.of(((TrainingStage) kind).method(), role, this::read,
                 TrainingChoice.Site.local(ranks, common.notes()));
         common.notes().accept("stage " + name + ": " + String.join(" ", choice.flags()));
         choice.notices().forEach(each -> each.sendTo(common.notes()));
         common.estimate().add(name, role, choice.estimate()).forEach(each -> each.sendTo(common.notes()));
         complete(choice.methodReader());
-        devices.ifPresent(count -> set(PipelineStage.DEVICES, count));
+        StageRanks.KEYS.forEach(key -> given.text(key).ifPresent(value -> set(key, value)));
         chosen.putAll(choice.settings());
         section.putAll(chosen);
         return this;
@@ -181,7 +181,7 @@ final class StageDraft {
         Config config = read(reader);
         inputKeys = config.inputs().keySet();
         Map<String, Object> values = config.toMap();
-        given.without(PipelineStage.DEVICES).keys()
+        StageRanks.removeFrom(given).keys()
                 .forEach(key -> set(key, values.getOrDefault(key, String.join(",", given.texts(key)))));
         return this;
     }
@@ -190,7 +190,7 @@ final class StageDraft {
         Map<String, Object> values = new LinkedHashMap<>(section);
         values.keySet().removeAll(List.of("command", "name"));
         values.putAll(standIns);
-        return reader.preset(values, ORIGIN).bind(given.without(PipelineStage.DEVICES), Section.of(Map.of(), ORIGIN));
+        return reader.preset(values, ORIGIN).bind(StageRanks.removeFrom(given), Section.of(Map.of(), ORIGIN));
     }
 
     private StageDraft rows(String key, String rows) {

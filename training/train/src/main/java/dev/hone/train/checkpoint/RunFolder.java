@@ -44,6 +44,13 @@ public record RunFolder(Path root) {
 
     /** @throws CheckpointException on every rank if any rank does not see files that the first rank writes here */
     public void requireShared(Collective ranks) {
+        requireShared(ranks, "each rank writes a part of every checkpoint",
+                "Set --out to a folder that all hosts can access, or use --sharding none.");
+    }
+
+    /** @param reason why the ranks need the folder */
+    @Internal
+    public void requireShared(Collective ranks, String reason, String remedy) {
         try {
             Path probe = Files.createTempFile(root, ".probe", "");
             byte[] name = String.valueOf(probe.getFileName()).getBytes(StandardCharsets.UTF_8);
@@ -53,8 +60,7 @@ public record RunFolder(Path root) {
             if (blind > 0) {
                 throw CheckpointException.of(Math.round(blind) + " of " + ranks.size()
                         + " ranks that cannot see the folder",
-                        "a folder that all ranks share, because each rank writes a part of every checkpoint", root,
-                        "Set --out to a folder that all hosts can access, or use --sharding none.");
+                        "a folder that all ranks share, because " + reason, root, remedy);
             }
         } catch (IOException e) {
             throw RunFiles.unwritable(root, e);

@@ -49,6 +49,7 @@ public final class RunLoop {
     private double epoch;
     private long logsEvery = 1;
     private long savedAt = -1;
+    private long savedNanos = System.nanoTime();
     private long begun = System.nanoTime();
 
     /** @param stop returns whether to end the run after the current step */
@@ -199,7 +200,7 @@ public final class RunLoop {
     private Next next(long total, long started) {
         long step = trainer.stepsDone();
         long until = settings.stopsAt(total);
-        boolean late = step < until && isLate(started);
+        boolean late = step < until && hasPassed(settings.timeLimit(), started);
         if (late) {
             warn("max_time", "max_time has passed after step " + step + " of " + total
                     + ", so the run ends; --resume true continues it.");
@@ -220,7 +221,8 @@ public final class RunLoop {
             end = Optional.of(End.EARLY_STOPPED);
         } else if (step == until) { end = Optional.of(step < total ? End.INTERRUPTED : End.FINISHED); }
         boolean isBest = evaluated.isPresent() && evaluated.equals(best.value());
-        boolean due = step % settings.savesEvery(total, source.stepsPerEpoch()) == 0;
+        boolean due = step % settings.savesEvery(total, source.stepsPerEpoch()) == 0
+                || hasPassed(settings.saveInterval(), savedNanos);
         return new Next(evaluated, end.isPresent() || isBest || due, end);
     }
 
@@ -236,9 +238,8 @@ public final class RunLoop {
         }
     }
 
-    /** Whether {@code max_time} has passed on any rank. */
-    private boolean isLate(long started) {
-        Optional<Duration> limit = settings.timeLimit();
+    /** Whether a time has passed on any rank. */
+    private boolean hasPassed(Optional<Duration> limit, long started) {
         return limit.isPresent()
                 && trainer.ranks().sum(System.nanoTime() - started >= limit.get().toNanos() ? 1 : 0)[0] > 0;
     }
@@ -395,5 +396,6 @@ public final class RunLoop {
             watch.checkpointing().save(state, last);
         }
         savedAt = step;
+        savedNanos = System.nanoTime();
     }
 }

@@ -38,6 +38,8 @@ public record RunSettings(
         @Setting(value = "500", min = 0, needs = "save_strategy steps", doc = "Steps between checkpoints; below 1, a"
                 + " share of the run; 0 = same as save_strategy no.")
         double saveSteps,
+        @Setting(doc = "Also write a checkpoint if this time has passed since the last one, such as 15m.")
+        Optional<String> saveTime,
         @Setting(value = "2", min = 1, doc = "Checkpoints to keep, in addition to the best one.")
         int saveTotalLimit,
         @Setting(value = "fp32", doc = "Number type of the saved model.")
@@ -142,6 +144,8 @@ public record RunSettings(
                         "a time above 0 with a unit: s, m, h or d", "Write it as in 90s, 30m or 1h30m.")
                 .require(timeBudget.isEmpty() || duration(timeBudget.get()).isPositive(), "time_budget", timeBudget,
                         "a time above 0 with a unit: s, m, h or d", "Write it as in 90s, 30m or 1h30m.")
+                .require(saveTime.isEmpty() || duration(saveTime.get()).isPositive(), "save_time", saveTime,
+                        "a time above 0 with a unit: s, m, h or d", "Write it as in 90s, 30m or 1h30m.")
                 .require(List.of("better", "mixed", "same", "unchecked").containsAll(requireVerdict), "require_verdict",
                         requireVerdict,
                         "better, mixed, same or unchecked")
@@ -184,6 +188,10 @@ public record RunSettings(
 
     /** The value of {@code max_time}. */
     public Optional<Duration> timeLimit() { return maxTime.map(RunSettings::duration); }
+
+    /** The value of {@code save_time}. */
+    @Internal
+    public Optional<Duration> saveInterval() { return saveTime.map(RunSettings::duration); }
 
     /** Zero if the text is not a time. */
     private static Duration duration(String text) {
