@@ -88,6 +88,7 @@ def policy(bench: Bench, method: str, without: str) -> Path:
         "ptx_data": rows / "preferred.jsonl",
         "ptx_coef": 0.1,
         "ptx_batch_size": 4,
+        "penalise_copies": True,
     }
     return train(bench, method, settings, without)
 

@@ -86,6 +86,8 @@ class Bench:
         done = self.work / f"{name}.done"
         if not done.exists():
             settings = flags(model=job.model, out=out, **job.files) + template(job) + GROUPS.get(job.data_set, [])
+            if job.command == "rlhf" and job.data_set == "begin-wow":
+                settings += flags(penalise_copies=True)
             subprocess.run([self.hone, job.command, *settings, *flags(resume=out.exists())], check=True)
             done.touch()
         print(f"{name}: verdict {json.loads((out / 'verdict.json').read_text(encoding='utf-8'))['verdict']}")

@@ -24,9 +24,10 @@ import java.util.stream.Stream;
  * @param copies the share of the answers that copy a sentence of their prompt; 1 if it is not known
  * @param excerpts the share of the answers that consist of phrases of their prompt; 1 if it is not known
  * @param calls the range of the answers with tool calls, which count as lines of JSON; empty if it is not known
+ * @param freeCopies whether so many answers copy their prompt that copying has no penalty
  */
 public record AnswerRange(int shortest, int longest, double repetition, double copies, double excerpts,
-        Optional<AnswerRange> calls) {
+        Optional<AnswerRange> calls, boolean freeCopies) {
     /** The key in a model's {@link TrainingRecord}. */
     public static final String KEY = TrainingRecord.ANSWER_RANGE;
     /** The verdict reports a policy that copies or refuses this much more often than the preferred answers. */
@@ -36,6 +37,7 @@ public record AnswerRange(int shortest, int longest, double repetition, double c
     private static final String REPETITION = "repetition";
     private static final String COPIES = "copies";
     private static final String EXCERPTS = "excerpts";
+    private static final String FREE_COPIES = "free_copies";
     private static final String CALLS = "calls";
     /** Up to this share, copying has no penalty. */
     private static final double QUOTED = 0.75;
@@ -45,8 +47,10 @@ public record AnswerRange(int shortest, int longest, double repetition, double c
     private static final double REPETITION_UNIT = 0.1;
 
     public AnswerRange(int shortest, int longest, double repetition, double copies, double excerpts) {
-        this(shortest, longest, repetition, copies, excerpts, Optional.empty());
+        this(shortest, longest, repetition, copies, excerpts, Optional.empty(), false);
     }
+
+    public AnswerRange withPenaltyForCopies() { return new AnswerRange(shortest, longest, repetition, copies, excerpts, calls, false); }
 
     /** A reply as a range measures it: without reasoning, and with calls even if its prompt lists no tools. */
     public static ReplyParts measured(ReplyParts reply) {
@@ -89,7 +93,7 @@ public record AnswerRange(int shortest, int longest, double repetition, double c
         return Optional.of(stored).filter(json -> json.has(LONGEST))
                 .map(json -> new AnswerRange(json.path(SHORTEST).asInt(0), Math.max(1, json.path(LONGEST).asInt(1)),
                         json.path(REPETITION).asDouble(0), json.path(COPIES).asDouble(1),
-                        json.path(EXCERPTS).asDouble(1), read(json.path(CALLS))));
+                        json.path(EXCERPTS).asDouble(1), read(json.path(CALLS)), json.path(FREE_COPIES).asBoolean(false)));
     }
 
     /** The value to store under {@link #KEY}. */
@@ -97,6 +101,7 @@ public record AnswerRange(int shortest, int longest, double repetition, double c
         Map<String, Object> values = new TreeMap<>(Map.of(SHORTEST, shortest, LONGEST, longest, REPETITION, repetition,
                 COPIES, copies, EXCERPTS, excerpts));
         calls.ifPresent(range -> values.put(CALLS, range.toMap()));
+        if (freeCopies) { values.put(FREE_COPIES, true); }
         return values;
     }
 
@@ -105,7 +110,7 @@ public record AnswerRange(int shortest, int longest, double repetition, double c
         return new AnswerRange(Math.min(shortest, other.shortest), Math.max(longest, other.longest),
                 Math.max(repetition, other.repetition), Math.max(copies, other.copies),
                 Math.max(excerpts, other.excerpts),
-                Stream.concat(calls.stream(), other.calls.stream()).reduce(AnswerRange::with));
+                Stream.concat(calls.stream(), other.calls.stream()).reduce(AnswerRange::with), freeCopies || other.freeCopies);
     }
 
     /**
@@ -128,11 +133,11 @@ public record AnswerRange(int shortest, int longest, double repetition, double c
         ReplyParts parts = measured(reply);
         if (parts.calls().isEmpty()) { return excess(prompt, parts.text()); }
         return calls.map(range -> range.excess(parts.answerWithCalls()))
-                .orElseGet(() -> new AnswerRange(0, longest, repetition, copies, excerpts).excess(prompt, parts.text()));
+                .orElseGet(() -> new AnswerRange(0, longest, repetition, copies, excerpts, calls, freeCopies).excess(prompt, parts.text()));
     }
 
     double copying(String prompt, String answer) {
-        if (copies >= Copying.USUAL) { return 0; }
+        if (freeCopies || copies >= Copying.USUAL) { return 0; }
         return Math.max(penalty(() -> Copying.of(prompt, answer), copies / Copying.USUAL),
                 penalty(() -> Copying.excerpted(prompt, answer), excerpts / (1 - LARGE_EXCESS)));
     }

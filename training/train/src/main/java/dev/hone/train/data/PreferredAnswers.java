@@ -13,10 +13,7 @@ import dev.hone.text.encode.ScorerInput;
 import dev.hone.text.template.ReplyParts;
 import dev.hone.train.data.SpoiledAnswers.Answer;
 
-/**
- * Finds the {@link AnswerRange} that contains nine in ten of the preferred answers of each kind. If more than a tenth
- * copy their prompt, these keep their reduced penalty: without it, a policy learns to copy nearly always.
- */
+/** Finds the {@link AnswerRange} that contains nine in ten of the preferred answers of each kind. */
 public final class PreferredAnswers {
     /** The most answers of one kind that are measured. */
     private static final int SAMPLE = 4000;
@@ -42,11 +39,13 @@ public final class PreferredAnswers {
         List<List<Answer>> texts = Optional.ofNullable(byCalls.get(false)).filter(each -> !each.isEmpty())
                 .orElseGet(() -> List.copyOf(kinds.values()));
         AnswerRange shares = AnswerRange.withPrompts(texts.stream().flatMap(List::stream).toList());
+        Predicate<Answer> copies = each -> shares.copying(each.prompt(), each.text()) > 0;
+        boolean freeCopies = texts.stream().anyMatch(answers -> answers.stream().filter(copies).count() > allowed(answers));
         AnswerRange usual = texts.stream()
-                .map(answers -> narrowest(answers, each -> shares.copying(each.prompt(), each.text()) > 0))
+                .map(answers -> narrowest(answers, freeCopies ? _ -> false : copies))
                 .reduce(AnswerRange::with).orElseThrow();
         return new AnswerRange(usual.shortest(), usual.longest(), usual.repetition(), shares.copies(),
-                shares.excerpts(), calls);
+                shares.excerpts(), calls, freeCopies);
     }
 
     /** Reads all rows, so that a rare kind is found, and keeps a random sample of each kind. */
@@ -76,12 +75,16 @@ public final class PreferredAnswers {
                 .orElseGet(() -> Message.assistant(answer.text()));
     }
 
+    /** The number of answers that may be outside the range. */
+    private static int allowed(List<Answer> answers) {
+        return answers.size() * (answers.size() < SAMPLE ? PERCENT_OUTSIDE : SAMPLED_PERCENT_OUTSIDE) / 100;
+    }
+
     /** Widens all limits together, until few enough answers break any of them. */
     private static AnswerRange narrowest(List<Answer> answers, Predicate<Answer> copies) {
         List<Measures> all = answers.stream().map(each -> new Measures(AnswerRange.length(each.text()),
                 AnswerRange.repetition(each.text()), copies.test(each))).toList();
-        int allowed = all.size() * (all.size() < SAMPLE ? PERCENT_OUTSIDE : SAMPLED_PERCENT_OUTSIDE) / 100;
-        boolean fewCopies = all.stream().filter(Measures::copies).count() <= allowed;
+        int allowed = allowed(answers);
         int[] lengths = all.stream().mapToInt(Measures::length).sorted().toArray();
         double[] repetitions = all.stream().mapToDouble(Measures::repetition).sorted().toArray();
         for (int tail = allowed;; tail--) {
@@ -89,7 +92,7 @@ public final class PreferredAnswers {
             AnswerRange range = new AnswerRange(lengths[tail] / 2, Math.max(1, lengths[last]),
                     Math.ceil(1000 * repetitions[last]) / 1000, 1, 1);
             long outside = all.stream().filter(each -> each.length < range.shortest() || each.length > range.longest()
-                    || each.repetition > range.repetition() || fewCopies && each.copies).count();
+                    || each.repetition > range.repetition() || each.copies).count();
             if (outside <= allowed || tail == 0) { return range; }
         }
     }

@@ -148,10 +148,9 @@ public abstract class OnlineRecipe<M extends Model> implements Recipe<M> {
 
     /** A resumed run has not loaded its checkpoint yet, so it measures the same initial weights. */
     private Optional<NamedReward> outlierPenalty(RolloutCollector initial, Run run) {
-        double weight = outlierWeight();
-        return weight == 0 || episodes.isPresent()
+        return outlierWeight() == 0 || episodes.isPresent()
                 ? Optional.empty()
-                : OutlierPenalty.of(initial, text.training(), online.rewards(), weight, run.listener());
+                : OutlierPenalty.of(initial, text.training(), online.rewards(), settings.find(ProtectionSettings.class).orElseThrow(), run.listener());
     }
 
     final double outlierWeight() {

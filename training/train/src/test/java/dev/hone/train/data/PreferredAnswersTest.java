@@ -3,7 +3,7 @@ package dev.hone.train.data;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
-
+import dev.hone.model.TrainingRecord;
 import dev.hone.reward.RewardInput;
 import dev.hone.rollout.ModelText;
 import dev.hone.rollout.StopReason;
@@ -15,6 +15,8 @@ import dev.hone.text.data.Sample;
 import dev.hone.text.template.ReplyFormat;
 import dev.hone.train.online.collect.OutlierPenalty;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 
 class PreferredAnswersTest {
     private static final List<?> TOOLS = List.of(Map.of("type", "function", "function", Map.of("name", "find")));
@@ -44,11 +46,11 @@ class PreferredAnswersTest {
                         ReplyFormat.DEFAULT.withTools(tools).read("", written)));
     }
 
-    /** Lengths have long tails. Some answers repeat themselves, and up to a tenth copy their prompt. */
+    /** Lengths have long tails. Some answers repeat themselves, and some copy their prompt. */
     private static List<Preferred> ofKind(boolean reasons, boolean speaks, boolean calls, Random random) {
         int usual = random.nextInt(1, 20);
         double repeating = random.nextDouble(0.3);
-        int copying = random.nextInt(10, 40);
+        int copying = random.nextInt(1, 40);
         return IntStream.rangeClosed(1, random.nextInt(random.nextBoolean() ? 4 : 60)).mapToObj(i -> {
             String prompt = words(random, 9);
             String own = words(random, 1 + (int) (usual * Math.exp(random.nextGaussian())));
@@ -92,6 +94,19 @@ class PreferredAnswersTest {
         assertThat(paying(range, List.of(preferred("Hi", words(random, 5), "", "", random),
                 preferred("Hi", "", words(random, 30), "", random), preferred("Hi", "", "", words(random, 90), random))))
                 .isEqualTo(3);
+    }
+
+    @Test
+    void frequentCopiesPayOnlyOnRequest(@TempDir Path model) {
+        Random random = new Random(3);
+        List<Preferred> answers = IntStream.range(0, 40).mapToObj(i -> {
+            String prompt = words(random, 9);
+            return preferred(prompt, "", i < 10 ? prompt : words(random, 12), "", random);
+        }).toList();
+        TrainingRecord.of(Map.of(AnswerRange.KEY, range(answers.stream()).toMap()), Optional.empty()).write(model);
+        AnswerRange stored = AnswerRange.read(model).orElseThrow();
+        assertThat(paying(stored, answers.subList(0, 10))).isZero();
+        assertThat(paying(stored.withPenaltyForCopies(), answers.subList(0, 10))).isEqualTo(10);
     }
 
     @Test

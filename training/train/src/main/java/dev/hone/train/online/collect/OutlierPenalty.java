@@ -1,6 +1,7 @@
 package dev.hone.train.online.collect;
 
 import module java.base;
+import dev.hone.config.io.Notice;
 import dev.hone.config.io.RowList;
 import dev.hone.reward.BatchReward;
 import dev.hone.reward.NamedReward;
@@ -16,6 +17,7 @@ import dev.hone.train.data.AnswerRange;
 import dev.hone.train.data.PromptRow;
 import dev.hone.train.plan.RewardPlan;
 import dev.hone.train.report.RunListener;
+import dev.hone.train.settings.ProtectionSettings;
 
 /**
  * A penalty for completions on which a learned reward cannot be trusted, because it has seen none like them.
@@ -40,11 +42,10 @@ public record OutlierPenalty(AnswerRange usual, boolean byKind) implements Batch
      * Measures the first completions of the policy, and creates the penalty. All ranks call it together.
      *
      * @param collector generates with the initial weights
-     * @param weight in standard deviations of the rewards of one prompt
      * @return empty if the completions are always cut off
      */
     public static Optional<NamedReward> of(RolloutCollector collector, List<PromptRow> all, RewardPlan rewards,
-            double weight, RunListener listener) {
+            ProtectionSettings settings, RunListener listener) {
         List<PromptRow> prompts = RowList.spaced(all, PROMPTS);
         List<RolloutGroup> groups = collector.collect(prompts, SAMPLES * PROMPTS / prompts.size(), GENERATION, 0)
                 .groups();
@@ -59,8 +60,13 @@ public record OutlierPenalty(AnswerRange usual, boolean byKind) implements Batch
         }
         Optional<AnswerRange> trained = RewardPlan.models(rewards.rewards()).stream().filter(Files::isDirectory)
                 .flatMap(folder -> AnswerRange.read(folder).stream()).reduce(AnswerRange::with);
-        AnswerRange usual = trained.orElseGet(() -> initial(ended, prompts));
-        double factor = BigDecimal.valueOf(weight * deviation(groups)).round(new MathContext(2)).doubleValue();
+        AnswerRange usual = trained.map(range -> settings.penaliseCopies() ? range.withPenaltyForCopies() : range)
+                .orElseGet(() -> initial(ended, prompts));
+        if (usual.freeCopies()) {
+            listener.notice(Notice.warning("data", "many preferred answers copy their prompt, so copies have no " + NAME
+                    + ". The policy can learn to copy nearly always. If you do not want that, set penalise_copies true"));
+        }
+        double factor = BigDecimal.valueOf(settings.outlierPenalty() * deviation(groups)).round(new MathContext(2)).doubleValue();
         listener.message(
                 NAME + " keeps answers near " + usual.shortest() + " to " + usual.longest() + " characters, like "
                         + (trained.isPresent() ? "those of the reward model's training" : "the first completions")
