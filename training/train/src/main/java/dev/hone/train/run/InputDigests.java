@@ -12,6 +12,7 @@ import dev.hone.model.ModelException;
 import dev.hone.model.TrainingRecord;
 import dev.hone.tensor.gguf.GgufFile;
 import dev.hone.text.DataException;
+import dev.hone.text.annotation.AnnotationFolder;
 import dev.hone.text.data.file.DataFiles;
 import dev.hone.train.checkpoint.FileDigest;
 import dev.hone.train.checkpoint.FolderDigests;
@@ -85,12 +86,16 @@ public final class InputDigests {
                 .orElseGet(() -> dataFiles(place)) + text.substring(place.length());
     }
 
-    /** The name of a sheet, or of a recorder's part, counts too. */
+    /** The name of a sheet, or of a recorder's part, counts too. Such a part is read from all logs. */
     private static String dataFiles(String place) {
         try {
             return sha256(DataFiles.find(List.of(place)).stream().map(found -> {
                 Path file = DataFiles.onDisk(found);
-                return files(file) + found.toString().replace(file.toString(), "");
+                AnnotationFolder folder = new AnnotationFolder(RunFiles.folderOf(file));
+                Stream<Path> read = folder.isRecorded()
+                        ? Stream.of(file, folder.records(), folder.judgements(), folder.reviews())
+                        : Stream.of(file);
+                return sha256(read.filter(Files::exists).map(InputDigests::files)) + found.toString().replace(file.toString(), "");
             }));
         } catch (DataException missing) {
             return place; // the reader of the rows reports it
