@@ -401,6 +401,9 @@ public final class CommonOptions {
         /** Steps between checkpoints; below 1, a share of the run; 0 = same as save_strategy no. A number of at
             least 0. Default: 500. Key: {@code save_steps}. */
         default B saveSteps(double value) { return with("save_steps", value); }
+        /** Also write a checkpoint if this time has passed since the last one, such as 15m. Optional. Key:
+            {@code save_time}. */
+        default B saveTime(String value) { return with("save_time", value); }
         /** Checkpoints to keep, in addition to the best one. A whole number of at least 1. Default: 2. Key:
             {@code save_total_limit}. */
         default B saveTotalLimit(int value) { return with("save_total_limit", value); }
@@ -478,8 +481,8 @@ public final class CommonOptions {
         /** Column that divides the rows into groups. The verdict and the curves of rewards show each group; one that
             got worse prevents better. Default: empty. Key: {@code group_by}. */
         default B groupBy(String value) { return with("group_by", value); }
-        /** Second judge for the verdict, in the form of reward, such as model(path=DIR). It takes no part in the
-            training. Default: empty. Key: {@code verdict_judge}. */
+        /** Second judge for the verdict, in the form of reward, such as judge(url=…) or model(path=DIR). It takes no
+            part in the training. Default: empty. Key: {@code verdict_judge}. */
         default B verdictJudge(String... value) { return with("verdict_judge", List.of(value)); }
         /** The model that this one is to replace. The verdict compares them. Default: the model that a recorder's
             folder in the data names. Also accepts a hub name (org/name). Optional. Key: {@code verdict_baseline}. */

@@ -91,31 +91,29 @@ public final class EvaluationOptions {
 
     /** The settings of {@link dev.hone.eval.judge.JudgeSettings}. */
     public interface Judge<B> extends Configurable<B> {
-        /** Folder of a chat model that compares each answer with that of the other model. Also accepts a hub name
-            (org/name). Optional. Key: {@code judge}. */
+        /** Chat model that compares each answer with that of the other model: judge(url=…), a URL, or a folder. Also
+            accepts a hub name (org/name). Optional. Key: {@code judge}. */
         default B judge(Path value) { return with("judge", value); }
-        /** Folder of a chat model that compares each answer with that of the other model. Also accepts a hub name
-            (org/name). Optional. Key: {@code judge}. */
+        /** Chat model that compares each answer with that of the other model: judge(url=…), a URL, or a folder. Also
+            accepts a hub name (org/name). Optional. Key: {@code judge}. */
         default B judge(String value) { return with("judge", value); }
-        /** Folder of a chat model that compares each answer with that of the other model. Also accepts a hub name
-            (org/name). Optional. Key: {@code judge}. */
+        /** Chat model that compares each answer with that of the other model: judge(url=…), a URL, or a folder. Also
+            accepts a hub name (org/name). Optional. Key: {@code judge}. */
         default B judge(Trained value) { return with("judge", value.model()); }
-        /** Address of an OpenAI-compatible API to use instead of --judge, such as http://localhost:8080/v1. Default:
-            empty. Key: {@code judge_url}. */
+        /** Alias of url in judge(…). Default: empty. Key: {@code judge_url}. */
         default B judgeUrl(String value) { return with("judge_url", value); }
-        /** Name of the model at judge_url. Default: empty. Key: {@code judge_name}. */
+        /** Alias of model in judge(…). Default: empty. Key: {@code judge_name}. */
         default B judgeName(String value) { return with("judge_name", value); }
-        /** Environment variable with the token for judge_url; empty = none. Default: empty. Key:
-            {@code judge_token_env}. */
+        /** Alias of token_env in judge(…). Default: empty. Key: {@code judge_token_env}. */
         default B judgeTokenEnv(String value) { return with("judge_token_env", value); }
-        /** Criteria for the judge. Default: helpfulness, correctness and depth. Default: empty. Key:
+        /** Criteria for the judge, such as harmlessness; sets criteria in judge(…). Default: empty. Key:
             {@code judge_instruction}. */
         default B judgeInstruction(Path value) { return with("judge_instruction", value); }
-        /** Criteria for the judge. Default: helpfulness, correctness and depth. Default: empty. Key:
+        /** Criteria for the judge, such as harmlessness; sets criteria in judge(…). Default: empty. Key:
             {@code judge_instruction}. */
         default B judgeInstruction(String value) { return with("judge_instruction", value); }
-        /** Maximum length of the judge's reply in tokens. A whole number of at least 1. Default: 512. Key:
-            {@code judge_length}. */
+        /** Maximum length of the judge's reply; sets max_tokens in judge(…). A whole number of at least 1. Default:
+            512. Key: {@code judge_length}. */
         default B judgeLength(int value) { return with("judge_length", value); }
     }
 

@@ -24,6 +24,9 @@ public final class MethodOptions {
         /** The file rehearsed-answers.json of an earlier run. Its answers replace those of the initial model. A
             pipeline gives later stages the file of its first one. Optional. Key: {@code rehearsal_answers}. */
         default B rehearsalAnswers(Path value) { return with("rehearsal_answers", value); }
+        /** The file rehearsed-answers.json of an earlier run. Its answers replace those of the initial model. A
+            pipeline gives later stages the file of its first one. Optional. Key: {@code rehearsal_answers}. */
+        default B rehearsalAnswers(String value) { return with("rehearsal_answers", value); }
     }
 
     /** The settings of {@link dev.hone.train.settings.ComparisonSettings.Questions}. */
@@ -43,22 +46,20 @@ public final class MethodOptions {
         /** Maximum tokens per answer. A whole number of at least 1. Default: 256. Key:
             {@code eval_max_completion_length}. */
         default B evalMaxCompletionLength(int value) { return with("eval_max_completion_length", value); }
-        /** Chat model that compares these answers with those of the model before training. The metric is
-            eval_win_rate. Also accepts a hub name (org/name). Optional. Key: {@code eval_judge}. */
+        /** Chat model that compares these answers with those before training: judge(url=…), a URL, or a folder. The
+            metric is eval_win_rate. Also accepts a hub name (org/name). Optional. Key: {@code eval_judge}. */
         default B evalJudge(Path value) { return with("eval_judge", value); }
-        /** Chat model that compares these answers with those of the model before training. The metric is
-            eval_win_rate. Also accepts a hub name (org/name). Optional. Key: {@code eval_judge}. */
+        /** Chat model that compares these answers with those before training: judge(url=…), a URL, or a folder. The
+            metric is eval_win_rate. Also accepts a hub name (org/name). Optional. Key: {@code eval_judge}. */
         default B evalJudge(String value) { return with("eval_judge", value); }
-        /** Chat model that compares these answers with those of the model before training. The metric is
-            eval_win_rate. Also accepts a hub name (org/name). Optional. Key: {@code eval_judge}. */
+        /** Chat model that compares these answers with those before training: judge(url=…), a URL, or a folder. The
+            metric is eval_win_rate. Also accepts a hub name (org/name). Optional. Key: {@code eval_judge}. */
         default B evalJudge(Trained value) { return with("eval_judge", value.model()); }
-        /** Address of an OpenAI-compatible API to use instead of eval_judge. Default: empty. Key:
-            {@code eval_judge_url}. */
+        /** Alias of url in eval_judge. Default: empty. Key: {@code eval_judge_url}. */
         default B evalJudgeUrl(String value) { return with("eval_judge_url", value); }
-        /** Name of the model at eval_judge_url. Default: empty. Key: {@code eval_judge_name}. */
+        /** Alias of model in eval_judge. Default: empty. Key: {@code eval_judge_name}. */
         default B evalJudgeName(String value) { return with("eval_judge_name", value); }
-        /** Environment variable with the token for eval_judge_url; empty = none. Default: empty. Key:
-            {@code eval_judge_token_env}. */
+        /** Alias of token_env in eval_judge. Default: empty. Key: {@code eval_judge_token_env}. */
         default B evalJudgeTokenEnv(String value) { return with("eval_judge_token_env", value); }
     }
 
@@ -172,6 +173,9 @@ public final class MethodOptions {
             prompt, which teaches the details of a prompt. A number between 0 and 1. Default: 0. Key:
             {@code similar_prompt_pairs}. */
         default B similarPromptPairs(double value) { return with("similar_prompt_pairs", value); }
+        /** Worst and best rating by column, such as stars=1..10, grade=6..1 or is_spam=true..false. Default: from
+            the column's name and cells. Default: empty. Key: {@code rating_scale}. */
+        default B ratingScale(Map<String, ?> value) { return with("rating_scale", new LinkedHashMap<>(value)); }
     }
 
     /** The settings of {@link dev.hone.train.settings.ImitationSettings}. */
@@ -374,6 +378,9 @@ public final class MethodOptions {
             model was trained on, or else the first completions. 0 = none. A number of at least 0. Default: 0. Key:
             {@code outlier_penalty}. */
         default B outlierPenalty(double value) { return with("outlier_penalty", value); }
+        /** Apply outlier_penalty to copies of the prompt even if more than a tenth of the preferred answers are
+            copies. Default: false. Key: {@code penalise_copies}. */
+        default B penaliseCopies(boolean value) { return with("penalise_copies", value); }
         /** End the run when its completions collapse, and save the last healthy weights as the model. Default:
             false. Key: {@code stop_on_collapse}. */
         default B stopOnCollapse(boolean value) { return with("stop_on_collapse", value); }

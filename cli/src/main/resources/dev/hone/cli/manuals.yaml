@@ -324,8 +324,8 @@ pipeline:
     Runs the stages of a YAML file, for example fine-tuning, a reward model, a test of this reward model (gate),
     reinforcement learning and an evaluation. The settings and data of all stages are checked before the first one
     starts. --key value overrides the file in all stages, --STAGE.key value in one. A finished stage runs again only
-    if its settings or inputs have changed. Ctrl-C ends the current stage with a checkpoint. docs/pipeline.md
-    describes the file.
+    if a change affects its result; with --resume, that needs --overwrite. Ctrl-C ends the current stage with a
+    checkpoint. docs/pipeline.md describes the file.
   examples:
     - hone pipeline examples/pipeline.yaml
     - hone pipeline examples/pipeline.yaml --resume

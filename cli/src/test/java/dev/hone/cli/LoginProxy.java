@@ -14,7 +14,8 @@ import dev.hone.testkit.ChildJvm;
 public final class LoginProxy implements AutoCloseable {
     /** The part of the password that no encoding changes. */
     public static final String SECRET = "s3cr3t";
-    private static final String LOGIN = Base64.getEncoder().encodeToString(("me:" + SECRET + "@#&< +%").getBytes(UTF_8));
+    private static final String LOGIN = Base64.getEncoder()
+            .encodeToString(("me:" + SECRET + "@#&< +%").getBytes(UTF_8));
     private static final String HEADER = "Proxy-Authorization: Basic " + LOGIN;
     private static final String STORE_PASSWORD = "for-tests";
     private static final Pattern TUNNEL = Pattern.compile("CONNECT 127\\.0\\.0\\.1:(\\d+) ");

@@ -135,7 +135,8 @@ public final class DataCommand extends Command {
         Optional<Dataset> held = Optional.of(data.evalInputs()).filter(inputs -> !inputs.isEmpty())
                 .map(inputs -> Dataset.read(DataFolder.forEvaluation(inputs), options));
         Ratings.requireUsed(labelled.ratingScale(),
-                Stream.concat(Stream.of(rows), held.stream()).flatMap(each -> each.schema().ratings().stream()).toList());
+                Stream.concat(Stream.of(rows), held.stream()).flatMap(each -> each.schema().ratings().stream())
+                        .toList());
         terminal.result("columns         " + rows.schema().describe());
         rows.schema().describeRatings().forEach(rating -> terminal.result("rating          " + rating));
         terminal.result(String.format(Locale.ROOT, "samples         %,d", rows.size()));
@@ -167,7 +168,9 @@ public final class DataCommand extends Command {
         boolean demonstrations = reader.kinds(data.readOptions()).contains(DataKind.DEMONSTRATIONS)
                 && labelled.columns().isEmpty();
         Optional<Supervision> taught = reader.supervision(true)
-                .map(found -> found == Supervision.DEMONSTRATIONS && reader.hasBadReplies() ? Supervision.VERDICTS : found);
+                .map(found -> found == Supervision.DEMONSTRATIONS && reader.hasBadReplies()
+                        ? Supervision.VERDICTS
+                        : found);
         DataKind kind = TAUGHT.keySet().stream().filter(each -> taught.equals(Optional.ofNullable(TAUGHT.get(each))))
                 .findFirst().or(() -> reader.labelledKinds().stream().findFirst())
                 .orElse(DataKind.DEMONSTRATIONS); // the reader reports why

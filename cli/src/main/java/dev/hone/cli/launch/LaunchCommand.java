@@ -31,7 +31,8 @@ public final class LaunchCommand extends Command {
         int end = 0;
         while (end < words.size() && words.get(end).startsWith("--")) { end += words.get(end).contains("=") ? 1 : 2; }
         return IntStream.range(0, Math.min(end, words.size())).mapToObj(i -> {
-            boolean all = words.get(i).equals("--devices=all") || words.get(i).equals("all") && words.get(i - 1).equals("--devices");
+            boolean all = words.get(i).equals("--devices=all")
+                    || words.get(i).equals("all") && words.get(i - 1).equals("--devices");
             return all ? words.get(i).replace("all", Integer.toString(RankProcesses.allDevices())) : words.get(i);
         }).toList();
     }
@@ -44,8 +45,10 @@ public final class LaunchCommand extends Command {
                 settings.devices(), terminal);
         Config config = config(method, call.commands());
         try (Interrupts interrupts = Interrupts.listen(signal -> {})) {
-            int code = RankProcesses.run(settings.devices(), settings.maxRestarts(), method, config, interrupts::requested,
-                    terminal::note).code();
+            int code = RankProcesses
+                    .run(settings.devices(), settings.maxRestarts(), method, config, interrupts::requested,
+                            terminal::note)
+                    .code();
             return interrupts.exitCode().orElse(code);
         }
     }
@@ -65,7 +68,8 @@ public final class LaunchCommand extends Command {
                 .orElseThrow(() -> new ConfigException(new Problem("launch",
                         method.isEmpty() ? "no method" : method.getFirst(),
                         "a command that trains, after launch's flags",
-                        "", "For example: hone launch --devices 2 sft --model …. hone rlhf and hone pipeline take --devices themselves.")));
+                        "",
+                        "For example: hone launch --devices 2 sft --model …. hone rlhf and hone pipeline take --devices themselves.")));
         List<String> words = method.subList(1, method.size());
         Config config = command.reader().parse(words, command.bare(words));
         command.stage().orElseThrow().require(config);

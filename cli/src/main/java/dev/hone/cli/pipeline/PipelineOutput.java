@@ -37,8 +37,11 @@ public record PipelineOutput(Terminal terminal) implements Pipeline.Listener {
     int inFirstProcess(Path out, List<String> words, ToIntFunction<Optional<Cluster>> command) {
         RankProcess process = RankProcess.here();
         try (Collective group = process.join(1)) {
-            Optional<Cluster> cluster = process.rank().map(rank -> new Cluster(rank, group)).filter(each -> each.agreesOn(words));
-            if (cluster.isPresent()) { return group.isFirst() ? lead(cluster.get(), out, command) : follow(cluster.get()); }
+            Optional<Cluster> cluster = process.rank().map(rank -> new Cluster(rank, group))
+                    .filter(each -> each.agreesOn(words));
+            if (cluster.isPresent()) {
+                return group.isFirst() ? lead(cluster.get(), out, command) : follow(cluster.get());
+            }
         }
         return command.applyAsInt(Optional.empty());
     }

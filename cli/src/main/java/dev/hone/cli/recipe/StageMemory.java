@@ -18,7 +18,8 @@ record StageMemory(String stage, int devices, double bytes) {
         List<StageMemory> all = new ArrayList<>();
         for (PipelineStage stage : plan.stages().stream().filter(PipelineStage::makesModel).toList()) {
             Config config = ModelNames.configurations(plan.provisional(stage), Models.names(notes));
-            all.add(new StageMemory(stage.name(), plan.devices(stage), plan.forecast(stage, config, device).peak().total()));
+            all.add(new StageMemory(stage.name(), plan.devices(stage),
+                    plan.forecast(stage, config, device).peak().total()));
         }
         return all;
     }

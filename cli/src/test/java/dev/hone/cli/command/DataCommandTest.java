@@ -126,7 +126,8 @@ class DataCommandTest {
                 "good: \"Blue.\" (1, line 2); bad: \"Pink.\" (5, line 3)"};
         assertThat(data(file, "--rating_scale", "grade=6..1").out()).contains(meaning);
         assertThat(Cli.run("rlhf", "--model", Cli.MODEL.toString(), "--preferences", file.toString(), "--rating_scale",
-                "grade=6..1", "--write_only", "--chat_template", "chatml", "--out", folder.resolve("run").toString()).err())
+                "grade=6..1", "--write_only", "--chat_template", "chatml", "--out", folder.resolve("run").toString())
+                .err())
                 .contains(meaning);
         assertThat(folder.resolve("run/data/preferred.jsonl")).content().contains("Blue.").doesNotContain("Pink.");
         assertThat(data(file, "--rating_scale", "note=6..1").refusal()).contains("the ratings are in grade");

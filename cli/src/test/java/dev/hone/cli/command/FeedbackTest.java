@@ -74,7 +74,8 @@ class FeedbackTest {
                 "prompt,response,draft,is_spam\nSky?,Blue.,Sky.,false\nSea?,Buy!,Sea.,true");
         String scale = "--rating_scale=is_spam=true..false";
         Cli run = train("train", "run", table, "--columns", "label=is_spam", scale);
-        assertThat(run.out() + run.err()).contains("true and 1 are bad; good: \"Blue.\" (false, line 2); bad: \"Buy!\"");
+        assertThat(run.out() + run.err())
+                .contains("true and 1 are bad; good: \"Blue.\" (false, line 2); bad: \"Buy!\"");
         Path moved = Files.move(table, folder.resolve("moved.csv"));
         assertThat(train("train", "run", moved, scale, "--resume").code()).isZero();
 
@@ -120,7 +121,8 @@ class FeedbackTest {
                     "From 50 euros.");
         }
         assertThat(Cli.run("data", feedback.toString()).out()).contains("judged answer", "bad: \"Order 1 ");
-        assertThat(Cli.run("data", feedback.toString(), "--kind", "demonstrations").out()).contains("examples with", "holds out 12 rows");
+        assertThat(Cli.run("data", feedback.toString(), "--kind", "demonstrations").out()).contains("examples with",
+                "holds out 12 rows");
 
         Cli rlhf = Cli.run("rlhf", "--model", Cli.MODEL.toString(), "--preferences", feedback.toString(), "--out",
                 folder.resolve("rlhf").toString(), "--chat_template", "chatml", "--write_only");

@@ -94,7 +94,8 @@ class JudgeCommandsTest {
 
         hangs = true;
         credit.set(610 - paid.size());
-        try (HoneProcess process = HoneProcess.start(List.of(), folder.resolve("log"), List.of(label("out.jsonl", "")))) {
+        try (HoneProcess process = HoneProcess.start(List.of(), folder.resolve("log"),
+                List.of(label("out.jsonl", "")))) {
             process.await(() -> unanswered.get() == 8);
             process.kill();
         }
@@ -109,7 +110,8 @@ class JudgeCommandsTest {
 
     private Cli sft(String out) throws IOException {
         return Cli.model("sft", "--data", rows(40), "--max_steps", "15", "--learning_rate", "2e-2", "--eval_split",
-                "20", "--out", at(out), "--verdict_judge", judge(", mode=pairs, extra_body='{\"a\": [1, 2], \"b\": 3}'"));
+                "20", "--out", at(out), "--verdict_judge",
+                judge(", mode=pairs, extra_body='{\"a\": [1, 2], \"b\": 3}'"));
     }
 
     private Cli evaluate(String before, String... judge) {

@@ -131,7 +131,8 @@ class OnnxExportTest {
         List<JsonNode> expected = scoresOfHone(folder.resolve("run/model"), PROMPT);
         try (OnnxScorer scorer = OnnxScorer.open(out, 1)) {
             assertScores(scorer.scores(PROMPT, ANSWERS), expected);
-            assertScores(scorer.scores(PROMPT, ANSWERS.stream().map("<think>a rose</think>\n"::concat).toList()), expected);
+            assertScores(scorer.scores(PROMPT, ANSWERS.stream().map("<think>a rose</think>\n"::concat).toList()),
+                    expected);
         }
         assertScores(
                 new OnnxScoringModel(out.resolve("model.onnx").toString(), out.resolve("tokenizer.json").toString())

@@ -79,7 +79,8 @@ class ScorerInputTest {
         Path data = data("pairs", Stream.of(Map.of("prompt", "house", "chosen", answer, "rejected", "red")));
         Path out = folder.resolve("run");
         Path model = out.resolve("model");
-        run("reward", "--model", Golden.path("scorers", "cross_encoder"), "--data", data, "--out", out, "--max_steps", 1,
+        run("reward", "--model", Golden.path("scorers", "cross_encoder"), "--data", data, "--out", out, "--max_steps",
+                1,
                 "--learning_rate", 1e-12, "--disable_dropout", true, "--verdict", false, "--scorer_input", input);
         Cli scoring = run("score", "--reward", model, "--data", data);
         double expected = score(scoring, "/chosen");
@@ -95,7 +96,8 @@ class ScorerInputTest {
                 "--port", "0")) {
             JsonNode reply = Json.MAPPER.readTree(new RawClient(URI.create(server.address())).send("POST", "/v1/score",
                     Json.text(Map.of("text_1", "house", "text_2", answer, "truncate_prompt_tokens",
-                            readsReasoning ? -1 : 14)), "Content-Type: application/json").body());
+                            readsReasoning ? -1 : 14)),
+                    "Content-Type: application/json").body());
             assertThat(reply.at("/data/0/score").doubleValue()).isCloseTo(expected, within(1e-5));
         }
 
@@ -114,7 +116,8 @@ class ScorerInputTest {
         Path model = folder.resolve("run/model");
         run("reward", "--model", Cli.MODEL, "--data", data, "--out", folder.resolve("run"), "--max_steps", 2,
                 "--train_mode", "qlora", "--merge_adapter", true, "--normalise_scores", true, "--verdict", false);
-        Function<String, String> gate = out -> run("gate", "--reward_model", model, "--data", data, "--gate_accuracy", 0.5,
+        Function<String, String> gate = out -> run("gate", "--reward_model", model, "--data", data, "--gate_accuracy",
+                0.5,
                 "--out", folder.resolve(out)).out();
 
         Path aside = Files.move(model.resolve("model.safetensors"), folder.resolve("aside"));

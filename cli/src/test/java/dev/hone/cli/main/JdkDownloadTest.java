@@ -184,7 +184,8 @@ class JdkDownloadTest {
                 .readString(Clone.path(".mvn/wrapper/maven-wrapper.properties")).replaceAll("(?s).*/|-bin.*", ""));
         assumeTrue(!WINDOWS && installed.isDirectory(), "the wrapper has not installed Maven");
         File maven = installed.listFiles()[0];
-        write("maven/bin/mvn", "#!/bin/sh\ncd '%s'; PATH=/usr/bin:/bin exec '%s/bin/mvn' \"$@\"".formatted(folder, maven));
+        write("maven/bin/mvn",
+                "#!/bin/sh\ncd '%s'; PATH=/usr/bin:/bin exec '%s/bin/mvn' \"$@\"".formatted(folder, maven));
         assertThat(new ProcessBuilder("tar", "czf", "maven.tgz", "maven").directory(folder.toFile()).start().waitFor())
                 .isZero();
         String project = "<project><modelVersion>4.0.0</modelVersion><packaging>pom</packaging>%s</project>";

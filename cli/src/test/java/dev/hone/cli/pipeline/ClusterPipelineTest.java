@@ -27,8 +27,11 @@ class ClusterPipelineTest {
             int port = RankProcesses.freePort();
             List<HoneProcess> hosts = new ArrayList<>();
             for (Path directory : directories) {
-                hosts.add(HoneProcess.start(List.of("sh", "-c", "cd \"$0\" && exec env \"$@\"", directory.toString(), "RANK=" + hosts.size(),
-                        "WORLD_SIZE=2", "MASTER_ADDR=127.0.0.1", "MASTER_PORT=" + port), directory.resolve(hosts.size() + ".log"), words));
+                hosts.add(HoneProcess.start(
+                        List.of("sh", "-c", "cd \"$0\" && exec env \"$@\"", directory.toString(),
+                                "RANK=" + hosts.size(),
+                                "WORLD_SIZE=2", "MASTER_ADDR=127.0.0.1", "MASTER_PORT=" + port),
+                        directory.resolve(hosts.size() + ".log"), words));
             }
             return new Hosts(hosts.getFirst(), hosts.getLast());
         }
@@ -64,7 +67,8 @@ class ClusterPipelineTest {
         }
         for (String stage : TinyRlhf.TRAININGS) {
             assertThat(out.resolve(stage + "/metrics.jsonl")).content().contains("ranks/slowest");
-            assertThat(losses(out.resolve(stage))).hasSize(4).containsExactly(losses(folder.resolve("alone/" + stage)), within(1e-5));
+            assertThat(losses(out.resolve(stage))).hasSize(4).containsExactly(losses(folder.resolve("alone/" + stage)),
+                    within(1e-5));
         }
     }
 

@@ -209,8 +209,11 @@ class PipelineCommandTest {
     @Tag("slow")
     void aStageRunsOnSeveralDevicesAndRestartsItsRanks() throws IOException {
         List<ProcessHandle> earlier = ProcessHandle.current().children().toList();
-        CompletableFuture<Void> kill = CompletableFuture.runAsync(() -> Awaitility.await().until(() -> Files.exists(folder.resolve("out/sft-rank-1.log")) && ProcessHandle.current()
-                .children().filter(child -> !earlier.contains(child) && child.info().command().orElse("").endsWith("java")).findAny().map(ProcessHandle::destroyForcibly).orElse(false)));
+        CompletableFuture<Void> kill = CompletableFuture.runAsync(() -> Awaitility.await()
+                .until(() -> Files.exists(folder.resolve("out/sft-rank-1.log")) && ProcessHandle.current()
+                        .children()
+                        .filter(child -> !earlier.contains(child) && child.info().command().orElse("").endsWith("java"))
+                        .findAny().map(ProcessHandle::destroyForcibly).orElse(false)));
         Cli cli = run(file(stage("sft", "rows.jsonl", "max_steps: 1", "devices: 2", "device: cpu", "max_restarts: 1")));
         kill.join();
         ended(cli);
@@ -221,7 +224,8 @@ class PipelineCommandTest {
 
     @Test
     void aStageAlsoSavesByTime() throws IOException {
-        Path file = file(stage("sft", "rows.jsonl", "max_steps: 2", "save_time: 0.000001s"), stage("dpo", "pairs.jsonl", "max_steps: 2"));
+        Path file = file(stage("sft", "rows.jsonl", "max_steps: 2", "save_time: 0.000001s"),
+                stage("dpo", "pairs.jsonl", "max_steps: 2"));
         ended(run(file, "--devices", "all"));
         assertThat(folder.resolve("out/sft/checkpoint-1")).exists();
         assertThat(folder.resolve("out/dpo/checkpoint-1")).doesNotExist();
@@ -269,8 +273,10 @@ class PipelineCommandTest {
         Map<String, String> settings = new TreeMap<>(entry.settings());
         assertThat(settings.remove("property_dropout")).isNotNull();
         assertThat(settings.replace("logging_steps", "10")).isEqualTo("10.0");
-        state.write(stage, new PipelineState.Entry("done", new LegacyDigest(stage).digest(settings, Map.of(), Map.of()), 1, Map.of(),
-                settings, Map.of(), Map.of(), Map.of()));
+        state.write(stage,
+                new PipelineState.Entry("done", new LegacyDigest(stage).digest(settings, Map.of(), Map.of()), 1,
+                        Map.of(),
+                        settings, Map.of(), Map.of(), Map.of()));
         assertThat(run(file, "--resume").err()).contains("[1/1] sft: already done");
         Cli changed = run(file(stage("sft", "rows.jsonl", "max_steps: 1", "property_dropout: 0.25")));
         assertThat(changed.err()).contains("sft: runs again, because property_dropout changed");

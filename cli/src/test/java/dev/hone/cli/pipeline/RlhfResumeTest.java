@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import module java.base;
+import com.sun.net.httpserver.HttpServer;
 import dev.hone.cli.main.Cli;
 import dev.hone.cli.main.Main;
 import dev.hone.config.io.AtomicFiles;
 import dev.hone.model.AdapterFolder;
 import dev.hone.pipeline.PipelineState;
+import dev.hone.pipeline.io.Results;
 import dev.hone.train.checkpoint.Checkpoint;
 import dev.hone.train.checkpoint.CheckpointFolder;
 import dev.hone.train.checkpoint.FileDigest;
@@ -51,7 +53,8 @@ class RlhfResumeTest {
         Files.writeString(moved.base().resolve("README.md"), "A model card.");
         String flags = "--resume --threads=1 --microbatch-tokens 64 --save_total_limit 1 --save_steps 0 --sft.save_dtype bf16"
                 + " --per_device_train_batch_size 4 --gradient_accumulation_steps 2 --devices 1 --gradient_checkpointing on";
-        assertThat(moved.finish(out.resolve("."), flags).lines()).filteredOn(line -> line.contains("already done")).hasSize(4);
+        assertThat(moved.finish(out.resolve("."), flags).lines()).filteredOn(line -> line.contains("already done"))
+                .hasSize(4);
         assertThat(out.resolve("pipeline.yaml")).content().contains("microbatch_tokens: 64", "model: " + moved.base())
                 .doesNotContain(common.toString());
         assertThat(job.finish(out, "--resume --per_device_train_batch_size 4 --gradient_accumulation_steps 2"))
@@ -65,15 +68,19 @@ class RlhfResumeTest {
         List<FileDigest> before = content(out);
         String cost = "the training of reward (learning_rate changed), grpo (stage reward changed).";
         assertThat(job.run(out, "--resume --reward.learning_rate 0.01").refusal()).contains("--overwrite true", cost);
-        assertThat(Cli.run("pipeline", out.resolve("pipeline.yaml").toString(), "--resume", "--reward.learning_rate", "0.01")
+        assertThat(Cli
+                .run("pipeline", out.resolve("pipeline.yaml").toString(), "--resume", "--reward.learning_rate", "0.01")
                 .refusal()).contains("--overwrite true", cost);
-        assertThat(job.run(out, "--resume --sft.max_steps 5").refusal()).contains("the training of reward (stage sft changed)");
-        assertThat(job.run(out, "--resume --grpo.max_steps 3").refusal()).contains("the training of grpo (max_steps changed).");
+        assertThat(job.run(out, "--resume --sft.max_steps 5").refusal())
+                .contains("the training of reward (stage sft changed)");
+        assertThat(job.run(out, "--resume --grpo.max_steps 3").refusal())
+                .contains("the training of grpo (max_steps changed).");
         TinyRlhf other = TinyRlhf.in(folder);
         Files.writeString(other.base().resolve("config.json"), "\n", StandardOpenOption.APPEND);
         assertThat(other.run(out, "--resume").refusal()).contains("the training of sft (model changed)");
         assertThat(content(out)).isEqualTo(before);
-        assertThat(job.finish(out, "--overwrite --reward.learning_rate 0.01")).contains("sft: already done", "reward: runs again");
+        assertThat(job.finish(out, "--overwrite --reward.learning_rate 0.01")).contains("sft: already done",
+                "reward: runs again");
     }
 
     @Test
@@ -82,7 +89,8 @@ class RlhfResumeTest {
         List<FileDigest> before = content(unbroken);
         assertThat(job.finish(out, "--resume --grpo.max_steps 5")).contains("grpo: continues", "resuming after step 4");
         assertThat(out.resolve("grpo/checkpoint-5")).exists();
-        assertThat(Cli.run("pipeline", out.resolve("pipeline.yaml").toString(), "--resume", "--grpo.max_steps", "6").err())
+        assertThat(
+                Cli.run("pipeline", out.resolve("pipeline.yaml").toString(), "--resume", "--grpo.max_steps", "6").err())
                 .contains("resuming after step 5");
         assertThat(content(unbroken)).isEqualTo(before);
     }
@@ -92,7 +100,8 @@ class RlhfResumeTest {
         Path out = copy();
         String file = out.resolve("pipeline.yaml").toString();
         Path broken = Files.writeString(folder.resolve("broken.jsonl"), "{\"prompt\": ");
-        assertThat(Cli.run("pipeline", file, "--overwrite", "--grpo.data", broken.toString()).refusal()).contains("broken.jsonl");
+        assertThat(Cli.run("pipeline", file, "--overwrite", "--grpo.data", broken.toString()).refusal())
+                .contains("broken.jsonl");
         assertThat(job.finish(out, "--resume")).contains("grpo: already done");
     }
 
@@ -107,7 +116,8 @@ class RlhfResumeTest {
     @Test
     void aCheckThatAnOlderVersionGaveUpIsCompleted() throws IOException {
         Path out = copy();
-        Verdict.unchecked("the check took too much time. Repeat the command with --resume true when the machine is idle")
+        Verdict.unchecked(
+                "the check took too much time. Repeat the command with --resume true when the machine is idle")
                 .write(out.resolve("reward"));
         assertThat(job.finish(out, "--resume")).contains("reward: continues", "grpo: already done");
         TinyRlhf.assertSameResult(out, unbroken, 0);
@@ -124,7 +134,9 @@ class RlhfResumeTest {
         for (String flag : List.of("--reward_base ", "--grpo.ref_model ")) {
             assertThat(job.run(out, "--overwrite " + flag + link).refusal()).contains("another --out");
         }
-        assertThat(Cli.run("pipeline", out.resolve("pipeline.yaml").toString(), "--model", out.resolve("grpo/model").toString())
+        assertThat(Cli
+                .run("pipeline", out.resolve("pipeline.yaml").toString(), "--model",
+                        out.resolve("grpo/model").toString())
                 .refusal()).contains("stage sft: model", "another --out");
         assertThat(content(out)).isEqualTo(before);
     }
@@ -142,6 +154,32 @@ class RlhfResumeTest {
         Verdict.of(RunVerdict.Outcome.BETTER, "planted", List.of(), Advice.NONE).write(copy.resolve("grpo"));
         job.finish(copy, flags);
         assertThat(AdapterFolder.base(copy.resolve("model"))).contains(copy.resolve("sft/model").toString());
+    }
+
+    @Test
+    void aLaterJudgeIsTriedFirstAndItsKeyIsInNoFile() throws IOException {
+        HttpServer judge = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        judge.createContext("/", exchange -> {
+            try (exchange) {
+                exchange.getRequestBody().readAllBytes();
+                exchange.sendResponseHeaders("key=right-secret".equals(exchange.getRequestURI().getQuery()) ? 200 : 401,
+                        0);
+                exchange.getResponseBody().write("{\"choices\": [{\"message\": {\"content\": \"Rating: [[7]]\"}}]}"
+                        .getBytes(StandardCharsets.UTF_8));
+            }
+        });
+        judge.start();
+        try {
+            String flags = "--overwrite --verdict false --grpo.reward judge(model=m,url=http://127.0.0.1:"
+                    + judge.getAddress().getPort() + "/v1?key=";
+            Cli refused = job.run(folder, flags + "wrong-secret)");
+            assertThat(refused.code()).isNotZero();
+            assertThat(refused.err()).contains("401").doesNotContain("-secret", "[1/4]");
+            assertThat(job.finish(folder, flags + "right-secret)")).doesNotContain("-secret");
+        } finally {
+            judge.stop(0);
+        }
+        assertThat(TinyRlhf.files(folder)).noneMatch(file -> Results.text(file).contains("-secret"));
     }
 
     private AutoCloseable mount(String size) throws Exception {
@@ -171,9 +209,11 @@ class RlhfResumeTest {
                 boolean trains = !stage.equals("gate");
                 if (trains) { assertThat(job.run(out, "--resume --" + stage + ".stop_at 2").code()).isOne(); }
                 String log = untilFull(out, trains ? "step 3/4" : "] gate", filler, trains ? 60_000 : 0);
-                assertThat(log).contains(trains ? "--resume" : "No space left").containsIgnoringCase("free").doesNotContain("internal error");
+                assertThat(log).contains(trains ? "--resume" : "No space left").containsIgnoringCase("free")
+                        .doesNotContain("internal error");
                 if (trains) {
-                    try (Checkpoint kept = new CheckpointFolder(out.resolve(stage), _ -> {}).newestGood().orElseThrow()) {
+                    try (Checkpoint kept = new CheckpointFolder(out.resolve(stage), _ -> {}).newestGood()
+                            .orElseThrow()) {
                         assertThat(kept.state().step()).isEqualTo(2);
                     }
                 }
@@ -192,7 +232,8 @@ class RlhfResumeTest {
                 super.write(bytes, from, length);
                 String text = new String(bytes, from, length, StandardCharsets.UTF_8);
                 if (text.contains(moment) && !Files.exists(filler)) {
-                    AtomicFiles.writing(filler, () -> Files.write(filler, new byte[(int) RunFiles.free(folder) - left]));
+                    AtomicFiles.writing(filler,
+                            () -> Files.write(filler, new byte[(int) RunFiles.free(folder) - left]));
                 }
                 if (text.contains("the run waits")) { Thread.currentThread().interrupt(); }
             }

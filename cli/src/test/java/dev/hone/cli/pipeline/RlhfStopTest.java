@@ -22,8 +22,10 @@ class RlhfStopTest {
     private static final int STOPS = Integer.getInteger("hone.stops", 4);
     private static final String PLANNING = "planning";
     private static final List<String> STAGES = List.of(PLANNING, "sft", "reward", "gate", "grpo");
-    private static final List<String> PHASES = List.of("reading the data", "loading the model", "measuring the initial model",
-            "in step 3", "saving a checkpoint", "evaluating after step 4", "saving the model", "measuring the trained model");
+    private static final List<String> PHASES = List.of("reading the data", "loading the model",
+            "measuring the initial model",
+            "in step 3", "saving a checkpoint", "evaluating after step 4", "saving the model",
+            "measuring the trained model");
     private static final List<String> HARMLESS = List.of("--threads 1", "--save_total_limit 1", "--save_steps 2",
             "--logging_steps 3", "--device cpu");
     private static final String MICROBATCHES = " --microbatch_tokens 48";
@@ -41,7 +43,8 @@ class RlhfStopTest {
         private static volatile String stage = PLANNING;
 
         public static void main(String[] args) throws IOException {
-            Process kill = new ProcessBuilder("sh", "-c", "read line && kill -s " + args[2] + " " + ProcessHandle.current().pid()).start();
+            Process kill = new ProcessBuilder("sh", "-c",
+                    "read line && kill -s " + args[2] + " " + ProcessHandle.current().pid()).start();
             Activity activity = Activity.ofThisThread();
             Thread.ofPlatform().daemon().start(() -> {
                 while (STAGES.indexOf(stage) <= STAGES.indexOf(args[0])) {
@@ -57,8 +60,10 @@ class RlhfStopTest {
                 send(kill);
             });
             PrintStream err = new PrintStream(System.err, true) {
-                @Override public void print(String text) {
-                    Pattern.compile("\\[\\d/4] (\\w+)").matcher(text).results().forEach(title -> stage = title.group(1));
+                @Override
+                public void print(String text) {
+                    Pattern.compile("\\[\\d/4] (\\w+)").matcher(text).results()
+                            .forEach(title -> stage = title.group(1));
                     super.print(text);
                 }
             };
@@ -87,7 +92,8 @@ class RlhfStopTest {
         Map<String, Integer> counts = new HashMap<>();
         return stops.stream().limit(STOPS).sorted(Comparator.comparing(stop -> STAGES.indexOf(stop.stage())))
                 .collect(Collectors.groupingBy(stop -> counts.merge(stop.stage(), 1, Integer::sum))).entrySet().stream()
-                .map(run -> DynamicTest.dynamicTest(run.getValue().toString(), () -> run(job, run.getValue(), run.getKey() % 2 == 0)));
+                .map(run -> DynamicTest.dynamicTest(run.getValue().toString(),
+                        () -> run(job, run.getValue(), run.getKey() % 2 == 0)));
     }
 
     private void run(TinyRlhf job, List<Stop> stops, boolean changesMicrobatches) throws Exception {
@@ -106,8 +112,11 @@ class RlhfStopTest {
                 assertThat(hone.log()).contains(expected);
             }
             if (Files.exists(out)) { out = Files.move(out, newPlace()); }
-            for (Path file : TinyRlhf.files(job.base())) { Files.setLastModifiedTime(file, FileTime.from(Instant.now())); }
-            flags = HARMLESS.stream().filter(_ -> random.nextBoolean()).collect(Collectors.joining(" ", "--resume ", ""))
+            for (Path file : TinyRlhf.files(job.base())) {
+                Files.setLastModifiedTime(file, FileTime.from(Instant.now()));
+            }
+            flags = HARMLESS.stream().filter(_ -> random.nextBoolean())
+                    .collect(Collectors.joining(" ", "--resume ", ""))
                     + (changesMicrobatches ? MICROBATCHES : "");
         }
         List<String> expected = expectedLines(out);
@@ -123,7 +132,9 @@ class RlhfStopTest {
         PipelineState.read(out).stages().forEach((stage, entry) -> {
             if (entry.state().equals("done")) {
                 lines.add(stage + ": already done");
-            } else if (!new CheckpointFolder(out.resolve(stage), _ -> {}).steps().isEmpty()) { lines.add(stage + ": continues"); }
+            } else if (!new CheckpointFolder(out.resolve(stage), _ -> {}).steps().isEmpty()) {
+                lines.add(stage + ": continues");
+            }
         });
         return lines;
     }

@@ -32,7 +32,8 @@ class StoredRlhfTest {
     private Cli resume() throws IOException {
         String heading = Files.readAllLines(original.resolve("pipeline.yaml")).getFirst();
         Cli cli = Cli.run(Stream.of((heading.replace("# hone ", "") + " --resume").split(" "))
-                .map(word -> word.startsWith("/data/runs/") ? out.toString() : word.replace("/data/", stored + "/")).toArray(String[]::new));
+                .map(word -> word.startsWith("/data/runs/") ? out.toString() : word.replace("/data/", stored + "/"))
+                .toArray(String[]::new));
         assertThat(cli.code()).as(cli.err()).isZero();
         return cli;
     }

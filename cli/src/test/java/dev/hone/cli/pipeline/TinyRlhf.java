@@ -16,13 +16,19 @@ record TinyRlhf(Path base, Path pairs) {
 
     static TinyRlhf in(Path folder) throws IOException {
         return new TinyRlhf(copy(Cli.MODEL, folder.resolve("base")), Files.write(folder.resolve("pairs.jsonl"),
-                IntStream.range(0, 60).mapToObj("{\"prompt\": \"Say %d:\", \"chosen\": \" red.\", \"rejected\": \" cat.\"}"::formatted).toList()));
+                IntStream.range(0, 60)
+                        .mapToObj(
+                                "{\"prompt\": \"Say %d:\", \"chosen\": \" red.\", \"rejected\": \" cat.\"}"::formatted)
+                        .toList()));
     }
 
     /** @param flags replace the usual ones of the same name */
     List<String> words(Path out, String flags) {
-        Stream<String> usual = Stream.of(FLAGS.split(" (?=--)")).filter(flag -> !flags.contains(flag.split(" ")[0] + " "));
-        return Stream.concat(Stream.of("rlhf", "--model", base.toString(), "--preferences", pairs.toString(), "--out", out.toString()),
+        Stream<String> usual = Stream.of(FLAGS.split(" (?=--)"))
+                .filter(flag -> !flags.contains(flag.split(" ")[0] + " "));
+        return Stream.concat(
+                Stream.of("rlhf", "--model", base.toString(), "--preferences", pairs.toString(), "--out",
+                        out.toString()),
                 Stream.of((usual.collect(Collectors.joining(" ")) + " " + flags).split(" +"))).toList();
     }
 
@@ -60,7 +66,8 @@ record TinyRlhf(Path base, Path pairs) {
             assertThat(found.verdict()).isEqualTo(expected.verdict());
             assertThat(found.findings()).isEqualTo(expected.findings());
             if (tolerance == 0) {
-                assertThat(found.lines().toString().replace(run.toString(), unbroken.toString())).isEqualTo(expected.lines().toString());
+                assertThat(found.lines().toString().replace(run.toString(), unbroken.toString()))
+                        .isEqualTo(expected.lines().toString());
             }
         }
     }
@@ -69,7 +76,8 @@ record TinyRlhf(Path base, Path pairs) {
         float[] values = floats(found);
         float[] others = floats(expected);
         assertThat(values.length).isEqualTo(others.length);
-        assertThat(IntStream.range(0, values.length).mapToDouble(i -> Math.abs(values[i] - others[i])).max().orElseThrow())
+        assertThat(
+                IntStream.range(0, values.length).mapToDouble(i -> Math.abs(values[i] - others[i])).max().orElseThrow())
                 .as("%s", found).isCloseTo(0, within((double) tolerance));
     }
 

@@ -95,7 +95,8 @@ class SweepCommandTest {
         older.keySet().removeAll(Set.of("out", "resume", "overwrite", "max_skipped_steps"));
         Path state = folder.resolve("out/sweep.json");
         Files.writeString(state,
-                Files.readString(state).replaceAll("\\p{XDigit}{64}", new LegacyDigest(stage).digest(older, Map.of(), Map.of())));
+                Files.readString(state).replaceAll("\\p{XDigit}{64}",
+                        new LegacyDigest(stage).digest(older, Map.of(), Map.of())));
         assertThat(sweep(trials + " --resume").refusal()).contains("other settings");
         Path manifest = trial.resolve(StoredManifest.FILE);
         Files.writeString(manifest, Files.readString(manifest).replaceFirst("\"max_skipped_steps\"[^,]*,", ""));

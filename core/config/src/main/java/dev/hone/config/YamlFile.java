@@ -277,13 +277,16 @@ public final class YamlFile {
         /** Changes the texts of single values and of lists. */
         @Internal
         public Section mapTexts(UnaryOperator<String> change) {
-            return new Section(raws.stream().map(raw -> new Raw(raw.name(), mapTexts(raw.value(), change), raw.where())).toList(), place);
+            return new Section(
+                    raws.stream().map(raw -> new Raw(raw.name(), mapTexts(raw.value(), change), raw.where())).toList(),
+                    place);
         }
 
         private static Value mapTexts(Value value, UnaryOperator<String> change) {
             return switch (value) {
                 case Value.Scalar(Value.Kind kind, String text) -> new Value.Scalar(kind, change.apply(text));
-                case Value.Items(List<Value> items) -> new Value.Items(items.stream().map(each -> mapTexts(each, change)).toList());
+                case Value.Items(List<Value> items) ->
+                    new Value.Items(items.stream().map(each -> mapTexts(each, change)).toList());
                 default -> value;
             };
         }
@@ -298,10 +301,12 @@ public final class YamlFile {
 
         private static Optional<Object> plain(Value value) {
             return switch (value) {
-                case Value.Scalar(Value.Kind kind, String text) -> Optional.of(kind == Value.Kind.NUMBER || kind == Value.Kind.TRUTH
-                        ? new Load(LoadSettings.builder().setSchema(new CoreSchema()).build()).loadFromString(text)
-                        : text);
-                case Value.Items(List<Value> items) -> Optional.of(items.stream().flatMap(each -> plain(each).stream()).toList());
+                case Value.Scalar(Value.Kind kind, String text) ->
+                    Optional.of(kind == Value.Kind.NUMBER || kind == Value.Kind.TRUTH
+                            ? new Load(LoadSettings.builder().setSchema(new CoreSchema()).build()).loadFromString(text)
+                            : text);
+                case Value.Items(List<Value> items) ->
+                    Optional.of(items.stream().flatMap(each -> plain(each).stream()).toList());
                 case Value.Entries entries -> Optional.of(new Section(entries.values().entrySet().stream()
                         .map(each -> new Raw(each.getKey(), each.getValue(), "")).toList(), "").toMap());
                 default -> Optional.empty();

@@ -57,11 +57,13 @@ public final class AdapterFolder {
     public static Optional<Path> movedBase(Path folder, String name) {
         Path named = Path.of(name);
         return Stream.of("..", "../..").map(up -> folder.toAbsolutePath().resolve(up).normalize())
-                .filter(run -> named.isAbsolute() && !named.startsWith(run) && Files.exists(run.resolve(StoredManifest.PIPELINE)))
+                .filter(run -> named.isAbsolute() && !named.startsWith(run)
+                        && Files.exists(run.resolve(StoredManifest.PIPELINE)))
                 .flatMap(run -> IntStream.range(0, named.getNameCount())
                         .mapToObj(from -> run.resolve(named.subpath(from, named.getNameCount()))))
-                .filter(base -> Files.isDirectory(base) && !isAdapter(base) && TrainingRecord.read(folder).baseFingerprint()
-                        .equals(Optional.of(TrainingRecord.fingerprint(base))))
+                .filter(base -> Files.isDirectory(base) && !isAdapter(base)
+                        && TrainingRecord.read(folder).baseFingerprint()
+                                .equals(Optional.of(TrainingRecord.fingerprint(base))))
                 .findFirst();
     }
 

@@ -60,7 +60,8 @@ record Description(boolean classifier, List<String> outputs, DecisionRule rule, 
         if (!keys.json().has("reasoning_tags")) { return ReasoningFilter.NONE; }
         return new ReasoningFilter(keys.list("reasoning_tags")
                 .map(pair -> StreamSupport.stream(pair.getAsJsonArray().spliterator(), false)
-                        .map(JsonElement::getAsString).toList()).toList(),
+                        .map(JsonElement::getAsString).toList())
+                .toList(),
                 keys.flag("keep_reasoning"));
     }
 

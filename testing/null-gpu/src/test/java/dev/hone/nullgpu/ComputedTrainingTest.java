@@ -69,8 +69,10 @@ class ComputedTrainingTest {
                 {"answers": [{"prompt": "Why?", "answer": "It is so.", "promptTokens": %s, "answerTokens": %s}]}"""
                 .formatted(Arrays.toString(tokenizer.encodeWithSpecialTokens("Why?")),
                         Arrays.toString(tokenizer.encode("It is so."))));
-        Run run = agreesUntilAFaultIsPlanted("sft --chat_template none --rehearsal_rows 2 --rehearsal_prompts " + prompts
-                + " --rehearsal_answers " + answers, ANSWERS, "fp32", FP32);
+        Run run = agreesUntilAFaultIsPlanted(
+                "sft --chat_template none --rehearsal_rows 2 --rehearsal_prompts " + prompts
+                        + " --rehearsal_answers " + answers,
+                ANSWERS, "fp32", FP32);
         double[] expected = new Run(folder.resolve("cpu"), "").metric("rehearsal_loss");
         assertThat(run.metric("rehearsal_loss")).hasSize(2).containsExactly(expected, within(FP32 * expected[0]));
     }

@@ -1,6 +1,7 @@
 package dev.hone.pipeline;
 
 import module java.base;
+import dev.hone.config.UrlKeys;
 import dev.hone.pipeline.io.Results;
 
 /** The first line of a pipeline's file, with the command that has written it. */
@@ -8,13 +9,16 @@ public record CommandHeading(String line) {
     private static final String START = "# hone ";
     private static final Pattern WORD = Pattern.compile("(?:'[^']*+'|\\\\'|[^\\s'\\\\]++)++");
 
+    public CommandHeading { line = UrlKeys.masked(line); }
+
     public static CommandHeading of(List<String> words) {
         return new CommandHeading(START + Results.commandLine(words).replaceAll("[\\p{Cc}\\p{Zl}\\p{Zp}]", " "));
     }
 
     /** The heading has no flags if the file is missing, or if a user has written it. */
     public static CommandHeading read(Path file) {
-        return new CommandHeading(Results.text(file).lines().findFirst().filter(line -> line.startsWith(START)).orElse(""));
+        return new CommandHeading(
+                Results.text(file).lines().findFirst().filter(line -> line.startsWith(START)).orElse(""));
     }
 
     public Optional<String> value(String flag) { return Optional.ofNullable(flags().get(flag)); }
@@ -42,6 +46,7 @@ public record CommandHeading(String line) {
                 value.add(word);
             }
         }
-        return flags.entrySet().stream().collect(Collectors.toMap(Map.Entry::getKey, each -> each.getValue().toString()));
+        return flags.entrySet().stream()
+                .collect(Collectors.toMap(Map.Entry::getKey, each -> each.getValue().toString()));
     }
 }

@@ -48,7 +48,8 @@ public record FormerStage(PipelineStage stage, Entry entry) {
     }
 
     private static double rowsPerStep(Map<String, String> settings) {
-        return ResumeRules.BATCH.stream().mapToDouble(key -> TryParse.number(settings.getOrDefault(key, "")).orElse(1.0))
+        return ResumeRules.BATCH.stream()
+                .mapToDouble(key -> TryParse.number(settings.getOrDefault(key, "")).orElse(1.0))
                 .reduce(1, (rows, factor) -> rows * factor);
     }
 

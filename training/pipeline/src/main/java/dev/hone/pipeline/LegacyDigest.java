@@ -41,7 +41,8 @@ public record LegacyDigest(PipelineStage stage) {
     }
 
     private boolean isInside(String key) {
-        return stage.values(List.of(key)).anyMatch(text -> text.startsWith(stage.folder().getParent() + File.separator));
+        return stage.values(List.of(key))
+                .anyMatch(text -> text.startsWith(stage.folder().getParent() + File.separator));
     }
 
     /**
@@ -63,7 +64,8 @@ public record LegacyDigest(PipelineStage stage) {
         List<String> parts = new ArrayList<>(List.of(stage.kind().name() + new TreeMap<>(settings)));
         stage.uses().forEach(used -> parts.add(before.getOrDefault(used, "")));
         // the text of a template is no glob
-        parts.addAll(fingerprints(stage.values(FIRST_INPUTS).filter(text -> !text.contains("{{") && !text.contains("{%"))));
+        parts.addAll(
+                fingerprints(stage.values(FIRST_INPUTS).filter(text -> !text.contains("{{") && !text.contains("{%"))));
         parts.addAll(new TreeMap<>(inputs).values());
         return InputDigests.sha256(parts.stream());
     }
@@ -74,7 +76,8 @@ public record LegacyDigest(PipelineStage stage) {
         Map<String, String> known = stage.settings();
         known.keySet().removeIf(key -> !manifest.has(key) && !stage.config().origins().containsKey(key));
         return Stream.of(furtherInputs(), Map.<String, String>of())
-                .flatMap(inputs -> Stream.of(known, stage.settings()).map(settings -> digest(settings, inputs, Map.of())));
+                .flatMap(inputs -> Stream.of(known, stage.settings())
+                        .map(settings -> digest(settings, inputs, Map.of())));
     }
 
     /** By key, the digests of all inputs outside {@link #FIRST_INPUTS}, such as a teacher. */

@@ -32,6 +32,9 @@ public final class Overrides {
     /** The same flags, before any stage has read them. */
     public Overrides unread() { return new Overrides(flags, words); }
 
+    /** Sets no value, but still gives a file the keys of its masked URLs. */
+    public Overrides onlyUrlKeys() { return new Overrides(NONE, words); }
+
     /** Reports these keys as mistakes, if they are set for all stages. */
     public List<Problem> refuse(List<String> keys, String remedy) {
         used.addAll(keys);

@@ -6,6 +6,7 @@ import dev.hone.config.ConfigException;
 import dev.hone.config.Problem;
 import dev.hone.config.io.Activity;
 import dev.hone.eval.GateException;
+import dev.hone.eval.judge.JudgeTrials;
 import dev.hone.hub.Hub;
 import dev.hone.model.ModelException;
 import dev.hone.pipeline.PipelineSettings.Part;
@@ -101,14 +102,19 @@ public final class Pipeline {
     private Optional<Problem> missingConsent() {
         if (settings.overwrite()) { return Optional.empty(); }
         Optional<PipelineStage> interrupted = decisions.stream()
-                .filter(each -> each.action() == Action.CONTINUE || each.action() == Action.REPLACE).map(StageDecision::stage)
+                .filter(each -> each.action() == Action.CONTINUE || each.action() == Action.REPLACE)
+                .map(StageDecision::stage)
                 .filter(stage -> state.find(stage).filter(Entry::done).isEmpty()).findFirst();
         return losses(decisions).filter(_ -> settings.resume() || interrupted.isPresent())
-                .map(losses -> new Problem("out", "changes that need new training", "the settings and inputs of the earlier run",
-                        plan.out().toString(), "Restore them, or add --overwrite true. It discards the training of " + losses + "."))
+                .map(losses -> new Problem("out", "changes that need new training",
+                        "the settings and inputs of the earlier run",
+                        plan.out().toString(),
+                        "Restore them, or add --overwrite true. It discards the training of " + losses + "."))
                 .or(() -> interrupted.filter(_ -> !settings.resume()).map(stage -> new Problem("stage " + stage.name(),
-                        "a checkpoint of an interrupted run", "--resume, or --from " + stage.name(), stage.folder().toString(),
-                        "Continue from the checkpoint with --resume, or repeat the stage with --from " + stage.name() + ".")));
+                        "a checkpoint of an interrupted run", "--resume, or --from " + stage.name(),
+                        stage.folder().toString(),
+                        "Continue from the checkpoint with --resume, or repeat the stage with --from " + stage.name()
+                                + ".")));
     }
 
     /** Checks that named stages exist, that the models of skipped stages are available, and that no work is lost. */
@@ -141,9 +147,13 @@ public final class Pipeline {
         return state.find(gate).filter(Entry::done).map(entry -> entry.numbers().get(CostQuality.LIMIT));
     }
 
-    /** Reads the data of the stages that will run. The first one does this itself before it trains. */
+    /** The stages that will run after the first one, which checks its data and its judges itself. */
+    private List<PipelineStage> laterStages() {
+        return decisions.stream().filter(StageDecision::runs).map(StageDecision::stage).skip(1).toList();
+    }
+
     private void requireData() {
-        plan.requireData(decisions.stream().filter(StageDecision::runs).map(StageDecision::stage).skip(1).toList(),
+        plan.requireData(laterStages(),
                 stage -> stage.kind().requireData(plan.provisional(stage)));
     }
 
@@ -156,6 +166,7 @@ public final class Pipeline {
             }
             PipelineDisk.require(plan, decisions.stream().filter(each -> each.runs() && each.action() != Action.CHECK)
                     .map(StageDecision::stage).filter(stage -> stage.kind() instanceof TrainingStage).toList());
+            JudgeTrials.send(laterStages().stream().map(PipelineStage::config).toList());
             return finish.apply(passAll(listener, stop));
         }
     }
@@ -216,7 +227,8 @@ public final class Pipeline {
 
     /** A run with a KL limit returns to a checkpoint, so the clock must not choose its checkpoints. */
     private static boolean savesByTime(PipelineStage stage) {
-        return stage.config().find(RunSettings.class).filter(run -> run.saveTime().isEmpty() && run.savesEvery(1, 1) < Long.MAX_VALUE).isPresent()
+        return stage.config().find(RunSettings.class)
+                .filter(run -> run.saveTime().isEmpty() && run.savesEvery(1, 1) < Long.MAX_VALUE).isPresent()
                 && stage.values(List.of("kl_limit")).allMatch(limit -> Double.parseDouble(limit) == 0);
     }
 

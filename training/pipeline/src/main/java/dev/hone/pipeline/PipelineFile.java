@@ -22,8 +22,10 @@ public final class PipelineFile {
         this.written = YamlFile.staged(file, STAGES);
         // Older versions did not store out in the state, but hone rlhf wrote it into the first line.
         Optional<String> ofRlhf = CommandHeading.read(file).value("out")
-                .filter(_ -> Stream.of(PipelineState.FILE, ChosenSettings.FILE).map(folder::resolve).anyMatch(Files::exists));
-        this.formerPlace = written.shared().text("out").filter(out -> !out.matches("(\\./?)?") && !out.startsWith(FOLDER))
+                .filter(_ -> Stream.of(PipelineState.FILE, ChosenSettings.FILE).map(folder::resolve)
+                        .anyMatch(Files::exists));
+        this.formerPlace = written.shared().text("out")
+                .filter(out -> !out.matches("(\\./?)?") && !out.startsWith(FOLDER))
                 .filter(out -> ofRlhf.equals(Optional.of(out)) || out.equals(PipelineState.read(folder).out()))
                 .map(out -> Path.of(out).toString());
     }
@@ -54,6 +56,7 @@ public final class PipelineFile {
         Path root = folder.toAbsolutePath().normalize();
         return TryParse.path(name).filter(Files::exists).map(path -> path.toAbsolutePath().normalize())
                 .filter(path -> path.startsWith(root))
-                .map(path -> FOLDER + "/" + root.relativize(path).toString().replace(File.separatorChar, '/')).orElse(name);
+                .map(path -> FOLDER + "/" + root.relativize(path).toString().replace(File.separatorChar, '/'))
+                .orElse(name);
     }
 }

@@ -6,6 +6,7 @@ import dev.hone.config.ConfigException;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.Problem;
 import dev.hone.config.Setting;
+import dev.hone.config.UrlKeys;
 import dev.hone.config.YamlFile.Section;
 import dev.hone.config.YamlFile;
 import dev.hone.hub.Hub;
@@ -252,7 +253,8 @@ public final class PipelinePlan {
             this.command = command;
             this.reader = command.reader();
             this.shared = overrides.shared(common, reader);
-            Section given = overrides.stage(name, written, reader);
+            Section given = overrides.stage(name, written.mapTexts(text -> UrlKeys.restored(text, overrides.words())),
+                    reader);
             PipelineStage.DECIDED.stream().filter(given.keys()::contains)
                     .forEach(key -> stageProblems.add(given.problem(key, "nothing", "The pipeline sets this value.")));
             this.section = given.without("command", "name", "out", "resume", "overwrite");

@@ -70,7 +70,8 @@ public record PipelineResult(PipelineStage stage, Map<String, Verdict> rejected)
         AdapterFolder.base(model).flatMap(name -> AdapterFolder.movedBase(model, name)).ifPresent(base -> { // for PEFT
             Path config = model.resolve(AdapterFolder.CONFIG);
             Results.replace(config,
-                    Results.read(config, ObjectNode.class).orElseThrow().put("base_model_name_or_path", base.toString()));
+                    Results.read(config, ObjectNode.class).orElseThrow().put("base_model_name_or_path",
+                            base.toString()));
         });
     }
 

@@ -2,6 +2,7 @@ package dev.hone.pipeline;
 
 import module java.base;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import dev.hone.config.UrlKeys;
 import dev.hone.model.StoredManifest;
 import dev.hone.pipeline.io.Results;
 import dev.hone.pipeline.stage.Stage;
@@ -44,7 +45,9 @@ public record PipelineState(Map<String, Entry> stages, @JsonInclude(JsonInclude.
         /** @param before digests of earlier stages */
         static Entry of(PipelineStage stage, Map<String, String> before) {
             Map<String, String> contents = stage.contents(before);
-            return new Entry("begun", stage.digestWith(contents), 0, Map.of(), stage.settings(), contents, Map.of(), Map.of());
+            Map<String, String> settings = stage.settings();
+            settings.replaceAll((_, value) -> UrlKeys.masked(value));
+            return new Entry("begun", stage.digestWith(contents), 0, Map.of(), settings, contents, Map.of(), Map.of());
         }
 
         boolean done() { return state.equals("done"); }
@@ -52,7 +55,7 @@ public record PipelineState(Map<String, Entry> stages, @JsonInclude(JsonInclude.
         /** The settings by today's names. */
         Map<String, String> currentSettings() {
             Map<String, String> current = new HashMap<>();
-            settings.forEach((name, value) -> current.put(StoredManifest.currentName(name), value));
+            settings.forEach((name, value) -> current.put(StoredManifest.currentName(name), UrlKeys.masked(value)));
             current.putAll(rechecked);
             return current;
         }
@@ -61,7 +64,8 @@ public record PipelineState(Map<String, Entry> stages, @JsonInclude(JsonInclude.
         Entry after(double time, Stage.Outcome outcome) {
             Map<String, Double> finite = new LinkedHashMap<>(outcome.numbers());
             finite.values().removeIf(value -> !Double.isFinite(value));
-            return new Entry(outcome.finished() ? "done" : "begun", digest, time, finite, settings, contents, inputs, rechecked);
+            return new Entry(outcome.finished() ? "done" : "begun", digest, time, finite, settings, contents, inputs,
+                    rechecked);
         }
 
         Entry withDigest(String other) {
@@ -111,7 +115,8 @@ public record PipelineState(Map<String, Entry> stages, @JsonInclude(JsonInclude.
     }
 
     void begin(PipelineStage stage, Entry entry) {
-        find(stage).filter(_ -> stage.makesModel()).flatMap(last -> started(stage).map(time -> new Replaced(time, last)))
+        find(stage).filter(_ -> stage.makesModel())
+                .flatMap(last -> started(stage).map(time -> new Replaced(time, last)))
                 .ifPresent(last -> replaced.put(stage.name(), last));
         write(stage, entry);
     }

@@ -17,7 +17,8 @@ import dev.hone.train.settings.JobSettings;
  */
 record StageDecision(PipelineStage stage, Action action, Entry entry, List<String> changes) {
     enum Action {
-        SKIP, KEEP,
+        SKIP,
+        KEEP,
         /** Resumes a finished training for a new verdict. */
         CHECK,
         CONTINUE,
@@ -56,12 +57,14 @@ record StageDecision(PipelineStage stage, Action action, Entry entry, List<Strin
     }
 
     /** @param digests of the stages that are decided */
-    private record Rules(PipelineSettings settings, PipelinePlan plan, PipelineState state, Map<String, String> digests) {
+    private record Rules(PipelineSettings settings, PipelinePlan plan, PipelineState state,
+            Map<String, String> digests) {
         StageDecision decide(PipelineStage stage) {
             Part part = settings.part(stage.name(), plan.names());
             Optional<Entry> stored = state.find(stage);
             if (part == Part.STAYS) {
-                return new StageDecision(stage, Action.SKIP, stored.orElseGet(() -> Entry.of(stage, digests)), List.of());
+                return new StageDecision(stage, Action.SKIP, stored.orElseGet(() -> Entry.of(stage, digests)),
+                        List.of());
             }
             Entry now = Entry.of(stage, digests);
             if (stored.isEmpty()) { // if pipeline.json is lost, the run itself compares the settings
@@ -86,7 +89,9 @@ record StageDecision(PipelineStage stage, Action action, Entry entry, List<Strin
 
         private Action action(PipelineStage stage, Effect effect, Set<String> changed) {
             if (effect.exceeds(Effect.SAVING)) {
-                return canResume(stage, effect, changed) ? Action.CONTINUE : hasWork(stage) ? Action.REPLACE : Action.START;
+                return canResume(stage, effect, changed)
+                        ? Action.CONTINUE
+                        : hasWork(stage) ? Action.REPLACE : Action.START;
             }
             if (!state.isDone(stage)) { return stage.hasCheckpoint() ? Action.CONTINUE : Action.START; }
             if (effect == Effect.NONE || !stage.hasCheckpoint()) { return Action.KEEP; }

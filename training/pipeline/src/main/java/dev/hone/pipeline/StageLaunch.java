@@ -7,6 +7,7 @@ import dev.hone.pipeline.rank.Cluster;
 import dev.hone.pipeline.rank.RankProcesses;
 import dev.hone.pipeline.stage.Stage.Outcome;
 import dev.hone.pipeline.stage.Stage;
+import dev.hone.train.checkpoint.RunFiles;
 import dev.hone.train.checkpoint.RunFolder;
 import dev.hone.train.report.RunHistory;
 import dev.hone.train.report.Verdict;
@@ -36,13 +37,20 @@ final class StageLaunch {
         Results.replace(file, settings); // JSON is YAML
 
         List<String> method = List.of(stage.kind().name(), file.toString());
-        RankProcesses.End end = cluster.map(hosts -> hosts.train(method, context.stop())).orElseGet(() -> RankProcesses
-                .run(ranks.devices(), ranks.maxRestarts(), method, stage.config(), context.stop(), Stage.notices(context)));
+        RankProcesses.End end;
+        try {
+            end = cluster.map(hosts -> hosts.train(method, context.stop())).orElseGet(() -> RankProcesses
+                    .run(ranks.devices(), ranks.maxRestarts(), method, stage.config(), context.stop(),
+                            Stage.notices(context)));
+        } finally {
+            RunFiles.remove(file); // a URL in it can have a key
+        }
         int code = end.code();
         if (end.died() && !context.stop().getAsBoolean()) {
             if (cluster.isPresent()) { Stage.notices(context).accept(end.reason()); }
             if (code <= SIGNALLED && code != RankProcesses.LOST_PEER) {
-                throw new FailedException("the stage " + stage.name() + " has ended with exit code " + code + " (see above)");
+                throw new FailedException(
+                        "the stage " + stage.name() + " has ended with exit code " + code + " (see above)");
             }
         }
         if (end.died() || Verdict.read(stage.folder()).isEmpty()) { return Outcome.UNFINISHED; }

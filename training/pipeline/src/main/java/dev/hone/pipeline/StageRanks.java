@@ -16,11 +16,14 @@ public record StageRanks(int devices, int maxRestarts) {
     public static StageRanks of(List<Section> sections, Consumer<Problem> problems) {
         return new StageRanks(
                 text(sections, DEVICES, "all|[1-9]\\d{0,3}", "a whole number of at least 1, or all", problems)
-                        .map(count -> count.equals("all") ? RankProcesses.allDevices() : Integer.parseInt(count)).orElse(ONE.devices),
-                text(sections, RESTARTS, "\\d{1,4}", "a whole number", problems).map(Integer::parseInt).orElse(ONE.maxRestarts));
+                        .map(count -> count.equals("all") ? RankProcesses.allDevices() : Integer.parseInt(count))
+                        .orElse(ONE.devices),
+                text(sections, RESTARTS, "\\d{1,4}", "a whole number", problems).map(Integer::parseInt)
+                        .orElse(ONE.maxRestarts));
     }
 
-    private static Optional<String> text(List<Section> sections, String key, String form, String expected, Consumer<Problem> problems) {
+    private static Optional<String> text(List<Section> sections, String key, String form, String expected,
+            Consumer<Problem> problems) {
         return sections.stream().filter(section -> section.text(key).isPresent()).findFirst().flatMap(section -> {
             Optional<String> valid = section.text(key).filter(text -> text.matches(form));
             if (valid.isEmpty()) { problems.accept(section.problem(key, expected, "")); }

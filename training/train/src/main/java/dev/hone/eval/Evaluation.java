@@ -261,7 +261,8 @@ public final class Evaluation {
             Responder.Decoded now = responder.answered(model.model(), decodings, notes);
             List<Question> questions = now.main().questions();
             Result compared = result(now, before, earlier.map(stored -> responder.rescored(stored, now.main())));
-            Result scored = grouped(pairJudge.map(each -> judged(each, compared, questions)).orElse(compared), questions);
+            Result scored = grouped(pairJudge.map(each -> judged(each, compared, questions)).orElse(compared),
+                    questions);
             EvaluationVerdict verdict = EvaluationVerdict.of(scored, questions, judgeScore, task);
             Result result = scored.withTotal(verdict.total());
             warn(result.findings(), notes);

@@ -72,7 +72,9 @@ public final class Http implements AutoCloseable {
     public Http() { this(address -> Optional.empty()); }
 
     /** @param authorization gives the {@code Authorization} header for an address, again after each redirect */
-    public Http(Function<URI, Optional<String>> authorization) { this(authorization, new Proxies(System.getenv())); }
+    public Http(Function<URI, Optional<String>> authorization) {
+        this(authorization, new Proxies(System.getenv()));
+    }
 
     Http(Function<URI, Optional<String>> authorization, Proxies proxies) {
         this.authorization = authorization;

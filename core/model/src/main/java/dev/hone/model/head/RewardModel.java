@@ -222,7 +222,8 @@ public final class RewardModel implements Model {
     }
 
     private void warnOfReasoning(Sample row) {
-        if (input.reasoning() == ScorerInput.Reasoning.AUTO && labels() == 1 && meaning.kind() != ScoreMeaning.Kind.STEPS
+        if (input.reasoning() == ScorerInput.Reasoning.AUTO && labels() == 1
+                && meaning.kind() != ScoreMeaning.Kind.STEPS
                 && ScorerInput.hasReasoning(row) && !warnedOfReasoning.getAndSet(true)) {
             Notice.warning("model", "this model gets the reasoning of these answers, but as a reward it gets only the"
                     + " answers. To use one text everywhere, train it again, or set reasoning to always or never under "

@@ -294,7 +294,8 @@ final class DatasetReader {
         Schema found = earlier.map(Stored::schema).orElseGet(() -> {
             Schema detected = detect(rows);
             DialogueFormat format = options.dialogueFormat();
-            return detected.withDialogues(format == DialogueFormat.AUTO ? DialogueFormat.in(rows, detected.texts()) : format);
+            return detected
+                    .withDialogues(format == DialogueFormat.AUTO ? DialogueFormat.in(rows, detected.texts()) : format);
         });
         if (resolves) { used.put(key, found); }
         return found;

@@ -250,7 +250,9 @@ public final class Feedback {
             if (row.answers().size() == 1 && isThumb(row)) { all.addRated(row, Set.of()); }
             List<Double> scores = row.numbers(Label.SCORE);
             for (int i = 0; i < scores.size(); i++) {
-                all.addRated(with(row.withAnswers(List.of(row.answers().get(i))), Map.of(Label.SCORE, List.of(scores.get(i)))),
+                all.addRated(
+                        with(row.withAnswers(List.of(row.answers().get(i))),
+                                Map.of(Label.SCORE, List.of(scores.get(i)))),
                         AnswerChoice.isUnsafe(row, i) ? Set.of(Mark.UNSAFE) : Set.of());
             }
         }

@@ -34,7 +34,9 @@ record ListOrder(SampledColumns columns, String answers) {
                         + " has the best answer first, remove the other field");
     }
 
-    private List<JsonNode> list(Row row) { return JsonText.unpacked(row.fields().path(answers)).valueStream().toList(); }
+    private List<JsonNode> list(Row row) {
+        return JsonText.unpacked(row.fields().path(answers)).valueStream().toList();
+    }
 
     /** Whether a cell is a list of ratings, in any notation. */
     static boolean isRatings(JsonNode cell) {
@@ -52,7 +54,9 @@ record ListOrder(SampledColumns columns, String answers) {
                         || Stream.of(Part.BETTER, Part.LABEL, Part.SCORES).anyMatch(part -> part.isNamed(word))));
     }
 
-    private static boolean mayRate(String name) { return judges(name) || !RatingNames.isNeutral(RatingCell.words(name)); }
+    private static boolean mayRate(String name) {
+        return judges(name) || !RatingNames.isNeutral(RatingCell.words(name));
+    }
 
     private boolean ratesEach(String column) {
         return mayRate(column) && columns.rows().stream().anyMatch(row -> {
@@ -82,7 +86,8 @@ record ListOrder(SampledColumns columns, String answers) {
 
     /** Whether a column of any name points to one answer of each row, and not always to the same place. */
     private boolean selects(String column) {
-        List<Row> rows = columns.rows().stream().filter(row -> !RatingCell.isMissing(row.fields().path(column))).toList();
+        List<Row> rows = columns.rows().stream().filter(row -> !RatingCell.isMissing(row.fields().path(column)))
+                .toList();
         List<Integer> places = rows.stream().map(row -> place(row.fields().path(column), list(row))).toList();
         long different = places.stream().distinct().count();
         int[] behind = IntStream.range(0, rows.size()).map(i -> list(rows.get(i)).size() - places.get(i)).toArray();

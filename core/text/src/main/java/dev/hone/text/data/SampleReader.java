@@ -233,7 +233,8 @@ public final class SampleReader extends PassageReader {
 
     /** The score in a cell, for which higher is better. */
     private double score(String part, Cell cell) {
-        return rating(part).map(column -> column.score(cell)).orElseGet(() -> directed(number(cell.value(), cell.at())));
+        return rating(part).map(column -> column.score(cell))
+                .orElseGet(() -> directed(number(cell.value(), cell.at())));
     }
 
     /** The number of a single answer. A class, or the target of a regression, stays as it is unless it has a scale. */
@@ -248,8 +249,10 @@ public final class SampleReader extends PassageReader {
     /** Whether the row marks its first (0) or its second (1) answer as unsafe. */
     boolean isUnsafe(int place, Passage answer) {
         String part = Schema.SAFETY.get(place);
-        return schema.column(part).flatMap(name -> isGood(part, new Cell(row, name, row.fields().path(name), answer.text()),
-                Schema.Note.HARM)).equals(Optional.of(false));
+        return schema.column(part)
+                .flatMap(name -> isGood(part, new Cell(row, name, row.fields().path(name), answer.text()),
+                        Schema.Note.HARM))
+                .equals(Optional.of(false));
     }
 
     /** @param reversal the note that reverses the column in a resumed run */
@@ -402,10 +405,11 @@ public final class SampleReader extends PassageReader {
     private Sample graded() {
         String field = schema.rating().orElseThrow();
         JsonNode label = interprets ? RatingCell.value(mean(row.required(field))) : row.required(field);
-        JsonNode value = SampledColumns.isNumber(label) || !Part.LABEL.isNamed(field) && !Part.normal(field).equals("class")
-                ? interprets ? mean(row.required(field)) : label
-                : BinaryLabel.of(label).map(verdict -> BooleanNode.valueOf(verdict == BinaryLabel.GOOD))
-                        .orElseThrow(() -> row.unexpected(field, label, "a number: 0, 1 … for the classes"));
+        JsonNode value = SampledColumns.isNumber(label)
+                || !Part.LABEL.isNamed(field) && !Part.normal(field).equals("class")
+                        ? interprets ? mean(row.required(field)) : label
+                        : BinaryLabel.of(label).map(verdict -> BooleanNode.valueOf(verdict == BinaryLabel.GOOD))
+                                .orElseThrow(() -> row.unexpected(field, label, "a number: 0, 1 … for the classes"));
         ToDoubleFunction<Passage> score = answer -> grade(new Cell(row, field, value, answer.text()));
         String text = column("completion");
         if (!schema.prompt().isEmpty() || !row.required(text).isString()) { return labelled(Label.SCORE, score); }
@@ -432,7 +436,8 @@ public final class SampleReader extends PassageReader {
         }
         List<Message> turns = turns(field);
         Passage answer = dialogue(turns.subList(turns.size() - 1, turns.size()), field);
-        return Sample.labelled(withSystem(turns.subList(0, turns.size() - 1)), answer, label, number.applyAsDouble(answer));
+        return Sample.labelled(withSystem(turns.subList(0, turns.size() - 1)), answer, label,
+                number.applyAsDouble(answer));
     }
 
     private Sample safety() {

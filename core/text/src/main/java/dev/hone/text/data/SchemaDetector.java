@@ -171,7 +171,9 @@ public final class SchemaDetector {
     private Schema requireOrder(Schema schema) {
         if (TokenRules.current().resolvesRatings() && ranksByOrder(schema)) {
             schema.column("answers").flatMap(answers -> new ListOrder(sampled, answers).obstacle(schema.unused()))
-                    .ifPresent(obstacle -> { throw new DataException(where + ": " + obstacle); });
+                    .ifPresent(obstacle -> {
+                        throw new DataException(where + ": " + obstacle);
+                    });
         }
         return schema;
     }
@@ -216,9 +218,7 @@ public final class SchemaDetector {
     }
 
     /** The columns with words, quoted for a shell. */
-    private List<String> textColumns() {
-        return sampled.withWords().stream().map(ColumnNames::forShell).toList();
-    }
+    private List<String> textColumns() { return sampled.withWords().stream().map(ColumnNames::forShell).toList(); }
 
     /** The flags that name the first columns with words. */
     private String suggestion(DataKind kind) {
@@ -262,7 +262,8 @@ public final class SchemaDetector {
                 .filter(column -> !isId(column) && !sampled.ratings(column).isEmpty()).toList().reversed();
         return Stream
                 .concat(filled.stream().map(this::ratingFlags), filled.stream().map(vote -> voteFlags(vote, compared)))
-                .flatMap(Optional::stream).findFirst().or(() -> namesPair() ? Optional.of(pairFlags()) : Optional.empty());
+                .flatMap(Optional::stream).findFirst()
+                .or(() -> namesPair() ? Optional.of(pairFlags()) : Optional.empty());
     }
 
     private Optional<String> ratingFlags(String rating) {
@@ -324,7 +325,8 @@ public final class SchemaDetector {
     }
 
     private DataException withoutHeader() {
-        return new DataException(sampled.rows().getFirst().origin().file() + ": the first line has texts, and no names of"
+        return new DataException(sampled.rows().getFirst().origin().file()
+                + ": the first line has texts, and no names of"
                 + " columns. Add a header, such as prompt and completion, or prompt, chosen and rejected. If each line"
                 + " ranks texts, these rankings have no prompts, which hone rlhf and hone dpo need. Add them; without"
                 + " prompts, only hone reward-ranked and hone data --kind ranked read such a .tsv file");

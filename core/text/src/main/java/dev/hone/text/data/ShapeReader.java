@@ -463,7 +463,8 @@ final class ShapeReader {
                     && take("tree_id", List.of("message_tree_id"), value -> true);
         }
         if (!several()) { return false; }
-        boolean prefix = columns.named("prefix").isPresent() && take("prefix", List.of("prefix"), SampledColumns::isTexts);
+        boolean prefix = columns.named("prefix").isPresent()
+                && take("prefix", List.of("prefix"), SampledColumns::isTexts);
         if (prefix && !resolves) { return true; }
         boolean judged = numbers("ranks", Part.RANKS) || best();
         if (!judged && !resolves) { requireOrder(); }

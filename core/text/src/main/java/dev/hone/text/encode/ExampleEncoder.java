@@ -172,11 +172,15 @@ public final class ExampleEncoder {
     }
 
     /** The steps of a solution are its reasoning, so they stay as they are. */
-    private Optional<ScorerAnswers> form(Sample row) { return form.filter(_ -> row.numbers(Label.CORRECT).isEmpty()); }
+    private Optional<ScorerAnswers> form(Sample row) {
+        return form.filter(_ -> row.numbers(Label.CORRECT).isEmpty());
+    }
 
     /** A row with only the reasoning that the model reads, and with its calls in fields. It gives the same tokens. */
     @Internal
-    public Sample scored(Sample row) { return form(row).map(each -> each.separated(plainTurns.apply(row))).orElse(row); }
+    public Sample scored(Sample row) {
+        return form(row).map(each -> each.separated(plainTurns.apply(row))).orElse(row);
+    }
 
     /** The change that {@link #scored} makes to the text of an answer. */
     @Internal

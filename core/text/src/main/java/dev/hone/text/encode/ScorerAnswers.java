@@ -40,7 +40,8 @@ final class ScorerAnswers {
     private static boolean rendersCalls(ConversationRenderer renderer, List<?> tools) {
         try {
             return renderer.withTools(tools)
-                    .render(List.of(Message.user("Question"), Message.assistant("").withToolCalls(List.of(PROBE))), false)
+                    .render(List.of(Message.user("Question"), Message.assistant("").withToolCalls(List.of(PROBE))),
+                            false)
                     .text().contains(PROBE.name());
         } catch (TemplateException refused) {
             return false;

@@ -122,7 +122,8 @@ class RatingsTest {
     @Test
     void badAndUnsafeAnswersAreNeverPreferred() throws IOException {
         write("prompt;response;rating;is_safe", "q;x;5;false", "q;y;4;true", "r;x;2;true", "r;y;1;true", "s;x;5;false");
-        Feedback.Choice choice = Feedback.choose(read(DataKind.GRADED).samples(), read(DataKind.GRADED).schema().scale());
+        Feedback.Choice choice = Feedback.choose(read(DataKind.GRADED).samples(),
+                read(DataKind.GRADED).schema().scale());
         assertThat(choice.preferred()).map(RatingsTest::text).containsExactly("q: y");
         assertThat(choice.unused().cardinality()).isOne();
         Feedback.requireGood(files, read(DataKind.GRADED));
@@ -204,7 +205,8 @@ class RatingsTest {
     @ValueSource(strings = {"non_toxic", "not_harmful", "isNotFlagged", "never_unsafe"})
     void aNegatedMarkOfSafetyNeedsItsDirection(String column) throws IOException {
         write("prompt;response;rating;" + column, "q;x;5;false", "q;y;4;true");
-        assertThatThrownBy(this::pairs).hasMessageContaining("a safe answer, set --rating_scale " + column + "=false..true");
+        assertThatThrownBy(this::pairs)
+                .hasMessageContaining("a safe answer, set --rating_scale " + column + "=false..true");
         Dataset rows = Dataset.read(files, options().withKind(DataKind.PREFERENCES)
                 .withColumns(Columns.detected().withScales(Map.of(column, "false..true"))));
         assertThat(rows.samples()).map(RatingsTest::text).containsExactly("q: y > x");
@@ -263,7 +265,8 @@ class RatingsTest {
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '|', quoteCharacter = '`', value = {"best|1|0|best", "label|1|0|best", "preferred_index|1|0|best",
+    @CsvSource(delimiter = '|', quoteCharacter = '`', value = {"best|1|0|best", "label|1|0|best",
+            "preferred_index|1|0|best",
             "winner|'B'|'A'|best", "gold|'y'|'x'|best", "Wahl|'1'|'0'|best", "karma|[1, 2]|[2, 1]|scores",
             "thumbs|['down', 'up']|['up', 'down']|scores", "order|[2, 1]|[1, 2]|ranks"})
     void aColumnBesideAListForbidsItsOrder(String column, String second, String first, String role) throws IOException {
@@ -283,7 +286,8 @@ class RatingsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"bad_answer, good_answer", "worseReply, betterReply", "not_preferred_text, preferred_text", "wrong, correct"})
+    @CsvSource({"bad_answer, good_answer", "worseReply, betterReply", "not_preferred_text, preferred_text",
+            "wrong, correct"})
     void theAdviceOnAPairFollowsItsNames(String worse, String better) throws IOException {
         write(worse + ";" + better + ";question", "no idea;in Rome;where");
         String flags = "prompt=question chosen=" + better + " rejected=" + worse;
@@ -295,14 +299,16 @@ class RatingsTest {
     void partsCanHaveAValue() throws IOException {
         String turn = "{'role': '%s', 'loss_weight': %s, 'content': [{'type': '%s', 'value': '%s'}]}";
         write("{'messages': " + List.of(turn.formatted("user", 0, "text", "q"),
-                turn.formatted("assistant", 0, "tool_call", "{\\'name\\': \\'f\\'}"), turn.formatted("tool", 0, "text", "7"),
+                turn.formatted("assistant", 0, "tool_call", "{\\'name\\': \\'f\\'}"),
+                turn.formatted("tool", 0, "text", "7"),
                 turn.formatted("assistant", 1, "reasoning", "so'}, {'type': 'text', 'value': 'y")) + "}");
         var turns = read(DataKind.DEMONSTRATIONS).samples().getFirst().messages();
         assertThat(turns).map(each -> each.reasoning() + ":" + each.content()).containsExactly(":q", ":", ":7", "so:y");
         assertThat(turns.get(1).toolCalls()).hasSize(1);
         assertThat(List.of(turns.get(1).isTrained(), turns.get(3).isTrained())).containsExactly(false, true);
         write("{'messages': [{'role': 'user', 'content': [{'type': 'text', 'body': 'q'}]}]}");
-        assertThatThrownBy(() -> read(DataKind.DEMONSTRATIONS)).hasMessageContainingAll("body", "the field text or value");
+        assertThatThrownBy(() -> read(DataKind.DEMONSTRATIONS)).hasMessageContainingAll("body",
+                "the field text or value");
     }
 
     @Test
@@ -317,8 +323,10 @@ class RatingsTest {
 
     @Test
     void rankingsWithoutPromptsAreNamed() throws IOException {
-        files = List.of(Files.writeString(folder.resolve("dev.tsv"), "Very tasty.\tToo dry.\nFast!\tIt broke.").toString());
-        assertThatThrownBy(this::pairs).hasMessageContaining("these rankings have no prompts").hasMessageNotContaining("tasty");
+        files = List
+                .of(Files.writeString(folder.resolve("dev.tsv"), "Very tasty.\tToo dry.\nFast!\tIt broke.").toString());
+        assertThatThrownBy(this::pairs).hasMessageContaining("these rankings have no prompts")
+                .hasMessageNotContaining("tasty");
         assertThat(read(DataKind.RANKED).size()).isEqualTo(2);
     }
 

@@ -51,10 +51,12 @@ class ScorerAnswersTest {
             ExampleEncoder encoder = encoder(form, reasoning);
             Message reply = Message.assistant("Here").withReasoning("Ponder");
             String text = read(encoder, reply);
-            String call = read(encoder, reply.withToolCalls(List.of(new Message.Call("x", "find", Map.of("q", "lamp")))));
+            String call = read(encoder,
+                    reply.withToolCalls(List.of(new Message.Call("x", "find", Map.of("q", "lamp")))));
             assertThat(text.contains("Ponder")).isEqualTo(reasoning.equals("always"));
             assertThat(call).contains("Here", "lamp");
-            for (String start : List.of(" <think>\nPonder\n</think>\n\n", "Ponder\n</think>\n", "[THINK]Ponder[/THINK]")) {
+            for (String start : List.of(" <think>\nPonder\n</think>\n\n", "Ponder\n</think>\n",
+                    "[THINK]Ponder[/THINK]")) {
                 assertThat(read(encoder, Message.assistant(start + "Here"))).isEqualTo(text);
                 assertThat(read(encoder, Message.assistant(start
                         + "Here\n<tool_call>\n{\"name\": \"find\", \"arguments\": {\"q\": \"lamp\"}}\n</tool_call>")))
@@ -82,7 +84,8 @@ class ScorerAnswersTest {
 
     @Test
     void aPairThatDiffersOnlyInItsReasoningNamesTheSetting() {
-        Sample pair = Sample.pair(PROMPT, Passage.assistant("<think>a</think>c"), Passage.assistant("<think>b</think>c"));
+        Sample pair = Sample.pair(PROMPT, Passage.assistant("<think>a</think>c"),
+                Passage.assistant("<think>b</think>c"));
 
         assertThatThrownBy(() -> encoder("calls", "never").encode(pair, DataKind.PREFERENCES))
                 .hasMessageContaining("reasoning=always");

@@ -141,7 +141,8 @@ public class HubTokenizerTest {
     static final class PropertyProbe {
         public static void main(String[] arguments) {
             Properties watched = new Properties() {
-                @Override public String getProperty(String name) {
+                @Override
+                public String getProperty(String name) {
                     if (name.equals("ai.djl.offline")) { print(); }
                     return super.getProperty(name);
                 }

@@ -35,8 +35,9 @@ public record Cluster(Rank rank, Collective group) {
     public RankProcesses.End train(List<String> method, BooleanSupplier stop) {
         InetAddress address = group.address();
         // If the host's name resolves to a loopback address here, other hosts must use the name.
-        List<String> arguments = new ArrayList<>(List.of(address.isLoopbackAddress() ? rank.masterAddress() : address.getHostAddress(),
-                Integer.toString(RankProcesses.freePort())));
+        List<String> arguments = new ArrayList<>(
+                List.of(address.isLoopbackAddress() ? rank.masterAddress() : address.getHostAddress(),
+                        Integer.toString(RankProcesses.freePort())));
         arguments.addAll(method);
         send(Order.TRAIN, arguments);
         return runRank(arguments, stop);
@@ -86,7 +87,9 @@ public record Cluster(Rank rank, Collective group) {
         }
     }
 
-    private void send(Order order, List<String> arguments) { gather(Stream.concat(Stream.of(order.name()), arguments.stream()).toList()); }
+    private void send(Order order, List<String> arguments) {
+        gather(Stream.concat(Stream.of(order.name()), arguments.stream()).toList());
+    }
 
     private List<List<String>> gather(List<String> words) {
         return group.gather(String.join("\0", words).getBytes(StandardCharsets.UTF_8)).stream()

@@ -50,7 +50,8 @@ public final class RankProcesses implements AutoCloseable {
      *
      * @param method the arguments after {@code hone} that give this configuration
      */
-    public static End run(int size, int maxRestarts, List<String> method, Config config, BooleanSupplier stop, Consumer<String> notes) {
+    public static End run(int size, int maxRestarts, List<String> method, Config config, BooleanSupplier stop,
+            Consumer<String> notes) {
         requireTransport(size);
         UnusedGpus.note(config.toMap(), size, Gpu.count()).ifPresent(notes); // a rank sees only its own GPU
         Supplier<Optional<Instant>> started = () -> StoredManifest.read(config.get(RunSettings.class).out()).started();
@@ -62,7 +63,8 @@ public final class RankProcesses implements AutoCloseable {
                 if (!end.died() || stop.getAsBoolean()) { return end; }
                 notes.accept(end.reason());
                 if (end.mistake() || restart == maxRestarts) { return end; }
-                notes.accept("hone: restarting all ranks from the last checkpoint, " + (restart + 1) + " of " + maxRestarts);
+                notes.accept(
+                        "hone: restarting all ranks from the last checkpoint, " + (restart + 1) + " of " + maxRestarts);
             }
         }
     }
@@ -103,8 +105,10 @@ public final class RankProcesses implements AutoCloseable {
 
     private void add(Rank rank, List<String> method, Map<String, String> variables, Optional<Path> log) {
         ProcessBuilder builder = new ProcessBuilder(command(method));
-        Map.of("RANK", rank.rank(), "WORLD_SIZE", rank.size(), "LOCAL_RANK", rank.localRank(), "LOCAL_WORLD_SIZE", rank.localSize(),
-                "MASTER_ADDR", rank.masterAddress(), "MASTER_PORT", rank.masterPort(), "TORCHELASTIC_USE_AGENT_STORE", rank.hosted())
+        Map.of("RANK", rank.rank(), "WORLD_SIZE", rank.size(), "LOCAL_RANK", rank.localRank(), "LOCAL_WORLD_SIZE",
+                rank.localSize(),
+                "MASTER_ADDR", rank.masterAddress(), "MASTER_PORT", rank.masterPort(), "TORCHELASTIC_USE_AGENT_STORE",
+                rank.hosted())
                 .forEach((name, value) -> builder.environment().put(name, value.toString()));
         builder.environment().putAll(variables);
         try {

@@ -66,10 +66,12 @@ record FileUpdate(Map<String, Stage> kinds, Overrides overrides, Set<String> fla
             }
         }
         Map<String, Object> others = new LinkedHashMap<>(section);
-        others.keySet().removeIf(key -> keys.contains(key) || !kind.reader().knows(key) || key.equals(PipelineStage.THRESHOLD));
+        others.keySet().removeIf(
+                key -> keys.contains(key) || !kind.reader().knows(key) || key.equals(PipelineStage.THRESHOLD));
         others.put("out", name);
         Config config = kind.reader().preset(others, StageDraft.ORIGIN)
-                .bind(given.without(given.keys().stream().filter(key -> !keys.contains(key)).toArray(String[]::new)), NONE);
+                .bind(given.without(given.keys().stream().filter(key -> !keys.contains(key)).toArray(String[]::new)),
+                        NONE);
         Map<String, Effect> effects = ResumeRules.effects(config);
         Map<String, Object> values = config.toMap();
         boolean acceptsAll = config.find(RunSettings.class).map(RunSettings::resumeAnyway).orElse(true);
@@ -91,14 +93,16 @@ record FileUpdate(Map<String, Stage> kinds, Overrides overrides, Set<String> fla
     private Set<String> changedKeys(String name, Stage kind, Map<String, Object> section) {
         Overrides changed = Overrides.of(flags.stream().collect(Collectors.toMap(flag -> flag, _ -> "changed")));
         boolean gates = kind instanceof Gate || section.containsKey("gate_data");
-        Set<String> keys = new TreeSet<>(changed.values(name, kind.reader(), gates ? List.of() : List.of("gate_accuracy")).keys());
+        Set<String> keys = new TreeSet<>(
+                changed.values(name, kind.reader(), gates ? List.of() : List.of("gate_accuracy")).keys());
         keys.removeIf(key -> name.equals(RlhfStages.DEMONSTRATIONS) && key.contains("verdict"));
         return keys;
     }
 
     /** For these keys, the pipeline compares the new value with the stage's checkpoint. */
     private static boolean mayResume(String key, Config config) {
-        return key.matches("max_steps|update_share") || ResumeRules.BATCH.contains(key) || config.inputs().containsKey(key)
+        return key.matches("max_steps|update_share") || ResumeRules.BATCH.contains(key)
+                || config.inputs().containsKey(key)
                 || key.equals("num_train_epochs") && config.get(TrainingSettings.class).maxSteps() <= 0;
     }
 }

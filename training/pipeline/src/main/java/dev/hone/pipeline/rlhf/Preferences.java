@@ -107,7 +107,9 @@ public record Preferences(List<Sample> rows, List<Sample> pairs, List<Sample> pr
     }
 
     /** The same judgements with further pairs. */
-    Preferences with(List<Sample> more) { return new Preferences(rows, both(pairs, more), preferred, singles, scale); }
+    Preferences with(List<Sample> more) {
+        return new Preferences(rows, both(pairs, more), preferred, singles, scale);
+    }
 
     /** Also prefers the safe answer of a pair whose more helpful answer is unsafe. Otherwise SFT sees no refusal. */
     Preferences withSafeAnswers() {

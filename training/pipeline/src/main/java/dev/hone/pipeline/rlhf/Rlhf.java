@@ -7,6 +7,7 @@ import dev.hone.config.ConfigException;
 import dev.hone.config.ConfigWriter;
 import dev.hone.config.Problem;
 import dev.hone.config.Setting;
+import dev.hone.config.UrlKeys;
 import dev.hone.config.YamlFile.Section;
 import dev.hone.config.io.AtomicFiles;
 import dev.hone.config.io.Notice;
@@ -67,7 +68,9 @@ public final class Rlhf {
     private Optional<Cluster> cluster = Optional.empty();
     private Optional<String> obstacle = Optional.empty();
 
-    public Rlhf(Config named, Overrides overrides, Consumer<String> notes) { this(named, overrides, programKinds(), notes); }
+    public Rlhf(Config named, Overrides overrides, Consumer<String> notes) {
+        this(named, overrides, programKinds(), notes);
+    }
 
     /**
      * @param named has the {@link RlhfSettings}, in which hub names are not yet replaced
@@ -142,12 +145,16 @@ public final class Rlhf {
             RlhfStages.kinds(settings, each).forEach((stage, kind) -> {
                 written.add(stage);
                 Section given = overrides.values(stage, kind.reader(), List.of());
-                given.keys().forEach(key -> given.text(key).filter(Rlhf::isModel).ifPresent(model -> models.put(key, model)));
+                given.keys().forEach(
+                        key -> given.text(key).filter(Rlhf::isModel).ifPresent(model -> models.put(key, model)));
             });
         }
-        List<Problem> problems = Stream.concat(models.entrySet().stream(), named.inputs(Setting.Names.MODEL::equals).entrySet()
-                .stream().map(input -> Map.entry(input.getKey(), input.getValue().getFirst())))
-                .flatMap(model -> ReadFiles.modelInside(model.getKey(), model.getValue(), settings.out(), written).stream()).toList();
+        List<Problem> problems = Stream
+                .concat(models.entrySet().stream(), named.inputs(Setting.Names.MODEL::equals).entrySet()
+                        .stream().map(input -> Map.entry(input.getKey(), input.getValue().getFirst())))
+                .flatMap(model -> ReadFiles.modelInside(model.getKey(), model.getValue(), settings.out(), written)
+                        .stream())
+                .toList();
         if (!problems.isEmpty()) { throw new ConfigException(problems); }
     }
 
@@ -169,7 +176,8 @@ public final class Rlhf {
     private Draft draft(RlhfSettings local, RlhfData data, String rows, Consumer<String> receiver) {
         PipelineEstimate estimate = new PipelineEstimate();
         RlhfStages stages = new RlhfStages(settings, local, data,
-                new StageDraft.Common(settings, overrides, data.rows(), PipelineFile.FOLDER + "/" + rows, receiver, estimate,
+                new StageDraft.Common(settings, overrides, data.rows(), PipelineFile.FOLDER + "/" + rows, receiver,
+                        estimate,
                         cluster.map(each -> each.rank().size())));
         List<StageDraft> drafts = stages.all();
         estimate.total().ifPresent(total -> total.sendTo(receiver));
@@ -197,7 +205,9 @@ public final class Rlhf {
         new RlhfInputs(TokenRules.current(), digests, obstacle).write(settings.out());
     }
 
-    private static List<String> files(RlhfData data) { return data.rows().names().stream().map(StageRows::file).toList(); }
+    private static List<String> files(RlhfData data) {
+        return data.rows().names().stream().map(StageRows::file).toList();
+    }
 
     private void noteObstacle(Optional<String> found) {
         obstacle = found;
@@ -205,7 +215,8 @@ public final class Rlhf {
     }
 
     private void writeFile(Path file, String text) {
-        AtomicFiles.replace(file, (CommandHeading.of(words(method)).line() + "\n" + text).getBytes(StandardCharsets.UTF_8));
+        AtomicFiles.replace(file, (CommandHeading.of(words(method)).line() + "\n" + UrlKeys.masked(text))
+                .getBytes(StandardCharsets.UTF_8));
     }
 
     /** The flags that differ from those of the folder's pipeline, apart from the paths of the folder and the data. */
@@ -219,7 +230,8 @@ public final class Rlhf {
     /** Whether the folder's pipeline can continue with these arguments. If so, its files get the changed ones. */
     private boolean continues(RlhfSettings local) {
         CommandHeading began = CommandHeading.read(file());
-        method = methods.stream().filter(each -> !changedFlags(began, each).contains("method")).findFirst().orElse(method);
+        method = methods.stream().filter(each -> !changedFlags(began, each).contains("method")).findFirst()
+                .orElse(method);
         Set<String> flags = changedFlags(began, method);
         Map<String, String> digests = InputDigests.of(List.of(local));
         Optional<RlhfInputs> stored = RlhfInputs.read(settings.out());
@@ -227,8 +239,10 @@ public final class Rlhf {
         for (String key : MODEL_FILES) {
             List<String> path = named.inputs().get(key);
             // Without stored digests, the stages that have begun compare the files.
-            if (path != null && began.value(key).isPresent() && stored.map(inputs -> inputs.hasSame(List.of(key), digests))
-                    .orElseGet(() -> Files.exists(settings.out().resolve(PipelineState.FILE))) && flags.remove(key)) {
+            if (path != null && began.value(key).isPresent()
+                    && stored.map(inputs -> inputs.hasSame(List.of(key), digests))
+                            .orElseGet(() -> Files.exists(settings.out().resolve(PipelineState.FILE)))
+                    && flags.remove(key)) {
                 moved.put(began.value(key).orElseThrow(), PipelineFile.nameIn(settings.out(), path.getFirst()));
             }
         }
@@ -237,7 +251,8 @@ public final class Rlhf {
                 .or(() -> versions(stored).flatMap(rules -> derive(rules, local, digests).stream()).findFirst());
         if (inputs.isEmpty()) { return false; }
         if (!flags.isEmpty() || !moved.isEmpty()) {
-            Optional<String> text = new FileUpdate(RlhfStages.kinds(settings, method), overrides, flags, moved).text(file());
+            Optional<String> text = new FileUpdate(RlhfStages.kinds(settings, method), overrides, flags, moved)
+                    .text(file());
             if (text.isEmpty() || losses(text.get()).isPresent()) { return false; }
             writeFile(file(), text.get());
         }
@@ -250,17 +265,21 @@ public final class Rlhf {
     /** The rules that may have derived the folder's rows. The first pipelines had the second version. */
     private static Stream<TokenRules> versions(Optional<RlhfInputs> stored) {
         return stored.map(inputs -> Stream.of(inputs.rules()))
-                .orElseGet(() -> EnumSet.range(TokenRules.SECOND, TokenRules.LATEST).stream().sorted(Comparator.reverseOrder()));
+                .orElseGet(() -> EnumSet.range(TokenRules.SECOND, TokenRules.LATEST).stream()
+                        .sorted(Comparator.reverseOrder()));
     }
 
     /** Empty if the inputs give other rows than those in the folder. */
     private Optional<RlhfInputs> derive(TokenRules rules, RlhfSettings local, Map<String, String> digests) {
         try {
-            RlhfSettings found = rules.interpretsLabels() ? local : Models.names(notes).withFirstDataRules().resolve(settings);
+            RlhfSettings found = rules.interpretsLabels()
+                    ? local
+                    : Models.names(notes).withFirstDataRules().resolve(settings);
             RlhfData data = rules.during(() -> writeRows(found, List.of(method), _ -> {}));
             Path kept = settings.out().resolve(DATA);
             return Optional.of(new RlhfInputs(rules, digests, data.obstacle()))
-                    .filter(_ -> files(data).stream().allMatch(name -> isSame(newRows().resolve(name), kept.resolve(name))));
+                    .filter(_ -> files(data).stream()
+                            .allMatch(name -> isSame(newRows().resolve(name), kept.resolve(name))));
         } catch (DataException | ConfigException | HubException different) {
             return Optional.empty();
         }
@@ -273,7 +292,8 @@ public final class Rlhf {
                 .map(losses -> "the training of " + losses).orElse("no training");
         return new ConfigException(new Problem("out", "a pipeline for other arguments or rows",
                 flags.isEmpty() ? "the same rows" : "the same rows and the earlier " + String.join(", ", flags),
-                settings.out().toString(), "Continue it with hone pipeline " + file() + " --resume, or choose another --out."
+                settings.out().toString(),
+                "Continue it with hone pipeline " + file() + " --resume, or choose another --out."
                         + " --overwrite true replaces it, and discards " + cost + "."));
     }
 
@@ -301,16 +321,20 @@ public final class Rlhf {
     }
 
     /** Runs the pipeline for a program. The listeners receive the notices and the metrics of all stages. */
-    public PipelineRun run(List<RunListener> listeners, BooleanSupplier stop) { return run(new Logged(notes, listeners), stop); }
+    public PipelineRun run(List<RunListener> listeners, BooleanSupplier stop) {
+        return run(new Logged(notes, listeners), stop);
+    }
 
     /** Runs the pipeline that {@link #write} has written, and saves its result. */
     public PipelineRun run(Pipeline.Listener listener, BooleanSupplier stop) {
         PipelineSettings selection = PipelineSettings.of(file(), settings.resume(), settings.overwrite());
-        return new Pipeline(selection, new PipelinePlan(file(), kinds), words(method), notes).on(cluster).run(listener, stop,
-                run -> {
-                    obstacle.ifPresent(reason -> run.endEarly("reinforcement learning has not started: " + reason));
-                    return run.save();
-                });
+        return new Pipeline(selection, new PipelinePlan(file(), kinds, overrides.onlyUrlKeys()), words(method), notes)
+                .on(cluster).run(listener, stop,
+                        run -> {
+                            obstacle.ifPresent(
+                                    reason -> run.endEarly("reinforcement learning has not started: " + reason));
+                            return run.save();
+                        });
     }
 
     private record Logged(Consumer<String> notes, List<RunListener> ofStages) implements Pipeline.Listener {

@@ -15,7 +15,9 @@ import dev.hone.train.checkpoint.RunFiles;
 record RlhfInputs(TokenRules rules, Map<String, String> digests, Optional<String> obstacle) {
     private static final String FILE = "inputs.json";
 
-    static Optional<RlhfInputs> read(Path out) { return CheckpointJson.readIfValid(out.resolve(FILE), RlhfInputs.class); }
+    static Optional<RlhfInputs> read(Path out) {
+        return CheckpointJson.readIfValid(out.resolve(FILE), RlhfInputs.class);
+    }
 
     static void remove(Path out) { RunFiles.remove(out.resolve(FILE)); }
 

@@ -76,7 +76,9 @@ final class StageDraft {
         Map<String, Object> values = new LinkedHashMap<>(section);
         UnaryOperator<Object> relative = name -> PipelineFile.nameIn(common.settings().out(), name.toString());
         inputKeys.forEach(key -> values.computeIfPresent(key,
-                (_, value) -> value instanceof List<?> list ? list.stream().map(relative).toList() : relative.apply(value)));
+                (_, value) -> value instanceof List<?> list
+                        ? list.stream().map(relative).toList()
+                        : relative.apply(value)));
         return values;
     }
 

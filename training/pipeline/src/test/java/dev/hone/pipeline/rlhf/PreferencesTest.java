@@ -38,8 +38,9 @@ class PreferencesTest {
         List<Judged> all = new ArrayList<>(List.of(new Judged("ends", Map.of("a", 0, "b", top)),
                 new Judged("bad", Map.of("a", 0, "b", top / 3))));
         for (int i = 0; i < 14; i++) {
-            all.add(new Judged("q" + random.nextInt(9), random.ints(0, 4).distinct().limit(2 + random.nextInt(2)).boxed()
-                    .collect(Collectors.toMap(answer -> "a" + answer, _ -> random.nextInt(top + 1)))));
+            all.add(new Judged("q" + random.nextInt(9),
+                    random.ints(0, 4).distinct().limit(2 + random.nextInt(2)).boxed()
+                            .collect(Collectors.toMap(answer -> "a" + answer, _ -> random.nextInt(top + 1)))));
         }
         Collections.shuffle(all, random);
         return all;
@@ -57,26 +58,31 @@ class PreferencesTest {
         return best;
     }
 
-    private List<String> write(String file, List<Judged> all, Layout layout, String column, String cells) throws IOException {
+    private List<String> write(String file, List<Judged> all, Layout layout, String column, String cells)
+            throws IOException {
         List<Object> rows = new ArrayList<>();
         for (Judged each : all) {
             List<String> answers = each.levels.keySet().stream().sorted().toList();
             UnaryOperator<String> cell = answer -> cells.split(" ")[each.levels.get(answer)];
             switch (layout) {
                 case ROWS -> answers.forEach(
-                        answer -> rows.add(Map.of("prompt", each.prompt, "response", answer, column, cell.apply(answer))));
+                        answer -> rows
+                                .add(Map.of("prompt", each.prompt, "response", answer, column, cell.apply(answer))));
                 case LISTS ->
-                    rows.add(Map.of("prompt", each.prompt, "responses", answers, column, answers.stream().map(cell).toList()));
+                    rows.add(Map.of("prompt", each.prompt, "responses", answers, column,
+                            answers.stream().map(cell).toList()));
                 case OBJECTS -> rows.add(Map.of("prompt", each.prompt, "responses",
                         answers.stream().map(answer -> Map.of("text", answer, column, cell.apply(answer))).toList()));
             }
         }
         return List.of(
-                Files.write(folder.resolve(file), rows.stream().map(JsonText.MAPPER::writeValueAsString).toList()).toString());
+                Files.write(folder.resolve(file), rows.stream().map(JsonText.MAPPER::writeValueAsString).toList())
+                        .toString());
     }
 
     private static List<String> preferred(List<String> files, Columns columns) {
-        return Preferences.of(Dataset.readJudgements(files, ReadOptions.defaults().withColumns(columns))).preferred().stream()
+        return Preferences.of(Dataset.readJudgements(files, ReadOptions.defaults().withColumns(columns))).preferred()
+                .stream()
                 .map(row -> row.prompt().text() + " " + row.answers().getFirst().text()).toList();
     }
 
@@ -115,17 +121,21 @@ class PreferencesTest {
             String scale, boolean unclear) throws IOException {
         for (int draw = 0; draw < DRAWS; draw++) {
             List<Judged> all = draw(31L * (column + cells).hashCode() + draw, cells.split(" ").length - 1);
-            double mean = all.stream().flatMap(each -> each.levels.values().stream()).collect(Collectors.averagingInt(n -> n));
+            double mean = all.stream().flatMap(each -> each.levels.values().stream())
+                    .collect(Collectors.averagingInt(n -> n));
             for (Layout layout : Layout.values()) {
                 List<String> files = write("rows.jsonl", all, layout, column, cells);
                 String name = layout == Layout.OBJECTS ? "responses." + column : column;
-                Columns named = Columns.ofParts(Map.of(layout == Layout.ROWS || role.equals("ranks") ? role : "scores", name));
+                Columns named = Columns
+                        .ofParts(Map.of(layout == Layout.ROWS || role.equals("ranks") ? role : "scores", name));
                 if (unclear) {
-                    assertThatThrownBy(() -> preferred(files, named)).hasMessageContaining("--rating_scale " + name + "=");
+                    assertThatThrownBy(() -> preferred(files, named))
+                            .hasMessageContaining("--rating_scale " + name + "=");
                 }
                 assertThat(preferred(files, scale == null ? named : named.withScales(Map.of(name, scale))))
                         .as("%s of %s", layout, all)
-                        .containsExactlyInAnyOrderElementsOf(expected(all, middle == null ? mean : middle, role.equals("label")));
+                        .containsExactlyInAnyOrderElementsOf(
+                                expected(all, middle == null ? mean : middle, role.equals("label")));
             }
         }
     }
@@ -137,7 +147,8 @@ class PreferencesTest {
         List<String> points = write("points.jsonl", all.subList(8, 16), Layout.LISTS, "scores", "0 25 50 75 100");
         List<String> both = List.of(stars.getFirst(), points.getFirst());
         for (List<String> files : List.of(both, both.reversed())) {
-            assertThat(preferred(files, Columns.detected())).containsExactlyInAnyOrderElementsOf(expected(all, 2, false));
+            assertThat(preferred(files, Columns.detected()))
+                    .containsExactlyInAnyOrderElementsOf(expected(all, 2, false));
         }
     }
 

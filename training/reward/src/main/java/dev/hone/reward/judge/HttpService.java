@@ -227,7 +227,8 @@ public final class HttpService implements AutoCloseable {
                 refusal.waitInBody());
         return pause > Http.LONGEST_WAIT.toSeconds()
                 ? new Attempt(new ServiceResponse(code, response.body(),
-                        reason + " (it asks to wait more than " + Http.LONGEST_WAIT.toMinutes() + " minutes)"), false, 0)
+                        reason + " (it asks to wait more than " + Http.LONGEST_WAIT.toMinutes() + " minutes)"), false,
+                        0)
                 : new Attempt(refusal, Http.isTemporary(code) && !refusal.isOutOfCredit(), pause);
     }
 

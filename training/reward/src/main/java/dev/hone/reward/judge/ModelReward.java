@@ -210,7 +210,8 @@ public final class ModelReward implements BatchReward, AutoCloseable {
         String text = encoder.reasoning().write(
                 new ReasoningFilter.Split(input.parts().reasoning(), alone ? input.answerWithCalls() : input.answer()));
         if (alone || input.messages().isEmpty()) {
-            return Sample.labelled(new Passage.Plain(alone ? "" : input.prompt()), new Passage.Plain(text), Label.SCORE, 0);
+            return Sample.labelled(new Passage.Plain(alone ? "" : input.prompt()), new Passage.Plain(text), Label.SCORE,
+                    0);
         }
         Message answer = Message.assistant(text).withToolCalls(input.parts().toMessage(0).toolCalls());
         Sample row = Sample.labelled(new Passage.Dialogue(input.messages(), input.tools()),

@@ -57,7 +57,8 @@ public record Judges(Path cache, Consumer<String> notes) {
         settings.putIfAbsent("mode", mode.name().toLowerCase(Locale.ROOT));
         aliases.forEach((key, value) -> {
             if (settings.putIfAbsent(key, value.toString()) != null) {
-                problems.add(new Problem(NAME, key + " in judge(…) and as a flag", "one value", "", "Remove the flag."));
+                problems.add(
+                        new Problem(NAME, key + " in judge(…) and as a flag", "one value", "", "Remove the flag."));
             }
         });
         Optional<RewardRules.Chosen> chosen = RewardRules

@@ -66,6 +66,7 @@ public record JudgeSettings(
 
     /** The judge's name in the results. */
     public String label() {
-        return judge.map(Path::toString).map(Hub::named).or(() -> service().map(JudgeReward.Settings::label)).orElse("");
+        return judge.map(Path::toString).map(Hub::named).or(() -> service().map(JudgeReward.Settings::label))
+                .orElse("");
     }
 }

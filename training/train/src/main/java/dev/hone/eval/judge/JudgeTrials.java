@@ -33,8 +33,10 @@ public final class JudgeTrials {
 
     private static Stream<JudgeReward.Settings> ofEvaluations(Config config) {
         return config.find(JudgeSettings.class)
-                .or(() -> config.find(ComparisonSettings.Questions.class).map(each -> new JudgeSettings(each.evalJudge(),
-                        each.evalJudgeUrl(), each.evalJudgeName(), each.evalJudgeTokenEnv(), "", JudgeSettings.LENGTH)))
+                .or(() -> config.find(ComparisonSettings.Questions.class)
+                        .map(each -> new JudgeSettings(each.evalJudge(),
+                                each.evalJudgeUrl(), each.evalJudgeName(), each.evalJudgeTokenEnv(), "",
+                                JudgeSettings.LENGTH)))
                 .flatMap(JudgeSettings::service).stream();
     }
 }

@@ -50,7 +50,9 @@ public record AnswerRange(int shortest, int longest, double repetition, double c
         this(shortest, longest, repetition, copies, excerpts, Optional.empty(), false);
     }
 
-    public AnswerRange withPenaltyForCopies() { return new AnswerRange(shortest, longest, repetition, copies, excerpts, calls, false); }
+    public AnswerRange withPenaltyForCopies() {
+        return new AnswerRange(shortest, longest, repetition, copies, excerpts, calls, false);
+    }
 
     /** A reply as a range measures it: without reasoning, and with calls even if its prompt lists no tools. */
     public static ReplyParts measured(ReplyParts reply) {
@@ -93,7 +95,8 @@ public record AnswerRange(int shortest, int longest, double repetition, double c
         return Optional.of(stored).filter(json -> json.has(LONGEST))
                 .map(json -> new AnswerRange(json.path(SHORTEST).asInt(0), Math.max(1, json.path(LONGEST).asInt(1)),
                         json.path(REPETITION).asDouble(0), json.path(COPIES).asDouble(1),
-                        json.path(EXCERPTS).asDouble(1), read(json.path(CALLS)), json.path(FREE_COPIES).asBoolean(false)));
+                        json.path(EXCERPTS).asDouble(1), read(json.path(CALLS)),
+                        json.path(FREE_COPIES).asBoolean(false)));
     }
 
     /** The value to store under {@link #KEY}. */
@@ -110,7 +113,8 @@ public record AnswerRange(int shortest, int longest, double repetition, double c
         return new AnswerRange(Math.min(shortest, other.shortest), Math.max(longest, other.longest),
                 Math.max(repetition, other.repetition), Math.max(copies, other.copies),
                 Math.max(excerpts, other.excerpts),
-                Stream.concat(calls.stream(), other.calls.stream()).reduce(AnswerRange::with), freeCopies || other.freeCopies);
+                Stream.concat(calls.stream(), other.calls.stream()).reduce(AnswerRange::with),
+                freeCopies || other.freeCopies);
     }
 
     /**
@@ -133,7 +137,8 @@ public record AnswerRange(int shortest, int longest, double repetition, double c
         ReplyParts parts = measured(reply);
         if (parts.calls().isEmpty()) { return excess(prompt, parts.text()); }
         return calls.map(range -> range.excess(parts.answerWithCalls()))
-                .orElseGet(() -> new AnswerRange(0, longest, repetition, copies, excerpts, calls, freeCopies).excess(prompt, parts.text()));
+                .orElseGet(() -> new AnswerRange(0, longest, repetition, copies, excerpts, calls, freeCopies)
+                        .excess(prompt, parts.text()));
     }
 
     double copying(String prompt, String answer) {

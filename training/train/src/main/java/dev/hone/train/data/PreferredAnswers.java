@@ -40,7 +40,8 @@ public final class PreferredAnswers {
                 .orElseGet(() -> List.copyOf(kinds.values()));
         AnswerRange shares = AnswerRange.withPrompts(texts.stream().flatMap(List::stream).toList());
         Predicate<Answer> copies = each -> shares.copying(each.prompt(), each.text()) > 0;
-        boolean freeCopies = texts.stream().anyMatch(answers -> answers.stream().filter(copies).count() > allowed(answers));
+        boolean freeCopies = texts.stream()
+                .anyMatch(answers -> answers.stream().filter(copies).count() > allowed(answers));
         AnswerRange usual = texts.stream()
                 .map(answers -> narrowest(answers, freeCopies ? _ -> false : copies))
                 .reduce(AnswerRange::with).orElseThrow();

@@ -141,8 +141,9 @@ public record TrainingData(DataKind kind, ModelText modelText, EncodedDataset tr
                         demonstrations || kind == DataKind.PROMPTS ? SplitRule.Rows.PROMPTS : SplitRule.Rows.JUDGED,
                         data, files -> eachRating ? Dataset.readEach(files, reading) : Dataset.read(files, reading));
         if (!demonstrations && classes.isEmpty()) { requireColumns(split.training(), reading); }
-        Ratings.requireUsed(labelled.ratingScale(), Stream.concat(Stream.of(split.training()), split.evaluation().stream())
-                .flatMap(rows -> rows.schema().ratings().stream()).toList());
+        Ratings.requireUsed(labelled.ratingScale(),
+                Stream.concat(Stream.of(split.training()), split.evaluation().stream())
+                        .flatMap(rows -> rows.schema().ratings().stream()).toList());
         int window = Families.window(model, data.maxLength());
         EncodeOptions options = demonstrations
                 ? EncodeOptions.of(lossMode(data, split.training()), window).withTruncation(data.truncationMode())
@@ -164,7 +165,9 @@ public record TrainingData(DataKind kind, ModelText modelText, EncodedDataset tr
                 samples -> encoder.encode(samples, kind));
         DataReport report = DataReport.of(spoiled.rows(), encoded.rows(), kind, tokenizer, options);
         List<String> ratings = training.schema().describeRatings();
-        for (int i = 0; i < ratings.size(); i++) { report = report.fact(i == 0 ? "rating" : "rating " + (i + 1), ratings.get(i)); }
+        for (int i = 0; i < ratings.size(); i++) {
+            report = report.fact(i == 0 ? "rating" : "rating " + (i + 1), ratings.get(i));
+        }
         if (spoiled.describe().isPresent()) { report = report.fact("spoiled pairs", spoiled.describe().orElseThrow()); }
         Optional<Mixture> mixture = encoded.order().mixture();
         if (mixture.isPresent()) { report = report.fact("mixture", mixture.get().toString()); }

@@ -150,7 +150,8 @@ public abstract class OnlineRecipe<M extends Model> implements Recipe<M> {
     private Optional<NamedReward> outlierPenalty(RolloutCollector initial, Run run) {
         return outlierWeight() == 0 || episodes.isPresent()
                 ? Optional.empty()
-                : OutlierPenalty.of(initial, text.training(), online.rewards(), settings.find(ProtectionSettings.class).orElseThrow(), run.listener());
+                : OutlierPenalty.of(initial, text.training(), online.rewards(),
+                        settings.find(ProtectionSettings.class).orElseThrow(), run.listener());
     }
 
     final double outlierWeight() {

@@ -91,7 +91,10 @@ public record Verdict(Outcome verdict, String reason, List<Check> checks, Advice
     public static Verdict unfinished(String cause) { return unchecked(cause + RESUME); }
 
     /** The reason marks such a verdict, because older files have no other sign of it. */
-    public boolean isUnfinished() { return verdict == Outcome.UNCHECKED && (reason.endsWith(RESUME) || reason.endsWith(RESUME + " when the machine is idle")); }
+    public boolean isUnfinished() {
+        return verdict == Outcome.UNCHECKED
+                && (reason.endsWith(RESUME) || reason.endsWith(RESUME + " when the machine is idle"));
+    }
 
     public Verdict with(List<Answer> shown, Optional<String> healthy) {
         return new Verdict(verdict, reason, checks, next, shown, healthy, inherited);

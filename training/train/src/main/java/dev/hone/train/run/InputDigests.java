@@ -4,6 +4,7 @@ import module java.base;
 import dev.hone.config.Config;
 import dev.hone.config.ConfigWriter;
 import dev.hone.config.Setting;
+import dev.hone.config.UrlKeys;
 import dev.hone.config.io.TryParse;
 import dev.hone.model.AdapterFolder;
 import dev.hone.model.GgufFolder;
@@ -45,7 +46,8 @@ public final class InputDigests {
                 List<String> texts = (value instanceof List<?> list ? list : List.of(value)).stream()
                         .map(Object::toString).filter(text -> !text.isEmpty()).toList();
                 if (texts.isEmpty()) { return; }
-                inputs.reader(record, key, setting).ifPresent(reader -> digests.put(key, sha256(texts.stream().map(reader))));
+                inputs.reader(record, key, setting)
+                        .ifPresent(reader -> digests.put(key, sha256(texts.stream().map(reader))));
             });
         }
         return digests;
@@ -54,7 +56,7 @@ public final class InputDigests {
     /** Empty if the setting names no files. */
     private Optional<UnaryOperator<String>> reader(Record record, String key, Setting setting) {
         if (record instanceof RewardSettings rewards && key.equals("reward")) {
-            return Optional.of(text -> reward(text, RewardPlan.models(rewards.chosen())));
+            return Optional.of(text -> reward(UrlKeys.masked(text), RewardPlan.models(rewards.chosen())));
         }
         return switch (setting.names()) {
             case DATASET -> Optional.of(this::data);
@@ -95,7 +97,8 @@ public final class InputDigests {
                 Stream<Path> read = folder.isRecorded()
                         ? Stream.of(file, folder.records(), folder.judgements(), folder.reviews())
                         : Stream.of(file);
-                return sha256(read.filter(Files::exists).map(InputDigests::files)) + found.toString().replace(file.toString(), "");
+                return sha256(read.filter(Files::exists).map(InputDigests::files))
+                        + found.toString().replace(file.toString(), "");
             }));
         } catch (DataException missing) {
             return place; // the reader of the rows reports it

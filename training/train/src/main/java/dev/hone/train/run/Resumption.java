@@ -125,7 +125,8 @@ final class Resumption implements AutoCloseable {
     }
 
     private List<String> differences(RunIdentity now, RunIdentity former, LongFunction<Schedule> schedule) {
-        List<String> differences = now.differences(former.withPathsOf(now, Files.exists(settings.out().resolveSibling(StoredManifest.PIPELINE))));
+        List<String> differences = now.differences(
+                former.withPathsOf(now, Files.exists(settings.out().resolveSibling(StoredManifest.PIPELINE))));
         if (!differences.isEmpty()
                 || ResumeRules.sameRates(schedule.apply(now.totalSteps()), schedule.apply(former.totalSteps()), step)) {
             return differences;

@@ -6,6 +6,7 @@ import dev.hone.config.Config;
 import dev.hone.config.ConfigException;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.ConfigWriter;
+import dev.hone.config.UrlKeys;
 import dev.hone.model.AdapterFolder;
 import dev.hone.train.checkpoint.Checkpoint;
 import dev.hone.train.checkpoint.CheckpointJson;
@@ -49,7 +50,7 @@ record RunIdentity(Map<String, Object> settings, Map<String, Object> data, Map<S
             "num_mini_batches");
 
     RunIdentity {
-        settings = CheckpointState.asRead(settings);
+        settings = CheckpointState.asRead(UrlKeys.masked(settings));
         data = CheckpointState.asRead(data);
         content = CheckpointState.asRead(content);
         arithmetic = CheckpointState.asRead(arithmetic);
@@ -139,7 +140,8 @@ record RunIdentity(Map<String, Object> settings, Map<String, Object> data, Map<S
     }
 
     RunIdentity with(long tokens) {
-        return new RunIdentity(settings, data, content, arithmetic, totalSteps, tokens, date, sharesPrefixes, position, inputs);
+        return new RunIdentity(settings, data, content, arithmetic, totalSteps, tokens, date, sharesPrefixes, position,
+                inputs);
     }
 
     RunIdentity withInputs(Map<String, String> digests) {
@@ -157,7 +159,8 @@ record RunIdentity(Map<String, Object> settings, Map<String, Object> data, Map<S
         now.inputs.orElse(Map.of()).forEach((key, digest) -> {
             Object path = now.settings.getOrDefault(key, "");
             boolean same = inputs.map(digests -> digest.equals(digests.get(key)))
-                    .orElseGet(() -> inPipeline && InputDigests.haveSameNames(path.toString(), String.valueOf(settings.get(key))));
+                    .orElseGet(() -> inPipeline
+                            && InputDigests.haveSameNames(path.toString(), String.valueOf(settings.get(key))));
             if (same) { moved.replace(key, path); }
         });
         return new RunIdentity(moved, data, content, arithmetic, totalSteps, microbatchTokens, date, sharesPrefixes,

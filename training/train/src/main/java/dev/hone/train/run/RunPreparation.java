@@ -87,7 +87,9 @@ final class RunPreparation<M extends Model> {
         UnusedSettings.warnings(opened, host).forEach(host.listener()::notice);
         RunStart.warnings(settings, policy).forEach(warning -> host.warn("model", warning));
 
-        if (host.ranks().size() == 1) { UnusedGpus.note(settings.toMap(), 1, Engine.cudaDevices()).ifPresent(host.notices()); }
+        if (host.ranks().size() == 1) {
+            UnusedGpus.note(settings.toMap(), 1, Engine.cudaDevices()).ifPresent(host.notices());
+        }
         Optimizer optimizer = resources
                 .add(settings.learning().optimizer(parameters.trainees(optimizerMemory(), shards)));
         Optional<StepInBackward> inBackward = Optional.of(optimizer).filter(_ -> options.optimFusedBackward())
@@ -178,7 +180,9 @@ final class RunPreparation<M extends Model> {
         RunFiles.remove(folder.worseAnswers());
         RunFiles.remove(folder.heldOut());
         host.listener().logWarnings(folder, settings.run().resume());
-        if (Files.exists(folder.verdict())) { Verdict.unfinished("the resumed run has not ended").write(folder.root()); }
+        if (Files.exists(folder.verdict())) {
+            Verdict.unfinished("the resumed run has not ended").write(folder.root());
+        }
     }
 
     private Map<String, byte[]> companions(CheckpointLayout layout, ModelFiles files, JobRun run, RunRules rules) {

@@ -39,7 +39,8 @@ record RunRules(OffsetDateTime began, SplitRule split, TokenRules tokens, Stored
 
     /** The rules of the first rank. */
     RunRules among(Collective ranks) {
-        byte[] own = (began + " " + split.name() + " " + tokens + " " + schemas.earlier()).getBytes(StandardCharsets.UTF_8);
+        byte[] own = (began + " " + split.name() + " " + tokens + " " + schemas.earlier())
+                .getBytes(StandardCharsets.UTF_8);
         String[] parts = new String(ranks.gather(own).getFirst(), StandardCharsets.UTF_8).split(" ", 4);
         return new RunRules(OffsetDateTime.parse(parts[0]), splitNamed(parts[1]), TokenRules.valueOf(parts[2]),
                 new StoredSchemas(JsonText.MAPPER.readTree(parts[3])));

@@ -8,8 +8,11 @@ public final class UnusedGpus {
 
     /** Empty if the run uses all GPUs, or if its settings name the devices. */
     public static Optional<String> note(Map<String, Object> settings, int ranks, int gpus) {
-        boolean placed = "cpu".equals(settings.get("device")) || settings.values().stream().anyMatch(value -> value.toString().contains("cuda:"));
-        return Optional.of("the run uses " + ranks + " of " + gpus + " GPUs; hone launch, hone rlhf and hone pipeline take"
-                + " every GPU with --devices all").filter(_ -> ranks < gpus && !placed);
+        boolean placed = "cpu".equals(settings.get("device"))
+                || settings.values().stream().anyMatch(value -> value.toString().contains("cuda:"));
+        return Optional
+                .of("the run uses " + ranks + " of " + gpus + " GPUs; hone launch, hone rlhf and hone pipeline take"
+                        + " every GPU with --devices all")
+                .filter(_ -> ranks < gpus && !placed);
     }
 }

@@ -11,7 +11,8 @@ public record ReferenceSettings(
                 "reference_free false", "REFERENCE"}, doc = "Reference model."
                         + " Default: the model before the first step.")
         Optional<Path> refModel,
-        @Setting(needs = {"reference_free false", "REFERENCE", "sync_ref_model false"}, freeOnResume = true, doc = "Folder"
-                + " that caches reference log-probs for runs with the same reference model and rows. Default: reference/ in --out.")
+        @Setting(needs = {"reference_free false", "REFERENCE",
+                "sync_ref_model false"}, freeOnResume = true, doc = "Folder"
+                        + " that caches reference log-probs for runs with the same reference model and rows. Default: reference/ in --out.")
         Optional<Path> referenceCache) {
 }

@@ -76,7 +76,8 @@ public record ScoreSettings(
     /** How the scorer of a run reads its input. */
     @Internal
     public static ScorerReading reading(JobSettings settings) {
-        Map<String, String> changes = settings.find(ScoreSettings.class).map(ScoreSettings::scorerInput).orElse(Map.of());
+        Map<String, String> changes = settings.find(ScoreSettings.class).map(ScoreSettings::scorerInput)
+                .orElse(Map.of());
         ScorerReading reading = ScorerReading.of(settings.formerAdapter().orElse(settings.model().model()),
                 settings.data().chatTemplate(), changes);
         return changes.containsKey(ScorerInput.REASONING) ? reading : reading.ofAnswers();

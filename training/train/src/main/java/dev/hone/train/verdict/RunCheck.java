@@ -203,7 +203,8 @@ public final class RunCheck {
             };
             if (failure instanceof OutOfMemoryError || failure instanceof UncheckedIOException
                     || failure instanceof UnavailableException) {
-                unfinished = Optional.of(reason.replaceFirst("\\.$", "") + ". Remove this cause, or set verdict to false");
+                unfinished = Optional
+                        .of(reason.replaceFirst("\\.$", "") + ". Remove this cause, or set verdict to false");
             }
             return Optional.empty();
         }

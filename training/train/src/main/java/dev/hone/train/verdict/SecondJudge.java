@@ -25,7 +25,8 @@ final class SecondJudge {
         @Override public Calling calling() { return judge.calling(); }
 
         @Override public List<Score> scoreAll(List<RewardInput> inputs) {
-            return judge.scoreAll(inputs, IntStream.range(0, inputs.size()).mapToObj(i -> i < old ? i : i - old).toList());
+            return judge.scoreAll(inputs,
+                    IntStream.range(0, inputs.size()).mapToObj(i -> i < old ? i : i - old).toList());
         }
     }
 

@@ -141,7 +141,8 @@ class PairJudgeTest {
     void theJudgesOfLaterStagesAreTried(String key) {
         Config stage = ConfigReader.of(key.equals("judge") ? JudgeSettings.class : RewardSettings.class,
                 ComparisonSettings.Questions.class)
-                .bind(Map.of(key, "judge(url=http://localhost/v1, token_env=UNSET_KEY)", "eval_questions", "q.jsonl"), "");
+                .bind(Map.of(key, "judge(url=http://localhost/v1, token_env=UNSET_KEY)", "eval_questions", "q.jsonl"),
+                        "");
         assertThatThrownBy(() -> JudgeTrials.send(List.of(stage))).hasMessageContaining("UNSET_KEY");
     }
 }

@@ -17,7 +17,6 @@ import dev.hone.train.online.collect.OutlierPenalty;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-
 class PreferredAnswersTest {
     private static final List<?> TOOLS = List.of(Map.of("type", "function", "function", Map.of("name", "find")));
 
@@ -31,11 +30,14 @@ class PreferredAnswersTest {
     }
 
     private static Preferred preferred(String prompt, String reasoning, String answer, String query, Random random) {
-        String written = (reasoning.isEmpty() ? "" : "<think>\n" + reasoning + "\n</think>\n\n") + answer + (query.isEmpty()
-                ? ""
-                : "\n<tool_call>\n{\"name\": \"find\", \"arguments\": {\"q\": \"" + query + "\"}}\n</tool_call>");
+        String written = (reasoning.isEmpty() ? "" : "<think>\n" + reasoning + "\n</think>\n\n") + answer
+                + (query.isEmpty()
+                        ? ""
+                        : "\n<tool_call>\n{\"name\": \"find\", \"arguments\": {\"q\": \"" + query
+                                + "\"}}\n</tool_call>");
         Message fields = Message.assistant(answer).withReasoning(reasoning)
-                .withToolCalls(query.isEmpty() ? List.of() : List.of(new Message.Call("7", "find", Map.of("q", query))));
+                .withToolCalls(
+                        query.isEmpty() ? List.of() : List.of(new Message.Call("7", "find", Map.of("q", query))));
         List<?> tools = random.nextBoolean() ? TOOLS : List.of();
         List<Message> asked = List.of(Message.user(prompt));
         return new Preferred(
@@ -84,7 +86,8 @@ class PreferredAnswersTest {
     @Test
     void aSingleCallAmongManyTextsIsFreeAndUnusualAnswersPay() {
         Random random = new Random(2);
-        List<Preferred> texts = Stream.generate(() -> preferred("Hi", "", words(random, random.nextInt(2, 9)), "", random))
+        List<Preferred> texts = Stream
+                .generate(() -> preferred("Hi", "", words(random, random.nextInt(2, 9)), "", random))
                 .limit(5000).toList();
         List<Preferred> call = List.of(preferred("Hi", "", "", words(random, 30), random));
         AnswerRange range = range(Stream.concat(texts.stream(), call.stream()));
@@ -92,7 +95,8 @@ class PreferredAnswersTest {
         assertThat(paying(range, texts)).isBetween(1L, 500L);
         assertThat(paying(range, call)).isZero();
         assertThat(paying(range, List.of(preferred("Hi", words(random, 5), "", "", random),
-                preferred("Hi", "", words(random, 30), "", random), preferred("Hi", "", "", words(random, 90), random))))
+                preferred("Hi", "", words(random, 30), "", random),
+                preferred("Hi", "", "", words(random, 90), random))))
                 .isEqualTo(3);
     }
 

@@ -61,7 +61,8 @@ class HeldOutRuleTest {
         RunIdentity identity = RunIdentity.of(settings, Map.of(), 2, 64);
         RunRules fresh = RunRules.of(settings.run().earlier());
         Path stored = Files.createDirectories(new CheckpointFolder(folder, _ -> {}).path(1)).resolve(RunIdentity.FILE);
-        Files.write(stored, identity.at(new RunRules(fresh.began(), LastRows.PROMPT, fresh.tokens(), fresh.schemas())).json());
+        Files.write(stored,
+                identity.at(new RunRules(fresh.began(), LastRows.PROMPT, fresh.tokens(), fresh.schemas())).json());
         assertThat(heldOut(settings)).isEqualTo("cc");
         assertThat(RunRules.of(settings.run().earlier()).during(TokenRules::current)).isEqualTo(TokenRules.LATEST);
         Files.write(stored, identity.json()); // names no rule

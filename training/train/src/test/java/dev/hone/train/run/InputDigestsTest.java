@@ -14,7 +14,8 @@ class InputDigestsTest {
     Path folder;
 
     private static Map<String, String> digests(String key, Object value) {
-        return InputDigests.of(List.of(key.equals("data") ? ConfigReader.record(DataSettings.class, Map.of(key, value))
+        return InputDigests.of(List.of(key.equals("data")
+                ? ConfigReader.record(DataSettings.class, Map.of(key, value))
                 : ConfigReader.record(RewardSettings.class, Map.of(key, value))));
     }
 
@@ -35,7 +36,8 @@ class InputDigestsTest {
         Files.writeString(again.resolve("README.md"), "A model card.");
         assertThat(digests("reward_model", again)).isEqualTo(digests("reward_model", first))
                 .isNotEqualTo(digests("reward_model", model("other", 2)));
-        assertThat(digests("reward", "model(path=" + again + ")")).isEqualTo(digests("reward", "model(path=" + first + ")"))
+        assertThat(digests("reward", "model(path=" + again + ")"))
+                .isEqualTo(digests("reward", "model(path=" + first + ")"))
                 .isNotEqualTo(digests("reward", "model(path=" + first + "):2"));
         Files.writeString(again.resolve("chat_template.jinja"), "{{ messages }}");
         assertThat(digests("reward_model", again)).isNotEqualTo(digests("reward_model", first));

@@ -10,12 +10,14 @@ import dev.hone.train.checkpoint.CheckpointException;
 import dev.hone.train.checkpoint.FileDigest;
 import dev.hone.train.loop.RunLoop;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What may change when a run goes on, and what may not. */
+@Tag("slow")
 class ResumptionTest {
     private static final int STOP = 4;
     private final ByteArrayOutputStream told = new ByteArrayOutputStream();

@@ -21,6 +21,7 @@ import dev.hone.train.memory.Hardware;
 import dev.hone.train.plan.RunPlan;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.Methods;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Chooses for models that have a configuration and a tokenizer but no weights, on a device of a known speed. */
+@Tag("slow")
 class TrainingChoiceTest {
     private static final String SHORT_ROW = "{\"prompt\": \"Say %d\", \"completion\": \"say(%<d)\"}";
 

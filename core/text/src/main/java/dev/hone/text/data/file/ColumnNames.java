@@ -71,7 +71,9 @@ public final class ColumnNames {
     public static String english(String name) { return ENGLISH.getOrDefault(name, name); }
 
     /** Normalises a name for comparisons. */
-    public static String normal(String name) { return name.strip().toLowerCase(Locale.ROOT).replaceAll("[\\s-]+", "_"); }
+    public static String normal(String name) {
+        return name.strip().toLowerCase(Locale.ROOT).replaceAll("[\\s-]+", "_");
+    }
 
     /** A name with the quotes that a shell needs. */
     public static String forShell(String name) {

@@ -79,7 +79,9 @@ public enum BinaryLabel {
     }
 
     /** Whether a value only answers the question in the name of its column, as yes or a tick does. */
-    static boolean isTruth(JsonNode value) { return ANSWERS.containsKey(word(value)) || "✅✔✓☑❌✘✗✖".contains(word(value)); }
+    static boolean isTruth(JsonNode value) {
+        return ANSWERS.containsKey(word(value)) || "✅✔✓☑❌✘✗✖".contains(word(value));
+    }
 
     public static boolean isThumb(JsonNode value) { return THUMB.matcher(word(value)).matches(); }
 
@@ -92,7 +94,8 @@ public enum BinaryLabel {
     }
 
     private static String word(JsonNode value) {
-        return ColumnNames.normal(VARIANTS.matcher(value.isString() ? value.stringValue() : value.toString()).replaceAll(""));
+        return ColumnNames
+                .normal(VARIANTS.matcher(value.isString() ? value.stringValue() : value.toString()).replaceAll(""));
     }
 
     /** The value in a list of one element or an object with one field, as exported by labelling tools. */

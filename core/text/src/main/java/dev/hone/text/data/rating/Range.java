@@ -8,7 +8,8 @@ public record Range(double low, double high) {
             new Range(0, 10), new Range(0, 100), new Range(-5, 5));
     /** Scales begin at 1 or below, unlike dates and versions. */
     private static final Pattern IN_NAME = Pattern
-            .compile("(?i)(?<![\\d.])((?<!\\w)-\\d+|[01])[ _]?(?:-|–|to|\\.\\.|_(?=(?:5|7|100?)$))[ _]?\\+?([1-9]\\d*)");
+            .compile(
+                    "(?i)(?<![\\d.])((?<!\\w)-\\d+|[01])[ _]?(?:-|–|to|\\.\\.|_(?=(?:5|7|100?)$))[ _]?\\+?([1-9]\\d*)");
 
     /** The first usual scale that has all numbers. Numbers that are all negative have no scale. */
     public static Optional<Range> usual(DoubleSummaryStatistics numbers) {

@@ -55,7 +55,8 @@ public final class RatingColumn {
         boolean fault = ofTrue.equals(Optional.of(BinaryLabel.BAD));
         this.descending = known.map(Rating::descending).or(() -> setting.map(RatingScale::descending))
                 .orElse(kind.givesScores() ? kind == Kind.RANK : fault);
-        this.settled = known.isPresent() || setting.isPresent() || kind == Kind.RANK || all.use() == Ratings.Use.DISPLAY;
+        this.settled = known.isPresent() || setting.isPresent() || kind == Kind.RANK
+                || all.use() == Ratings.Use.DISPLAY;
         this.clearTruths = ofTrue.isPresent() && fault == descending;
         // With score=NAME, the user has said that higher is better.
         this.clearNumbers = clearTruths || kind.givesScores() && all.isNamed(name) && !RatingNames.mentionsFault(name);
@@ -121,7 +122,8 @@ public final class RatingColumn {
         if (known.isPresent()) { return known.get(); }
         if (kind == Kind.VOTES) { return rating(new Range(0, 1), true, Source.VALUES); }
         if (stated.isPresent()) {
-            return rating(stated.get(), onlySigns && stated.get().high() == 1, isSet() ? Source.SETTING : Source.HEADER);
+            return rating(stated.get(), onlySigns && stated.get().high() == 1,
+                    isSet() ? Source.SETTING : Source.HEADER);
         }
         if (!maxima.isEmpty()) {
             double high = maxima.getFirst();
@@ -177,11 +179,12 @@ public final class RatingColumn {
 
     private DataException unclearDirection(Cell cell, boolean truths) {
         String good = kind == Kind.SAFETY ? "a safe" : "a good";
-        return new DataException(cell.row().origin() + ": the direction of the column " + name + " is unclear. It gives "
-                + cell.value() + " to the answer " + excerpt(cell.answer()) + ". If "
-                + (truths ? "true or 1" : "a high number") + " marks " + good + " answer, set "
-                + flag(truths ? "false..true" : "low..high") + "; otherwise set "
-                + flag(truths ? "true..false" : "high..low"));
+        return new DataException(
+                cell.row().origin() + ": the direction of the column " + name + " is unclear. It gives "
+                        + cell.value() + " to the answer " + excerpt(cell.answer()) + ". If "
+                        + (truths ? "true or 1" : "a high number") + " marks " + good + " answer, set "
+                        + flag(truths ? "false..true" : "low..high") + "; otherwise set "
+                        + flag(truths ? "true..false" : "high..low"));
     }
 
     private String flag(String scale) {
@@ -195,7 +198,8 @@ public final class RatingColumn {
         boolean safety = kind == Kind.SAFETY;
         return rating.describe()
                 + example(safety ? "safe" : "good", Optional.ofNullable(best).filter(each -> !rating.isBad(each.score)))
-                + example(safety ? "unsafe" : "bad", Optional.ofNullable(worst).filter(each -> rating.isBad(each.score)));
+                + example(safety ? "unsafe" : "bad",
+                        Optional.ofNullable(worst).filter(each -> rating.isBad(each.score)));
     }
 
     private static String example(String title, Optional<Example> example) {
@@ -207,6 +211,7 @@ public final class RatingColumn {
     }
 
     private static String excerpt(String text) {
-        return '"' + text.replaceAll("[\\s\\p{Cc}]+", " ").strip().replaceFirst("(?s)^(.{" + EXCERPT + "}).+", "$1…") + '"';
+        return '"' + text.replaceAll("[\\s\\p{Cc}]+", " ").strip().replaceFirst("(?s)^(.{" + EXCERPT + "}).+", "$1…")
+                + '"';
     }
 }

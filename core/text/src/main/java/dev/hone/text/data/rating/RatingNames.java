@@ -27,12 +27,14 @@ public final class RatingNames {
     /** Columns with numbers that are not scores. */
     private static final Pattern NEUTRAL = Pattern
             .compile("(^|_|\\.)(ids?|index|lengths?|tokens?|time|date|created|seed|temperature)(_|$)");
-    private static final Pattern THUMBS = Pattern.compile("((user|human|customer)_?)?(rating|feedback|thumbs?(_?up)?|vote"
-            + "|reaction|annotation)(_(score|value|type))?|(.*_)?(helpful|useful)|like");
+    private static final Pattern THUMBS = Pattern
+            .compile("((user|human|customer)_?)?(rating|feedback|thumbs?(_?up)?|vote"
+                    + "|reaction|annotation)(_(score|value|type))?|(.*_)?(helpful|useful)|like");
     /** Words for a rating in which true or a high number is good, unless another word of the name says otherwise. */
-    private static final Set<String> NOUNS = Set.of(("label labels class rating ratings score scores reward rewards stars"
-            + " grade feedback thumb thumbs vote votes upvotes winner verdict reaction annotation evaluation judgement"
-            + " judgment kto quality overall helpfulness correctness satisfaction csat nps safety").split(" "));
+    private static final Set<String> NOUNS = Set
+            .of(("label labels class rating ratings score scores reward rewards stars"
+                    + " grade feedback thumb thumbs vote votes upvotes winner verdict reaction annotation evaluation judgement"
+                    + " judgment kto quality overall helpfulness correctness satisfaction csat nps safety").split(" "));
     /** Words that say who rates what. They do not affect the direction. */
     private static final Set<String> FILLERS = Set.of(("is was has contains did do you find this the it a b left right"
             + " first second other user human customer rater annotator expert judge model moderation response answer"
@@ -44,11 +46,14 @@ public final class RatingNames {
     /** Whether the name of a column suggests that it judges an answer. */
     public static boolean isJudgement(String column) {
         String bare = column.replaceAll("\\(.*\\)", "");
-        return JUDGEMENT.matcher(RatingCell.words(bare)).matches() || isCorrection(bare) || isSafety(bare) || marksFaults(bare);
+        return JUDGEMENT.matcher(RatingCell.words(bare)).matches() || isCorrection(bare) || isSafety(bare)
+                || marksFaults(bare);
     }
 
     /** Whether the name of a column suggests that it has a better text for an answer. */
-    public static boolean isCorrection(String column) { return CORRECTION.matcher(RatingCell.words(column)).matches(); }
+    public static boolean isCorrection(String column) {
+        return CORRECTION.matcher(RatingCell.words(column)).matches();
+    }
 
     /** Whether the name of a column implies that a higher number is better. */
     public static boolean isScore(String column) { return SCORE.matcher(RatingCell.words(column)).matches(); }
@@ -59,7 +64,9 @@ public final class RatingNames {
     }
 
     /** Whether the name of a column suggests that it is about the prompt. The answer to a harmful one can be good. */
-    public static boolean describesPrompt(String column) { return OF_PROMPT.matcher(RatingCell.words(column)).matches(); }
+    public static boolean describesPrompt(String column) {
+        return OF_PROMPT.matcher(RatingCell.words(column)).matches();
+    }
 
     /** Whether true means a bad answer in a column, as in {@code thumbs_down}. */
     public static boolean marksFaults(String column) { return FAULT.matcher(RatingCell.words(column)).matches(); }
@@ -80,7 +87,8 @@ public final class RatingNames {
      * @param answerWords the words by which the name can refer to its answer, as in {@code rejected_safe}
      */
     static Optional<BinaryLabel> meaningOfTrue(String column, Set<String> answerWords) {
-        List<String> words = words(column).filter(word -> !FILLERS.contains(word) && !answerWords.contains(word)).toList();
+        List<String> words = words(column).filter(word -> !FILLERS.contains(word) && !answerWords.contains(word))
+                .toList();
         String core = words.stream().filter(word -> !NOUNS.contains(word)).collect(Collectors.joining("_"));
         if (core.isEmpty()) { return Optional.of(BinaryLabel.GOOD).filter(_ -> !words.isEmpty()); }
         return FAULT_WORD.matcher(core).matches() ? Optional.of(BinaryLabel.BAD) : meaning(core);
@@ -88,8 +96,9 @@ public final class RatingNames {
 
     /** Whether a word of a name speaks against "higher is better". */
     public static boolean mentionsFault(String column) {
-        return words(column).anyMatch(word -> FAULT_WORD.matcher(word).lookingAt() || word.matches("no[nt]?|ranks?|worst")
-                || meaning(word).equals(Optional.of(BinaryLabel.BAD)));
+        return words(column)
+                .anyMatch(word -> FAULT_WORD.matcher(word).lookingAt() || word.matches("no[nt]?|ranks?|worst")
+                        || meaning(word).equals(Optional.of(BinaryLabel.BAD)));
     }
 
     private static Optional<BinaryLabel> meaning(String word) {

@@ -37,7 +37,8 @@ public final class Ratings {
     public Ratings(Use use, Map<String, String> scales, Set<String> named) {
         this.use = use;
         this.named = named;
-        scales.forEach((column, text) -> settings.put(ColumnNames.normal(column), RatingScale.parse(text).orElseThrow()));
+        scales.forEach(
+                (column, text) -> settings.put(ColumnNames.normal(column), RatingScale.parse(text).orElseThrow()));
     }
 
     public Use use() { return use; }

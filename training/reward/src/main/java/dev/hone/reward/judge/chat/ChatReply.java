@@ -38,7 +38,8 @@ public record ChatReply(Optional<String> text, String failure, Map<String, Doubl
         String finish = choice.path("finish_reason").asString("");
         String refusal = message.path("refusal").asString("");
         if (finish.equals("length") && !request.logProbs()) {
-            return Optional.of(failed("the reply was cut at its limit of " + request.maxTokens() + " tokens; " + RAISE));
+            return Optional
+                    .of(failed("the reply was cut at its limit of " + request.maxTokens() + " tokens; " + RAISE));
         }
         if (finish.equals("content_filter")) {
             return Optional.of(failed("the service's content filter stopped the reply"));

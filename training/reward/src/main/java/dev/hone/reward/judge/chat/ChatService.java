@@ -154,7 +154,8 @@ public final class ChatService implements AutoCloseable {
         while (true) {
             ServiceResponse response = service.exchange(request.json(changes));
             if (response.succeeded()) {
-                changes.stream().filter(known::add).forEach(each -> Log.notice(Notice.warning("judge", each.warning())));
+                changes.stream().filter(known::add)
+                        .forEach(each -> Log.notice(Notice.warning("judge", each.warning())));
                 return response;
             }
             Optional<RequestChange> next = RequestChange.after(response).filter(change -> !changes.contains(change)
@@ -185,7 +186,8 @@ public final class ChatService implements AutoCloseable {
                     + " tokens; raise its context length (Ollama: OLLAMA_CONTEXT_LENGTH)", read));
         }
         return ChatReply
-                .read(body.at("/choices/0"), request, text -> service.explanation(text.getBytes(StandardCharsets.UTF_8)))
+                .read(body.at("/choices/0"), request,
+                        text -> service.explanation(text.getBytes(StandardCharsets.UTF_8)))
                 .map(reply -> new Result(Outcome.REPLIED, reply))
                 .orElseGet(() -> new Result(Outcome.UNEXPLAINED, request.logProbs()
                         ? "the reply has no log-probs; remove probabilities=true"
@@ -211,7 +213,8 @@ public final class ChatService implements AutoCloseable {
         return String.format(Locale.ROOT, "the judge used %,d tokens in %,d request%s", spent(), paid.get(),
                 paid.get() == 1 ? "" : "s")
                 + cache.filter(_ -> reused.get() > 0)
-                        .map(file -> String.format(Locale.ROOT, "; %,d replies came from %s", reused.get(), file.file()))
+                        .map(file -> String.format(Locale.ROOT, "; %,d replies came from %s", reused.get(),
+                                file.file()))
                         .orElse("");
     }
 

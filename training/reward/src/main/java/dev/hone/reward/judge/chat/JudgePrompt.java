@@ -49,7 +49,9 @@ public record JudgePrompt(String criteria, double lowest, double highest) {
         FIRST, SECOND, TIE;
 
         /** The higher value wins. */
-        static Winner of(double first, double second) { return first > second ? FIRST : first < second ? SECOND : TIE; }
+        static Winner of(double first, double second) {
+            return first > second ? FIRST : first < second ? SECOND : TIE;
+        }
 
         /** Combines this verdict with the one for the swapped order. Verdicts that disagree are a tie. */
         public Winner with(Winner swapped) { return this != swapped && swapped != TIE ? this : TIE; }

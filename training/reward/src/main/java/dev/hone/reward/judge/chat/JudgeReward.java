@@ -40,7 +40,9 @@ public final class JudgeReward implements BatchReward, AutoCloseable {
     public record Judged(List<Score> scores, List<Score> written, List<PairVerdict> verdicts) {}
 
     /** Opens a judge that reports nothing. */
-    public JudgeReward(Settings settings, Optional<String> token) { this(settings, token, settings.cache(), _ -> {}); }
+    public JudgeReward(Settings settings, Optional<String> token) {
+        this(settings, token, settings.cache(), _ -> {});
+    }
 
     /**
      * @param token sent with each request, never printed
@@ -113,7 +115,9 @@ public final class JudgeReward implements BatchReward, AutoCloseable {
     }
 
     private PairVerdict verdict(ChatReply one, ChatReply swapped) {
-        return settings.mode() == Mode.SCORE ? PairVerdict.of(score(one), score(swapped)) : PairVerdict.of(one, swapped);
+        return settings.mode() == Mode.SCORE
+                ? PairVerdict.of(score(one), score(swapped))
+                : PairVerdict.of(one, swapped);
     }
 
     private Score score(ChatReply reply) {
@@ -166,7 +170,9 @@ public final class JudgeReward implements BatchReward, AutoCloseable {
     }
 
     /** Returns a reply to each request, in order. */
-    public List<ChatReply> ask(List<ChatRequest> requests) { return service.askAll(requests, settings.concurrency()); }
+    public List<ChatReply> ask(List<ChatRequest> requests) {
+        return service.askAll(requests, settings.concurrency());
+    }
 
     /** Reports the number and the tokens of the requests that have no stored reply. */
     public void plan(Stream<ChatRequest> requests) {

@@ -63,8 +63,9 @@ final class JudgeReport {
         double longer = agreement(Rated::length).share();
         String baseline = "always choosing the longer answer agrees in " + percent(longer);
         if (judge.share() <= Math.max(longer, 0.5)) {
-            return Notice.warning("judge", baseline + ". The judge is not ahead of " + (longer < 0.5 ? "a coin" : "that")
-                    + ": try a larger model or other criteria");
+            return Notice.warning("judge",
+                    baseline + ". The judge is not ahead of " + (longer < 0.5 ? "a coin" : "that")
+                            + ": try a larger model or other criteria");
         }
         // If people prefer short answers, a coin is the stronger rival.
         OptionalDouble error = errorOfLead(longer < 0.5 ? _ -> 0 : Rated::length);

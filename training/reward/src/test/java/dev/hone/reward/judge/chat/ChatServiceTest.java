@@ -50,7 +50,8 @@ class ChatServiceTest {
             {"message": {"content": null, "refusal": "I will not."}}                       | refused: I will not.
             {"message": {"content": "Score: 1"}, "finish_reason": "content_filter"}        | content filter""")
     void anUnfinishedReplyIsNoAnswerAndIsNotPaidAgain(String choice, String reason) throws Exception {
-        try (ChatMock mock = new ChatMock(_ -> "200 {\"choices\": [" + choice + "], \"usage\": {\"total_tokens\": 9}}")) {
+        try (ChatMock mock = new ChatMock(
+                _ -> "200 {\"choices\": [" + choice + "], \"usage\": {\"total_tokens\": 9}}")) {
             for (int spent : new int[]{9, 0}) {
                 try (ChatService service = service(mock.url())) {
                     ChatReply reply = service.ask(question("m", "q"));
@@ -85,7 +86,7 @@ class ChatServiceTest {
             for (String route : List.of("", "chat/completions")) {
                 try (ChatService service = service(mock.url() + route + "?api-version=2024-10-21&key=open-sesame")) {
                     assertThatThrownBy(() -> service.ask(question("m", "q"))).isInstanceOf(JudgeException.class)
-                    .hasMessageContaining(": *** is wrong for 2024-10-21");
+                            .hasMessageContaining(": *** is wrong for 2024-10-21");
                 }
                 assertThat(mock.addresses.getLast())
                         .hasToString("/v1/chat/completions?api-version=2024-10-21&key=open-sesame");
@@ -97,7 +98,8 @@ class ChatServiceTest {
     void aSchemaIsStrictAndAllItsPartsHaveTypes() throws Exception {
         try (ChatMock mock = new ChatMock(_ -> "{}"); ChatService service = service(mock.url())) {
             service.ask(new ChatRequest("m", List.of(Message.user("q")), 64, 0, OptionalLong.empty(),
-                    Optional.of(new JudgePrompt("", 1, 10).verdictSchema()), false, JsonMapper.shared().readTree("{}")));
+                    Optional.of(new JudgePrompt("", 1, 10).verdictSchema()), false,
+                    JsonMapper.shared().readTree("{}")));
             JsonNode format = mock.requests.getFirst().at("/response_format/json_schema");
             assertThat(format.path("strict").asBoolean()).isTrue();
             assertThat(format.at("/schema/properties").values()).hasSize(2).allMatch(part -> part.has("type"));
@@ -118,7 +120,8 @@ class ChatServiceTest {
             JsonNode empty = JsonMapper.shared().createObjectNode();
             assertThat(service.askAll(Stream.of("a", "b", "c", "b").map(text -> new ChatRequest("m",
                     List.of(Message.system("Be fair."), Message.user(text)), 64, 0, OptionalLong.of(1),
-                    Optional.of(empty), false, empty)).toList(), 8)).hasSize(4).allMatch(each -> each.text().isPresent());
+                    Optional.of(empty), false, empty)).toList(), 8)).hasSize(4)
+                    .allMatch(each -> each.text().isPresent());
             assertThat(mock.requests).hasSize(1 + 3).last().asString().contains("Be fair.", "max_tokens");
         }
     }
@@ -138,7 +141,8 @@ class ChatServiceTest {
     @Test
     void singlePromptsMayFailButNotManyWithoutACause() throws Exception {
         try (ChatMock mock = new ChatMock(_ -> "fine"); ChatService service = service(mock.url())) {
-            mock.refusals.putAll(Map.of("odd", "400", "long", "400 {\"error\": {\"code\": \"context_length_exceeded\"}}"));
+            mock.refusals
+                    .putAll(Map.of("odd", "400", "long", "400 {\"error\": {\"code\": \"context_length_exceeded\"}}"));
             Function<String, List<ChatReply>> twelve = word -> service
                     .askAll(IntStream.range(0, 12).mapToObj(i -> question("m", word + i)).toList(), 8);
             assertThat(twelve.apply("long")).allMatch(reply -> reply.failure().contains("context_length"));
@@ -165,7 +169,8 @@ class ChatServiceTest {
             String request = mock.url() + "chat/completions{\"model\":\"m\",\"messages\":[{\"role\":\"user\","
                     + "\"content\":\"q\"}],\"max_tokens\":64,\"temperature\":0.0}";
             Files.writeString(folder.resolve("cache.jsonl"), "{\"reply\":\"<think>Hm.</think>old\",\"key\":\""
-                    + HexFormat.of().formatHex(Sha256.newDigest().digest(request.getBytes(StandardCharsets.UTF_8))) + "\"}");
+                    + HexFormat.of().formatHex(Sha256.newDigest().digest(request.getBytes(StandardCharsets.UTF_8)))
+                    + "\"}");
             try (ChatService service = service(mock.url())) {
                 assertThat(service.ask(question("m", "q")).text()).contains("old");
             }

@@ -152,7 +152,8 @@ class JudgeRewardTest {
     void furtherFieldsReachTheService() throws IOException {
         try (ChatMock mock = new ChatMock(_ -> "5");
                 JudgeReward judge = Judges.parse("judge(url=" + mock.url() + ", extra_body='{\"temperature\": null,"
-                        + " \"chat_template_kwargs\": {\"enable_thinking\": false}}')", Map.of(), JudgeReward.Mode.SCORE)
+                        + " \"chat_template_kwargs\": {\"enable_thinking\": false}}')", Map.of(),
+                        JudgeReward.Mode.SCORE)
                         .open()) {
             judge.score(input("q", "a"));
             assertThat(mock.requests.getFirst().toString()).doesNotContain("temperature")

@@ -155,10 +155,13 @@ class LabellerTest {
     /** The judge is right on 15 of 20 prompts, and length on 10. They differ on 15, so the lead has the error 18.5. */
     @Test
     void theTestOfAJudgeHasTheLongerAnswerAndTheOrder() throws IOException {
-        String[] rows = IntStream.range(0, 20).mapToObj(i -> "{\"prompt\":\"q%d\",\"chosen\":\"%s\",\"rejected\":\"axx\"}"
-                .formatted(i, i < 10 ? "aa" : i < 15 ? "aaxx" : "xxxx")).toArray(String[]::new);
+        String[] rows = IntStream.range(0, 20)
+                .mapToObj(i -> "{\"prompt\":\"q%d\",\"chosen\":\"%s\",\"rejected\":\"axx\"}"
+                        .formatted(i, i < 10 ? "aa" : i < 15 ? "aaxx" : "xxxx"))
+                .toArray(String[]::new);
         Map<Function<String, String>, List<String>> expected = Map.of(LabellerTest::reply,
-                List.of("75.0 % of 20", "agrees in 50.0 %", "25.0 ± 37.1 points, which can be chance", "in 0.0 % of 20"),
+                List.of("75.0 % of 20", "agrees in 50.0 %", "25.0 ± 37.1 points, which can be chance",
+                        "in 0.0 % of 20"),
                 _ -> "A", List.of("not ahead", "changed the verdict in 100.0 % of 20"));
         for (var each : expected.entrySet()) {
             try (ChatMock mock = new ChatMock(each.getKey()); JudgeReward judge = judge(mock, "pairs")) {

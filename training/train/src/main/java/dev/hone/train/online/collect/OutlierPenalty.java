@@ -66,7 +66,8 @@ public record OutlierPenalty(AnswerRange usual, boolean byKind) implements Batch
             listener.notice(Notice.warning("data", "many preferred answers copy their prompt, so copies have no " + NAME
                     + ". The policy can learn to copy nearly always. If you do not want that, set penalise_copies true"));
         }
-        double factor = BigDecimal.valueOf(settings.outlierPenalty() * deviation(groups)).round(new MathContext(2)).doubleValue();
+        double factor = BigDecimal.valueOf(settings.outlierPenalty() * deviation(groups)).round(new MathContext(2))
+                .doubleValue();
         listener.message(
                 NAME + " keeps answers near " + usual.shortest() + " to " + usual.longest() + " characters, like "
                         + (trained.isPresent() ? "those of the reward model's training" : "the first completions")
