@@ -134,6 +134,10 @@ class JudgeCommandsTest {
         assertThat(output(evaluate(Cli.MODEL.toString(), "--judge", url()))).as("equal answers")
                 .contains("will get 0 requests").doesNotContain("NaN");
         assertThat(paid).hasSize(6 + 3);
+        assertNoFileHasTheKey();
+    }
+
+    private void assertNoFileHasTheKey() throws IOException {
         try (Stream<Path> files = Files.walk(folder)) {
             assertThat(files.filter(Files::isRegularFile)).allSatisfy(file -> assertThat(
                     Files.readString(file, StandardCharsets.ISO_8859_1).contains(KEY)).as("%s", file).isFalse());
@@ -151,7 +155,7 @@ class JudgeCommandsTest {
     private Cli grpo(String resume) throws IOException {
         return Cli.model("grpo", "--data", rows(4), "--reward", judge(""), "--max_steps", "2", "--num_generations", "2",
                 "--per_device_train_batch_size", "4", "--gradient_accumulation_steps", "1", "--max_completion_length",
-                "4", "--verdict", "false", "--out", at("grpo"), "--resume", resume);
+                "4", "--verdict", "false", "--save_steps", "1", "--out", at("grpo"), "--resume", resume);
     }
 
     @Test
@@ -159,7 +163,8 @@ class JudgeCommandsTest {
         credit.set(7);
         assertThat(grpo("false").refusal()).contains("will get about 8 requests", "no credit left");
         credit.set(Integer.MAX_VALUE);
-        assertThat(output(grpo("true"))).contains("200 tokens in 2 requests");
+        assertThat(output(grpo("true"))).contains("200 tokens in 2 requests").doesNotContain(KEY);
+        assertNoFileHasTheKey();
     }
 
     @Test
@@ -174,6 +179,22 @@ class JudgeCommandsTest {
                 .allSatisfy(run -> assertThat(run.refusal()).contains("no credit left").doesNotContain(KEY));
         assertThat(unanswered).hasValue(6);
         assertThat(folder.resolve("run/model")).doesNotExist();
+    }
+
+    @Test
+    void aPipelineTriesALaterJudgeBeforeItsFirstStage() throws IOException {
+        credit.set(0);
+        Path file = Files.writeString(folder.resolve("stages.yaml"), """
+                out: %s
+                model: %s
+                data: %s
+                stages:
+                  - command: sft
+                  - command: grpo
+                    reward: %s
+                """.formatted(at("run"), Cli.MODEL, rows(4), judge("")));
+        assertThat(Cli.run("pipeline", file.toString()).refusal()).contains("no credit left").doesNotContain(KEY);
+        assertThat(folder.resolve("run/sft")).doesNotExist();
     }
 
     @Test
