@@ -50,6 +50,10 @@
           <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
         </dependency>
         <dependency>
+          <groupId>dev.hone</groupId><artifactId>hone-onnx</artifactId><version>${project.version}</version><scope>test</scope>
+          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        </dependency>
+        <dependency>
           <groupId>dev.hone</groupId><artifactId>hone-langchain4j</artifactId><version>${project.version}</version><scope>test</scope>
           <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
         </dependency>
@@ -82,6 +86,7 @@
               <newVersions>
                 <configurationFile><path>${project.basedir}/../../core/config/target/hone-config-${project.version}.jar</path></configurationFile>
                 <configurationFile><path>${project.basedir}/../../core/decision/target/hone-decision-${project.version}.jar</path></configurationFile>
+                <configurationFile><path>${project.basedir}/../../core/onnx/target/hone-onnx-${project.version}.jar</path></configurationFile>
                 <configurationFile><path>${project.basedir}/../../core/hub/target/hone-hub-${project.version}.jar</path></configurationFile>
                 <configurationFile><path>${project.basedir}/../../core/text/target/hone-text-${project.version}.jar</path></configurationFile>
                 <configurationFile><path>${project.basedir}/../../core/tensor/target/hone-tensor-${project.version}.jar</path></configurationFile>
