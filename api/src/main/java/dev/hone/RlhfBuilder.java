@@ -108,8 +108,10 @@ public final class RlhfBuilder implements Configurable<RlhfBuilder> {
     private Training launch() { return BuilderNames.in(getClass(), this::prepare); }
 
     private Training prepare() {
-        RlhfSettings checked = config(inputs.settings()).get(RlhfSettings.class);
+        Config given = config(inputs.settings());
+        RlhfSettings checked = given.get(RlhfSettings.class);
         if (checked.writeOnly()) { throw new IllegalArgumentException("write_only is a flag of hone rlhf: remove it"); }
+        Rlhf.refuseOwnModels(given, Overrides.of(inputs.settings())); // before the program's rows are written
         Map<String, Object> values = inputs.settings(inputs.write(checked.out()));
         Config config = config(values);
         values.keySet().removeIf(READER::knows);

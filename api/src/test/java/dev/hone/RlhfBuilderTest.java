@@ -107,6 +107,13 @@ class RlhfBuilderTest {
     }
 
     @Test
+    void aModelOfTheRunsOwnFolderIsRefusedBeforeAnyRowIsWritten() throws IOException {
+        Path model = Files.createDirectory(folder.resolve("model"));
+        assertThatThrownBy(builder(5).with("reward_base", model)::run).hasMessageContaining("overwrite its own input");
+        assertThat(folder.toFile().list()).containsExactly("model");
+    }
+
+    @Test
     void tooFewPairsKeepTheSftModel() {
         assertThatThrownBy(() -> builder(5).run()).isInstanceOf(GateException.class)
                 .hasMessageContaining("5 pairs are too few");

@@ -46,7 +46,7 @@ public record LegacyDigest(PipelineStage stage) {
     }
 
     /**
-     * Compares the data with the run's manifest, if the digest says too little. The first version's digest included
+     * Compares the data with the run's manifest, if the digest is unreliable. The first version's digest included
      * the working directory. A model of the hub gets a new date with each download, but its path has its commit.
      */
     private boolean hasSameData() {

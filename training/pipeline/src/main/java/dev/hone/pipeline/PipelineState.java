@@ -121,7 +121,7 @@ public record PipelineState(Map<String, Entry> stages, @JsonInclude(JsonInclude.
         write(stage, entry);
     }
 
-    /** Stores the outcome of a stage, unless it was stopped before it changed its folder. */
+    /** An unfinished stage keeps its replaced entry, because it may have stopped before it changed its folder. */
     void end(PipelineStage stage, Entry entry) {
         if (entry.done()) { replaced.remove(stage.name()); }
         write(stage, entry);

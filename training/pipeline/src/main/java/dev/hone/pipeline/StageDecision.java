@@ -9,7 +9,7 @@ import dev.hone.train.run.ResumeRules;
 import dev.hone.train.settings.JobSettings;
 
 /**
- * What a pipeline does with a stage. A training continues if a single run would resume.
+ * The action of a pipeline for a stage. A training continues if a single run would resume.
  *
  * @param entry identifies the stage's result afterwards
  * @param changes the names of the settings, inputs and earlier stages that cause the action. For a stage that is kept,

@@ -121,7 +121,7 @@ public final class Rlhf {
     public Rlhf write() { return TimeAccount.planning(this::writeFiles); }
 
     private Rlhf writeFiles() {
-        refuseOwnModels();
+        refuseOwnModels(named, overrides);
         RlhfSettings local = DataCheck.resolve(named, Models.names(notes)).get(RlhfSettings.class);
         HubConfig.requireFolder(local.model());
         local.rewardBase().ifPresent(HubConfig::requireFolder);
@@ -138,7 +138,9 @@ public final class Rlhf {
         return this;
     }
 
-    private void refuseOwnModels() {
+    /** @throws ConfigException if the pipeline would replace a model that it reads */
+    public static void refuseOwnModels(Config named, Overrides overrides) {
+        RlhfSettings settings = named.get(RlhfSettings.class);
         Set<String> written = new TreeSet<>(List.of("model", NEW_DATA));
         Map<String, String> models = new TreeMap<>();
         for (Method each : Method.values()) {
@@ -149,12 +151,10 @@ public final class Rlhf {
                         key -> given.text(key).filter(Rlhf::isModel).ifPresent(model -> models.put(key, model)));
             });
         }
-        List<Problem> problems = Stream
-                .concat(models.entrySet().stream(), named.inputs(Setting.Names.MODEL::equals).entrySet()
-                        .stream().map(input -> Map.entry(input.getKey(), input.getValue().getFirst())))
-                .flatMap(model -> ReadFiles.modelInside(model.getKey(), model.getValue(), settings.out(), written)
-                        .stream())
-                .toList();
+        named.inputs(Setting.Names.MODEL::equals).forEach((key, paths) -> models.put(key, paths.getFirst()));
+        List<Problem> problems = new ArrayList<>();
+        models.forEach(
+                (key, model) -> ReadFiles.modelInside(key, model, settings.out(), written).ifPresent(problems::add));
         if (!problems.isEmpty()) { throw new ConfigException(problems); }
     }
 
