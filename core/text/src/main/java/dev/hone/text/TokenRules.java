@@ -62,7 +62,7 @@ public enum TokenRules {
     /** Whether judgements are also found by less usual names and words, and in less usual exports. */
     public boolean findsAllJudgements() { return compareTo(FIFTH) >= 0; }
 
-    /** Whether one value says what a rating means, and the order of answers decides only where nothing else can. */
+    /** Whether each rating has one kind, direction and range, and a list counts as ranked only without judgements. */
     public boolean resolvesRatings() { return compareTo(SIXTH) >= 0; }
 
     /** Whether a reward model's training and all its uses mean the same text by "the answer". */

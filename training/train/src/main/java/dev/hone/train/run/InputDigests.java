@@ -70,7 +70,7 @@ public final class InputDigests {
                 .map(model -> text.replace(model, input(model, InputDigests::model))).orElse(text);
     }
 
-    /** A text that names no file stands for itself, such as the name of a chat template. */
+    /** A text that names no file is its own digest, such as the name of a chat template. */
     private String input(String text, Function<Path, String> content) {
         Optional<Path> path = TryParse.path(text);
         return path.flatMap(names).or(() -> path.filter(Files::exists).map(content)).orElse(text);

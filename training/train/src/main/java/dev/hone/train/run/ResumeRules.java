@@ -12,7 +12,7 @@ import dev.hone.train.settings.AdapterSettings;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.RunSettings;
 
-/** Tells a pipeline which changes a run accepts on resume, without opening its models or reading its rows. */
+/** The changes that a run accepts on resume. A pipeline checks them without opening models or reading rows. */
 public final class ResumeRules {
     /** These two may change if their product stays. */
     public static final List<String> BATCH = List.of("per_device_train_batch_size", "gradient_accumulation_steps");
@@ -25,14 +25,14 @@ public final class ResumeRules {
             "early_stopping_threshold", "stop_on_collapse");
     private static final Set<String> OF_MODEL = Set.of("update_share", "merge_adapter");
 
-    /** What another value of a setting affects, from the least to the most. */
+    /** The effect of a changed setting, from the least to the most. */
     public enum Effect {
         /** Speed, memory, rounding, logs or checkpoints. */
         NONE,
         VERDICT,
         /** When the run ends early, and which weights it saves in which format. */
         SAVING,
-        /** The user asks for another model, which the last checkpoint can lead to. */
+        /** The saved model. The run can still continue from its last checkpoint. */
         MODEL,
         /** The steps that are done. A run refuses to resume. */
         TRAINING;
@@ -42,7 +42,7 @@ public final class ResumeRules {
 
     private ResumeRules() {}
 
-    /** The effect of each key. A command that does not train depends on all settings but those of the machine. */
+    /** The effect of each key. A command that does not train depends on all settings except threads, device and dtype. */
     public static Map<String, Effect> effects(Config config) {
         Optional<RunSettings> run = config.find(RunSettings.class);
         Map<String, Effect> effects = new HashMap<>();

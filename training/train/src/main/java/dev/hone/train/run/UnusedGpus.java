@@ -2,7 +2,7 @@ package dev.hone.train.run;
 
 import module java.base;
 
-/** Tells the user if a run leaves GPUs of its host unused. */
+/** Reports that a run leaves GPUs of its host unused. */
 public final class UnusedGpus {
     private UnusedGpus() {}
 

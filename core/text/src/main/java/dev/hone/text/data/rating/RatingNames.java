@@ -35,7 +35,7 @@ public final class RatingNames {
             .of(("label labels class rating ratings score scores reward rewards stars"
                     + " grade feedback thumb thumbs vote votes upvotes winner verdict reaction annotation evaluation judgement"
                     + " judgment kto quality overall helpfulness correctness satisfaction csat nps safety").split(" "));
-    /** Words that say who rates what. They do not affect the direction. */
+    /** Words that name the rater or the answer. They do not affect the direction. */
     private static final Set<String> FILLERS = Set.of(("is was has contains did do you find this the it a b left right"
             + " first second other user human customer rater annotator expert judge model moderation response answer"
             + " reply completion output star value type tag final mean avg total").split(" "));
