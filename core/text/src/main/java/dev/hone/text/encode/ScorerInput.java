@@ -31,8 +31,6 @@ public record ScorerInput(Format format, Mark beginToken, Mark endToken, String 
     /** The places of the texts in a frame. */
     public static final String PROMPT = "{prompt}";
     public static final String ANSWER = "{answer}";
-    /** Removes reasoning in the tags of all known model families. */
-    public static final ReasoningFilter ANY_REASONING = ReplyFormat.DEFAULT.reasoningFilter(false);
 
     /** How prompt and answer become one row. */
     public enum Format {
@@ -113,9 +111,12 @@ public record ScorerInput(Format format, Mark beginToken, Mark endToken, String 
                 && answer == text.lastIndexOf(ANSWER);
     }
 
+    /** Removes reasoning in the tags of all model families. As a constant, it would delay a classifier's start. */
+    public static ReasoningFilter anyReasoning() { return ReplyFormat.DEFAULT.reasoningFilter(false); }
+
     /** Whether an answer of a row has reasoning, in its text or in a field. */
     public static boolean hasReasoning(Sample row) {
-        return row.answers().stream().anyMatch(answer -> !ANY_REASONING.split(answer.text()).reasoning().isEmpty()
+        return row.answers().stream().anyMatch(answer -> !anyReasoning().split(answer.text()).reasoning().isEmpty()
                 || answer.messages().stream().anyMatch(turn -> !turn.reasoning().isBlank()));
     }
 

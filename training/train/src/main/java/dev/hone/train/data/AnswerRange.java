@@ -56,7 +56,7 @@ public record AnswerRange(int shortest, int longest, double repetition, double c
 
     /** A reply as a range measures it: without reasoning, and with calls even if its prompt lists no tools. */
     public static ReplyParts measured(ReplyParts reply) {
-        String answer = ScorerInput.ANY_REASONING.apply(reply.answer());
+        String answer = ScorerInput.anyReasoning().apply(reply.answer());
         ReplyParts parts = reply.calls().isEmpty()
                 ? ReplyFormat.DEFAULT.readAnyCalls(answer)
                 : new ReplyParts("", answer, reply.calls(), Optional.empty());

@@ -106,7 +106,7 @@ record Shortcuts(Map<UUID, List<String>> named) {
 
     /** The share of some answers to a reply's prompt that take a shortcut; NaN without answers. */
     private static double share(Metric metric, Reply reply, List<String> answers) {
-        return answers.stream().map(ScorerInput.ANY_REASONING::apply)
+        return answers.stream().map(ScorerInput.anyReasoning()::apply)
                 .filter(answer -> metric == Metric.REFUSALS
                         ? refuses(answer)
                         : Copying.isExcerpt(prompt(reply).text(), answer))

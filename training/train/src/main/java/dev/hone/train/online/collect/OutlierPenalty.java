@@ -80,7 +80,7 @@ public record OutlierPenalty(AnswerRange usual, boolean byKind) implements Batch
         boolean byKind = TokenRules.current().scoresOneAnswerText();
         AnswerRange range = AnswerRange.of(byKind ? texts(replies) : replies.stream().map(ReplyParts::answer).toList());
         List<String> expected = prompts.stream().flatMap(row -> ExpectedAnswer.texts(row.prompt().expected()).stream())
-                .map(text -> byKind ? ScorerInput.ANY_REASONING.apply(text) : text).filter(text -> !text.isBlank())
+                .map(text -> byKind ? ScorerInput.anyReasoning().apply(text) : text).filter(text -> !text.isBlank())
                 .toList();
         AnswerRange both = expected.isEmpty() ? range : range.with(AnswerRange.of(expected));
         return new AnswerRange(both.shortest(), (int) Math.ceil(RESERVE * both.longest()), both.repetition(),
