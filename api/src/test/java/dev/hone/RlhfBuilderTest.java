@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import module java.base;
 import dev.hone.eval.GateException;
-import dev.hone.model.HubFolder;
 import dev.hone.model.StoredManifest;
 import dev.hone.tensor.ComputeDType;
 import java.util.logging.Level;
@@ -85,7 +84,7 @@ class RlhfBuilderTest {
         assertThatThrownBy(builder::run).isInstanceOf(GateException.class);
         Path file = folder.resolve("pipeline.yaml");
         Files.writeString(file, Files.readString(file).replace("save_steps: 0.2", "save_steps: 0.5"));
-        HubFolder.remove(folder.resolve("sft")); // this setting does not repeat a stage
+        Files.move(folder.resolve("sft"), folder.resolve("earlier")); // this setting does not repeat a stage
         assertThatThrownBy(builder::run).isInstanceOf(GateException.class);
 
         StoredManifest manifest = StoredManifest.read(folder.resolve("sft"));
