@@ -375,6 +375,7 @@ public final class FineTuning implements AutoCloseable {
                     + Arrays.stream(from).map(Job.Status::key).collect(Collectors.joining(" or ")))
                     .code("invalid_job_status");
         }
+        if (next == Job.Status.QUEUED) { return; } // another thread may already have started the resumed run
         running.getOrDefault(job.id(), Optional.empty()).ifPresent(JobRun::release);
     }
 
