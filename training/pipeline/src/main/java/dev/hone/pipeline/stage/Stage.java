@@ -4,6 +4,7 @@ import module java.base;
 import dev.hone.config.Config;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.io.Notices;
+import dev.hone.train.memory.Inference;
 import dev.hone.train.run.TrainingJob;
 import dev.hone.train.settings.Methods;
 
@@ -38,6 +39,12 @@ public interface Stage {
 
     /** Throws if {@link #perform} would refuse the data. It reads no weights. */
     void requireData(Config config);
+
+    /**
+     * The local models that the stage opens one after another without training them, for the pipeline's plan. Results
+     * of earlier stages may not exist yet.
+     */
+    default List<Inference> inferences(Config config) { return List.of(); }
 
     Outcome perform(Config config, TrainingJob.RunContext context);
 

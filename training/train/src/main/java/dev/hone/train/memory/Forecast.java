@@ -312,7 +312,7 @@ public final class Forecast {
     private double layerShare() { return Math.ceilDiv(policy.parts(), run.parallel()) / (double) policy.parts(); }
 
     /** Elements of a sequence in the cache. */
-    private static double cached(ParameterCount count, int tokens) {
+    static double cached(ParameterCount count, int tokens) {
         return (double) tokens * count.cachedPerToken() + count.load().state();
     }
 

@@ -19,11 +19,18 @@ import dev.hone.train.settings.ModelSettings;
  * @param computed the number type of the computation
  * @param link bytes per second in an all-reduce
  * @param speed measures a device; a forecast of memory does not call it
+ * @param mainMemory bytes of a host
  */
 public record Hardware(String name, boolean onHost, double memory, double stepMemory, DType computed, int devices,
-        double link, Supplier<ForecastSpeed> speed) {
+        double link, Supplier<ForecastSpeed> speed, double mainMemory) {
     /** The gigabytes in the name of a GPU are gibibytes. */
     private static final double GIBIBYTES = (1L << 30) / 1e9;
+
+    /** Devices in a host with the main memory of this machine. */
+    public Hardware(String name, boolean onHost, double memory, double stepMemory, DType computed, int devices,
+            double link, Supplier<ForecastSpeed> speed) {
+        this(name, onHost, memory, stepMemory, computed, devices, link, speed, Machine.memory(Device.CPU));
+    }
 
     /** The devices of this machine. All their memory counts, so that other processes change no choice. */
     public static Hardware local(ModelSettings model, int devices) {
@@ -58,7 +65,15 @@ public record Hardware(String name, boolean onHost, double memory, double stepMe
     }
 
     /** The same devices for a run that takes as little memory as it can. */
-    public Hardware thrifty() { return new Hardware(name, onHost, memory, 0, computed, devices, link, speed); }
+    public Hardware thrifty() {
+        return new Hardware(name, onHost, memory, 0, computed, devices, link, speed, mainMemory);
+    }
+
+    /** The same devices in a host with this number of bytes. */
+    public Hardware withMainMemory(double bytes) {
+        double factor = onHost ? bytes / mainMemory : 1;
+        return new Hardware(name, onHost, factor * memory, factor * stepMemory, computed, devices, link, speed, bytes);
+    }
 
     Device device() { return onHost ? Device.CPU : Device.parse("cuda"); }
 }

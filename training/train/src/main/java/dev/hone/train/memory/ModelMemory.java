@@ -5,13 +5,14 @@ import dev.hone.model.ModelSpec;
 import dev.hone.model.hub.ParameterCount;
 import dev.hone.model.layer.CheckpointSource;
 import dev.hone.model.layer.Linear;
+import dev.hone.model.layer.Quantisation;
 import dev.hone.objective.registry.MethodKind;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
-import dev.hone.train.plan.PlannedModel;
 import dev.hone.train.plan.PlannedModel.Updates;
 import dev.hone.train.plan.PlannedModel.Use;
 import dev.hone.train.plan.PlannedModel.Weights;
+import dev.hone.train.plan.PlannedModel;
 import dev.hone.train.plan.RunPlan;
 import dev.hone.train.settings.TrainMode;
 
@@ -131,8 +132,14 @@ record ModelMemory(PlannedModel planned, ParameterCount count, ModelSpec spec, O
 
     /** Bytes of the matrices in its layers. */
     double matrices() {
-        double codes = device().isCpu() ? PACKED_NF4 : NF4;
+        double codes = codeBytes(run.adapter().codes(), device());
         return projected() * (isFrozen() ? count.frozenBytes(isQuantised() ? codes : denseBytes()) : bytes());
+    }
+
+    /** Bytes of a quantised weight. */
+    static double codeBytes(Quantisation codes, Device device) {
+        if (codes.equals(Quantisation.INT8)) { return 1; }
+        return device.isCpu() ? PACKED_NF4 : NF4;
     }
 
     Device device() { return run.hardware().device(); }
