@@ -1,0 +1,86 @@
+package dev.hone.pipeline;
+
+import module java.base;
+import dev.hone.config.io.AtomicFiles;
+import dev.hone.model.AdapterFolder;
+import dev.hone.model.HubFolder;
+import dev.hone.model.hub.GpuWeights;
+import dev.hone.model.hub.ModelFolder;
+import dev.hone.model.hub.Models;
+import dev.hone.pipeline.io.Results;
+import dev.hone.train.checkpoint.RunFiles;
+import dev.hone.train.checkpoint.RunFolder;
+import dev.hone.train.choice.RlhfStage;
+import dev.hone.train.settings.AdapterSettings;
+import dev.hone.train.settings.RunSettings;
+import tools.jackson.databind.node.ObjectNode;
+
+/** Puts the model of a pipeline's result into the pipeline's folder. */
+public final class ResultModel {
+    private static final String MODEL = "model";
+    private static final String ADAPTER = MODEL + RunFolder.ADAPTER;
+
+    private ResultModel() {}
+
+    /** Whether Hone has chosen to leave a stage's adapter unmerged until it becomes the result. */
+    public static boolean merges(PipelineStage stage) {
+        return stage.config().find(AdapterSettings.class)
+                .filter(adapter -> adapter.trainMode().ranked() && !adapter.mergeAdapter()).isPresent()
+                && RlhfStage.ORIGIN.equals(ChosenSettings.marked(stage).origins().get("merge_adapter"));
+    }
+
+    /** A merged model has its adapter next to it, as in the folder of a run. */
+    static void save(PipelineStage stage, Path out) {
+        if (!merges(stage) || !AdapterFolder.isAdapter(stage.model())) {
+            link(stage.model(), out);
+            return;
+        }
+        if (!hasSameWeights(stage.model(), out.resolve(ADAPTER))) {
+            remove(out, MODEL); // also after a crash, a model must belong to the adapter next to it
+        }
+        link(stage.model(), out, ADAPTER);
+        if (GpuWeights.isWhole(out.resolve(MODEL))) { return; }
+        RunSettings run = stage.config().get(RunSettings.class);
+        ModelFolder.Format format = new ModelFolder.Format(run.saveDtype().dtype(), (long) (run.maxShardSize() * 1e9));
+        new RunFolder(out).put(MODEL,
+                place -> Models.merge(stage.model(), AdapterFolder.baseFolder(stage.model()), place, format));
+    }
+
+    private static boolean hasSameWeights(Path adapter, Path other) {
+        Path weights = other.resolve(AdapterFolder.WEIGHTS);
+        try {
+            return Files.exists(weights) && Files.mismatch(adapter.resolve(AdapterFolder.WEIGHTS), weights) < 0;
+        } catch (IOException e) {
+            throw AtomicFiles.unreadable(weights, e);
+        }
+    }
+
+    /** Delivers a model as it is. Its files are links, if the file system has them. */
+    static void link(Path model, Path out) {
+        remove(out, ADAPTER);
+        link(model, out, MODEL);
+    }
+
+    private static void link(Path model, Path out, String name) {
+        new RunFolder(out).put(name, place -> RunFiles.names(model).stream().map(model::resolve)
+                .filter(Files::isRegularFile).forEach(file -> linkFile(file, place.resolve(file.getFileName()))));
+        Path linked = out.resolve(name);
+        if (!AdapterFolder.isAdapter(linked)) { return; }
+        AdapterFolder.base(linked).flatMap(base -> AdapterFolder.movedBase(linked, base)).ifPresent(base -> {
+            Path config = linked.resolve(AdapterFolder.CONFIG); // PEFT cannot find a moved base
+            Results.replace(config, Results.read(config, ObjectNode.class).orElseThrow()
+                    .put("base_model_name_or_path", base.toString()));
+        });
+    }
+
+    /** The user's files in the folder stay. */
+    private static void remove(Path out, String name) {
+        if (!Files.isDirectory(out.resolve(name))) { return; }
+        new RunFolder(out).put(name, _ -> {});
+        if (RunFiles.names(out.resolve(name)).isEmpty()) { HubFolder.remove(out.resolve(name)); }
+    }
+
+    private static void linkFile(Path file, Path target) {
+        AtomicFiles.writing(target, () -> AtomicFiles.linkOrCopy(file, target));
+    }
+}
