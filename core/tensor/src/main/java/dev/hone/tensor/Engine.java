@@ -1,6 +1,7 @@
 package dev.hone.tensor;
 
 import module java.base;
+import dev.hone.tensor.system.JavaCppUsers;
 import dev.hone.tensor.system.JvmOptions;
 import dev.hone.tensor.system.Platform;
 import org.bytedeco.javacpp.ClassProperties;
@@ -16,6 +17,11 @@ import org.bytedeco.pytorch.global.torch;
 public final class Engine {
     private static final Pattern CUDA = Pattern.compile("cu|nv|nccl|myelin");
     private static final Pattern CUDA_AND_TORCH = Pattern.compile(CUDA + "|c10_cuda|torch_cuda");
+    private static final String NO_POINTER_GC = "org.bytedeco.javacpp.nopointergc";
+    private static final String BLAS = "org.bytedeco.openblas.load";
+
+    static { setProperties(); }
+
     private static final Build BUILD = unpacking(Build::choose);
     private static final Optional<EngineException> FAILURE = unpacking(Engine::load);
 
@@ -47,8 +53,6 @@ public final class Engine {
      * process crashes if it loads a library that another one is still writing.
      */
     private static <T> T unpacking(Supplier<T> step) {
-        // Otherwise every native handle is registered with a collector thread: 2.4 µs per small op instead of 0.9.
-        System.getProperties().putIfAbsent("org.bytedeco.javacpp.nopointergc", "true");
         Optional<FileChannel> lock = lockCache();
         try {
             return step.get();
@@ -79,6 +83,22 @@ public final class Engine {
         }
     }
 
+    /** If another library reads these properties too, the user decides. */
+    private static void setProperties() {
+        // Otherwise every native handle is registered with a collector thread: 2.4 µs per small op instead of 0.9.
+        Map<String, String> wanted = new TreeMap<>(Map.of(NO_POINTER_GC, "true"));
+        // OpenBLAS has a separate thread pool that competes with libtorch's OpenMP threads.
+        if (mklShipped()) { wanted.put(BLAS, "mkl_rt"); }
+        wanted.keySet().removeIf(name -> System.getProperty(name) != null);
+        if (wanted.isEmpty()) { return; }
+        JavaCppUsers.find(Loader.class.getClassLoader()).ifPresentOrElse(
+                library -> System.getLogger("dev.hone").log(System.Logger.Level.WARNING, library
+                        + " also uses JavaCPP, so Hone keeps JavaCPP's defaults and is slower. If that library allows"
+                        + " it, start Java with"
+                        + wanted.entrySet().stream().map(each -> " -D" + each).collect(Collectors.joining())),
+                () -> wanted.forEach(System::setProperty));
+    }
+
     static Build build() { return BUILD; }
 
     /**
@@ -91,10 +111,6 @@ public final class Engine {
     }); }
 
     private static Optional<EngineException> load() {
-        if (mklShipped() && System.getProperty("org.bytedeco.openblas.load") == null) {
-            // OpenBLAS has a separate thread pool that competes with libtorch's OpenMP threads.
-            System.setProperty("org.bytedeco.openblas.load", "mkl_rt");
-        }
         // A waiting thread must soon sleep, so that a thread without a core can have its core. This count is libgomp's own
         // for a machine with more threads than cores. docs/performance.md has the figures.
         CLibrary.setDefault("GOMP_SPINCOUNT", "100");
@@ -182,8 +198,10 @@ public final class Engine {
         }
     }
 
-    static boolean mklShipped() {
-        String resource = "/org/bytedeco/mkl/" + Loader.getPlatform() + "/";
+    private static boolean usesMkl() { return mklShipped() && System.getProperty(BLAS, "").startsWith("mkl"); }
+
+    private static boolean mklShipped() {
+        String resource = "/org/bytedeco/mkl/" + Loader.Detector.getPlatform() + "/";
         return Engine.class.getResource(resource + "libmkl_rt.so.2") != null
                 || Engine.class.getResource(resource + "libmkl_rt.so") != null;
     }
@@ -215,13 +233,13 @@ public final class Engine {
     /** OpenBLAS, which is used without MKL, has its own threads. */
     private static void setThreads(int count) {
         torch.set_num_threads(count);
-        if (!mklShipped()) { openblas.blas_set_num_threads(count); }
+        if (!usesMkl()) { openblas.blas_set_num_threads(count); }
     }
 
     /** Versions and libraries, for {@code hone doctor} and the run manifest. */
     public static EngineInfo info() {
         start();
-        return new EngineInfo(version(), Loader.getPlatform(), mklShipped() ? "MKL" : "OpenBLAS", threads(),
+        return new EngineInfo(version(), Loader.getPlatform(), usesMkl() ? "MKL" : "OpenBLAS", threads(),
                 cudaDevices());
     }
 
