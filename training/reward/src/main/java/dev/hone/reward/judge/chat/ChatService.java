@@ -1,6 +1,7 @@
 package dev.hone.reward.judge.chat;
 
 import module java.base;
+import dev.hone.config.UrlKeys;
 import dev.hone.config.io.Log;
 import dev.hone.config.io.Notice;
 import dev.hone.config.io.TryParse;
@@ -67,14 +68,13 @@ public final class ChatService implements AutoCloseable {
 
     /** Returns the stored reply, or else sends the request. */
     public ChatReply ask(ChatRequest request) throws InterruptedException {
-        String key = key(request);
-        Optional<ChatReply> stored = stored(key);
+        Optional<ChatReply> stored = stored(request);
         if (stored.isPresent()) {
             reused.incrementAndGet();
             return stored.get();
         }
         Result result = send(request);
-        if (result.outcome() == Outcome.REPLIED) { cache.ifPresent(file -> file.add(key, result.reply())); }
+        if (result.outcome() == Outcome.REPLIED) { cache.ifPresent(file -> file.add(key(request), result.reply())); }
         if (result.outcome() == Outcome.UNEXPLAINED && keepsFailing(request)) {
             throw failing(result.reply().failure());
         }
@@ -97,10 +97,7 @@ public final class ChatService implements AutoCloseable {
     /** The different requests that have no stored reply. */
     Stream<ChatRequest> unanswered(Stream<ChatRequest> requests) {
         Set<String> seen = new HashSet<>();
-        return requests.filter(request -> {
-            String key = key(request);
-            return stored(key).isEmpty() && seen.add(key);
-        });
+        return requests.filter(request -> stored(request).isEmpty() && seen.add(key(request)));
     }
 
     /** Sends a request that must get a text, without the cache. */
@@ -110,9 +107,16 @@ public final class ChatService implements AutoCloseable {
         return reply;
     }
 
-    private String key(ChatRequest request) { return ReplyCache.key(service.address(), request); }
+    /** A key in the address does not count, because users replace it when its credit ends. */
+    private String key(ChatRequest request) {
+        return ReplyCache.key(UrlKeys.masked(service.address().toString()), request);
+    }
 
-    private Optional<ChatReply> stored(String key) { return cache.flatMap(file -> file.find(key)); }
+    /** Older caches have digests of the whole address. */
+    private Optional<ChatReply> stored(ChatRequest request) {
+        return cache.flatMap(file -> file.find(key(request))
+                .or(() -> file.find(ReplyCache.key(service.address().toString(), request))));
+    }
 
     boolean hasStoredReplies() { return cache.filter(file -> !file.isEmpty()).isPresent(); }
 

@@ -40,9 +40,9 @@ final class ReplyCache {
         }
     }
 
-    static String key(URI address, ChatRequest request) {
+    static String key(String address, ChatRequest request) {
         MessageDigest digest = Sha256.newDigest();
-        digest.update(address.toString().getBytes(StandardCharsets.UTF_8));
+        digest.update(address.getBytes(StandardCharsets.UTF_8));
         return HexFormat.of().formatHex(digest.digest(request.json(Set.of())));
     }
 

@@ -164,6 +164,18 @@ class ChatServiceTest {
     }
 
     @Test
+    void repliesSurviveANewKeyInTheAddress() throws Exception {
+        try (ChatMock mock = new ChatMock(_ -> "fine")) {
+            for (String key : List.of("spent", "fresh")) {
+                try (ChatService service = service(mock.url() + "?key=" + key)) {
+                    assertThat(service.ask(question("m", "q")).text()).contains("fine");
+                }
+            }
+            assertThat(mock.requests).hasSize(1);
+        }
+    }
+
+    @Test
     void theKeysOfReleasedCachesStay() throws Exception {
         try (ChatMock mock = new ChatMock(_ -> "new")) {
             String request = mock.url() + "chat/completions{\"model\":\"m\",\"messages\":[{\"role\":\"user\","
