@@ -15,6 +15,9 @@ public record ReasoningFilter(List<List<String>> tags, boolean keeps) {
     /** After one of these characters, a tag in the middle of a line is a word of the answer. */
     private static final String BEFORE_MENTION = " `\"'(“‘「";
 
+    /** Each block costs a search of the whole text, so further ones count as the answer. */
+    private static final int MOST_BLOCKS = 100;
+
     /** @param answer empty if the text ends inside its reasoning */
     public record Split(String reasoning, String answer) {}
 
@@ -33,11 +36,13 @@ public record ReasoningFilter(List<List<String>> tags, boolean keeps) {
                 : parts.answer;
     }
 
-    /** Separates all blocks of reasoning at the start of a text. The prompt may have opened the first one. */
+    /** Separates the blocks of reasoning at the start of a text. The prompt may have opened the first one. */
     public Split split(String text) {
         StringBuilder reasoning = new StringBuilder();
         String answer = text;
-        for (Optional<Split> next = first(answer); next.isPresent(); next = first(answer)) {
+        for (int block = 0; block < MOST_BLOCKS; block++) {
+            Optional<Split> next = first(answer);
+            if (next.isEmpty()) { break; }
             reasoning.append(next.get().reasoning).append('\n');
             answer = next.get().answer.stripLeading();
         }
