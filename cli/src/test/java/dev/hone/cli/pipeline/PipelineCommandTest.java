@@ -282,6 +282,36 @@ class PipelineCommandTest {
         assertThat(changed.err()).contains("sft: runs again, because property_dropout changed");
     }
 
+    /** Such a version knew only the size and the date of a large file. */
+    @Test
+    void anOlderPipelineSurvivesANewDateOfItsBase() throws IOException {
+        Path base = TinyRlhf.copy(Cli.MODEL, folder.resolve("base"));
+        Path large = base.resolve("other-format.onnx");
+        try (RandomAccessFile sparse = new RandomAccessFile(large.toFile(), "rw")) {
+            sparse.setLength(65 << 20);
+        }
+        Path file = file(stage("sft", "rows.jsonl", "max_steps: 1", "model: " + base),
+                stage("dpo", "pairs.jsonl", "max_steps: 1"));
+        ended(run(file));
+        PipelineState state = PipelineState.read(folder.resolve("out"));
+        Map<String, String> digests = new HashMap<>();
+        for (PipelineStage stage : new PipelinePlan(file, Main.COMMANDS.stages()).stages()) {
+            Map<String, String> settings = state.find(stage).orElseThrow().settings();
+            digests.put(stage.name(), new LegacyDigest(stage).digest(settings, Map.of(), digests));
+            state.write(stage, new PipelineState.Entry("done", digests.get(stage.name()), 1, Map.of(), settings,
+                    Map.of(), Map.of(), Map.of()));
+        }
+        Path weights = folder.resolve("out/dpo/model/model.safetensors");
+        byte[] trained = Files.readAllBytes(weights);
+        Files.setLastModifiedTime(large, FileTime.fromMillis(0));
+        assertThat(run(file, "--resume").refusal()).contains("sft (an input changed)");
+        Cli continued = run(file, "--resume", "--resume_anyway", "true");
+        ended(continued);
+        assertThat(continued.err()).contains("resuming after step 1").doesNotContain("runs again");
+        assertThat(weights).hasBinaryContent(trained);
+        assertThat(run(file, "--resume").err()).contains("sft: already done", "dpo: already done");
+    }
+
     @Test
     void aFileInsideItsOutFolderMovesWithIt() throws IOException {
         Path out = Files.createDirectory(folder.resolve("out"));
