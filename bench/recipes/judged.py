@@ -4,7 +4,7 @@
     bench/recipes/judged.py DATA SOURCES WORK                     # all recipes
     bench/recipes/judged.py DATA SOURCES WORK --recipes safety
 
-DATA has the folders xstest, commongen and diaasq-zh with their judges. SOURCES has the authors' files, which
+DATA has the folders xstest and diaasq-zh of bench/prepare.py. SOURCES has the authors' files, which
 hone recipe names. Repeat a stopped call to continue it.
 """
 
@@ -93,7 +93,9 @@ class Bench:
             model = recipe.initial if stage == "initial" else f"runs/{name}/{stage}/model"
             settings = [f"--model={model}", f"--data={prompts}", f"--out={answers}"]
             self.call("generate", *settings, *recipe.generation, *DECODINGS[decoding])
-        command = [sys.executable, *map(str, (self.data / judge / "judge.py", prompts, answers))]
+        script = Path(__file__).resolve().parent.parent / "judges" / f"{judge.replace('-', '_')}.py"
+        rows = [self.data / judge / "judge-only.jsonl"] if judge == "diaasq-zh" else []
+        command = [sys.executable, *map(str, (script, prompts, answers, *rows))]
         scores = subprocess.run(command, check=True, capture_output=True, text=True).stdout
         print(f"| {name} | {stage} | {prompts.stem} | {decoding} | {'<br>'.join(scores.splitlines())} |", flush=True)
 
