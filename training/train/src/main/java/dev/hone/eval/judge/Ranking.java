@@ -1,0 +1,49 @@
+package dev.hone.eval.judge;
+
+import module java.base;
+import dev.hone.eval.statistics.WinCount;
+
+/**
+ * The ratings of a prompt's answers. Of several raters, the majority decides.
+ *
+ * @param scores for each rater, a score for each answer; higher is better. Empty unless the state is {@code RANKED}
+ */
+public record Ranking(AnswerSet set, State state, List<List<Double>> scores) {
+    /** {@code EQUAL} and {@code ALL_BAD} are ties. {@code OPEN} and {@code SKIPPED} do not count. */
+    public enum State { OPEN, SKIPPED, EQUAL, ALL_BAD, RANKED }
+
+    /** The rating of an automatic rater. A score of NaN skips the prompt. */
+    public static Ranking of(AnswerSet set, List<Double> scores) {
+        if (set.isEqual()) { return new Ranking(set, State.EQUAL, List.of()); }
+        return scores.contains(Double.NaN)
+                ? new Ranking(set, State.SKIPPED, List.of())
+                : new Ranking(set, State.RANKED, List.of(scores));
+    }
+
+    /** The wins of a model against another one, on the prompts that both have answered. */
+    public static WinCount count(List<Ranking> rankings, String model, String other) {
+        return WinCount.of(rankings.stream().mapToDouble(each -> {
+            List<String> models = each.set.answers().stream().map(AnswerSet.Answer::model).toList();
+            return models.contains(model) && models.contains(other)
+                    ? each.lead(models.indexOf(model), models.indexOf(other))
+                    : Double.NaN;
+        }).toArray());
+    }
+
+    /** 1 if the first answer is better, 0 for a tie, -1 if it is worse, and NaN without a rating. */
+    public double lead(int first, int second) {
+        if (state == State.OPEN || state == State.SKIPPED) { return Double.NaN; }
+        if (set.answers().get(first).text().equals(set.answers().get(second).text())) { return 0; }
+        return Math.signum(scores.stream().mapToDouble(each -> Math.signum(each.get(first) - each.get(second))).sum());
+    }
+
+    /** The rows of preference data. Ties, empty answers and truncated winners give none. */
+    public List<Map<String, Object>> pairs() {
+        List<AnswerSet.Answer> answers = set.answers();
+        List<Integer> written = IntStream.range(0, answers.size()).filter(i -> !answers.get(i).text().isEmpty()).boxed()
+                .toList();
+        return written.stream().filter(chosen -> !answers.get(chosen).truncated()).flatMap(chosen -> written.stream()
+                .filter(rejected -> lead(chosen, rejected) > 0).map(rejected -> set.pair(chosen, rejected)))
+                .distinct().toList();
+    }
+}

@@ -1,0 +1,80 @@
+package dev.hone.eval.judge;
+
+import module java.base;
+import dev.hone.config.io.AtomicFiles;
+import dev.hone.text.annotation.AnnotationFolder;
+import dev.hone.text.annotation.Item;
+import dev.hone.text.annotation.Judgement;
+import dev.hone.text.annotation.Judgements;
+import dev.hone.text.annotation.LogReader;
+import dev.hone.text.data.file.JsonText;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * Hands answers to {@code hone annotate}, and reads people's ratings back, also while the page is open. Only the file
+ * {@code to-rate.jsonl} names the authors. This class never changes a rating.
+ */
+public record RatingFolder(Path path) {
+    /** The folder of a pipeline that has received answers last, if some of them are still open. */
+    public static Optional<RatingFolder> waiting(Path pipeline) {
+        return AtomicFiles.childrenIfReadable(pipeline.resolve("ratings")).stream().map(RatingFolder::new)
+                .filter(RatingFolder::isAsked).max(Comparator.comparing(each -> each.file().toFile().lastModified()))
+                .filter(each -> each.open() > 0);
+    }
+
+    private Path file() { return path.resolve("to-rate.jsonl"); }
+
+    /** Whether {@link #ask} has stored answers. */
+    public boolean isAsked() { return Files.isRegularFile(file()); }
+
+    /** Replaces the answers to rate. Earlier ratings stay, and count again for the same prompt and texts. */
+    public void ask(List<AnswerSet> sets) {
+        AtomicFiles.createFolder(path);
+        AtomicFiles.replace(file(), sets.stream().map(set -> JsonText.MAPPER.writeValueAsString(set.json()) + "\n")
+                .collect(Collectors.joining()).getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** The answers of the latest {@link #ask}; empty if there was none. */
+    public List<AnswerSet> asked() {
+        List<AnswerSet> sets = new ArrayList<>();
+        read(file(), row -> sets.add(AnswerSet.of(row)));
+        return sets;
+    }
+
+    /** One ranking for each of the {@link #asked} sets. */
+    public List<Ranking> rankings() {
+        Judgements judgements = new Judgements();
+        read(new AnnotationFolder(path).judgements(), row -> judgements.add(Judgement.of(row)));
+        return asked().stream().map(set -> ranking(set, judgements)).toList();
+    }
+
+    /** The number of prompts that nobody has rated or skipped. */
+    public int open() { return (int) rankings().stream().filter(each -> each.state() == Ranking.State.OPEN).count(); }
+
+    /** The words of the command that opens the page. */
+    public List<String> command() { return List.of("hone", "annotate", "--out", path.toString()); }
+
+    private static Ranking ranking(AnswerSet set, Judgements judgements) {
+        if (set.isEqual()) { return new Ranking(set, Ranking.State.EQUAL, List.of()); }
+        Item item = set.item();
+        List<Judgement> done = judgements.done(item.id());
+        if (done.isEmpty()) {
+            boolean skipped = judgements.all(item.id()).stream()
+                    .anyMatch(each -> each.state() == Judgement.State.SKIPPED);
+            return new Ranking(set, skipped ? Ranking.State.SKIPPED : Ranking.State.OPEN, List.of());
+        }
+        List<List<Double>> scores = done.stream().map(each -> each.places(item.answers().size()))
+                .filter(places -> !places.isEmpty()).map(places -> set.answers().stream()
+                        .map(answer -> (double) -places.get(item.answers().indexOf(answer.text()))).toList())
+                .toList();
+        return new Ranking(set, scores.isEmpty() ? Ranking.State.ALL_BAD : Ranking.State.RANKED, scores);
+    }
+
+    private static void read(Path file, Consumer<JsonNode> rows) {
+        try (LogReader log = new LogReader(file)) {
+            log.forEach(rows);
+        } catch (IOException failure) {
+            throw AtomicFiles.unreadable(file, failure);
+        }
+    }
+}
