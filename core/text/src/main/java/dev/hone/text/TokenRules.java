@@ -21,10 +21,12 @@ public enum TokenRules {
     /** Also reads more names and notations of ratings, marks of safety, and more exports of tools. */
     FIFTH,
     /** Also gives each rating one meaning, stores the detected columns, and scores the same text in all stages. */
-    SIXTH;
+    SIXTH,
+    /** Also counts the held-out part of RLHF in prompts. */
+    SEVENTH;
 
     /** The version of new runs, and of all work outside of a run. */
-    public static final TokenRules LATEST = SIXTH;
+    public static final TokenRules LATEST = SEVENTH;
     /** The key of the version among the data settings of a checkpoint. */
     public static final String KEY = "token_rules";
     private static final ScopedValue<TokenRules> CURRENT = ScopedValue.newInstance();
@@ -67,6 +69,9 @@ public enum TokenRules {
 
     /** Whether a reward model's training and all its uses mean the same text by "the answer". */
     public boolean scoresOneAnswerText() { return compareTo(SIXTH) >= 0; }
+
+    /** Whether RLHF holds out a share of the prompts, and not of the pairs. */
+    public boolean countsHeldOutPrompts() { return compareTo(SEVENTH) >= 0; }
 
     /** Whether made-up pairs spare general answers and copies of the prompt. */
     public boolean limitsMadeUpPairs() { return compareTo(FOURTH) >= 0; }

@@ -43,6 +43,8 @@ import dev.hone.train.task.TaskReader;
 record RlhfData(StageRows rows, Method method, int longestAnswer, boolean plain, Optional<String> obstacle) {
     private static final int MEASURED = 1000;
     private static final double NEARLY_ALL = 0.99;
+    /** The largest share of the rows that is held out. A few prompts can have most of the pairs. */
+    private static final double MOST_HELD_OUT = 1.0 / 3;
 
     /**
      * @param settings with local paths instead of hub names
@@ -124,7 +126,7 @@ record RlhfData(StageRows rows, Method method, int longestAnswer, boolean plain,
         return method;
     }
 
-    /** Draws the prompts from the pairs and from the single answers, so that they give the wanted number of pairs. */
+    /** Draws the prompts from the pairs and from the single answers. Only {@code eval_split} counts pairs. */
     private static HeldOutPrompts heldOut(RlhfSettings settings, TaskReader reader, List<Sample> pairs,
             SingleAnswers singles) {
         int further = singles.independentPairs();
@@ -135,6 +137,13 @@ record RlhfData(StageRows rows, Method method, int longestAnswer, boolean plain,
                     && reader.of(Supervision.PAIRS, rows).heldOutRows() > 0;
             return enough ? (double) Task.heldOutOf(count) : 0;
         });
+        if (split > 0 && settings.evalSplit().isEmpty() && TokenRules.current().countsHeldOutPrompts()) {
+            DataSettings limit = data(settings, settings.preferences(), Map.of("eval_split", MOST_HELD_OUT));
+            return new HeldOutPrompts(rows, limit, prompts -> {
+                int independent = Math.min(count, prompts); // a pair of single answers takes two prompts
+                return (int) Math.rint((double) Task.heldOutPrompts(independent) * prompts / independent);
+            });
+        }
         return new HeldOutPrompts(rows, data(settings, settings.preferences(),
                 Map.of("eval_split", split < 1 ? split : Math.rint(split * rows.size() / count))));
     }

@@ -1,8 +1,10 @@
 package dev.hone.pipeline.rlhf;
 
 import module java.base;
+import dev.hone.config.io.RowList;
 import dev.hone.pipeline.io.Results;
 import dev.hone.text.Message;
+import dev.hone.text.TokenRules;
 import dev.hone.text.data.Label;
 import dev.hone.text.data.Passage;
 import dev.hone.text.data.Sample;
@@ -21,6 +23,7 @@ public final class StageRows {
     static final String SAFETY = "safety";
     static final String PROMPTS = "prompts";
     private static final String HELD_OUT = "-held-out";
+    private static final int MOST_EVALUATED = 500;
 
     private final Path folder;
     private final RowGroups groups;
@@ -65,7 +68,13 @@ public final class StageRows {
         divide(PREFERRED, preferences.preferred(), StageRows::demonstration);
         divide(PAIRS, preferences.pairs(), StageRows::pair);
         write(PROMPTS, prompts.orElse(rated), false, StageRows::prompt);
-        write(heldOut(PROMPTS), rated, true, StageRows::prompt);
+        write(heldOut(PROMPTS), evaluated(rated), true, StageRows::prompt);
+    }
+
+    /** The policy answers these prompts in each evaluation, so their number is limited. */
+    private List<Sample> evaluated(List<Sample> prompts) {
+        return RowList.spaced(prompts.stream().filter(heldOut::contains).toList(),
+                TokenRules.current().countsHeldOutPrompts() ? MOST_EVALUATED : Integer.MAX_VALUE);
     }
 
     /** Writes the pairs of a cost model, after the {@link #preferences}. */

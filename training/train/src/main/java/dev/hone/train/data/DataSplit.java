@@ -33,6 +33,12 @@ record DataSplit(Dataset training, Optional<Dataset> evaluation) {
 
     /** Marks the samples to hold out. It takes whole groups in the order of the rule, and skips too large ones. */
     static boolean[] heldOut(SplitRule.Rows kind, List<Sample> samples, DataSettings settings) {
+        return heldOut(kind, samples, settings, all -> all);
+    }
+
+    /** @param mostGroups the largest number of groups to hold out, for the number of all groups */
+    static boolean[] heldOut(SplitRule.Rows kind, List<Sample> samples, DataSettings settings,
+            IntUnaryOperator mostGroups) {
         int held = held(settings, samples.size());
         if (held == 0) { return new boolean[samples.size()]; }
         SplitRule rule = SplitRule.current();
@@ -45,9 +51,13 @@ record DataSplit(Dataset training, Optional<Dataset> evaluation) {
         Arrays.stream(groups).forEach(group -> sizes[group]++);
         boolean[] chosen = new boolean[sizes.length];
         int taken = 0;
+        int open = mostGroups.applyAsInt((int) IntStream.of(sizes).filter(size -> size > 0).count());
         for (int group : rule.order(samples, groups)) {
-            chosen[group] = taken + sizes[group] <= held;
-            taken += chosen[group] ? sizes[group] : 0;
+            if (open > 0 && taken + sizes[group] <= held) {
+                chosen[group] = true;
+                taken += sizes[group];
+                open--;
+            }
         }
         if (taken == 0) {
             int smallest = IntStream.range(0, sizes.length).filter(group -> sizes[group] > 0)

@@ -15,9 +15,14 @@ public final class HeldOutPrompts {
     }
 
     /** Holds out the prompts that a run with these settings would draw from some rows by {@code eval_split}. */
-    public HeldOutPrompts(List<Sample> rows, DataSettings settings) {
+    public HeldOutPrompts(List<Sample> rows, DataSettings settings) { this(rows, settings, all -> all); }
+
+    /** @param most limits the held-out prompts, for the number of all prompts; a dialogue counts once */
+    public HeldOutPrompts(List<Sample> rows, DataSettings settings, IntUnaryOperator most) {
         this(new HashSet<>(), Set.of());
-        boolean[] held = rows.isEmpty() ? new boolean[0] : DataSplit.heldOut(SplitRule.Rows.PROMPTS, rows, settings);
+        boolean[] held = rows.isEmpty()
+                ? new boolean[0]
+                : DataSplit.heldOut(SplitRule.Rows.PROMPTS, rows, settings, most);
         for (int i = 0; i < held.length; i++) {
             if (held[i]) { PromptGroups.key(rows.get(i)).map(PromptGroups::digest).ifPresent(prompts::add); }
         }

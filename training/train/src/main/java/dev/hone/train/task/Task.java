@@ -74,6 +74,9 @@ public record Task(Supervision supervision, Optional<ClassColumns> columns, Answ
         return Math.min(rows / 5, Math.clamp(rows / 20, USUAL_HELD_OUT, MOST_HELD_OUT));
     }
 
+    /** The prompts that RLHF holds out of this many. Large data gives 2 %, so that the gate can find small differences. */
+    public static int heldOutPrompts(int prompts) { return Math.max(heldOutOf(prompts), prompts / 50); }
+
     /** A line for {@code hone data}. */
     public String describe() {
         String what = supervision != Supervision.DEMONSTRATIONS
