@@ -2,6 +2,7 @@ package dev.hone.eval.statistics;
 
 import module java.base;
 import dev.hone.config.Internal;
+import dev.hone.reward.judge.label.Ranking;
 import dev.hone.train.offline.RewardQuality.Interval;
 
 /** The numbers of prompts on which a model's answer was better than, equal to and worse than another model's. */
@@ -12,6 +13,11 @@ public record WinCount(int wins, int ties, int losses) {
         ToIntFunction<DoublePredicate> count = kind -> (int) Arrays.stream(leads).filter(kind).count();
         return new WinCount(count.applyAsInt(lead -> lead > 0), count.applyAsInt(lead -> lead == 0),
                 count.applyAsInt(lead -> lead < 0));
+    }
+
+    @Internal
+    public static WinCount of(List<Ranking> rankings, String model, String other) {
+        return of(rankings.stream().mapToDouble(each -> each.lead(model, other)).toArray());
     }
 
     public int prompts() { return wins + ties + losses; }

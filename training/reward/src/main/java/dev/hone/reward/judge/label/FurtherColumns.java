@@ -25,7 +25,14 @@ public final class FurtherColumns {
             if (REPLACED.matcher(name).matches() || OF_ANSWER.contains(name)) { return; }
             columns.put(name, RowTexts.isJson(sample.fields(), name) ? JsonText.MAPPER.readTree(text) : text);
         });
-        if (sample.prompt() instanceof Passage.Dialogue prompt) {
+        columns.putAll(of(sample.prompt()));
+        return columns;
+    }
+
+    /** The tools and the template variables of a prompt. */
+    static Map<String, Object> of(Passage asked) {
+        Map<String, Object> columns = new TreeMap<>();
+        if (asked instanceof Passage.Dialogue prompt) {
             if (!prompt.tools().isEmpty()) { columns.put("tools", prompt.tools()); }
             if (!prompt.variables().isEmpty()) { columns.put(TemplateVariables.NAME, prompt.variables()); }
         }

@@ -1,4 +1,4 @@
-package dev.hone.eval.judge;
+package dev.hone.reward.judge.label;
 
 import module java.base;
 import dev.hone.config.io.AtomicFiles;
@@ -15,17 +15,22 @@ import tools.jackson.databind.JsonNode;
  * {@code to-rate.jsonl} names the authors. This class never changes a rating.
  */
 public record RatingFolder(Path path) {
-    /** The folder of a pipeline that has received answers last, if some of them are still open. */
-    public static Optional<RatingFolder> waiting(Path pipeline) {
-        return AtomicFiles.childrenIfReadable(pipeline.resolve("ratings")).stream().map(RatingFolder::new)
-                .filter(RatingFolder::isAsked).max(Comparator.comparing(each -> each.file().toFile().lastModified()))
-                .filter(each -> each.open() > 0);
+    /** The folder of a run that has received answers last: the run's own, or one below {@code ratings}. */
+    public static Optional<RatingFolder> latest(Path run) {
+        return Stream.concat(Stream.of(run), AtomicFiles.childrenIfReadable(run.resolve("ratings")).stream())
+                .map(RatingFolder::new).filter(RatingFolder::isAsked).max(Comparator.comparing(RatingFolder::askedAt));
     }
+
+    /** The {@link #latest} folder, if some of its answers are still open. */
+    public static Optional<RatingFolder> waiting(Path run) { return latest(run).filter(each -> each.open() > 0); }
 
     private Path file() { return path.resolve("to-rate.jsonl"); }
 
     /** Whether {@link #ask} has stored answers. */
     public boolean isAsked() { return Files.isRegularFile(file()); }
+
+    /** The time of the latest {@link #ask}, in milliseconds since 1970. */
+    public long askedAt() { return file().toFile().lastModified(); }
 
     /** Replaces the answers to rate. Earlier ratings stay, and count again for the same prompt and texts. */
     public void ask(List<AnswerSet> sets) {
@@ -45,7 +50,10 @@ public record RatingFolder(Path path) {
     public List<Ranking> rankings() {
         Judgements judgements = new Judgements();
         read(new AnnotationFolder(path).judgements(), row -> judgements.add(Judgement.of(row)));
-        return asked().stream().map(set -> ranking(set, judgements)).toList();
+        return asked().stream().map(set -> {
+            Item record = set.item();
+            return Ranking.byPeople(set, record, judgements.all(record.id()));
+        }).toList();
     }
 
     /** The number of prompts that nobody has rated or skipped. */
@@ -53,22 +61,6 @@ public record RatingFolder(Path path) {
 
     /** The words of the command that opens the page. */
     public List<String> command() { return List.of("hone", "annotate", "--out", path.toString()); }
-
-    private static Ranking ranking(AnswerSet set, Judgements judgements) {
-        if (set.isEqual()) { return new Ranking(set, Ranking.State.EQUAL, List.of()); }
-        Item item = set.item();
-        List<Judgement> done = judgements.done(item.id());
-        if (done.isEmpty()) {
-            boolean skipped = judgements.all(item.id()).stream()
-                    .anyMatch(each -> each.state() == Judgement.State.SKIPPED);
-            return new Ranking(set, skipped ? Ranking.State.SKIPPED : Ranking.State.OPEN, List.of());
-        }
-        List<List<Double>> scores = done.stream().map(each -> each.places(item.answers().size()))
-                .filter(places -> !places.isEmpty()).map(places -> set.answers().stream()
-                        .map(answer -> (double) -places.get(item.answers().indexOf(answer.text()))).toList())
-                .toList();
-        return new Ranking(set, scores.isEmpty() ? Ranking.State.ALL_BAD : Ranking.State.RANKED, scores);
-    }
 
     private static void read(Path file, Consumer<JsonNode> rows) {
         try (LogReader log = new LogReader(file)) {

@@ -1,8 +1,7 @@
-package dev.hone.eval.judge;
+package dev.hone.reward.judge.label;
 
 import module java.base;
 import dev.hone.config.io.Sha256;
-import dev.hone.reward.judge.label.FurtherColumns;
 import dev.hone.text.Message;
 import dev.hone.text.template.ReplyParts;
 import dev.hone.text.annotation.Item;
@@ -32,6 +31,11 @@ public record AnswerSet(List<Message> prompt, List<Answer> answers, Map<String, 
         return new AnswerSet(row.prompt() instanceof Passage.Plain(String text)
                 ? List.of(Message.user(text))
                 : row.prompt().messages(), List.copyOf(answers), FurtherColumns.of(row));
+    }
+
+    public static AnswerSet of(Item record) {
+        return new AnswerSet(record.prompt(), record.answers().stream()
+                .map(text -> new Answer(record.model(), text, record.truncated().contains(text))).toList(), Map.of());
     }
 
     /** Reads a row that {@link #json} wrote. */
