@@ -20,6 +20,7 @@ import dev.hone.pipeline.stage.Stage;
 import dev.hone.tensor.ComputeDType;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
+import dev.hone.tensor.Engine;
 import dev.hone.tensor.SelfTest;
 import dev.hone.train.report.Interrupts;
 import dev.hone.train.report.ReportPage;
@@ -70,6 +71,7 @@ final class Quickstart implements Pipeline.Listener {
     }
 
     int run() {
+        if (settings.threads() > 0) { Engine.threads(settings.threads()); }
         if (settings.fromScratch() || amounts.ofStart()) {
             Optional<Integer> stopped = pretrain();
             if (stopped.isPresent()) { return stopped.get(); }
@@ -120,7 +122,16 @@ final class Quickstart implements Pipeline.Listener {
         Device device = Device.best();
         DType dtype = ComputeDType.AUTO.on(device);
         double share = SelfTest.rate(dtype, device, Duration.ofMillis(200)) / FULL_SPEED;
-        return share >= 1 ? 1 : share >= 0.5 ? 0.5 : 0.25;
+        return size(share, terminal::note);
+    }
+
+    /** @param speed of this machine, relative to {@link #FULL_SPEED} */
+    static double size(double speed, Consumer<String> notes) {
+        if (speed >= 1) { return 1; }
+        boolean half = speed >= 0.5;
+        notes.accept("This machine is slow or busy, so Pip gets only " + (half ? "half" : "a quarter")
+                + " of the steps, and learns less. For all steps, add --size 1 --overwrite true.");
+        return half ? 0.5 : 0.25;
     }
 
     private void converse() {
@@ -195,6 +206,8 @@ final class Quickstart implements Pipeline.Listener {
         report();
         terminal.result("\nreport:   " + files.report() + "\nmodel:    " + model()
                 + "\ncommands: " + files.stages() + " (set your own model and data in it, then run ./hone pipeline)");
+        terminal.result("\nNext, let one command choose all stages and settings. It takes a few minutes:\n  "
+                + files.rlhfCommand());
         return true;
     }
 

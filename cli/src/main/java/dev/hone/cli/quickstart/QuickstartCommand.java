@@ -23,7 +23,9 @@ public final class QuickstartCommand extends Command {
             double size,
             @Setting(value = "false", doc = "Train the initial model from random weights as well; takes about"
                     + " half an hour on two cores.")
-            boolean fromScratch) {}
+            boolean fromScratch,
+            @Setting(value = "0", min = 0, doc = "Number of threads; 0 = one for each core.")
+            int threads) {}
 
     /** Amounts of data and training; the defaults are in quickstart.yaml. */
     @SettingGroup("Amount of data and training")

@@ -56,6 +56,13 @@ record QuickstartFiles(Path root, QuickstartCommand.Amounts amounts) {
 
     Path report() { return root.resolve("report.html"); }
 
+    /** A call of the main command on these files. */
+    String rlhfCommand() {
+        return Results.commandLine(Stream.of("./hone", "rlhf", "--model", root.resolve("sft/model"), "--preferences",
+                root.resolve("data/preferences.jsonl"), "--out", root.resolve("one-command")).map(Object::toString)
+                .toList());
+    }
+
     /** Writes the included model, unless it already exists. */
     void writeBase() {
         if (!Files.isRegularFile(base().resolve(MODEL.getFirst()))) { writeBase(name -> resource("base/" + name)); }

@@ -53,6 +53,19 @@ class QuickstartCommandTest {
         Cli second = Cli.run("quickstart", "--out", folder.toString(), "--size", "0.01");
         assertThat(second.code()).as(second.err()).isZero();
         assertThat(second.err()).contains("(hone sft): 480 questions", ": already done").doesNotContain("step 1/");
+
+        Cli next = Cli.run((second.out().lines().toList().getLast().replace("  ./hone ", "") + " --write_only")
+                .split(" "));
+        assertThat(next.code()).as(next.err()).isZero();
+        assertThat(folder.resolve("one-command/pipeline.yaml")).content().contains("command: grpo");
+    }
+
+    @Test
+    void reportsThatItShortensItself() {
+        List<String> notes = new ArrayList<>();
+        assertThat(Quickstart.size(1.2, notes::add)).isOne();
+        assertThat(Quickstart.size(0.1, notes::add)).isEqualTo(0.25);
+        assertThat(notes).singleElement().asString().contains("a quarter of the steps", "--size 1");
     }
 
     @Test
