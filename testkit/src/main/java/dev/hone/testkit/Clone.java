@@ -14,6 +14,9 @@ public final class Clone {
         throw new IllegalStateException("no folder with mvnw above this one: run the tests inside the project");
     }
 
+    /** The runs that the last releases have stored, by commit, with their model and rows. */
+    public static Path releases() { return path("testing/suite/src/test/resources/releases"); }
+
     /** A file or folder of the clone, for example {@code path("docs/serve.md")}. */
     public static Path path(String name) { return root().resolve(name); }
 }

@@ -3,7 +3,6 @@ package dev.hone.cli.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import module java.base;
 import com.fasterxml.jackson.annotation.JsonProperty;
@@ -17,8 +16,8 @@ import dev.hone.runtime.LocalClassifier;
 import dev.hone.runtime.ModelLoader;
 import dev.hone.tensor.ComputeDType;
 import dev.hone.testkit.ChildJvm;
+import dev.hone.testkit.Clone;
 import dev.hone.testkit.Golden;
-import dev.hone.testkit.Shared;
 import dev.langchain4j.data.segment.TextSegment;
 import dev.langchain4j.model.scoring.onnx.OnnxScoringModel;
 import org.junit.jupiter.api.BeforeAll;
@@ -215,13 +214,12 @@ class OnnxExportTest {
 
     @Test
     void aStoredExportGivesTheScoresOfItsRun() throws IOException {
-        Optional<Path> export = Shared.path("stored/f3661ea5/encoder-onnx");
-        assumeTrue(export.isPresent(), "no stored export");
-        List<String> texts = Files.readAllLines(export.get().getParent().resolveSibling("tickets.csv")).subList(1, 6)
+        Path export = Clone.releases().resolve("f3661ea5/encoder-onnx");
+        List<String> texts = Files.readAllLines(export.getParent().resolveSibling("tickets.csv")).subList(1, 6)
                 .stream().map(line -> line.substring(0, line.indexOf(','))).toList();
-        List<JsonNode> rows = Files.readAllLines(export.get().resolveSibling("encoder-finished/scores.jsonl")).stream()
+        List<JsonNode> rows = Files.readAllLines(export.resolveSibling("encoder-finished/scores.jsonl")).stream()
                 .map(JsonMapper.shared()::readTree).toList();
-        try (OnnxClassifier classifier = OnnxClassifier.open(export.get(), 1)) {
+        try (OnnxClassifier classifier = OnnxClassifier.open(export, 1)) {
             assertThat(classifier.predict(texts)).zipSatisfy(rows, (found, row) -> {
                 assertThat(found.answer()).isEqualTo(row.get("label").asString());
                 assertThat(found.declined()).isEqualTo(row.get("declined").asBoolean());

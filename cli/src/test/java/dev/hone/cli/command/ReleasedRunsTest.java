@@ -7,6 +7,7 @@ import module java.base;
 import dev.hone.cli.main.Cli;
 import dev.hone.model.StoredManifest;
 import dev.hone.tensor.safetensors.SafetensorsFile;
+import dev.hone.testkit.Clone;
 import dev.hone.testkit.Shared;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
@@ -25,7 +26,9 @@ class ReleasedRunsTest {
     @TempDir
     Path folder;
 
-    private static Path stored() {
+    /** The clone has only the last releases. */
+    private static Path stored(String name) {
+        if (Files.exists(Clone.releases().resolve(name))) { return Clone.releases(); }
         return Shared.path("stored").orElseGet(() -> Assumptions.abort("the stored runs are missing"));
     }
 
@@ -53,7 +56,7 @@ class ReleasedRunsTest {
     }
 
     private void resume(String name, String data, String command) throws IOException {
-        Path stored = stored();
+        Path stored = stored(name);
         Path run = stored.resolve(name);
         Path out = folder.resolve(name.replace('/', '-'));
         try (Stream<Path> files = Files.walk(run)) {
@@ -83,7 +86,7 @@ class ReleasedRunsTest {
     @ParameterizedTest
     @CsvSource({"681f359d/classes-finished", "0714b485/encoder-finished", "f3661ea5/encoder-finished"})
     void aClassifierGivesItsStoredScores(String name) throws IOException {
-        Path stored = stored();
+        Path stored = stored(name);
         Path run = stored.resolve(name);
         Path five = Files.write(folder.resolve("five.csv"),
                 Files.readAllLines(stored.resolve("tickets.csv")).subList(0, 6));

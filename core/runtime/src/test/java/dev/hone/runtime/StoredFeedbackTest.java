@@ -4,16 +4,15 @@ import static dev.hone.runtime.RecorderTest.rows;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
-import dev.hone.testkit.Shared;
+import dev.hone.testkit.Clone;
 import dev.hone.text.data.file.FeedbackForm;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class StoredFeedbackTest {
     @Test
     void theFolderOfAReleasedRecorderGivesItsRowsAndTakesMoreFeedback(@TempDir Path folder) throws IOException {
-        Path stored = Shared.path("stored/0714b485/feedback").orElseGet(() -> Assumptions.abort("no stored runs"));
+        Path stored = Clone.releases().resolve("0714b485/feedback");
         for (String file : List.of("recorder.json", "records.jsonl", "annotations.jsonl")) {
             Files.write(folder.resolve(file), Files.readAllBytes(stored.resolve(file)));
         }

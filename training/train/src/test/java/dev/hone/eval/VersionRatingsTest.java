@@ -11,9 +11,8 @@ import dev.hone.eval.VersionRatings.Outcome;
 import dev.hone.eval.VersionRatings.Version;
 import dev.hone.runtime.ModelVersion;
 import dev.hone.runtime.Recorder;
-import dev.hone.testkit.Shared;
+import dev.hone.testkit.Clone;
 import dev.hone.text.annotation.AnnotationFolder;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -131,7 +130,7 @@ class VersionRatingsTest {
 
     @Test
     void theFolderOfAReleasedRecorderHasTheVersionUnknown() {
-        Path stored = Shared.path("stored/0714b485/feedback").orElseGet(() -> Assumptions.abort("no stored runs"));
+        Path stored = Clone.releases().resolve("0714b485/feedback");
         VersionRatings ratings = VersionRatings.read(List.of(stored));
         assertThat(ratings.warnings()).isEmpty();
         assertThat(ratings.models()).map(Model::name).containsExactly("router", "support");

@@ -1,9 +1,9 @@
 package dev.hone.train.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import module java.base;
+import dev.hone.testkit.Clone;
 import dev.hone.testkit.Shared;
 import dev.hone.train.report.RunVerdict.Outcome;
 import dev.hone.train.report.Verdict.Status;
@@ -40,9 +40,7 @@ class VerdictTest {
 
     @Test
     void storedVerdictsKeepAllTheirSentences() throws IOException {
-        Optional<Path> stored = Shared.path("stored");
-        assumeTrue(stored.isPresent());
-        try (Stream<Path> files = Files.walk(stored.get())) {
+        try (Stream<Path> files = Files.walk(Shared.path("stored").orElseGet(Clone::releases))) {
             assertThat(files.filter(file -> file.endsWith("verdict.json")).map(Path::getParent)).hasSizeGreaterThan(3)
                     .allSatisfy(run -> {
                         Verdict verdict = Verdict.read(run).orElseThrow();
