@@ -5,6 +5,7 @@ import module java.base;
 /** Calls rewards and converts exceptions and invalid results to unusable scores, unless a failure is fatal. */
 public final class Guard {
     private static final int LONGEST = 200;
+    private static final String THREW = "threw ";
 
     private Guard() {}
 
@@ -43,9 +44,12 @@ public final class Guard {
                 : score;
     }
 
+    /** Whether the reason of an unusable score is an exception of the reward. */
+    public static boolean isException(String reason) { return reason.startsWith(THREW); }
+
     private static Score thrown(Throwable e) {
         String message = String.valueOf(e.getMessage());
-        return Score.unusable("threw " + e.getClass().getSimpleName() + ": "
+        return Score.unusable(THREW + e.getClass().getSimpleName() + ": "
                 + message.substring(0, Math.min(LONGEST, message.length())));
     }
 }

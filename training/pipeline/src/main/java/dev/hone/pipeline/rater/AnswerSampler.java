@@ -1,0 +1,181 @@
+package dev.hone.pipeline.rater;
+
+import module java.base;
+import dev.hone.config.Config;
+import dev.hone.config.Setting;
+import dev.hone.config.SettingGroup;
+import dev.hone.model.backbone.Decoder;
+import dev.hone.model.hub.WeightFormat;
+import dev.hone.pipeline.io.LoadedModel;
+import dev.hone.pipeline.io.WeightSettings;
+import dev.hone.pipeline.stage.Stage;
+import dev.hone.reward.RewardInput;
+import dev.hone.rollout.DrawKey;
+import dev.hone.rollout.GenerationConfig;
+import dev.hone.rollout.ModelText;
+import dev.hone.rollout.ReplyDecoder;
+import dev.hone.rollout.Request;
+import dev.hone.rollout.Rollout;
+import dev.hone.rollout.RolloutEngine;
+import dev.hone.rollout.StopReason;
+import dev.hone.rollout.TokenListener;
+import dev.hone.rollout.sampling.Sampling;
+import dev.hone.text.annotation.SyncedLog;
+import dev.hone.text.data.file.JsonText;
+import dev.hone.train.data.PromptRow;
+import dev.hone.train.data.PromptText;
+import dev.hone.train.loop.Resources;
+import dev.hone.train.run.InputDigests;
+import dev.hone.train.run.TrainingJob;
+import dev.hone.train.settings.DataSettings;
+import dev.hone.train.settings.ModelSettings;
+
+/**
+ * Samples the answers of models, with one model in memory at a time. It stores each answer, because ratings belong to
+ * these very texts.
+ *
+ * @param config has the {@link #SETTINGS}
+ * @param folder of the stage
+ */
+public record AnswerSampler(Config config, PromptText text, Path folder, TrainingJob.RunContext context) {
+    public static final List<Class<? extends Record>> SETTINGS = List.of(ModelSettings.class, DataSettings.class,
+            Settings.class);
+    private static final String FILE = "samples.cache";
+    private static final int BATCH = RolloutEngine.EngineLimits.SLOTS;
+    /** With a time limit, the clock is read after this many answers. */
+    private static final int TIMED_BATCH = 16;
+
+    @SettingGroup("Answers")
+    public record Settings(
+            @Setting(value = "256", min = 1, aliases = "max_new_tokens", doc = "Maximum length of an answer in tokens.")
+            int maxCompletionLength,
+            @Setting(value = "1", above = 0, doc = "Temperature of the samples.")
+            double temperature,
+            @Setting(value = "42", doc = "Seed of the samples.")
+            long seed,
+            @Setting(value = "auto", doc = "Format of the layers' weights: none, nf4, int8 or stored; auto = as in"
+                    + " training.")
+            WeightFormat quantisation) {}
+
+    /** @param sample selects the random numbers, which are the same for all models */
+    public record Draw(PromptRow prompt, int sample) {
+        public static Draw greedy(PromptRow prompt) { return new Draw(prompt, -1); }
+
+        public boolean isGreedy() { return sample < 0; }
+    }
+
+    /** @param seconds its share of the time of its batch */
+    private record Stored(String key, int[] ids, float[] logProbs, StopReason stop, String text, double seconds) {}
+
+    /** Reads the prompts as a policy's training does. They are in {@link PromptText#training}. */
+    public static PromptText prompts(Config config) {
+        return PromptText.questions(config.get(ModelSettings.class).model(), config.get(DataSettings.class));
+    }
+
+    /** One answer for each draw; empty if the stage was stopped. */
+    public Optional<List<RewardInput>> answers(Path model, List<Draw> draws) {
+        return answers(model, draws, Double.POSITIVE_INFINITY);
+    }
+
+    /**
+     * Answers the first draws, as far as the time allows. Stored answers count with the time that they took, so a resumed
+     * stage ends at the same draw.
+     */
+    public Optional<List<RewardInput>> answers(Path model, List<Draw> draws, double seconds) {
+        Map<String, Stored> stored = new HashMap<>();
+        try (Resources owned = new Resources()) {
+            SyncedLog log = owned.add(SyncedLog.open(folder.resolve(FILE), row -> {
+                Stored answer = JsonText.MAPPER.readerFor(Stored.class).readValue(row);
+                stored.put(answer.key(), answer);
+            }, Stage.notices(context)));
+            Source source = new Source(this, model, owned);
+            ReplyDecoder replies = text.modelText().replies();
+            List<RewardInput> answers = new ArrayList<>();
+            double spent = 0;
+            int size = Double.isFinite(seconds) ? TIMED_BATCH : BATCH;
+            for (List<Draw> batch : draws.stream().gather(Gatherers.windowFixed(size)).toList()) {
+                if (spent * (answers.size() + batch.size()) > seconds * Math.max(1, answers.size())) { break; }
+                for (Stored answer : source
+                        .generate(batch.stream().filter(draw -> !stored.containsKey(source.key(draw))).toList())) {
+                    log.appendWithoutSync(answer);
+                    stored.put(answer.key(), answer);
+                }
+                log.sync();
+                for (Draw draw : batch) {
+                    Stored answer = stored.get(source.key(draw));
+                    if (answer == null) { return Optional.empty(); }
+                    spent += answer.seconds();
+                    answers.add(input(draw, answer, replies));
+                }
+            }
+            return Optional.of(answers);
+        }
+    }
+
+    private static RewardInput input(Draw draw, Stored answer, ReplyDecoder replies) {
+        PromptRow row = draw.prompt();
+        Rollout rollout = new Rollout(row.index(), Math.max(0, draw.sample()), row.ids(), answer.ids(),
+                answer.logProbs(), answer.logProbs(), List.of(), answer.stop(), Optional.of(answer.text()));
+        return RewardInput.of(row.prompt().prompt(), rollout, row.prompt().facts(), replies);
+    }
+
+    /** A model that opens when the first answer is missing. */
+    private static final class Source {
+        private final AnswerSampler sampler;
+        private final Settings settings;
+        private final ModelSettings files;
+        private final Resources owned;
+        private final String digest;
+        private Optional<RolloutEngine> engine = Optional.empty();
+
+        Source(AnswerSampler sampler, Path model, Resources owned) {
+            ModelSettings shared = sampler.config.get(ModelSettings.class);
+            this.sampler = sampler;
+            this.settings = sampler.config.get(Settings.class);
+            this.files = new ModelSettings(model, shared.dtype(), shared.device(), shared.threads());
+            this.owned = owned;
+            this.digest = InputDigests.of(List.of(files)).toString();
+        }
+
+        String key(Draw draw) {
+            return InputDigests.sha256(Stream.of(digest, settings.maxCompletionLength(), settings.temperature(),
+                    settings.seed(), settings.quantisation().name(), draw.prompt().index(), draw.sample(),
+                    Arrays.toString(draw.prompt().ids())).map(String::valueOf));
+        }
+
+        private RolloutEngine open() {
+            Decoder model = LoadedModel.weights(files,
+                    new WeightSettings(settings.quantisation(), Optional.empty(), Map.of()),
+                    Stage.notices(sampler.context));
+            owned.add(new LoadedModel<>(model, sampler.text.modelText()));
+            return new RolloutEngine(model, sampler.text.words());
+        }
+
+        /** Returns no answer if the stage is stopped before the last one. */
+        List<Stored> generate(List<Draw> draws) {
+            BooleanSupplier stop = sampler.context.stop();
+            if (draws.isEmpty() || stop.getAsBoolean()) { return List.of(); }
+            RolloutEngine opened = engine.orElseGet(this::open);
+            engine = Optional.of(opened);
+            long begun = System.nanoTime();
+            ModelText text = sampler.text.modelText();
+            GenerationConfig sampled = new GenerationConfig(settings.maxCompletionLength(), 1,
+                    text.defaults().sampling().withTemperature(settings.temperature()).withSeed(settings.seed()),
+                    text.stop(List.of()));
+            List<CompletableFuture<Rollout>> results = draws.stream()
+                    .map(draw -> opened.submit(new Request(draw.prompt().ids(),
+                            draw.isGreedy() ? sampled.withSampling(Sampling.GREEDY) : sampled,
+                            new DrawKey(draw.prompt().index(), Math.max(0, draw.sample()), 0)), TokenListener.NONE))
+                    .toList();
+            BooleanSupplier done = () -> results.stream().allMatch(CompletableFuture::isDone);
+            opened.drive(() -> stop.getAsBoolean() || done.getAsBoolean());
+            if (stop.getAsBoolean() || !done.getAsBoolean()) { return List.of(); }
+            double seconds = (System.nanoTime() - begun) / 1e9 / draws.size();
+            return IntStream.range(0, draws.size()).mapToObj(i -> {
+                Rollout rollout = results.get(i).join();
+                return new Stored(key(draws.get(i)), rollout.completionIds(), rollout.logProbs(), rollout.stop(),
+                        rollout.text().orElse(""), seconds);
+            }).toList();
+        }
+    }
+}
