@@ -18,35 +18,11 @@ KINDS=("${@:3}")
 [ ${#KINDS[@]} -gt 0 ] || KINDS=(kill down loss slow)
 SEED=${SEED:-1}
 RANDOM=$SEED
-NET=10.77.$((SEED % 250))
 MODEL=$(cd "$(dirname "$0")/../../.." && pwd)/testkit/src/main/resources/golden/runs/init
 STEPS=${STEPS:-60}
 PATIENCE=780 # seconds after which a rank counts as hanging: silence is found out in one minute, but ten are given to ranks that have not come yet
 
-space() { echo "hone$SEED-$1"; }
-link() { ip netns exec "$(space "$1")" "${@:2}"; }
-
-network() {
-    ip link add "hone$SEED" type bridge
-    ip link set "hone$SEED" up
-    for rank in 0 1; do
-        ip netns add "$(space $rank)"
-        ip link add "h$SEED-$rank" type veth peer name eth0 netns "$(space $rank)"
-        ip link set "h$SEED-$rank" master "hone$SEED" up
-        link $rank ip address add "$NET.$((rank + 1))/24" dev eth0
-        link $rank ip link set lo up
-        link $rank ip link set eth0 up
-    done
-}
-
-remove() {
-    for rank in 0 1; do
-        ip netns pids "$(space $rank)" 2>/dev/null | xargs -r kill -9 2>/dev/null || true
-        ip netns del "$(space $rank)" 2>/dev/null || true
-        ip link del "h$SEED-$rank" 2>/dev/null || true
-    done
-    ip link del "hone$SEED" 2>/dev/null || true
-}
+. "$(dirname "$0")/hosts.sh"
 
 training() { # OUT, then more settings
     echo "sft --model $MODEL --dtype fp32 --data $WORK/rows.jsonl --out $1 --chat_template none --samples 0 --per_device_train_batch_size 4
@@ -66,8 +42,6 @@ start() { # OUT
 last_checkpoint() { # those that are whole have their final name
     { find "$1" -maxdepth 1 -name 'checkpoint-*' 2>/dev/null || true; } | sed -n 's/.*checkpoint-\([0-9]*\)$/\1/p' | sort -n | tail -n 1
 }
-
-losses() { sed -n 's/.*"step":\([0-9]*\).*"loss":\([0-9.]*\).*/\1 \2/p' "$1/metrics.jsonl"; }
 
 same() { # OUT: each step once, with the loss that it had without trouble
     paste -d ' ' <(losses "$WORK/calm") <(losses "$1") |

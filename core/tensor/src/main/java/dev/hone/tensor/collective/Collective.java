@@ -127,6 +127,9 @@ public interface Collective extends AutoCloseable {
     @Deprecated
     default Optional<byte[]> heard(String key) { return published(key); }
 
+    /** Waits days for ranks that are alive, instead of hours. A lost rank is still noticed. */
+    default void allowLongWaits() {}
+
     /** Leaves the group. The other ranks continue, but fail if they still wait for this one. */
     @Override default void close() {}
 

@@ -54,7 +54,7 @@ public final class ProcessGroup implements Collective {
     private final Heartbeat heartbeat;
     private final Duration arrival;
     private final Duration silence;
-    private final Duration patience = patience();
+    private volatile Duration patience = patience();
     private final Progress progress;
     private final List<ProcessGroup> parts = new ArrayList<>();
     private Collective context = ALONE;
@@ -83,6 +83,8 @@ public final class ProcessGroup implements Collective {
         this.progress = progress;
         heartbeat.carry(progress);
     }
+
+    @Override public void allowLongWaits() { patience = BACKEND_TIMEOUT; }
 
     /** The longest wait for a rank that is alive. */
     static Duration patience() {

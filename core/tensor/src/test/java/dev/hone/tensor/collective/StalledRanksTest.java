@@ -85,6 +85,23 @@ class StalledRanksTest {
     }
 
     @Test
+    void aRankCanWaitBeyondTheTimeout() throws Exception {
+        System.setProperty(ProcessGroup.TIMEOUT, "3");
+        int port = RankThreads.freePort();
+        IntFunction<ProcessGroup> join = rank -> ProcessGroup.join(Rank.local(rank, 2, port), ARRIVAL,
+                Duration.ofSeconds(2), 1);
+        try (ExecutorService other = Executors.newSingleThreadExecutor()) {
+            Future<ProcessGroup> joining = other.submit(() -> join.apply(1));
+            try (ProcessGroup first = join.apply(0); ProcessGroup second = joining.get()) {
+                second.allowLongWaits();
+                Future<double[]> sum = other.submit(() -> second.sum(2));
+                assertThatThrownBy(() -> sum.get(4, TimeUnit.SECONDS)).isInstanceOf(TimeoutException.class);
+                assertThat(first.sum(1)).containsExactly(3).isEqualTo(sum.get());
+            }
+        }
+    }
+
+    @Test
     void aRankThatSendsNoWeightsIsNamed() throws Exception {
         System.setProperty(ProcessGroup.TIMEOUT, "1");
         CompletableFuture<Tensor> never = new CompletableFuture<>();

@@ -68,6 +68,7 @@ public record Cluster(Rank rank, Collective group) {
      * @return the exit code
      */
     public int follow(BooleanSupplier stop, Consumer<String> notes) {
+        group.allowLongWaits(); // the first process runs the stages without training alone
         while (true) {
             List<String> message = gather(List.of()).getFirst();
             List<String> arguments = message.subList(1, message.size());
