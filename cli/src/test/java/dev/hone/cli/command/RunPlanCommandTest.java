@@ -43,13 +43,13 @@ class RunPlanCommandTest {
                 .containsEntry("learning_rate", "chosen by hone train");
     }
 
-    /** The budget is below the least time of two steps on any machine. */
+    /** The budget is below the least time of three steps on any machine. */
     @Test
     void aSingleMethodStoresItsBudgetAsSteps() throws IOException {
         Cli cli = run("sft FILE --out OUT --num_train_epochs 1000000 --time_budget 0.01s --stop_at 1 --verdict false");
         assertThat(cli.code()).as(cli.err()).isZero();
         assertThat(cli.err()).contains("time_budget 0.01s allows", "of 8,000,000 planned steps");
-        assertThat(StoredManifest.read(folder.resolve("run")).number("max_steps")).isEqualTo(1);
+        assertThat(StoredManifest.read(folder.resolve("run")).number("max_steps")).isEqualTo(2);
     }
 
     @ParameterizedTest

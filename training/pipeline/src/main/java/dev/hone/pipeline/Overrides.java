@@ -42,7 +42,7 @@ public final class Overrides {
     }
 
     /** The value of a flag that the pipeline reads itself. */
-    Optional<String> take(String key) {
+    public Optional<String> take(String key) {
         used.add(key);
         return flags.text(key);
     }

@@ -42,6 +42,7 @@ public final class Pipeline {
     /** The time for fetching and checking the inputs of all stages. */
     private final double checkedSeconds;
     private final List<StageDecision> decisions;
+    private final PipelineBudget budget;
     private Optional<Cluster> cluster = Optional.empty();
 
     /** Follows the stages. */
@@ -74,6 +75,8 @@ public final class Pipeline {
         this.words = words;
         this.notes = notes;
         this.decisions = StageDecision.all(settings, plan, state);
+        this.budget = new PipelineBudget(plan,
+                decisions.stream().filter(StageDecision::runs).map(StageDecision::stage).toList());
         requireStages();
         requireData();
         this.checkedSeconds = (System.nanoTime() - begun) / 1e9;
@@ -167,18 +170,23 @@ public final class Pipeline {
             PipelineDisk.require(plan, decisions.stream().filter(each -> each.runs() && each.action() != Action.CHECK)
                     .map(StageDecision::stage).filter(stage -> stage.kind() instanceof TrainingStage).toList());
             JudgeTrials.send(laterStages().stream().map(PipelineStage::config).toList());
-            return finish.apply(passAll(listener, stop));
+            PipelineRun run = passAll(listener, stop);
+            budget.overrun().ifPresent(warning -> warning.sendTo(notes));
+            return finish.apply(run);
         }
     }
 
     private PipelineRun passAll(Listener listener, BooleanSupplier stop) {
-        PipelineRun run = new PipelineRun(plan, TimeAccount.takePlanning() + checkedSeconds);
+        double planning = TimeAccount.takePlanning() + checkedSeconds;
+        budget.spend(planning);
+        PipelineRun run = new PipelineRun(plan, planning);
         for (StageDecision decision : decisions) {
             PipelineStage stage = decision.stage();
             if (stop.getAsBoolean()) { return run.stopIn(stage); }
             try {
                 StageResult result = pass(decision, listener, stop);
                 run.add(result);
+                budget.spend(result);
                 listener.ended(result);
                 if (result.state() == State.STOPPED) { return run.stopIn(stage); }
             } catch (ModelException | GateException failure) {
@@ -210,6 +218,7 @@ public final class Pipeline {
             PipelineVerdict.firstModel(stage, plan).ifPresent(model -> added.put(PipelineVerdict.BASELINE, model));
         }
         firstAnswers(stage).ifPresent(file -> added.put("rehearsal_answers", file.toString()));
+        added.putAll(budget.share(decision));
         if (savesByTime(stage)) { added.put("save_time", SAVE_TIME); }
         plan.thresholdGate(stage)
                 .ifPresent(gate -> added.put(PipelineStage.THRESHOLD, costLimit(gate).orElseThrow()));

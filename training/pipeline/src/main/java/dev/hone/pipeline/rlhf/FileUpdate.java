@@ -14,6 +14,7 @@ import dev.hone.pipeline.io.Results;
 import dev.hone.pipeline.stage.Gate;
 import dev.hone.pipeline.stage.Stage;
 import dev.hone.pipeline.stage.TrainingStage;
+import dev.hone.train.choice.TimeBudget;
 import dev.hone.train.run.ResumeRules.Effect;
 import dev.hone.train.run.ResumeRules;
 import dev.hone.train.settings.RunSettings;
@@ -31,6 +32,7 @@ record FileUpdate(Map<String, Stage> kinds, Overrides overrides, Set<String> fla
 
     /** The file after its first line; empty if Hone must choose the settings again. */
     Optional<String> text(Path file) {
+        if (flags.contains(TimeBudget.KEY)) { return Optional.empty(); }
         Staged staged = new PipelineFile(file).relative();
         List<String> names = staged.sections().stream()
                 .map(section -> section.text("name").or(() -> section.text("command")).orElse("")).toList();

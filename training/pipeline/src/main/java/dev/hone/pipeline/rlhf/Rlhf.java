@@ -42,6 +42,7 @@ import dev.hone.train.checkpoint.FileDigest;
 import dev.hone.train.checkpoint.ReadFiles;
 import dev.hone.train.checkpoint.RunFiles;
 import dev.hone.train.choice.PipelineEstimate;
+import dev.hone.train.choice.TimeBudget;
 import dev.hone.train.choice.TrainingChoice;
 import dev.hone.train.report.RunListener;
 import dev.hone.train.report.TimeAccount;
@@ -181,8 +182,10 @@ public final class Rlhf {
                         cluster.map(each -> each.rank().size())));
         List<StageDraft> drafts = stages.all();
         estimate.total().ifPresent(total -> total.sendTo(receiver));
-        return new Draft(ConfigWriter.yaml(Results.row("out", PipelineFile.FOLDER, PipelineResult.KEY, stages.results(),
-                PipelineFile.STAGES, drafts.stream().map(StageDraft::section).toList())), StageDraft.chosen(drafts));
+        Map<String, Object> file = Results.row("out", PipelineFile.FOLDER, PipelineResult.KEY, stages.results());
+        overrides.take(TimeBudget.KEY).ifPresent(budget -> file.put(TimeBudget.KEY, budget));
+        file.put(PipelineFile.STAGES, drafts.stream().map(StageDraft::section).toList());
+        return new Draft(ConfigWriter.yaml(file), StageDraft.chosen(drafts));
     }
 
     private void create(RlhfSettings local) {

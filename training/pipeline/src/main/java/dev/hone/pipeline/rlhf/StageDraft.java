@@ -16,6 +16,7 @@ import dev.hone.pipeline.stage.Stage;
 import dev.hone.pipeline.stage.TrainingStage;
 import dev.hone.train.choice.PipelineEstimate;
 import dev.hone.train.choice.RlhfStage;
+import dev.hone.train.choice.TimeBudget;
 import dev.hone.train.choice.TrainingChoice;
 import dev.hone.train.data.RowGroups;
 import dev.hone.train.verdict.ReplacedModel;
@@ -169,6 +170,9 @@ final class StageDraft {
         common.estimate().add(name, role, choice.estimate()).forEach(each -> each.sendTo(common.notes()));
         complete(choice.methodReader());
         StageRanks.KEYS.forEach(key -> given.text(key).ifPresent(value -> set(key, value)));
+        if (common.overrides().values(name, kind.reader(), List.of(TimeBudget.KEY)).text(TimeBudget.KEY).isEmpty()) {
+            section.remove(TimeBudget.KEY); // the file has the budget of all stages at its top
+        }
         chosen.putAll(choice.settings());
         section.putAll(chosen);
         return this;

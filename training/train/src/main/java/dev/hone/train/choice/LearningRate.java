@@ -8,6 +8,8 @@ import dev.hone.config.io.Notice;
  * {@linkplain dev.hone.model.hub.WeightScale size of the weights}. Other optimizers keep the method's default.
  */
 final class LearningRate {
+    /** Models of about 1 B parameters or more follow published recipes. */
+    static final double LARGE_PARAMETERS = 9e8;
     /** The size of the weights in SmolLM2-135M and in all-MiniLM-L6-v2, on which the rates were measured. */
     private static final double DECODER_SCALE = 0.19;
     private static final double ENCODER_SCALE = 0.063;
@@ -32,6 +34,10 @@ final class LearningRate {
         boolean adam = run.given.getOrDefault("optim", "adamw").toString().contains("adam");
         if (run.gives(SettingRules.RATE) || !adam || !run.mode().matches("full|q?lora")) { return; }
         double rate = factor * onFacts(run, steps) * Math.pow(relativeScale(run), run.isFull() ? 1 : LORA_EXPONENT);
+        Optional<PublishedRates> published = PublishedRates.of(run);
+        if (published.isPresent()) {
+            rate = published.get().nearest(rate, run.model.scale().orElse(USUAL_SCALE) / USUAL_SCALE);
+        }
         if (!run.isFull()) { // a larger scale of the adapter acts like a higher rate
             double rank = SettingRules.LORA_RANK;
             double scale = Boolean.TRUE.equals(run.given.get("use_rslora")) ? Math.sqrt(run.number("lora_r", rank)) : 1;
@@ -42,8 +48,9 @@ final class LearningRate {
             run.notices.add(Notice.info("learning_rate assumes weights of the usual size, because the model's weights"
                     + " are not at hand. The run measures them, and can choose another rate."));
         } else if (run.model.parameters() > MEASURED_PARAMETERS) {
-            run.notices.add(Notice.info("learning_rate is extrapolated from smaller models. Published recipes"
-                    + " can differ from it, so also try another --learning_rate."));
+            run.notices.add(Notice.info("learning_rate is extrapolated from smaller models"
+                    + (published.isPresent() ? ", and kept near the rates of published recipes" : "")
+                    + ". Also try another --learning_rate."));
         }
     }
 

@@ -11,27 +11,27 @@ import dev.hone.train.settings.RewardSettings;
 
 /** The settings for learning from rewards. The numbers for learned rewards are measured in docs/results.md. */
 final class OnlineRules {
-    /** A policy with fewer parameters gets a short run, which a CPU can finish. */
-    static final double SMALL_POLICY = 5e8;
     /** Measured: the completions of a step, and the least steps. */
     private static final int COMPLETIONS = 32;
     private static final int LEAST_STEPS = 32;
+    /** Measured: the steps on a CPU after SFT on the preferred answers. */
+    private static final int STAGE_STEPS = 24;
+    private static final int MOST_GPU_STEPS = 500;
     private static final int REHEARSED = 4;
 
     private OnlineRules() {}
 
     static void choose(SettingRules run, Objectives.Entry method) {
-        boolean learned = RewardPlan
+        // A policy can exploit any rater, so all rewards of RLHF count as learned.
+        boolean learned = run.stage.isPresent() || RewardPlan
                 .isLearned(Config.with(ConfigReader.record(RewardSettings.class, Map.of()), run.given).chosen());
         int group = (int) run.number("num_generations", 8); // as in TRL's recipes
         if (!method.name().equals(run.task.supervision().method())) { run.chosen.put("num_generations", group); }
         if (method.extraSettings().contains(Gae.class)) { critic(run); }
-        int prompts = Math.min(run.rows, run.shared(Math.max(Math.ceilDiv(COMPLETIONS, group), run.batch() / 2)));
-        // A long run finds the faults of a learned reward; 36 steps are measured.
-        int most = run.model.parameters() >= SMALL_POLICY ? 500 : learned ? 36 : 48;
-        int steps = Math.clamp(run.rows / prompts, LEAST_STEPS, most);
-        run.chosen.putAll(Map.of(SettingRules.BATCH, prompts * group, SettingRules.STEPS, steps, "eval_steps", 0.5,
-                "stop_on_collapse", true));
+        int prompts = promptsOfStep(run, group);
+        int steps = usualSteps(run, run.rows / prompts, learned);
+        run.chosen.putAll(Map.of(SettingRules.BATCH, prompts * group, "stop_on_collapse", true));
+        length(run, steps, group);
         if (run.heldOut() > 0) { run.chosen.put(SettingRules.BEST, false); }
         // LoRA's factor is measured. A policy learns from its own drift, so a step counts as ten supervised ones.
         boolean safety = Boolean.parseBoolean(String.valueOf(run.given.get("cost_probability")));
@@ -42,6 +42,33 @@ final class OnlineRules {
             run.rehearse(REHEARSED);
             if (!run.gives("environment")) { run.chosen.put("outlier_penalty", ProtectionSettings.USUAL_PENALTY); }
         }
+    }
+
+    /** More GPUs take more prompts, until the longest run covers an epoch. */
+    private static int promptsOfStep(SettingRules run, int group) {
+        int usual = Math.max(Math.ceilDiv(COMPLETIONS, group), run.batch() / 2);
+        int prompts = Math.clamp(run.rows / MOST_GPU_STEPS, usual, usual * Math.max(1, run.model.gpus()));
+        return Math.min(run.rows, run.shared(prompts));
+    }
+
+    /** Only a CPU gets a short run. A long one finds the faults of a learned reward; 36 steps are measured. */
+    private static int usualSteps(SettingRules run, int epoch, boolean learned) {
+        return Math.clamp(epoch, LEAST_STEPS, run.model.gpus() > 0 ? MOST_GPU_STEPS : learned ? 36 : 48);
+    }
+
+    /** With a time budget, a run may last an epoch. It then does the steps that fit. */
+    private static void length(SettingRules run, int usual, int group) {
+        boolean brief = run.stage.isPresent() && run.model.gpus() == 0;
+        double completions = run.rowsPerStep();
+        int steps = brief ? STAGE_STEPS : usual;
+        if (run.gives(TimeBudget.KEY)) { steps = Math.max(steps, (int) (run.rows / completions * group)); }
+        if (run.stage.orElse(null) instanceof RlhfStage.Policy policy && policy.completions().isPresent()) {
+            steps = Math.max(1, (int) (policy.completions().getAsInt() / completions));
+            brief = true;
+        }
+        run.chosen.putAll(Map.of(SettingRules.STEPS, steps, "eval_steps", 0.5));
+        // A short stage is evaluated at its start and its end, where the verdict has the completions.
+        if (brief && !run.gives(SettingRules.STEPS + "|" + SettingRules.EPOCHS)) { run.chosen.put("eval_steps", steps); }
     }
 
     /** A critic has little time to learn. It shares the policy, gets a high rate and only provides a baseline. */

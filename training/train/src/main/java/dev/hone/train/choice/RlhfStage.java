@@ -16,12 +16,15 @@ public sealed interface RlhfStage {
 
     record RewardModel() implements RlhfStage {}
 
-    /** @param longestAnswer among the preferred answers, in tokens */
-    record Policy(int longestAnswer) implements RlhfStage {
-        /** Measured: after SFT on the preferred answers, a small policy needs no more. */
-        private static final int STEPS = 24;
-        /** Measured on BEGIN: the usual share left a real gain undecided, so the pipeline dropped the stage. */
-        private static final double VERDICT_SHARE = 0.4;
+    /**
+     * @param longestAnswer among the preferred answers, in tokens
+     * @param completions the most that the steps may sample; empty for no limit
+     */
+    record Policy(int longestAnswer, OptionalInt completions) implements RlhfStage {
+        public Policy(int longestAnswer) { this(longestAnswer, OptionalInt.empty()); }
+
+        /** Answers may be half as long again as the preferred ones. */
+        public int completionLength() { return 16 * (int) Math.ceil(1.5 * (longestAnswer + 1) / 16); }
     }
 
     default Supervision supervision() {
@@ -33,12 +36,17 @@ public sealed interface RlhfStage {
     }
 
     /** The stage's values for the keys that the user has left open. docs/results.md has the measurements. */
-    default Map<String, Object> settings(Map<String, Object> given, long parameters) {
+    default Map<String, Object> settings(Map<String, Object> given, boolean onCpu) {
         Map<String, Object> values = new LinkedHashMap<>(Map.of("save_steps", 0.2)); // a killed run loses little
         boolean sized = given.containsKey(SettingRules.STEPS) || given.containsKey(SettingRules.EPOCHS);
         boolean checked = given.containsKey("eval_data") && !Boolean.FALSE.equals(given.get("verdict"));
         // The verdict measures the initial model. Only a policy's evaluation can reuse that measurement.
         if (!(this instanceof Policy) && checked) { values.put("eval_on_start", false); }
+        // An evaluation reads all held-out rows, but the verdict reads only as many as the time allows.
+        if (onCpu && checked && given.containsKey(TimeBudget.KEY) && given.keySet().stream()
+                .noneMatch(key -> key.matches("eval_(steps|on_start|questions)|.*best_model.*|early_stopping.*"))) {
+            values.put("eval_strategy", "no");
+        }
         switch (this) {
             case Sft(int rows) -> {
                 values.put("task_kind", "examples");
@@ -49,17 +57,10 @@ public sealed interface RlhfStage {
                 if (epochs <= 2 && !sized) { values.put(SettingRules.EPOCHS, epochs); }
             }
             case RewardModel _ -> values.put("skip_long_rows", true);
-            case Policy(int longest) -> {
-                // Answers may be half as long again as the preferred ones.
-                values.put(LengthRules.COMPLETION, 16 * (int) Math.ceil(1.5 * (longest + 1) / 16));
+            case Policy policy -> {
+                values.put(LengthRules.COMPLETION, policy.completionLength());
                 values.put("logging_steps", 1);
                 values.put(SettingRules.BEST, false); // the verdict needs prompts that have not chosen the model
-                if (checked) { values.put("verdict_share", Policy.VERDICT_SHARE); }
-                // A short run is evaluated at its start and its end, where the verdict has the completions.
-                if (!sized && parameters < OnlineRules.SMALL_POLICY) {
-                    values.put(SettingRules.STEPS, Policy.STEPS);
-                    values.put("eval_steps", Policy.STEPS);
-                }
                 // Measured: after SFT, a policy rarely pays the penalty.
                 if (!given.containsKey("environment")) { values.put("outlier_penalty", 4.0); }
                 boolean safety = given.containsKey("cost_model");

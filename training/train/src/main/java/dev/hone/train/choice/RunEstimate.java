@@ -1,22 +1,23 @@
 package dev.hone.train.choice;
 
-import dev.hone.train.memory.ForecastSpeed;
-import dev.hone.train.plan.PolicyGradientPlan;
-import dev.hone.train.settings.PtxSettings;
-import dev.hone.train.settings.RehearsalSettings;
-import dev.hone.train.settings.ScoreSettings;
 import module java.base;
 import dev.hone.config.io.Notice;
 import dev.hone.model.hub.ParameterCount;
+import dev.hone.train.loop.BudgetClock;
 import dev.hone.train.memory.Forecast;
+import dev.hone.train.memory.ForecastSpeed;
 import dev.hone.train.memory.Hardware;
 import dev.hone.train.memory.StepShape;
 import dev.hone.train.plan.OnlinePlan;
 import dev.hone.train.plan.PlannedModel;
+import dev.hone.train.plan.PolicyGradientPlan;
 import dev.hone.train.plan.RunPlan;
 import dev.hone.train.settings.JobSettings;
+import dev.hone.train.settings.PtxSettings;
+import dev.hone.train.settings.RehearsalSettings;
 import dev.hone.train.settings.RolloutSettings;
 import dev.hone.train.settings.RunSettings;
+import dev.hone.train.settings.ScoreSettings;
 import dev.hone.train.verdict.CheckBudget;
 
 /** The rows, steps, memory and time of a whole run, from its data and its {@link Forecast}. It reads no weights. */
@@ -35,8 +36,6 @@ public final class RunEstimate {
     private static final int REHEARSED_PROMPTS = RehearsalSettings.builtInPrompts().size();
     /** The work of training on a token, in forward passes. */
     private static final int TRAINING_PASSES = 3;
-    /** A time budget keeps this share for the steps, however long the other parts take. */
-    private static final double LEAST_STEP_SHARE = 0.5;
 
     private final RunPlan plan;
     private final JobSettings job;
@@ -157,15 +156,15 @@ public final class RunEstimate {
         return Math.ceilDiv(steps, run.evaluatesEvery(steps, stepsPerEpoch())) + (run.evalOnStart() ? 1 : 0);
     }
 
-    /** The most of the planned steps with which the run ends within a time; at least 1. */
+    /** The most of the planned steps with which the run ends within a time. */
     long stepsWithin(Duration budget) {
         double seconds = budget.toMillis() / 1e3;
-        long low = 1;
+        long low = Math.clamp(steps(), 1, BudgetClock.LEAST_STEPS);
         long high = steps();
         while (low < high) {
             long middle = low + (high - low + 1) / 2;
             Time time = time(middle);
-            if (time.total() <= seconds || time.training() <= LEAST_STEP_SHARE * seconds) {
+            if (time.total() <= seconds || time.training() <= BudgetClock.LEAST_STEP_SHARE * seconds) {
                 low = middle;
             } else {
                 high = middle - 1;

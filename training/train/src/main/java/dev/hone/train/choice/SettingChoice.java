@@ -54,6 +54,7 @@ public final class SettingChoice {
     private final Map<String, Object> presets = new LinkedHashMap<>();
     private final List<Notice> notices = new ArrayList<>();
     private Config config;
+    private Optional<RlhfStage> stage = Optional.empty();
 
     /**
      * @param read reads the user's settings
@@ -70,9 +71,9 @@ public final class SettingChoice {
         paths.entrySet().removeAll(named.toMap().entrySet());
     }
 
-    TrainingChoice ofStage(RlhfStage stage) {
-        long parameters = GpuWeights.count(config.get(ModelSettings.class).model()).parameters();
-        return with(stage.settings(config.given(), parameters), stage.supervision());
+    TrainingChoice ofStage(RlhfStage role) {
+        stage = Optional.of(role);
+        return with(role.settings(config.given(), hardware.onHost()), role.supervision());
     }
 
     /** Chooses for demonstrations that a program will request by chat. They need a chat template. */
@@ -120,7 +121,7 @@ public final class SettingChoice {
         RunSettings run = config.get(RunSettings.class);
         ModelProfile profile = profile(config.get(ModelSettings.class), config.get(AdapterSettings.class), hardware,
                 otherModels(), given);
-        SettingRules.Chosen rules = SettingRules.choose(entry, task, profile, given, run.hasVerdict());
+        SettingRules.Chosen rules = SettingRules.choose(entry, task, profile, given, run.hasVerdict(), stage);
         Map<String, Object> ofData = columns(task, given);
         Optional<RunEstimate> estimate = unlessRefused(() -> {
             RunPlan plan = plan(joined(rules.settings(), ofData));
@@ -128,7 +129,8 @@ public final class SettingChoice {
             ofData.putAll(lengths.settings());
             return new RunEstimate(plan.with(lengths.settings()), hardware, lengths.lengths());
         });
-        if (run.timeBudget().isEmpty() || estimate.isEmpty() || estimate.get().steps() == 0) {
+        // A stage learns its share of the time when it begins.
+        if (run.timeBudget().isEmpty() || stage.isPresent() || estimate.isEmpty() || estimate.get().steps() == 0) {
             notices.addAll(rules.notices());
             return new Sized(joined(rules.settings(), ofData), false, estimate);
         }

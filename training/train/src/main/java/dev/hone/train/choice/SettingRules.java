@@ -77,6 +77,8 @@ final class SettingRules {
     /** Typed values by key, with notices for the user. */
     record Chosen(Map<String, Object> settings, List<Notice> notices) {}
 
+    final Objectives.Entry method;
+    final Optional<RlhfStage> stage;
     final ModelProfile model;
     final Task task;
     final Map<String, Object> given;
@@ -86,7 +88,10 @@ final class SettingRules {
     final int rows;
     private final boolean checked;
 
-    private SettingRules(Task task, ModelProfile model, Map<String, Object> given, boolean checked) {
+    private SettingRules(Objectives.Entry method, Task task, ModelProfile model, Map<String, Object> given,
+            boolean checked, Optional<RlhfStage> stage) {
+        this.method = method;
+        this.stage = stage;
         this.model = model;
         this.task = task;
         this.given = given;
@@ -105,7 +110,12 @@ final class SettingRules {
      */
     static Chosen choose(Objectives.Entry method, Task task, ModelProfile model, Map<String, Object> given,
             boolean checked) {
-        SettingRules run = new SettingRules(task, model, given, checked);
+        return choose(method, task, model, given, checked, Optional.empty());
+    }
+
+    static Chosen choose(Objectives.Entry method, Task task, ModelProfile model, Map<String, Object> given,
+            boolean checked, Optional<RlhfStage> stage) {
+        SettingRules run = new SettingRules(method, task, model, given, checked, stage);
         run.weights();
         if (run.chosenSplit() > 0) { run.chosen.put(SPLIT, run.chosenSplit()); }
         switch (task.supervision()) {
@@ -163,9 +173,12 @@ final class SettingRules {
     private boolean fitsSharded(double room) { return model.gpus() > 1 && model.frozenBytes() / model.gpus() <= room; }
 
     /** After {@link #schedule}: one answer is rehearsed for every four rows of a step. */
-    void rehearse() {
+    void rehearse() { rehearse((int) Math.ceil(rowsPerStep() / 4)); }
+
+    /** The rows of a step, after the batch is chosen. */
+    double rowsPerStep() {
         double batch = number(BATCH, isOpen(BATCH, given.keySet()) ? (int) chosen.getOrDefault(BATCH, 8) : 8);
-        rehearse((int) Math.ceil(batch * number("gradient_accumulation_steps", 1) / 4));
+        return batch * number("gradient_accumulation_steps", 1);
     }
 
     /** A specialist needs no general answers, and a toy model has none. */

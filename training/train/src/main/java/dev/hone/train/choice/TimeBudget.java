@@ -4,18 +4,20 @@ import module java.base;
 import dev.hone.config.io.Notice;
 import dev.hone.model.StoredManifest;
 import dev.hone.tensor.collective.Collective;
+import dev.hone.train.loop.BudgetClock;
 import dev.hone.train.memory.Hardware;
 import dev.hone.train.plan.RunPlan;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.RunSettings;
 
 /**
- * Turns {@code time_budget} into {@code max_steps}, so that the learning rate follows its whole schedule. A budget only
- * shortens a run. The steps depend on the measured speed, so a resumed run takes them from its manifest.
+ * Turns {@code time_budget} into {@code max_steps}, so that the learning rate follows its whole schedule. The steps depend
+ * on the measured speed, so a resumed run takes them from its manifest. {@link BudgetClock} corrects a wrong estimate.
  */
 public final class TimeBudget {
+    public static final String KEY = "time_budget";
     /** The origin of {@code max_steps} that a budget has set. */
-    static final String ORIGIN = "time_budget";
+    static final String ORIGIN = KEY;
 
     private TimeBudget() {}
 
@@ -43,7 +45,7 @@ public final class TimeBudget {
     private static Optional<Long> stored(RunSettings run) {
         StoredManifest manifest = run.earlier().manifest();
         return Optional.of((long) manifest.number(SettingRules.STEPS))
-                .filter(steps -> steps > 0 && run.timeBudget().equals(Optional.of(manifest.text("time_budget"))));
+                .filter(steps -> steps > 0 && run.timeBudget().equals(Optional.of(manifest.text(KEY))));
     }
 
     private static long steps(RunEstimate estimate, RunSettings run, Consumer<Notice> notices) {
@@ -55,7 +57,7 @@ public final class TimeBudget {
         double needed = estimate.with(Map.of(SettingRules.STEPS, steps)).time().total();
         notices.accept(needed <= budget.toMillis() / 1e3
                 ? Notice.info(allows)
-                : Notice.warning("time_budget", allows + ", but with its start and its checks the run will take about "
+                : Notice.warning(KEY, allows + ", but with its start and its checks the run will take about "
                         + RunEstimate.text(needed) + ". Raise the budget, or set verdict false."));
         return steps;
     }

@@ -54,12 +54,12 @@ public final class RunLoop {
 
     /** @param stop returns whether to end the run after the current step */
     public record Watch(Optional<ModelEvaluation> evaluation, Checkpointing checkpointing, RunListener listener,
-            BooleanSupplier stop, TimeAccount time) {}
+            BooleanSupplier stop, TimeAccount time, Optional<BudgetClock> budget) {}
 
     /** Reason for the end of a run. */
     public enum End {
         FINISHED,
-        /** The evaluations have stopped improving, {@code max_time} has passed, or the policy has collapsed. */
+        /** The evaluations have stopped improving, the time is up, or the policy has collapsed. */
         EARLY_STOPPED,
         INTERRUPTED,
         /** The run was stopped by a {@link StepCallback} and has the weights of an earlier checkpoint. */
@@ -101,6 +101,7 @@ public final class RunLoop {
         phases.loadStateDict(stored.part(PHASES));
         watch.time().loadStateDict(stored.part(TimeAccount.KEY));
         updates.loadStateDict(stored);
+        watch.budget().ifPresent(clock -> clock.loadStateDict(stored.part(BudgetClock.KEY)));
     }
 
     /** Returns the warnings of the run. */
@@ -170,8 +171,9 @@ public final class RunLoop {
             if (savedAt < 0) { save(0, evaluate(0), false); }
         } else if (trainer.stepsDone() == 0 && evaluatesFirst && evaluates()) { measure(0); }
         logsEvery = settings.logsEvery(total, source.stepsPerEpoch());
-        boolean ended = best.isPatienceUsed() || trainer.endsRun(); // before the run was resumed
+        boolean ended = best.isPatienceUsed() || trainer.endsRun() || isBudgetUsed(); // before the run was resumed
         if (trainer.stepsDone() < total && ended) { return End.EARLY_STOPPED; }
+        watch.budget().ifPresent(BudgetClock::beforeSteps);
         while (trainer.stepsDone() < settings.stopsAt(total)) {
             String phase = "in step " + (trainer.stepsDone() + 1) + " of " + total;
             Batch batch = Activity.during(phase, () -> source.batch(trainer.stepsDone()));
@@ -205,6 +207,11 @@ public final class RunLoop {
             warn("max_time", "max_time has passed after step " + step + " of " + total
                     + ", so the run ends; --resume true continues it.");
         }
+        watch.budget().ifPresent(clock -> clock.afterStep(step, total));
+        if (isBudgetUsed()) {
+            late = true;
+            watch.listener().message("time_budget ends the run after step " + step + " of " + total);
+        }
         OptionalDouble evaluated = evaluatesAt(step, late ? step : total) ? evaluate(step) : OptionalDouble.empty();
         if (best.isPatienceUsed() && step < total) {
             warn("early_stop",
@@ -226,10 +233,12 @@ public final class RunLoop {
         return new Next(evaluated, end.isPresent() || isBest || due, end);
     }
 
+    private boolean isBudgetUsed() { return watch.budget().filter(BudgetClock::hasExpired).isPresent(); }
+
     private Trainer.Outcome step(Batch batch) {
         long before = trainer.stepsDone();
         try {
-            return trainer.step(batch);
+            return trainer.step(batch, watch.budget().map(clock -> clock.scheduled(before)).orElse(before));
         } finally {
             if (trainer.stepsDone() > before) {
                 updating = false;
@@ -362,8 +371,10 @@ public final class RunLoop {
     private boolean evaluates() { return settings.evaluates() && watch.evaluation().isPresent(); }
 
     private double measure(long step) {
+        long started = System.nanoTime();
         ModelEvaluation.Result result = watch.time().during(Part.EVALUATIONS, "evaluating after step " + step,
                 () -> trainer.evaluating(() -> watch.evaluation().orElseThrow().evaluate()));
+        watch.budget().ifPresent(clock -> clock.evaluated((System.nanoTime() - started) / 1e9));
         watch.listener().metrics(step, result.metrics());
         return result.loss();
     }
@@ -385,7 +396,8 @@ public final class RunLoop {
         StateDict loopState = StateDict.ofValues(Map.of(SECONDS, time().toMillis() / 1e3)).and(best.stateDict())
                 .and(evaluationDue ? StateDict.ofValues(Map.of(EVALUATION_DUE, true)) : StateDict.NONE)
                 .with(PHASES, phases.stateDict()).with(MetricWindow.KEY, window.stateDict()).and(updates.stateDict())
-                .and(trainer.stateDict()).with(TimeAccount.KEY, watch.time().stateDict());
+                .and(trainer.stateDict()).with(TimeAccount.KEY, watch.time().stateDict())
+                .with(BudgetClock.KEY, watch.budget().map(BudgetClock::stateDict).orElse(StateDict.NONE));
         CheckpointState state = new CheckpointState(step, trainer.tokensSeen(), epoch, evaluated, best.value(),
                 loopState.values());
         try {

@@ -122,10 +122,13 @@ public final class Trainer {
      * @throws StepMemoryException if the step does not fit the memory
      * @throws NonFiniteException after too many successive steps without a finite loss and gradient
      */
-    public Outcome step(Batch batch) {
+    public Outcome step(Batch batch) { return step(batch, stepsDone); }
+
+    /** @param scheduled the step of the schedule that gives the learning rate */
+    Outcome step(Batch batch, long scheduled) {
         long begun = System.nanoTime();
         long sent = plan.gradients().sentBytes();
-        double rate = plan.learningRate() * plan.schedule().factor(stepsDone) * trainStep.rateFactor(stepsDone);
+        double rate = plan.learningRate() * plan.schedule().factor(scheduled) * trainStep.rateFactor(stepsDone);
         draws.ifPresent(each -> each.before(stepsDone, optimizer));
         Gradients found = inBackward.map(steps -> during(steps, batch, rate)).orElseGet(() -> after(batch, rate));
         TrainStep.Result result = found.result();

@@ -4,13 +4,16 @@ import module java.base;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.train.checkpoint.CheckpointException;
 import dev.hone.train.checkpoint.CheckpointState;
+import dev.hone.train.loop.BudgetClock;
 import dev.hone.train.loop.Evaluations;
 import dev.hone.train.loop.Evaluator;
 import dev.hone.train.loop.ModelEvaluation;
 import dev.hone.train.loop.Resources;
 import dev.hone.train.loop.RunLoop;
 import dev.hone.train.settings.ForecastSettings.Sharding;
+import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.RunSettings;
+import dev.hone.train.settings.TrainMode;
 
 /**
  * The fourth phase of a run: the steps are done, and the final weights are in memory.
@@ -24,9 +27,11 @@ record TrainedRun(RunLoop.End end, long done, long kept, Duration time, List<Str
     static TrainedRun of(PreparedRun run, RunHost host, Resources resources) {
         RunSettings settings = run.settings().run();
         host.listener().started(run.manifest(), run.total());
+        Optional<BudgetClock> budget = settings.budgetedTime().map(
+                time -> new BudgetClock(time, host.time()::seconds, finalMeasurements(run.settings()), host.ranks()));
         RunLoop loop = new RunLoop(run.trainer(), run.training().batches(),
-                new RunLoop.Watch(evaluation(run, host), run.checkpointing(), host.listener(), host.context()::stops,
-                        host.time()),
+                new RunLoop.Watch(evaluation(run, host, budget), run.checkpointing(), host.listener(),
+                        host.context()::stops, host.time(), budget),
                 settings);
         run.resumed().ifPresent(loop::resume);
         RunLoop.End end = loop.run(run.total());
@@ -59,7 +64,14 @@ record TrainedRun(RunLoop.End end, long done, long kept, Duration time, List<Str
         return new TrainedRun(end, done, healthy.orElse(kept), time, warnings, loop.phases(), loop.unsaved());
     }
 
-    private static Optional<ModelEvaluation> evaluation(PreparedRun run, RunHost host) {
+    /** The verdict measures the trained model, and perhaps the first, the replaced and the unquantised one. */
+    private static int finalMeasurements(JobSettings job) {
+        boolean quantises = job.adapter().trainMode() == TrainMode.QLORA && job.formerAdapter().isEmpty();
+        return 1 + Collections.frequency(List.of(job.run().verdictFirstModel().isPresent(),
+                job.run().verdictBaseline().isPresent(), quantises), true);
+    }
+
+    private static Optional<ModelEvaluation> evaluation(PreparedRun run, RunHost host, Optional<BudgetClock> budget) {
         List<ModelEvaluation> opened = new ArrayList<>();
         for (Evaluator evaluator : host.isFirst() ? host.context().evaluators() : List.<Evaluator>of()) {
             if (!(run.policy().parts().getFirst().model().backbone() instanceof Decoder decoder)
@@ -68,16 +80,18 @@ record TrainedRun(RunLoop.End end, long done, long kept, Duration time, List<Str
             }
             opened.add(evaluator.open(decoder, run.opened().recipe().reading()));
         }
-        return Evaluations.of(run.training().evaluation().map(heldOut -> cachingEnds(heldOut, run, host)), opened,
-                run.settings().run(), host.ranks());
+        return Evaluations.of(run.training().evaluation().map(heldOut -> cachingEnds(heldOut, run, host, budget)),
+                opened, run.settings().run(), host.ranks());
     }
 
     /** The verdict measures the same weights as the evaluations before the first step and after the last one. */
-    private static ModelEvaluation cachingEnds(ModelEvaluation heldOut, PreparedRun run, RunHost host) {
+    private static ModelEvaluation cachingEnds(ModelEvaluation heldOut, PreparedRun run, RunHost host,
+            Optional<BudgetClock> budget) {
         return new ModelEvaluation() {
             @Override public Result evaluate() {
                 long done = run.trainer().stepsDone();
-                return host.isFirst() && (done == 0 || done == run.total())
+                boolean last = done == run.total() || budget.filter(BudgetClock::hasExpired).isPresent();
+                return host.isFirst() && (done == 0 || last)
                         ? run.results().duringEvaluation(heldOut::evaluate)
                         : heldOut.evaluate();
             }

@@ -29,8 +29,8 @@ public record RunSettings(
         @Setting(doc = "End the training after this time, such as 90s, 30m, 1h30m or 2d, and save the model. The"
                 + " current step is completed. --resume continues for the same time again.")
         Optional<String> maxTime,
-        @Setting(doc = "Shorten the run to the steps that take about this time, such as 30m. The learning rate"
-                + " follows its whole schedule.")
+        @Setting(doc = "Time for the whole run, such as 30m. The run does the steps that fit, and the learning rate"
+                + " follows its whole schedule. A pipeline divides it among its stages.")
         Optional<String> timeBudget,
         @Setting(value = "steps", doc = "When to write checkpoints: every save_steps, after each epoch, or only at the"
                 + " end and on Ctrl-C (no). The best checkpoint is always written.")
@@ -127,8 +127,6 @@ public record RunSettings(
         Optional<String> project,
         @Setting(needs = "TRACKER", doc = "Run name in the trackers. Default: the name of --out.")
         Optional<String> runName) {
-    private static final Pattern TIME = Pattern.compile("(\\d{1,5}(?:\\.\\d+)?) ?(s|min|m|h|d) ?");
-
     public RunSettings {
         reportTo = List.copyOf(reportTo);
         requireVerdict = List.copyOf(requireVerdict);
@@ -136,16 +134,14 @@ public record RunSettings(
         verdictAnswers = List.copyOf(verdictAnswers);
         verdictJudge = verdictJudge.stream().map(Judges::spelled).toList();
         boolean needsVerdict = !requireVerdict.isEmpty() || !verdictQuestions.isEmpty() || !verdictJudge.isEmpty();
-        new Checks().require(!(resume && overwrite), "overwrite", "true together with resume",
+        Checks checks = new Checks();
+        Deadline.require(checks, "max_time", maxTime);
+        Deadline.require(checks, "time_budget", timeBudget);
+        Deadline.require(checks, "save_time", saveTime);
+        checks.require(!(resume && overwrite), "overwrite", "true together with resume",
                 "one of the two", "")
                 .require(updateShare.matches("auto|1(\\.0*)?|0?\\.0*[1-9]\\d*"), "update_share", updateShare,
                         "auto, or a number above 0 and up to 1")
-                .require(maxTime.isEmpty() || duration(maxTime.get()).isPositive(), "max_time", maxTime,
-                        "a time above 0 with a unit: s, m, h or d", "Write it as in 90s, 30m or 1h30m.")
-                .require(timeBudget.isEmpty() || duration(timeBudget.get()).isPositive(), "time_budget", timeBudget,
-                        "a time above 0 with a unit: s, m, h or d", "Write it as in 90s, 30m or 1h30m.")
-                .require(saveTime.isEmpty() || duration(saveTime.get()).isPositive(), "save_time", saveTime,
-                        "a time above 0 with a unit: s, m, h or d", "Write it as in 90s, 30m or 1h30m.")
                 .require(List.of("better", "mixed", "same", "unchecked").containsAll(requireVerdict), "require_verdict",
                         requireVerdict,
                         "better, mixed, same or unchecked")
@@ -178,7 +174,7 @@ public record RunSettings(
     public boolean hasVerdict() { return verdict.orElse(samples > 0); }
 
     /** The value of {@code time_budget}. */
-    public Optional<Duration> budgetedTime() { return timeBudget.map(RunSettings::duration); }
+    public Optional<Duration> budgetedTime() { return timeBudget.map(Deadline::duration); }
 
     /** Whether a verdict passes {@code require_verdict}. */
     @Internal
@@ -187,27 +183,11 @@ public record RunSettings(
     }
 
     /** The value of {@code max_time}. */
-    public Optional<Duration> timeLimit() { return maxTime.map(RunSettings::duration); }
+    public Optional<Duration> timeLimit() { return maxTime.map(Deadline::duration); }
 
     /** The value of {@code save_time}. */
     @Internal
-    public Optional<Duration> saveInterval() { return saveTime.map(RunSettings::duration); }
-
-    /** Zero if the text is not a time. */
-    private static Duration duration(String text) {
-        Matcher part = TIME.matcher(text);
-        double seconds = 0;
-        for (int at = 0; at < text.length(); at = part.end()) {
-            if (!part.region(at, text.length()).lookingAt()) { return Duration.ZERO; }
-            seconds += Double.parseDouble(part.group(1)) * switch (part.group(2)) {
-                case "s" -> 1;
-                case "h" -> 3600;
-                case "d" -> 86_400;
-                default -> 60;
-            };
-        }
-        return Duration.ofNanos(Math.round(1e9 * seconds));
-    }
+    public Optional<Duration> saveInterval() { return saveTime.map(Deadline::duration); }
 
     /** Whether to write event files for TensorBoard. */
     public boolean tensorboard() { return tensorboard && !reportTo.contains("none"); }

@@ -182,10 +182,10 @@ class TrainingChoiceTest {
 
     @Test
     void sftWithinRlhfSeesAboutAsManyRowsWhateverTheirNumber() {
-        assertThat(new RlhfStage.Sft(100).settings(Map.of(), 1)).doesNotContainKey("num_train_epochs");
-        assertThat(new RlhfStage.Sft(361).settings(Map.of(), 1)).containsEntry("num_train_epochs", 2);
-        assertThat(new RlhfStage.Sft(50_000).settings(Map.of(), 1)).containsEntry("num_train_epochs", 1);
-        assertThat(new RlhfStage.Sft(361).settings(Map.of("max_steps", 9), 1)).doesNotContainKey("num_train_epochs");
+        assertThat(new RlhfStage.Sft(100).settings(Map.of(), true)).doesNotContainKey("num_train_epochs");
+        assertThat(new RlhfStage.Sft(361).settings(Map.of(), true)).containsEntry("num_train_epochs", 2);
+        assertThat(new RlhfStage.Sft(50_000).settings(Map.of(), true)).containsEntry("num_train_epochs", 1);
+        assertThat(new RlhfStage.Sft(361).settings(Map.of("max_steps", 9), true)).doesNotContainKey("num_train_epochs");
     }
 
     @Test
@@ -202,7 +202,7 @@ class TrainingChoiceTest {
         Objectives.Entry grpo = Objectives.find("grpo").orElseThrow();
         TrainingChoice choice = TrainingChoice.of(grpo, new RlhfStage.Policy(40), reader -> reader.parse(words),
                 site(16, 100));
-        assertThat(choice.settings()).containsEntry("max_steps", 24).containsEntry("outlier_penalty", 4.0)
+        assertThat(choice.settings()).containsEntry("max_steps", 40).containsEntry("outlier_penalty", 4.0)
                 .containsEntry("max_completion_length", 64).doesNotContainKeys("logging_steps", "ptx_coef");
         Config stage = choice.methodReader().parse(words).with(choice.settings(), RlhfStage.ORIGIN);
         assertThat(TrainingChoice.changes(JobSettings.of(stage, Methods.settings(grpo)), choice.task())).isEmpty();

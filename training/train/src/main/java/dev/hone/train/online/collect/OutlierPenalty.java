@@ -31,6 +31,8 @@ public record OutlierPenalty(AnswerRange usual, boolean byKind) implements Batch
     private static final long GENERATION = -3;
     private static final int PROMPTS = 16;
     private static final int SAMPLES = 2;
+    /** The number of first completions that are scored. */
+    public static final int COMPLETIONS = SAMPLES * PROMPTS;
     /** From this share of truncated completions on, a task is to write until the limit. */
     private static final double ALWAYS = 0.9;
     /** Few completions show only a part of the usual lengths. */
@@ -47,7 +49,7 @@ public record OutlierPenalty(AnswerRange usual, boolean byKind) implements Batch
     public static Optional<NamedReward> of(RolloutCollector collector, List<PromptRow> all, RewardPlan rewards,
             ProtectionSettings settings, RunListener listener) {
         List<PromptRow> prompts = RowList.spaced(all, PROMPTS);
-        List<RolloutGroup> groups = collector.collect(prompts, SAMPLES * PROMPTS / prompts.size(), GENERATION, 0)
+        List<RolloutGroup> groups = collector.collect(prompts, COMPLETIONS / prompts.size(), GENERATION, 0)
                 .groups();
         List<RewardInput> first = groups.stream().flatMap(group -> group.attempts().stream()
                 .map(attempt -> attempt.input(group.prompt(), collector.sampling().stop().replies()))).toList();

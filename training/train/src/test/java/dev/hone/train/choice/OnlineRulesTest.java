@@ -1,0 +1,47 @@
+package dev.hone.train.choice;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import module java.base;
+import dev.hone.objective.registry.Objectives;
+import dev.hone.objective.registry.Supervision;
+import dev.hone.train.task.AnswerForm;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class OnlineRulesTest {
+    private static final Optional<RlhfStage> STAGE = Optional.of(new RlhfStage.Policy(40));
+
+    private static Map<String, Object> choose(int prompts, int gpus, Optional<RlhfStage> stage, Map<String, ?> flags) {
+        Map<String, Object> given = new HashMap<>(flags);
+        given.put("eval_data", "held-out");
+        SettingRules.ModelProfile model = new SettingRules.ModelProfile((long) 494e6, 896, SettingRules.Stacks.DECODER,
+                1e9, 24e9, gpus, Math.max(1, gpus), false, true, 24, List.of(), OptionalDouble.of(0.02));
+        return SettingRules.choose(Objectives.find("grpo").orElseThrow(),
+                SettingRulesTest.task(Supervision.REWARD, prompts, AnswerForm.LONG), model, given, true, stage)
+                .settings();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"60000, 0, 24, 128, 3750", "60000, 1, 500, 128, 3750", "60000, 8, 500, 960, 500", "400, 1, 100, 32, 100",
+            "40, 0, 24, 32, 24"})
+    void theLengthFollowsDataDevicesAndBudget(int prompts, int gpus, int steps, int completions, int withBudget) {
+        assertThat(choose(prompts, gpus, STAGE, Map.of())).containsEntry("max_steps", steps)
+                .containsEntry("per_device_train_batch_size", completions);
+        assertThat(choose(prompts, gpus, STAGE, Map.of("time_budget", "1d"))).containsEntry("max_steps", withBudget);
+    }
+
+    @Test
+    void aSingleRunOnACpuIsShort() {
+        assertThat(choose(500, 0, Optional.empty(), Map.of("reward", "numeric_match"))).containsEntry("max_steps", 48);
+        assertThat(choose(500, 0, Optional.empty(), Map.of("reward_model", "judge"))).containsEntry("max_steps", 36);
+    }
+
+    @Test
+    void aRaterGetsNoMoreCompletionsThanAllowedAndCountsAsLearned() {
+        assertThat(choose(5000, 1, Optional.of(new RlhfStage.Policy(40, OptionalInt.of(600))),
+                Map.of("time_budget", "1d", "per_device_train_batch_size", 16))).containsEntry("max_steps", 37)
+                .containsKeys("beta", "rehearsal_rows");
+    }
+}
