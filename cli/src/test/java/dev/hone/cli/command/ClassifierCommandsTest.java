@@ -16,6 +16,7 @@ import dev.hone.runtime.LocalClassifier;
 import dev.hone.runtime.ModelLoader;
 import dev.hone.runtime.ModelVersion;
 import dev.hone.runtime.Recorder;
+import dev.hone.runtime.classify.TextClassifier;
 import dev.hone.serve.Json;
 import dev.hone.serve.RawClient;
 import dev.hone.tensor.ComputeDType;
@@ -282,13 +283,13 @@ class ClassifierCommandsTest {
     }
 
     @Test
-    void aRewardModelNeedsTheAdapterOfALanguageModelMerged() throws IOException {
+    void aClassifierContinuesTheAdapterOfALanguageModel() throws IOException {
         assertThat(Cli.model("sft", "--data", table("text", 4, ClassifierCommandsTest::text), "--out", at("sft"),
                 "--train_mode", "lora",
                 "--max_steps", "1", "--verdict", "false").code()).isZero();
         Cli run = Cli.run("reward-bins", "--model", at("sft/model"), "--data", classes(6), "--out", at("run"),
-                "--train_mode", "lora");
-        assertThat(run.code()).isEqualTo(2);
-        assertThat(run.err()).contains("hone merge");
+                "--train_mode", "lora", "--max_steps", "1", "--verdict", "false");
+        assertThat(run.code()).as(run.err()).isZero();
+        assertThat(TextClassifier.classes(Path.of(at("run/model")))).hasSizeGreaterThan(1);
     }
 }

@@ -2,6 +2,7 @@ package dev.hone.pipeline;
 
 import module java.base;
 import dev.hone.config.io.AtomicFiles;
+import dev.hone.config.io.Log;
 import dev.hone.model.AdapterFolder;
 import dev.hone.model.HubFolder;
 import dev.hone.model.hub.GpuWeights;
@@ -35,6 +36,7 @@ public final class ResultModel {
             link(stage.model(), out);
             return;
         }
+        new RunFolder(out).clearLeftovers(Log.NOTICES); // a killed merge leaves up to a whole model
         if (!hasSameWeights(stage.model(), out.resolve(ADAPTER))) {
             remove(out, MODEL); // also after a crash, a model must belong to the adapter next to it
         }
@@ -80,7 +82,8 @@ public final class ResultModel {
         if (RunFiles.names(out.resolve(name)).isEmpty()) { HubFolder.remove(out.resolve(name)); }
     }
 
+    /** The files in the hub's cache are relative symbolic links, which would break in another folder. */
     private static void linkFile(Path file, Path target) {
-        AtomicFiles.writing(target, () -> AtomicFiles.linkOrCopy(file, target));
+        AtomicFiles.writing(target, () -> AtomicFiles.linkOrCopy(file.toRealPath(), target));
     }
 }

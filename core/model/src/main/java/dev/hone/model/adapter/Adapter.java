@@ -9,6 +9,7 @@ import dev.hone.model.ModelException;
 import dev.hone.model.ModelSpec;
 import dev.hone.model.backbone.Model;
 import dev.hone.model.backbone.Vision;
+import dev.hone.model.head.RewardModel;
 import dev.hone.model.layer.CheckpointSource;
 import dev.hone.model.layer.Embedding;
 import dev.hone.model.layer.Linear;
@@ -80,10 +81,23 @@ public final class Adapter implements ModuleTree.ActiveAdapter {
      *     model
      */
     public static Adapter load(Model model, Path folder) {
-        boolean experts = model.backbone().spec().feedForward().experts().isPresent();
-        AdapterConfig config = experts
-                ? AdapterConfig.read(folder).withTrainedDropout(folder)
-                : AdapterConfig.read(folder);
+        return load(model, folder, config(model, folder), stored -> stored);
+    }
+
+    /** Like {@link #load}, for the adapter of a language model on a decoder with a new score head. The head trains too. */
+    @Internal
+    public static Adapter loadWithNewHead(RewardModel model, Path folder) {
+        NewScoreHead head = new NewScoreHead(model);
+        AdapterConfig config = head.config(config(model, folder));
+        return load(model, folder, config, stored -> head.tensors(stored, config.spec()));
+    }
+
+    private static AdapterConfig config(Model model, Path folder) {
+        AdapterConfig config = AdapterConfig.read(folder);
+        return model.backbone().spec().feedForward().experts().isPresent() ? config.withTrainedDropout(folder) : config;
+    }
+
+    private static Adapter load(Model model, Path folder, AdapterConfig config, UnaryOperator<StoredTensors> change) {
         AdapterSpec spec = config.spec();
         ModuleTree modules = model.modules();
         Vision vision = model.backbone().vision();
@@ -93,7 +107,7 @@ public final class Adapter implements ModuleTree.ActiveAdapter {
         // a checkpoint also contains the parameters that compute the prefix
         List<String> unread = spec instanceof PrefixSpec ? List.of(PrefixKeys.STORED, PrefixKeys.PARTS) : List.of();
         try (CheckpointSource tensors = CheckpointSource.adapter(folder,
-                PeftLayout.of(model, spec).open(folder, modules.names()), unread, model.dtype(),
+                change.apply(PeftLayout.of(model, spec).open(folder, modules.names())), unread, model.dtype(),
                 model.backbone().device())) {
             List<AdapterPart> parts = new AdapterBuilder(model, spec, Optional.of(tensors), OptionalLong.empty())
                     .build();

@@ -49,8 +49,8 @@ public record AdapterConfig(AdapterSpec spec, ObjectNode json) {
             "kasa_config", "layer_replication", "layers_pattern", "lora_bias", "megatron_config",
             "monteclora_config", "use_bdlora", "use_qalora",
             "velora_config");
-    private static final String TIED = "ensure_weight_tying";
-    private static final String ROWS = "trainable_token_indices";
+    static final String TIED = "ensure_weight_tying";
+    static final String ROWS = "trainable_token_indices";
     private static final String TOKENS = "num_virtual_tokens";
     private static final String PROMPT_START = "prompt_tuning_init";
     private static final String PROMPT_TEXT = "prompt_tuning_init_text";

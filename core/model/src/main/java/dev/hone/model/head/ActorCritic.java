@@ -61,7 +61,7 @@ public record ActorCritic(Decoder policy, List<Critic> critics) implements Model
     }
 
     @Override public void close() {
-        policy.close();
         critics.forEach(Critic::close);
+        policy.close();
     }
 }

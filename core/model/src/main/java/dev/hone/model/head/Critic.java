@@ -4,6 +4,7 @@ import module java.base;
 import dev.hone.model.TokenBatch;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.backbone.ForwardOptions;
+import dev.hone.model.backbone.Model;
 import dev.hone.model.family.HeadPlan;
 import dev.hone.model.layer.ParameterSource;
 import dev.hone.tensor.Tensor;
@@ -73,10 +74,15 @@ public record Critic(String role, ScalarHead head, Optional<RewardModel> model,
         return tape.record(hidden.mul(keep), hidden, gradient -> tape.addGradient(hidden, gradient.mul(keep)));
     }
 
+    /** Leaves out the weights that the critic shares with the policy. */
     public List<Parameter> parameters() {
-        return model.map(RewardModel::parameters).orElseGet(() -> Stream.concat(branch.stream()
-                .flatMap(decoder -> decoder.parameters().stream().filter(each -> !decoder.borrowed().contains(each))),
-                head.parameters()).toList());
+        return model.map(Critic::owned)
+                .orElseGet(() -> Stream.concat(branch.stream().flatMap(Critic::owned), head.parameters())).toList();
+    }
+
+    private static Stream<Parameter> owned(Model part) {
+        return part.parameters().stream()
+                .filter(each -> !(part.backbone() instanceof Decoder decoder && decoder.borrowed().contains(each)));
     }
 
     @Override public void close() {

@@ -78,6 +78,12 @@ public final class ScoreConfig {
      */
     static boolean readsPairs(HubConfig config) { return ScorerFolder.PAIR_KEYS.stream().anyMatch(config::has); }
 
+    /** The configuration that a model gets with the usual head of a reward model. */
+    @Internal
+    public static ObjectNode withOneScore(HubConfig config) {
+        return saved(config, 1, Pooling.usual(config), OptionalInt.empty(), ScoreMeaning.LABELS, Optional.empty(), false);
+    }
+
     public static int labels(HubConfig config) {
         if (ScoreFormat.of(config) != ScoreFormat.TRANSFORMERS) { return config.count("score_dim", 1); }
         JsonNode names = config.json().path(LABELS);

@@ -36,14 +36,31 @@ public final class GpuWeights {
         }
     }
 
+    /** The bytes of frozen weights, without the scales of a quantisation. */
+    public static double bytes(ParameterCount model, DType dtype, Quantisation quantisation) {
+        double each = switch (quantisation.kind()) {
+            case NONE -> dtype.bytes();
+            case INT8 -> 1;
+            case NF4, STORED -> 0.5;
+        };
+        return (model.parameters() - model.projected()) * (double) dtype.bytes()
+                + model.projected() * model.frozenBytes(each);
+    }
+
+    /** The most exact format in which a model takes at most these bytes: that of its training, int8 or NF4. */
+    public static Optional<WeightFormat> fitting(Path folder, DType dtype, double room) {
+        ParameterCount model = count(folder);
+        if (bytes(model, dtype, WeightFormat.trained(folder)) <= room) { return Optional.of(WeightFormat.AUTO); }
+        return Stream.of(WeightFormat.INT8, WeightFormat.NF4)
+                .filter(format -> bytes(model, dtype, format.of(folder, Device.CPU)) <= room).findFirst();
+    }
+
     /** @throws ModelException if the device is a GPU and the weights do not fit */
     static void require(Path folder, DType dtype, Device device, Quantisation quantisation) {
         if (device.kind() != Device.Kind.CUDA || CheckpointSource.isLeaving()) { return; }
         ParameterCount model = count(folder).scoring(); // not every model has a language-model head
-        boolean asStored = quantisation.kind() == Quantisation.Kind.NONE;
-        boolean dense = asStored && model.codes().count() == 0;
-        double needed = (model.parameters() - model.projected()) * (double) dtype.bytes()
-                + model.projected() * model.frozenBytes(asStored ? dtype.bytes() : 0.5);
+        boolean dense = quantisation.kind() == Quantisation.Kind.NONE && model.codes().count() == 0;
+        double needed = bytes(model, dtype, quantisation);
         long free = Machine.memoryAvailable(device);
         if (needed > free) {
             throw refusal("the weights in " + folder + " need", needed, device, free, Machine.memory(device),

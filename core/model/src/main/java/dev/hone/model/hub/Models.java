@@ -192,6 +192,20 @@ public final class Models {
         public boolean carries(Path folder) {
             return model.adapter().isPresent() && sharesBase(folder, weights, quantisation);
         }
+
+        /** Whether these weights are frozen, and the folder holds them or an adapter on them, in any quantisation. */
+        @Internal
+        public boolean hasBaseOf(Path folder) {
+            return model.adapter().isPresent() && AdapterFolder.weights(folder).toAbsolutePath().normalize()
+                    .equals(weights.toAbsolutePath().normalize());
+        }
+    }
+
+    /** Opens a language model on the weights of another that {@linkplain Resident#hasBaseOf has its base}. */
+    @Internal
+    public static Decoder decoder(Path folder, Resident base) {
+        Decoder model = Decoder.sharing(base.weights, base.model);
+        return AdapterFolder.isAdapter(folder) ? with(model, folder) : model;
     }
 
     /**
@@ -282,11 +296,13 @@ public final class Models {
         }
     }
 
-    /** Dense layers stay in their files, and quantised ones stay codes. Each becomes float32 only while it is written. */
+    /** Each layer stays in its file until it is written. Only the codes of a quantised folder are in memory together. */
     static Model forMerging(Path adapter, Path base, Quantisation codes) {
-        return CheckpointSource.leaving(new ArrayList<>(), () -> AdapterFolder.scores(adapter)
+        Supplier<Model> open = () -> CheckpointSource.leaving(new ArrayList<>(), () -> AdapterFolder.scores(adapter)
                 ? reward(adapter, base, DType.FLOAT32, Device.CPU, codes)
                 : with(restored(Decoder.load(base, DType.FLOAT32, Device.CPU, codes), adapter), adapter));
+        boolean rounds = !WeightFormat.agree(codes, Quantisation.NONE) && QuantisedFormat.of(base).isEmpty();
+        return rounds ? CheckpointSource.dequantising(open) : open.get();
     }
 
     private static Decoder restored(Decoder base, Path adapter) {

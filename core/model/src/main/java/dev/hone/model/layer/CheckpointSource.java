@@ -11,6 +11,7 @@ import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
 import dev.hone.tensor.autograd.Parameter;
+import dev.hone.tensor.autograd.QuantisedOps;
 import dev.hone.tensor.natives.NativeKernels;
 import dev.hone.tensor.quantised.PackedMatrix;
 import dev.hone.tensor.quantised.PackedWeight;
@@ -142,7 +143,10 @@ public final class CheckpointSource implements ParameterSource, AutoCloseable {
     /** Whether models are being opened by {@link #leaving}. */
     public static boolean isLeaving() { return LEFT.isBound(); }
 
-    /** Opens models whose matrices will train. Those of a quantised folder are converted to dense ones. */
+    /**
+     * Opens models with dense matrices, also from a quantised folder. Matrices that {@linkplain #leaving stay in their
+     * files} get the values of the requested quantisation whenever they are read.
+     */
     public static <T> T dequantising(Supplier<T> open) { return ScopedValue.where(DENSE, true).call(open::get); }
 
     @Override
@@ -228,7 +232,7 @@ public final class CheckpointSource implements ParameterSource, AutoCloseable {
     }
 
     /** Creates a matrix that is read from its file when it is needed. */
-    private Parameter left(List<Part> parts) {
+    private Parameter left(List<Part> parts, boolean inOut) {
         if (!areUsable(parts)) { return placeholder(parts, dtype); }
         long[] shape = ParameterSource.joined(parts);
         Parameter parameter = ParameterSource.assemble(parts,
@@ -239,12 +243,23 @@ public final class CheckpointSource implements ParameterSource, AutoCloseable {
                 Tensor whole = length == shape[axis] ? place : Tensors.empty(dtype, device, shape);
                 again.fill(parameter, whole);
                 again.requireFinite();
+                parameter.slices().forEach(slice -> round(parameter.part(whole, slice), inOut));
                 if (whole != place) { place.copyFrom(whole.narrow(axis, start, length)); }
             }
         });
         LEFT.get().add(parameter.value());
         made.add(parameter::close);
         return parameter;
+    }
+
+    /** Gives a dense matrix the values that it has after the quantisation. */
+    private void round(Tensor stored, boolean inOut) {
+        if (quantisation.kind() == Quantisation.Kind.NONE || quantisation.kind() == Quantisation.Kind.STORED) { return; }
+        Tensor values = inOut ? stored.t() : stored;
+        try (Scope scope = Scope.open();
+                QuantisedMatrix codes = Packing.replace(quantisation.quantise(values, device))) {
+            values.copyFrom(QuantisedOps.dequantised(codes, dtype));
+        }
     }
 
     private void fill(Parameter parameter, Tensor whole) {
@@ -282,9 +297,9 @@ public final class CheckpointSource implements ParameterSource, AutoCloseable {
     @Override public WeightStorage weight(List<Part> parts, Start start, boolean inOut) {
         Optional<WeightStorage> codes = keepsCodes ? asStored(parts, inOut) : Optional.empty();
         if (codes.isPresent()) { return codes.get(); }
-        if (quantisation.kind() == Quantisation.Kind.NONE) {
+        if (quantisation.kind() == Quantisation.Kind.NONE || DENSE.isBound()) {
             boolean leaves = LEFT.isBound() && owner == Owner.MODEL && Files.isDirectory(where); // not a separate file
-            if (leaves) { return new WeightStorage.Dense(left(parts)); }
+            if (leaves) { return new WeightStorage.Dense(left(parts, inOut)); }
         }
         if (quantisation.kind() == Quantisation.Kind.NONE || quantisation.kind() == Quantisation.Kind.STORED) {
             return new WeightStorage.Dense(inOut ? make(parts, dtype) : make(parts, start));

@@ -32,7 +32,6 @@ import dev.hone.reward.RewardSpec;
 import dev.hone.reward.Score;
 import dev.hone.rollout.ModelText;
 import dev.hone.tensor.ComputeDType;
-import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.text.DataException;
 import dev.hone.text.Message;
@@ -368,19 +367,26 @@ public final class ModelReward implements BatchReward, AutoCloseable {
         }
 
         /** @throws dev.hone.config.ConfigException if the folder, device or label does not exist */
-        @Override
-        public ModelReward open() { return opened(() -> Models.reward(path, computed(), place(), quantisation)); }
+        @Override public ModelReward open() { return open(place()); }
 
         /** Shares the policy's base weights, in their number type, if this model is an adapter on the same base. */
         @Override public ModelReward open(Models.Resident policy) {
-            return shares(policy) ? opened(() -> Models.reward(path, policy)) : open();
+            return shares(policy) ? opened(() -> Models.reward(path, policy)) : open(place(policy));
         }
 
-        private DType computed() { return DTypeChoice.type(dtype, path, place()); }
+        private ModelReward open(Device on) {
+            return opened(() -> Models.reward(path, DTypeChoice.type(dtype, path, on), on, quantisation));
+        }
+
+        /** The default is the policy's device, so that the ranks of a host do not all use its first GPU. */
+        private Device place(Models.Resident policy) {
+            Device ofPolicy = policy.model().device();
+            return device.equals("auto") || device.equals("cuda") && !ofPolicy.isCpu() ? ofPolicy : place();
+        }
 
         private boolean shares(Models.Resident policy) {
-            return quantisation == WeightFormat.AUTO && place().equals(policy.model().device())
-                    && (dtype == ComputeDType.AUTO || dtype.on(place()) == policy.model().dtype())
+            return quantisation == WeightFormat.AUTO && place(policy).equals(policy.model().device())
+                    && (dtype == ComputeDType.AUTO || dtype.on(place(policy)) == policy.model().dtype())
                     && policy.carries(path);
         }
 
@@ -392,7 +398,7 @@ public final class ModelReward implements BatchReward, AutoCloseable {
             return !Files.isDirectory(path) || shares(policy)
                     ? 0
                     : ParameterCount.of(HubConfig.read(AdapterFolder.weights(path))).parameters()
-                            * computed().bytes();
+                            * DTypeChoice.type(dtype, path, place(policy)).bytes();
         }
 
         private ModelReward opened(Supplier<RewardModel> weights) {

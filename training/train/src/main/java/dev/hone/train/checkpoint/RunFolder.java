@@ -219,7 +219,8 @@ public record RunFolder(Path root) {
      * Removes incomplete files of killed processes. The caller must hold the folder's lock, because another process
      * could still be writing them.
      */
-    void clearLeftovers(Consumer<String> warnings) {
+    @Internal
+    public void clearLeftovers(Consumer<String> warnings) {
         try {
             for (String name : RunFiles.names(root)) {
                 Path leftover = root.resolve(name);

@@ -14,6 +14,7 @@ import dev.hone.model.adapter.StateSpec;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.backbone.Model;
 import dev.hone.model.backbone.Vision;
+import dev.hone.model.family.Families;
 import dev.hone.model.head.HeadOptions;
 import dev.hone.model.head.Pooling;
 import dev.hone.model.head.RewardModel;
@@ -197,15 +198,15 @@ public record ModelOpening(ModelSettings model, AdapterSettings adapter, long se
                 : frozen(folder, policy.dtype(), policy.device());
     }
 
-    /** Opens a model that scores completions. */
+    /** Opens a model that scores completions. The adapter of a language model continues with a new head. */
     public RewardModel scorer(HeadOptions options, DType dtype, Device device) {
-        former().filter(folder -> !AdapterFolder.scores(folder)).ifPresent(folder -> {
-            throw new ModelException(folder
-                    + " is the adapter of a language model and has no score head: expected a complete"
-                    + " model, or the adapter of a reward model. Merge it first, and give the result as the model: hone merge --model "
-                    + folder + " --out DIR");
-        });
-        return scorer(weights(), former(), options, dtype, device);
+        former().filter(folder -> !AdapterFolder.scores(folder)
+                && Families.encoders().contains(HubConfig.read(weights()).modelType())).ifPresent(folder -> {
+                    throw new ModelException(folder + " is the adapter of an encoder and has no score head: expected a"
+                            + " complete model, or the adapter of a reward model. Merge it with PEFT first, and give"
+                            + " the result as the model");
+                });
+        return scorer(new ScorerLoader(weights(), dtype, device, adapter.codes()), former(), options);
     }
 
     /**
@@ -213,6 +214,15 @@ public record ModelOpening(ModelSettings model, AdapterSettings adapter, long se
      * model, or a new one.
      */
     public RewardModel critic(Path folder, HeadOptions options, DType dtype, Device device) {
+        return critic(folder, options, new ScorerLoader(AdapterFolder.weights(folder), dtype, device, adapter.codes()));
+    }
+
+    /** Opens a critic that shares the frozen base of the policy, so it must be closed first. */
+    public RewardModel critic(Path folder, HeadOptions options, Decoder policy) {
+        return critic(folder, options, new ScorerLoader(weights(), policy));
+    }
+
+    private RewardModel critic(Path folder, HeadOptions options, ScorerLoader loader) {
         Optional<Path> saved = Optional.of(folder).filter(AdapterFolder::isAdapter).filter(AdapterFolder::scores);
         if (saved.isPresent() && !adapter.trainMode().adapts()) {
             throw new ModelException("the critic's initial model " + folder
@@ -220,10 +230,10 @@ public record ModelOpening(ModelSettings model, AdapterSettings adapter, long se
                     + " --model " + folder
                     + " --out DIR");
         }
-        Path weights = AdapterFolder.weights(folder);
+        Path weights = loader.folder();
         requireMeaning(folder, saved.map(each -> AdapterFolder.scoring(each, weights))
                 .orElseGet(() -> HubConfig.read(weights)), options);
-        return scorer(weights, saved, options, dtype, device);
+        return scorer(loader, saved, options);
     }
 
     /** Requires that an existing score head has the number and meaning of scores that the options request. */
@@ -243,12 +253,12 @@ public record ModelOpening(ModelSettings model, AdapterSettings adapter, long se
     }
 
     /** @param saved the adapter to continue from; it keeps its pooling unless the options set another */
-    private RewardModel scorer(Path weights, Optional<Path> saved, HeadOptions options, DType dtype, Device device) {
+    private RewardModel scorer(ScorerLoader loader, Optional<Path> saved, HeadOptions options) {
+        Path weights = loader.folder();
         Optional<HubConfig> former = saved.map(folder -> AdapterFolder.scoring(folder, weights));
         Optional<Pooling> pooling = options.pooling().or(() -> former.flatMap(ScoreConfig::pooling));
         HeadOptions head = new HeadOptions(options.labels(), pooling, options.padToken(), options.meaning(),
                 options.seed(), options.roleEmbeddings() || former.filter(ScoreConfig::roleEmbeddings).isPresent());
-        ScorerLoader loader = new ScorerLoader(weights, dtype, device, adapter.codes());
         return withAdapter(trainable(() -> loader.start(head, former.filter(ScoreConfig::scores))), weights, saved,
                 spec -> spec);
     }
@@ -260,13 +270,19 @@ public record ModelOpening(ModelSettings model, AdapterSettings adapter, long se
             open.add(base);
             unfrozen().keySet().forEach(part -> base.backbone().vision().include(base, part, true));
             if (adapter.trainMode().adapts()) {
-                saved.ifPresentOrElse(folder -> Adapter.load(base, folder).nameBase(weights), () -> Adapter.fresh(base,
+                saved.ifPresentOrElse(folder -> continued(base, folder).nameBase(weights), () -> Adapter.fresh(base,
                         fitted.apply(adapter.spec(base, model.text().toAbsolutePath().normalize())),
                         weights.toAbsolutePath().normalize().toString(), seed));
                 unfrozen().forEach((part, key) -> requireAdapted(base, part, key));
             }
             return base;
         });
+    }
+
+    private static Adapter continued(Model base, Path folder) {
+        return base instanceof RewardModel scorer && !AdapterFolder.scores(folder)
+                ? Adapter.loadWithNewHead(scorer, folder)
+                : Adapter.load(base, folder);
     }
 
     /** The parts of a model that sees which train, each with its setting. */

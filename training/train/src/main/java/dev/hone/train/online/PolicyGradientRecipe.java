@@ -94,9 +94,11 @@ public final class PolicyGradientRecipe extends OnlineRecipe<ActorCritic> {
         ScoreMeaning meaning = gradient.bins().areOn()
                 ? ScoreMeaning.bins(gradient.bins().lowest(), gradient.bins().width())
                 : ScoreMeaning.LABELS;
-        RewardModel model = opening.critic(folder, new HeadOptions(gradient.bins().outputs(), Optional.empty(),
-                OptionalInt.empty(), Optional.of(meaning), settings.training().seed()), policy.dtype(),
-                policy.device());
+        HeadOptions head = new HeadOptions(gradient.bins().outputs(), Optional.empty(), OptionalInt.empty(),
+                Optional.of(meaning), settings.training().seed());
+        RewardModel model = planned.weights() == Weights.TRAINED
+                ? opening.critic(folder, head, policy)
+                : opening.critic(folder, head, policy.dtype(), policy.device());
         int known = model.backbone().vocabulary();
         if (known < policy.vocabulary()) {
             model.close();
@@ -168,7 +170,7 @@ public final class PolicyGradientRecipe extends OnlineRecipe<ActorCritic> {
 
     private void reportCritics(Run run) {
         for (Use use : List.of(Use.CRITIC, Use.COST_CRITIC)) {
-            plan.model(use).filter(model -> model.weights() == Weights.ALL).flatMap(PlannedModel::named)
+            plan.model(use).filter(model -> model.weights() != Weights.NONE).flatMap(PlannedModel::named)
                     .ifPresent(folder -> run.listener().message("the " + use.label() + " starts from " + folder));
         }
     }

@@ -65,14 +65,22 @@ final class ModelPlanner {
     }
 
     private void addCritics(CriticSettings critic, OnlinePlan online) {
-        Weights weights = critic.critic() == CriticSettings.Kind.SEPARATE ? Weights.ALL : Weights.NONE;
-        boolean automatic = weights == Weights.ALL && critic.criticInit() == CriticSettings.Start.AUTO
+        boolean separate = critic.critic() == CriticSettings.Kind.SEPARATE;
+        boolean automatic = separate && critic.criticInit() == CriticSettings.Start.AUTO
                 && !online.gradient().orElseThrow().bins().areOn();
         Predicate<Path> fits = folder -> automatic && canStartCritic(folder);
-        add(Use.CRITIC, critic.valueModel().or(() -> online.rewards().settings().rewardModel().filter(fits)), weights,
-                Updates.OPTIMIZER);
-        online.rewards().costSettings().filter(CostSettings::bounded).ifPresent(costs -> add(Use.COST_CRITIC,
-                costs.costValueModel().or(() -> costs.costModel().filter(fits)), weights, Updates.OPTIMIZER));
+        BiConsumer<Use, Optional<Path>> add = (use, named) -> add(use, named,
+                separate ? ofCritic(named) : Weights.NONE, Updates.OPTIMIZER);
+        add.accept(Use.CRITIC, critic.valueModel().or(() -> online.rewards().settings().rewardModel().filter(fits)));
+        online.rewards().costSettings().filter(CostSettings::bounded).ifPresent(costs -> add.accept(Use.COST_CRITIC,
+                costs.costValueModel().or(() -> costs.costModel().filter(fits))));
+    }
+
+    /** With {@code zero3}, the passes of two trained models would gather and free the same matrices. */
+    private Weights ofCritic(Optional<Path> named) {
+        boolean shares = adapts && settings.training().sharding() != ForecastSettings.Sharding.ZERO3
+                && named.map(this::hasSameBase).orElse(true);
+        return shares ? Weights.TRAINED : Weights.ALL;
     }
 
     /** Whether a reward model can replace a copy of the policy: it reads the same tokens, and needs no more memory. */

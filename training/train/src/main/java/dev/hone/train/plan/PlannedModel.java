@@ -41,7 +41,7 @@ public record PlannedModel(Use use, Optional<Path> named, Weights weights, Updat
     /** The weights that a model adds to those of the policy. */
     public enum Weights {
         ALL,
-        /** Copies of the weights that the policy trains. The frozen ones are shared. */
+        /** Its own adapter, or copies of the weights that the policy trains. The frozen ones are shared. */
         TRAINED,
         /** It computes with the policy's weights, and with another adapter or head. */
         NONE

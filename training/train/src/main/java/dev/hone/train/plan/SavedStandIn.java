@@ -2,9 +2,11 @@ package dev.hone.train.plan;
 
 import module java.base;
 import dev.hone.model.AdapterFolder;
+import dev.hone.model.HubConfig;
 import dev.hone.model.HubFolder;
 import dev.hone.model.TrainingRecord;
 import dev.hone.model.adapter.AdapterConfig;
+import dev.hone.model.head.ScoreConfig;
 import dev.hone.train.settings.AdapterSettings;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.ScoreSettings;
@@ -30,6 +32,7 @@ public final class SavedStandIn {
         HubFolder.write(scratch.resolve(AdapterFolder.CONFIG), config.put("task_type", scores ? "SEQ_CLS" : "CAUSAL_LM")
                 .put("base_model_name_or_path", base.toAbsolutePath().normalize().toString()));
         if (!job.text().equals(AdapterFolder.text(base))) { HubFolder.copyCompanions(job.text(), scratch); }
+        if (scores) { HubFolder.write(scratch.resolve("config.json"), ScoreConfig.withOneScore(HubConfig.read(base))); }
         TrainingRecord.of(job.adapterRecord(), Optional.empty()).write(scratch);
         return scratch;
     }

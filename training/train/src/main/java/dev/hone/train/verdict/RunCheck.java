@@ -53,6 +53,7 @@ public final class RunCheck {
     public static final double KNOWING_PARAMETERS = 5e6;
     /** The share of the free memory that a second model may take. */
     private static final double MEMORY_SHARE = 0.6;
+    private static final String WITHOUT_ROUNDING = "; the figures leave out the loss from quantising";
 
     private final JobSettings settings;
     private final Model policy;
@@ -392,30 +393,40 @@ public final class RunCheck {
                         .toArray());
     }
 
+    /** Whether another model fits into the free memory as it was trained. */
     static boolean fitsMemory(Path model, JobSettings settings, Device device) {
-        return (double) GpuWeights.count(model).parameters() * settings.model().computed().bytes() <= MEMORY_SHARE
-                * Machine.memoryAvailable(device);
+        return GpuWeights.bytes(GpuWeights.count(model), settings.model().computed(),
+                WeightFormat.trained(model)) <= room(device);
     }
+
+    private static double room(Device device) { return MEMORY_SHARE * Machine.memoryAvailable(device); }
 
     /** Opens another language model, and measures it on the rows of the check. Empty, with a remark, if it cannot be. */
     private Optional<Evidence> against(Path folder, String reference, Start begin, Measurement after) {
-        Device device = policy.backbone().device();
-        String cause = "it does not fit into the free memory";
-        if (begin.writer().isEmpty()) {
-            cause = "only language models can be compared";
-        } else if (fitsMemory(folder, settings, device)) {
-            try (Decoder other = Models.decoder(folder, settings.model().computed(), device)) {
-                if (other.vocabulary() == policy.backbone().vocabulary()) {
-                    Measurement before = measure(begin.probe(), begin.general(), other);
-                    return Optional
-                            .of(evidence(begin, before, after, alternatives(begin.probe(), other, before), reference));
+        if (begin.writer().isEmpty()) { return notCompared(folder, "only language models can be compared"); }
+        Decoder trained = begin.writer().get().policy();
+        Optional<EarlierModel> opened = EarlierModel.open(folder,
+                new Models.Resident(trained, ModelOpening.of(settings).weights(), settings.adapter().codes()),
+                room(trained.device()));
+        if (opened.isEmpty()) { return notCompared(folder, "it does not fit into the free memory"); }
+        try (EarlierModel earlier = opened.get()) {
+            Decoder other = earlier.decoder();
+            if (other.vocabulary() != trained.vocabulary()) { return notCompared(folder, "it has another vocabulary"); }
+            if (earlier.rounded()) {
+                known.add(CheckResult.doubtful(CheckName.TASK, "the weights in " + Hub.withNames(folder.toString())
+                        + " fit into the free memory only when quantised" + WITHOUT_ROUNDING));
+                if (folder.equals(initial())) { // the check has begun with these weights
+                    return Optional.of(evidence(begin, begin.measured(), after, begin.alternatives(), reference));
                 }
-                cause = "it has another vocabulary";
             }
+            Measurement before = measure(begin.probe(), begin.general(), other);
+            return Optional.of(evidence(begin, before, after, alternatives(begin.probe(), other, before), reference));
         }
+    }
+
+    private Optional<Evidence> notCompared(Path folder, String cause) {
         known.add(CheckResult.doubtful(CheckName.TASK, "the model was not compared with the weights in "
-                + Hub.withNames(folder.toString()) + ", because " + cause
-                + (isRounded() ? "; the figures leave out what quantising has cost" : "")));
+                + Hub.withNames(folder.toString()) + ", because " + cause + (isRounded() ? WITHOUT_ROUNDING : "")));
         return Optional.empty();
     }
 
