@@ -2,8 +2,9 @@
 
 usage: classifiers.py HONE DATA OUT ROW...
 
-DATA has the folders banking77, nlupp-banking, clinc, feedbackqa and brighter-zh. ROW is a key of ROWS. The script
-needs scikit-learn, and prints one line of JSON for each row. A model that OUT already has is not trained again.
+DATA has the folders banking77, nlupp-banking, clinc, feedbackqa and brighter-zh of prepare.py. ROW is a key of ROWS.
+The script needs scikit-learn, and prints one line of JSON for each row.
+A model that OUT already has is not trained again.
 """
 
 import csv

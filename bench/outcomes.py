@@ -2,7 +2,7 @@
 """Measures the models that `hone train` produces without tuned settings. docs/results.md has the results.
 
     bench/outcomes.py facts --out runs/outcomes
-    bench/outcomes.py calls --out runs/outcomes --data ../shared/data
+    bench/outcomes.py calls --out runs/outcomes --data DATA
 
 `hone generate` answers with the saved model, and this script grades the answers. Only pairs need transformers, for
 an independent judge.
@@ -219,7 +219,7 @@ def main() -> None:
     )
     parser.add_argument("task", choices=["facts", "faq", "calls", "queries", "long", "pairs", "arithmetic", "large"])
     parser.add_argument("--out", type=Path, required=True)
-    parser.add_argument("--data", type=Path, default=Path("../shared/data"), help="folder with the public data sets")
+    parser.add_argument("--data", type=Path, default=Path("data"), help="the folder that prepare.py has written")
     parser.add_argument("--hone", default="./hone")
     parser.add_argument("--model")
     args, flags = parser.parse_known_args()
