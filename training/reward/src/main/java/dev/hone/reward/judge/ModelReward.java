@@ -311,7 +311,7 @@ public final class ModelReward implements BatchReward, AutoCloseable {
             int microbatchTokens,
             @Setting(value = "auto", doc = "Compute dtype; auto = the fastest one for the device.")
             ComputeDType dtype,
-            @Setting(value = "auto", doc = "Device: auto, cpu, cuda or cuda:N.")
+            @Setting(value = "auto", doc = "Device: auto (in a training, the policy's), cpu, cuda or cuda:N.")
             String device,
             @Setting(value = "auto", doc = "Format of the layers' weights; int8 needs less memory, and changes the scores slightly.")
             WeightFormat quantisation,

@@ -39,6 +39,8 @@ final class PairRules {
     private static void cheaperSteps(SettingRules run) {
         run.chosen.put(ROWS_PER_PROMPT, 4);
         int layers = run.model.layers();
+        // Published recipes train all layers of a large model, and a GPU has the time.
+        if (run.model.gpus() > 0 && run.model.parameters() >= LearningRate.LARGE_PARAMETERS) { return; }
         if (run.mode().matches("q?lora") && !run.model.adapted() && !run.gives("lora_target_modules")
                 && layers >= LEAST_LAYERS) {
             run.chosen.put(TRAINED_LAYERS, IntStream.range(2 * layers / 3, layers).boxed().toList());

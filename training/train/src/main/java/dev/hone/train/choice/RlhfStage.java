@@ -50,8 +50,6 @@ public sealed interface RlhfStage {
         switch (this) {
             case Sft(int rows) -> {
                 values.put("task_kind", "examples");
-                boolean lora = String.valueOf(given.get(SettingRules.MODE)).matches("q?lora");
-                if (lora) { values.put(SettingRules.MERGE, true); }
                 // The last stage learns from the variety of its samples, which more epochs reduce.
                 int epochs = Math.clamp(Math.round(Sft.SEEN_ROWS / rows), 1, Integer.MAX_VALUE);
                 if (epochs <= 2 && !sized) { values.put(SettingRules.EPOCHS, epochs); }

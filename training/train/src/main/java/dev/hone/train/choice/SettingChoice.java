@@ -9,18 +9,19 @@ import dev.hone.model.AdapterFolder;
 import dev.hone.model.HubConfig;
 import dev.hone.model.ModelException;
 import dev.hone.model.ModelSpec;
+import dev.hone.model.TrainingRecord;
 import dev.hone.model.family.Families;
 import dev.hone.model.head.SentenceModules;
 import dev.hone.model.hub.GpuWeights;
+import dev.hone.model.hub.Models;
 import dev.hone.model.hub.ParameterCount;
+import dev.hone.model.hub.WeightFormat;
 import dev.hone.model.hub.WeightScale;
 import dev.hone.model.layer.Quantisation;
 import dev.hone.objective.registry.Objectives;
 import dev.hone.objective.registry.Supervision;
 import dev.hone.rollout.ModelText;
 import dev.hone.runtime.classify.TextClassifier;
-import dev.hone.tensor.Device;
-import dev.hone.tensor.Machine;
 import dev.hone.text.DataException;
 import dev.hone.text.data.RowCache;
 import dev.hone.train.checkpoint.EarlierRun;
@@ -73,7 +74,15 @@ public final class SettingChoice {
 
     TrainingChoice ofStage(RlhfStage role) {
         stage = Optional.of(role);
+        if (continuesQlora()) { presets.put(SettingRules.MODE, "qlora"); }
         return with(role.settings(config.given(), hardware.onHost()), role.supervision());
+    }
+
+    /** A stage that continues a QLoRA adapter keeps its quantised base, unless the user has chosen another form. */
+    private boolean continuesQlora() {
+        return !config.given().containsKey(SettingRules.MODE) && config.get(AdapterSettings.class)
+                .former(config.get(ModelSettings.class)).map(TrainingRecord::read).filter(TrainingRecord::isQlora)
+                .isPresent();
     }
 
     /** Chooses for demonstrations that a program will request by chat. They need a chat template. */
@@ -181,22 +190,19 @@ public final class SettingChoice {
 
     /** Bytes of the teacher and of the reward models, which stay on each device with the policy. */
     private double otherModels() {
-        double each = hardware.computed().bytes();
         double teacher = config.find(TeacherSettings.class).filter(given -> given.teacherTopK() == 0)
-                .flatMap(given -> given.teacherModel()
-                        .map(folder -> otherModel(folder, given.codes().equals(Quantisation.NONE) ? each : 1)))
-                .orElse(0.0);
+                .flatMap(given -> given.teacherModel().map(folder -> otherModel(folder, given.codes()))).orElse(0.0);
         return teacher + config.find(RewardSettings.class).stream()
                 .flatMap(rewards -> RewardPlan.models(rewards.chosen()).stream())
-                .mapToDouble(folder -> otherModel(folder, each)).sum();
+                .mapToDouble(folder -> otherModel(folder, WeightFormat.trained(folder))).sum();
     }
 
-    /** A model on the policy's own weights takes no memory. The run reports a missing one. */
-    private double otherModel(Path folder, double each) {
-        Path weights = AdapterFolder.weights(folder);
-        boolean shared = weights.equals(AdapterFolder.weights(config.get(ModelSettings.class).model()))
-                && AdapterFolder.isAdapter(folder);
-        return shared || !GpuWeights.isWhole(weights) ? 0 : weightBytes(GpuWeights.count(folder), each);
+    /** An adapter on the policy's dense base takes no memory. The run reports a missing model. */
+    private double otherModel(Path folder, Quantisation codes) {
+        Path base = AdapterFolder.weights(config.get(ModelSettings.class).model());
+        return Models.sharesBase(folder, base, Quantisation.NONE) || !GpuWeights.isWhole(AdapterFolder.weights(folder))
+                ? 0
+                : GpuWeights.bytes(GpuWeights.count(folder), hardware.computed(), codes);
     }
 
     /**
@@ -206,17 +212,18 @@ public final class SettingChoice {
     static ModelProfile profile(ModelSettings model, AdapterSettings adapter, Hardware hardware, double others,
             Map<String, Object> given) {
         ParameterCount count = GpuWeights.count(model.model());
-        double frozen = weightBytes(count, hardware.computed().bytes());
-        double merging = mergingBytes(count) + (hardware.onHost() ? frozen : 0);
+        double frozen = GpuWeights.bytes(count, hardware.computed(), Quantisation.NONE);
+        double resident = hardware.onHost() ? GpuWeights.bytes(count, hardware.computed(), adapter.codes()) : 0;
+        double merging = mergingBytes(count) + resident;
         return new ModelProfile(count.parameters(), count.load().hidden(), stacks(model.model()), frozen,
                 hardware.memory() - others, hardware.onHost() ? 0 : hardware.devices(), hardware.devices(),
                 adapter.former(model).isPresent(),
-                merging <= MERGE_SHARE * Machine.memory(Device.CPU), count.load().layers(),
+                merging <= MERGE_SHARE * hardware.mainMemory(), count.load().layers(),
                 TextClassifier.classes(model.model()),
                 given.containsKey(SettingRules.RATE) ? OptionalDouble.empty() : WeightScale.of(model.model()));
     }
 
-    /** Merging holds the tables and the codes of a quantised base, and up to three copies of the tensor that it writes. */
+    /** Merging holds the tables and the codes of a quantised folder, and up to three copies of the tensor that it writes. */
     static double mergingBytes(ParameterCount count) {
         long largest = count.matrices().stream().reduce(Math.max(count.tables(), count.head()), Math::max);
         return (count.parameters() - count.projected() + 3.0 * largest) * Float.BYTES
@@ -229,9 +236,5 @@ public final class SettingChoice {
         return Families.of(config).spec().apply(config).architecture() instanceof ModelSpec.Architecture.EncoderDecoder
                 ? Stacks.ENCODER_DECODER
                 : Stacks.DECODER;
-    }
-
-    private static double weightBytes(ParameterCount count, double each) {
-        return (count.parameters() - count.projected()) * each + count.projected() * count.frozenBytes(each);
     }
 }

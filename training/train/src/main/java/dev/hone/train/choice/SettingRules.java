@@ -3,13 +3,12 @@ package dev.hone.train.choice;
 import module java.base;
 import dev.hone.config.io.Notice;
 import dev.hone.objective.registry.Objectives;
-import dev.hone.objective.registry.Supervision;
 import dev.hone.train.task.Task;
 import dev.hone.train.verdict.RunCheck;
 
 /**
- * Chooses the settings that the user has left open. This class has the rules for all data: the trained weights, the
- * held-out rows and the schedule. Each kind of data has a class with its own rules.
+ * Chooses the settings that the user has left open. This class has the rules for all data: the held-out rows and the
+ * schedule. {@link WeightRules} and one class for each kind of data have the others.
  *
  * <p>In this package, "measured" refers to the runs of SmolLM2-135M in docs/results.md. A number without a source rests
  * on judgement.
@@ -40,17 +39,10 @@ final class SettingRules {
             "eval_steps", List.of("eval_strategy"), TeacherRules.HYBRID, List.of("xtoken_loss_type"),
             BEST, List.of("metric_for_best_model", "early_stopping_patience"),
             SHARDING, List.of("gradient_checkpointing", "update_share"));
-    /** Settings that a user means for all weights, unless another setting names an adapter. */
-    private static final List<String> OF_FULL_TRAINING = List.of(RATE, "optim", "optim_offload", "optim_fused_backward",
-            SHARDING, "num_layers_unfrozen", "lisa_activated_layers", "layerwise_lr_decay", "freeze_vision_tower",
-            "freeze_multi_modal_projector");
     /** Measured. */
     static final int LORA_RANK = 32;
-    /** An adapter has too little capacity for a smaller model, or for more demonstrations. */
+    /** An adapter has too little capacity for a smaller model. */
     static final double TINY_PARAMETERS = 5e7;
-    private static final int FULL_TRAINING_ROWS = 50_000;
-    /** Bytes of a weight with its gradient, Adam's moments and a reference model, in float32. */
-    private static final double FULL_BYTES = 20;
 
     /**
      * The model and its devices.
@@ -116,7 +108,7 @@ final class SettingRules {
     static Chosen choose(Objectives.Entry method, Task task, ModelProfile model, Map<String, Object> given,
             boolean checked, Optional<RlhfStage> stage) {
         SettingRules run = new SettingRules(method, task, model, given, checked, stage);
-        run.weights();
+        WeightRules.choose(run);
         if (run.chosenSplit() > 0) { run.chosen.put(SPLIT, run.chosenSplit()); }
         switch (task.supervision()) {
             case DEMONSTRATIONS -> DemonstrationRules.choose(run);
@@ -137,40 +129,9 @@ final class SettingRules {
         return open;
     }
 
-    private static boolean isOpen(String key, Set<String> given) {
+    static boolean isOpen(String key, Set<String> given) {
         return !given.contains(key) && Collections.disjoint(given, DECIDED_BY.getOrDefault(key, List.of()));
     }
-
-    private void weights() {
-        if (given.containsKey(MODE) || ClassRules.fitsOnlyHead(this)) { return; }
-        double room = 0.7 * model.memory(); // the rest is for activations
-        boolean quantises = gives("quantisation|double_quant|quant_block_size");
-        boolean adapts = model.adapted() || quantises || gives(".*lora.*|use_dora");
-        boolean prefersFull = model.encoder() || model.parameters() < TINY_PARAMETERS
-                || (task.supervision() == Supervision.DEMONSTRATIONS && task.rows() >= FULL_TRAINING_ROWS);
-        if (!adapts && (OF_FULL_TRAINING.stream().anyMatch(given::containsKey)
-                || (prefersFull && FULL_BYTES * model.parameters() <= room))) {
-            return;
-        }
-        boolean fits = model.frozenBytes() <= room || "zero3".equals(given.get(SHARDING)) && fitsSharded(room);
-        if (!quantises && !fits && isOpen(SHARDING, given.keySet()) && fitsSharded(room)) {
-            chosen.put(SHARDING, "zero3");
-            fits = true;
-        }
-        chosen.put(MODE, quantises || !fits ? "qlora" : "lora");
-        if (model.mergeable() || mode().equals("qlora")) {
-            chosen.put(MERGE, true);
-        } else if (!given.containsKey(MERGE)) {
-            notices.add(Notice.info("the result is an adapter, because this machine has too little memory to merge it;"
-                    + " hone merge does that on a larger one"));
-        }
-        if (!model.adapted()) {
-            chosen.put("lora_r", LORA_RANK);
-            chosen.put("lora_dropout", 0.0);
-        }
-    }
-
-    private boolean fitsSharded(double room) { return model.gpus() > 1 && model.frozenBytes() / model.gpus() <= room; }
 
     /** After {@link #schedule}: one answer is rehearsed for every four rows of a step. */
     void rehearse() { rehearse((int) Math.ceil(rowsPerStep() / 4)); }
