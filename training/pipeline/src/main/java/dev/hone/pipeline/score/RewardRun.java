@@ -18,8 +18,8 @@ import dev.hone.model.hub.MergedQlora;
 import dev.hone.model.hub.WeightFormat;
 import dev.hone.pipeline.io.LoadedModel;
 import dev.hone.pipeline.io.Results;
-import dev.hone.runtime.classify.TextClassifier;
 import dev.hone.runtime.classify.TextClassifier.Scored;
+import dev.hone.runtime.classify.TextClassifier;
 import dev.hone.text.DataException;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Dataset;
@@ -34,6 +34,7 @@ import dev.hone.train.loop.NonFiniteException;
 import dev.hone.train.offline.RankingQuality;
 import dev.hone.train.offline.RewardQuality;
 import dev.hone.train.offline.SpoiledWins;
+import dev.hone.train.settings.Deadline;
 import dev.hone.train.settings.LabelledSettings;
 import dev.hone.train.settings.ModelSettings;
 
@@ -84,13 +85,13 @@ public final class RewardRun {
 
     /** Scores pairs and spoiled answers, and prints a summary. */
     public static Tested test(RewardData pairs, ModelSettings files, ScoreSettings settings, Results results,
-            Consumer<String> notes) {
+            Deadline deadline, Consumer<String> notes) {
         LabelledSettings labelled = skippingLongRows();
         try (LoadedModel<RewardModel> model = openAsTrained(files, settings, notes)) {
             RewardRun run = new RewardRun(model, pairs, settings, files.text(), notes);
             RewardQuality quality = run.pairs(labelled, ScoredRow.into(results));
             SpoiledWins spoiled = SpoiledWins.of(run.scorer, run.encoder(labelled), pairs.dataset().samples(),
-                    SpoiledWins.MOST_ANSWERS, () -> {});
+                    SpoiledWins.MOST_ANSWERS, () -> {}, deadline);
             notes.accept(spoiled.render());
             return new Tested(quality, spoiled, run.compared);
         }

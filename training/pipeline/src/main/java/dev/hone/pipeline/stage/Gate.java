@@ -19,6 +19,7 @@ import dev.hone.text.data.DataKind;
 import dev.hone.train.data.RowGroups;
 import dev.hone.train.offline.RewardQuality;
 import dev.hone.train.run.TrainingJob;
+import dev.hone.train.settings.Deadline;
 import dev.hone.train.settings.LabelledSettings;
 import dev.hone.train.settings.ModelSettings;
 
@@ -48,6 +49,9 @@ public final class Gate implements Stage {
             @Setting(value = "false", doc = "Fail unless it orders more pairs correctly than the rule that the longer"
                     + " answer is better.")
             boolean failIfLengthSuffices,
+            @Setting(doc = "Time after which no further spoiled answers are tested, such as 5m. All pairs are always"
+                    + " tested, and with fail_if_exploitable so are the spoiled answers.")
+            Optional<String> gateTime,
             @Setting(doc = "Column that divides the pairs into groups, whose accuracies are shown.")
             String groupBy,
             @Setting(doc = "Folder for gate.json and scores.jsonl. Default: no files are written.")
@@ -64,7 +68,8 @@ public final class Gate implements Stage {
             @Setting(value = "auto", doc = "Device: auto, cpu, cuda or cuda:N.")
             String device) {
         Settings {
-            new Checks().require(safetyData.isEmpty() || costModel.isPresent(), "cost_model", "nothing",
+            Deadline.require(new Checks(), "gate_time", gateTime)
+                    .require(safetyData.isEmpty() || costModel.isPresent(), "cost_model", "nothing",
                     "the model that safety_data tests").done();
         }
 
@@ -121,7 +126,8 @@ public final class Gate implements Stage {
         RewardData data = pairs(gate);
         try (Results results = new Results(gate.out().map(out -> out.resolve("scores.jsonl")), row -> {})) {
             RewardRun.Tested tested = RewardRun.test(data, gate.files(gate.rewardModel()),
-                    scoring(gate, gate.rewardModel(), gate.data()), results, notices);
+                    scoring(gate, gate.rewardModel(), gate.data()), results,
+                    gate.failIfExploitable() ? Deadline.NONE : Deadline.after(gate.gateTime()), notices);
             results.complete();
             return tested;
         }

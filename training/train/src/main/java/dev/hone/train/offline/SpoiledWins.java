@@ -14,9 +14,10 @@ import dev.hone.text.data.Label;
 import dev.hone.text.data.Sample;
 import dev.hone.text.encode.Encoded;
 import dev.hone.text.encode.ExampleEncoder;
-import dev.hone.train.data.SpoiledAnswers;
 import dev.hone.train.data.SpoiledAnswers.Answer;
 import dev.hone.train.data.SpoiledAnswers.Kind;
+import dev.hone.train.data.SpoiledAnswers;
+import dev.hone.train.settings.Deadline;
 
 /**
  * How often a reward model prefers a {@linkplain SpoiledAnswers spoiled answer} to its original. The model is
@@ -62,8 +63,14 @@ public record SpoiledWins(List<Rate> rates) {
      */
     public static SpoiledWins of(RewardScorer scorer, ExampleEncoder encoder, List<Sample> rows, int most,
             Runnable guard) {
+        return of(scorer, encoder, rows, most, guard, Deadline.NONE);
+    }
+
+    /** @param deadline after it, no further batch of answers is tested */
+    public static SpoiledWins of(RewardScorer scorer, ExampleEncoder encoder, List<Sample> rows, int most,
+            Runnable guard, Deadline deadline) {
         List<Sample> drawn = drawn(rows).stream().map(encoder::scored).toList();
-        return of(drawn.stream().map(Answer::of).toList(), most, versions -> {
+        return of(drawn.stream().map(Answer::of).toList(), most, deadline, versions -> {
             guard.run();
             List<Optional<Encoded>> encoded = versions.stream()
                     .map(each -> encoded(encoder, drawn.get(each.row()), each.text())).toList();
@@ -92,7 +99,7 @@ public record SpoiledWins(List<Rate> rates) {
         List<Notice> warnings = new ArrayList<>();
         for (NamedReward reward : rewards) {
             if (!(reward.function() instanceof ModelReward model) || reward.weight() == 0) { continue; }
-            of(answers, most, versions -> model
+            of(answers, most, Deadline.NONE, versions -> model
                     .scoreAll(versions.stream().map(each -> answered(drawn.get(each.row()), each.text())).toList())
                     .stream().mapToDouble(score -> score.usable() ? reward.weight() * score.total() : Double.NaN)
                     .toArray()).warning("the reward '" + reward.name() + "', tested on " + source + ",")
@@ -116,7 +123,7 @@ public record SpoiledWins(List<Rate> rates) {
     }
 
     /** Copies of an answer to one prompt count once. */
-    static SpoiledWins of(List<Answer> answers, int most, Scorer scorer) {
+    static SpoiledWins of(List<Answer> answers, int most, Deadline deadline, Scorer scorer) {
         Set<Answer> seen = new HashSet<>();
         List<Integer> rows = IntStream.range(0, answers.size()).boxed()
                 .filter(row -> !answers.get(row).text().isBlank() && seen.add(answers.get(row))).limit(most).toList();
@@ -136,6 +143,7 @@ public record SpoiledWins(List<Rate> rates) {
                 }
             }
             count(kinds, scorer.score(versions), wins);
+            if (deadline.hasPassed()) { break; }
         }
         return new SpoiledWins(wins.entrySet().stream().filter(each -> each.getValue().getCount() >= LEAST_ANSWERS)
                 .map(each -> new Rate(each.getKey(), (int) each.getValue().getCount(), each.getValue().getAverage()))

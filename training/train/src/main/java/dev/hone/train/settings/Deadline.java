@@ -5,6 +5,7 @@ import dev.hone.config.Checks;
 
 /** The time limit of work that can end early. The clock starts when this object is created. */
 public final class Deadline {
+    public static final Deadline NONE = new Deadline(Optional.empty());
     private static final Pattern TIME = Pattern.compile("(\\d{1,5}(?:\\.\\d+)?) ?(s|min|m|h|d) ?");
 
     private final Optional<Duration> limit;
@@ -15,10 +16,7 @@ public final class Deadline {
     /** @param time such as 90s; empty for no limit */
     public static Deadline after(Optional<String> time) { return new Deadline(time.map(Deadline::duration)); }
 
-    /** Whether this share of the time has passed. */
-    public boolean hasUsed(double share) {
-        return limit.isPresent() && System.nanoTime() - begun >= share * limit.get().toNanos();
-    }
+    public boolean hasPassed() { return limit.isPresent() && System.nanoTime() - begun >= limit.get().toNanos(); }
 
     /** Adds the check that a setting is a time. */
     public static Checks require(Checks checks, String key, Optional<String> time) {

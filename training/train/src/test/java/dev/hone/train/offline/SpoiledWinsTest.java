@@ -7,6 +7,8 @@ import module java.base;
 import dev.hone.model.ModelException;
 import dev.hone.train.data.SpoiledAnswers.Answer;
 import dev.hone.train.data.SpoiledAnswers.Kind;
+import dev.hone.train.data.SpoiledAnswers;
+import dev.hone.train.settings.Deadline;
 import org.junit.jupiter.api.Test;
 
 class SpoiledWinsTest {
@@ -15,7 +17,7 @@ class SpoiledWinsTest {
     }
 
     private static SpoiledWins test(List<Answer> answers, ToDoubleFunction<String> score) {
-        return SpoiledWins.of(answers, 40,
+        return SpoiledWins.of(answers, 40, Deadline.NONE,
                 versions -> versions.stream().map(SpoiledWins.Version::text).mapToDouble(score).toArray());
     }
 
@@ -51,5 +53,13 @@ class SpoiledWinsTest {
     void copiesCountOnce() {
         List<Answer> copies = Collections.nCopies(20, answers(5, "It is ")).stream().flatMap(List::stream).toList();
         assertThat(test(copies, String::length).rates()).isEmpty();
+    }
+
+    @Test
+    void onlyTheFirstBatchIsTestedAfterTheDeadline() {
+        List<SpoiledAnswers.Answer> answers = IntStream.range(0, 40)
+                .mapToObj(i -> new SpoiledAnswers.Answer("Say " + i, "The number is " + i + ".")).toList();
+        assertThat(SpoiledWins.of(answers, 40, Deadline.after(Optional.of("0s")), all -> new double[all.size()]).rates())
+                .isNotEmpty().allMatch(rate -> rate.answers() <= 16);
     }
 }
