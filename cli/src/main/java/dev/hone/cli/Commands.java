@@ -3,6 +3,7 @@ package dev.hone.cli;
 import module java.base;
 import dev.hone.config.Descriptions;
 import dev.hone.config.Nearest;
+import dev.hone.pipeline.compare.CompareStage;
 import dev.hone.pipeline.io.Results;
 import dev.hone.pipeline.stage.Stage;
 
@@ -36,7 +37,10 @@ public record Commands(List<Command> all) {
         });
     }
 
-    public List<Stage> stages() { return all.stream().flatMap(command -> command.stage().stream()).toList(); }
+    public List<Stage> stages() {
+        return Stream.concat(all.stream().flatMap(command -> command.stage().stream()), Stream.of(new CompareStage()))
+                .toList();
+    }
 
     /** A command line, quoted for a shell. */
     public static String typed(List<String> words) { return Results.commandLine(words); }

@@ -68,7 +68,8 @@ public record PipelineOutput(Terminal terminal) implements Pipeline.Listener {
             run.timeLine().ifPresent(terminal::result);
             terminal.result("all metrics: " + run.out().resolve(PipelineState.FILE));
             if (run.stopped().isPresent()) {
-                terminal.note("stopped in the stage " + run.stopped().get().name()
+                terminal.note(run.waiting().map(reason -> reason + "\nnot finished")
+                        .orElse("stopped in the stage " + run.stopped().get().name())
                         + "; run the same command with --resume to continue");
                 return interrupts.exitCode().orElse(1);
             }

@@ -304,7 +304,7 @@ class PipelineCommandTest {
         Path weights = folder.resolve("out/dpo/model/model.safetensors");
         byte[] trained = Files.readAllBytes(weights);
         Files.setLastModifiedTime(large, FileTime.fromMillis(0));
-        assertThat(run(file, "--resume").refusal()).contains("sft (an input changed)");
+        assertThat(run(file, "--resume").refusal()).contains("sft (an input changed)", "--resume_anyway");
         Cli continued = run(file, "--resume", "--resume_anyway", "true");
         ended(continued);
         assertThat(continued.err()).contains("resuming after step 1").doesNotContain("runs again");

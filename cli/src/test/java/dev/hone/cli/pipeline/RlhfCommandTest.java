@@ -6,10 +6,8 @@ import module java.base;
 import dev.hone.cli.main.Cli;
 import dev.hone.pipeline.io.Results;
 import dev.hone.text.data.RowImages;
-import dev.hone.train.report.Advice;
 import dev.hone.train.report.RunVerdict.Outcome;
 import dev.hone.train.report.RunVerdict;
-import dev.hone.train.report.Verdict;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -129,33 +127,6 @@ class RlhfCommandTest {
             assertThat(weights("idle")).hasSameBinaryContentAs(weights("idle/sft"));
             assertThat(verdict("idle").headline()).contains("in sft", "(first model)");
         }
-    }
-
-    @Test
-    void aMixedStageIsTheResultOnlyIfItsFindingsAreInherited() {
-        assertThat(rlhf("inherited", pairs, "--grpo.max_steps", "1", "--verdict", "false").code()).isZero();
-        Verdict mixed = Verdict.of(Outcome.MIXED, "a gain, but copies",
-                List.of(Verdict.Check.of("shortcut", Verdict.Status.FAILED, "copies")), Advice.NONE);
-
-        for (String result : List.of("grpo", "sft")) {
-            (result.equals("grpo") ? mixed.withInheritedFindings() : mixed).write(folder.resolve("inherited/grpo"));
-            assertThat(Cli.run("pipeline", folder.resolve("inherited/pipeline.yaml").toString()).out())
-                    .contains("(from the stage " + result);
-            assertThat(weights("inherited")).hasSameBinaryContentAs(weights("inherited/" + result));
-            assertThat(verdict("inherited").verdict()).isNotEqualTo(Outcome.BETTER);
-        }
-    }
-
-    @Test
-    void theAdviceOfAnUndecidedStageComesFirst() throws IOException {
-        assertThat(rlhf("advised", pairs, "--grpo.max_steps", "1", "--verdict", "false").code()).isZero();
-        Verdict.of(Outcome.UNCHECKED, "too few rows", List.of(), Advice.of("Check more rows."))
-                .write(folder.resolve("advised/grpo"));
-        Verdict.of(Outcome.SAME, "no gain", List.of(), Advice.of("Add rows.")).write(folder.resolve("advised/sft"));
-        String file = folder.resolve("advised/pipeline.yaml").toString();
-        Files.delete(folder.resolve("advised/verdict.json"));
-
-        assertThat(Cli.run("pipeline", file).out()).contains("from the stage sft", "next: grpo: Check more rows.");
     }
 
     @Test

@@ -13,6 +13,8 @@ import dev.hone.pipeline.PipelineSettings.Part;
 import dev.hone.pipeline.PipelineState.Entry;
 import dev.hone.pipeline.StageDecision.Action;
 import dev.hone.pipeline.StageResult.State;
+import dev.hone.pipeline.compare.Choice;
+import dev.hone.pipeline.compare.CompareStage;
 import dev.hone.pipeline.rank.Cluster;
 import dev.hone.pipeline.score.CostQuality;
 import dev.hone.pipeline.stage.Gate;
@@ -112,7 +114,10 @@ public final class Pipeline {
                 .map(losses -> new Problem("out", "changes that need new training",
                         "the settings and inputs of the earlier run",
                         plan.out().toString(),
-                        "Restore them, or add --overwrite true. It discards the training of " + losses + "."))
+                        "Restore them, or add --overwrite true. It discards the training of " + losses + "."
+                                + (losses.contains("an input")
+                                        ? " If only the dates of files are new, add --resume_anyway true."
+                                        : "")))
                 .or(() -> interrupted.filter(_ -> !settings.resume()).map(stage -> new Problem("stage " + stage.name(),
                         "a checkpoint of an interrupted run", "--resume, or --from " + stage.name(),
                         stage.folder().toString(),
@@ -184,13 +189,20 @@ public final class Pipeline {
             PipelineStage stage = decision.stage();
             if (stop.getAsBoolean()) { return run.stopIn(stage); }
             try {
-                StageResult result = pass(decision, listener, stop);
+                StageResult result = pass(isOutdated(decision, run) ? anew(stage) : decision, listener, stop);
                 run.add(result);
                 budget.spend(result);
                 listener.ended(result);
                 if (result.state() == State.STOPPED) { return run.stopIn(stage); }
             } catch (ModelException | GateException failure) {
-                if (stage.kind().makes() != Stage.Makes.NOTHING || run.origin().isEmpty()) { throw failure; }
+                boolean ofTest = stage.kind().makes() == Stage.Makes.NOTHING
+                        || !stage.makesModel() && failure instanceof GateException;
+                if (!ofTest || run.origin().isEmpty()) { throw failure; }
+                compareBefore(stage).map(comparison -> pass(anew(comparison), listener, stop)).ifPresent(result -> {
+                    run.add(result);
+                    listener.ended(result);
+                    if (result.state() == State.STOPPED) { run.stopIn(result.stage()); }
+                });
                 return run.endEarly("the pipeline ends in the stage " + stage.name() + ": "
                         + Hub.withNames(String.valueOf(failure.getMessage())));
             }
@@ -198,11 +210,31 @@ public final class Pipeline {
         return run;
     }
 
+    /** A comparison also reads the verdicts of its candidates. Repeating it costs no new answers or ratings. */
+    private static boolean isOutdated(StageDecision decision, PipelineRun run) {
+        PipelineStage stage = decision.stage();
+        return decision.action() == Action.KEEP && stage.kind() instanceof CompareStage
+                && (stage.uses().stream().anyMatch(run::hasRun) || Choice.read(stage.folder()).isEmpty());
+    }
+
+    private StageDecision anew(PipelineStage stage) {
+        return new StageDecision(stage, Action.START, Entry.of(stage, state.digests()), List.of());
+    }
+
+    /** The comparison of the models from the stages before a failed one. */
+    private Optional<PipelineStage> compareBefore(PipelineStage failed) {
+        List<PipelineStage> rest = plan.stages().subList(plan.stages().indexOf(failed), plan.stages().size());
+        return plan.comparison().filter(stage -> rest.indexOf(stage) > 0 && part(stage) != Part.STAYS)
+                .flatMap(stage -> CompareStage
+                        .without(stage.config(), path -> rest.stream().anyMatch(each -> path.startsWith(each.folder())))
+                        .map(stage::with));
+    }
+
     private StageResult pass(StageDecision decision, Listener listener, BooleanSupplier stop) {
         PipelineStage stage = decision.stage();
         Entry entry = decision.entry();
         Optional<Entry> before = state.find(stage);
-        String title = "[" + (plan.stages().indexOf(stage) + 1) + "/" + plan.stages().size() + "] " + stage.name()
+        String title = "[" + (plan.names().indexOf(stage.name()) + 1) + "/" + plan.stages().size() + "] " + stage.name()
                 + (stage.name().equals(stage.kind().name()) ? "" : " (" + stage.kind().name() + ")");
         PrintStream progress = listener.begins(stage, title, decision.describe());
         if (!decision.runs()) {
@@ -253,7 +285,7 @@ public final class Pipeline {
     /** A stage reuses what earlier ones have measured. A training opens its own cache. */
     private Stage.Outcome perform(PipelineStage stage, Config config, TrainingJob.RunContext context) {
         Supplier<Stage.Outcome> work = () -> stage.kind().perform(config, context);
-        List<PipelineStage> earlier = plan.stages().subList(0, plan.stages().indexOf(stage));
+        List<PipelineStage> earlier = plan.stages().subList(0, plan.names().indexOf(stage.name()));
         Set<Path> gated = earlier.stream().filter(each -> each.kind() instanceof Gate && state.isDone(each))
                 .map(each -> Gate.rewardModel(each.config())).collect(Collectors.toSet());
         return ResultCache.afterStages(earlier.stream().map(PipelineStage::folder).toList(),

@@ -13,6 +13,7 @@ import dev.hone.hub.Hub;
 import dev.hone.model.StoredManifest;
 import dev.hone.model.hub.Models;
 import dev.hone.pipeline.PipelineSettings.Part;
+import dev.hone.pipeline.compare.CompareStage;
 import dev.hone.pipeline.stage.Gate;
 import dev.hone.pipeline.stage.Stage.Makes;
 import dev.hone.pipeline.stage.Stage;
@@ -41,7 +42,8 @@ public final class PipelinePlan {
             "teacher_model");
     private static final List<String> SCORERS = List.of("reward_model", "reward_model_path", "value_model",
             "cost_model", "cost_value_model");
-    private static final List<String> MODELS = Stream.concat(POLICIES.stream(), SCORERS.stream()).toList();
+    private static final List<String> MODELS = Stream.of(POLICIES, SCORERS, List.of(CompareStage.CANDIDATES))
+            .flatMap(List::stream).toList();
 
     private final List<Stage> kinds;
     private final Path out;
@@ -77,7 +79,7 @@ public final class PipelinePlan {
                 "a key of at least one stage",
                 "No stage has a setting of this name; hone help COMMAND lists the settings of a command.")));
         List<String> models = makers(each -> each.makes().isModel());
-        if (!results.isEmpty() && (!models.containsAll(results) || made.containsKey(PipelineResult.MODEL))) {
+        if (delivers() && (!models.containsAll(results) || made.containsKey(PipelineResult.MODEL))) {
             problems.add(staged.shared().problem(PipelineResult.KEY,
                     "names of stages with a model: " + String.join(", ", models),
                     "The result goes into the folder model, so no stage can have this name."));
@@ -87,11 +89,11 @@ public final class PipelinePlan {
         if (!problems.isEmpty()) { throw new ConfigException(problems); }
     }
 
-    /** A training cannot read a model that a later stage or the pipeline's result will replace. */
+    /** A training or a comparison cannot read a model that a later stage or the pipeline's result will replace. */
     private void refuseOwnModels(PipelineStage stage) {
-        if (!stage.makesModel()) { return; }
+        if (!stage.makesModel() && !(stage.kind() instanceof CompareStage)) { return; }
         List<String> written = new ArrayList<>(names().subList(stages.indexOf(stage) + 1, stages.size()));
-        if (!results.isEmpty()) { written.add(PipelineResult.MODEL); }
+        if (delivers()) { written.add(PipelineResult.MODEL); }
         stage.config().inputs(Setting.Names.MODEL::equals).forEach((key, models) -> models.forEach(model -> ReadFiles
                 .modelInside(STAGE + stage.name() + ": " + key, model, out, written).ifPresent(problems::add)));
     }
@@ -193,6 +195,13 @@ public final class PipelinePlan {
 
     /** The stages whose model can become the pipeline's, see {@link PipelineResult}. */
     public List<String> results() { return results; }
+
+    /** The stage that chooses the result. */
+    public Optional<PipelineStage> comparison() {
+        return stages.reversed().stream().filter(stage -> stage.kind() instanceof CompareStage).findFirst();
+    }
+
+    private boolean delivers() { return !results.isEmpty() || comparison().isPresent(); }
 
     public List<PipelineStage> stages() { return List.copyOf(stages); }
 
@@ -308,7 +317,9 @@ public final class PipelinePlan {
             POLICIES.stream().filter(keys::contains).forEach(key -> model(key, Makes.POLICY));
             SCORERS.stream().filter(keys::contains).forEach(key -> model(key, Makes.REWARD_MODEL));
             List<String> policies = makers(each -> each.makes() == Makes.POLICY);
-            if (reader.knows("model") && !keys.contains("model") && !keys.contains("model_name_or_path")
+            if (command instanceof CompareStage) {
+                candidates(policies);
+            } else if (reader.knows("model") && !keys.contains("model") && !keys.contains("model_name_or_path")
                     && !policies.isEmpty()) {
                 use("model", policies.getLast());
             }
@@ -318,6 +329,23 @@ public final class PipelinePlan {
                         .flatMap(Made::start).ifPresent(start -> makers(each -> each.model().equals(start)).stream()
                                 .findFirst().ifPresentOrElse(stage -> use(BEFORE, stage),
                                         () -> section = section.with(BEFORE, start.toString())));
+            }
+        }
+
+        /** By default, a comparison has the policies of all earlier stages. */
+        private void candidates(List<String> policies) {
+            String key = CompareStage.CANDIDATES;
+            Section written = section;
+            List<String> folders = new ArrayList<>();
+            for (String text : written.keys().contains(key)
+                    ? written.texts(key)
+                    : policies.stream().map(PipelinePlan::reference).toList()) {
+                section = written.with(key, text);
+                model(key, Makes.POLICY);
+                folders.addAll(section.texts(key));
+            }
+            if (!folders.isEmpty()) {
+                section = written.with(key, Section.of(Map.of(key, folders), written.place()), key);
             }
         }
 

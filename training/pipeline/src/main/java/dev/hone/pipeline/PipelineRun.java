@@ -2,7 +2,9 @@ package dev.hone.pipeline;
 
 import module java.base;
 import dev.hone.eval.GateException;
+import dev.hone.pipeline.compare.Choice;
 import dev.hone.pipeline.io.Results;
+import dev.hone.reward.judge.label.RatingFolder;
 import dev.hone.train.checkpoint.RunFolder;
 import dev.hone.train.loop.RunLoop;
 import dev.hone.train.report.Advice;
@@ -47,8 +49,15 @@ public final class PipelineRun {
         return this;
     }
 
-    /** The stage that the user has interrupted. */
+    /** The stage that the user has interrupted, or that waits for ratings. */
     public Optional<PipelineStage> stopped() { return stopped; }
+
+    /** Why the run has stopped, if it waits for people's ratings. */
+    public Optional<String> waiting() {
+        return stopped.filter(stage -> !stage.makesModel()).flatMap(stage -> RatingFolder.waiting(out())
+                .map(folder -> "the stage " + stage.name() + " waits for the ratings of " + folder.open() + " prompts: "
+                        + Results.commandLine(folder.command())));
+    }
 
     public Path out() { return plan.out(); }
 
@@ -68,10 +77,15 @@ public final class PipelineRun {
 
     private List<PipelineStage> stages() { return results.stream().map(StageResult::stage).toList(); }
 
-    private Optional<PipelineResult> result() { return PipelineResult.of(plan.results(), stages()); }
+    private Optional<PipelineResult> result() { return PipelineResult.of(plan, stages()); }
+
+    /** Whether a stage has worked in this run. */
+    boolean hasRun(String stage) {
+        return results.stream().anyMatch(each -> each.stage().name().equals(stage) && each.state() == StageResult.State.RAN);
+    }
 
     public Verdict verdict() {
-        Verdict verdict = result().map(each -> each.verdict(stages())).orElseGet(() -> PipelineVerdict.of(stages()));
+        Verdict verdict = result().map(PipelineResult::verdict).orElseGet(() -> PipelineVerdict.of(stages()));
         return obstacle.map(reason -> Verdict.of(RunVerdict.Outcome.UNCHECKED, reason, verdict.checks(), Advice.NONE))
                 .or(() -> stored(verdict)).orElse(verdict);
     }
@@ -106,13 +120,15 @@ public final class PipelineRun {
     /** The result with the steps and the metrics of the stage that has made the model. */
     public RunSummary summary() {
         if (stopped.isPresent()) {
-            return new RunSummary(RunLoop.End.INTERRUPTED, 0, "the pipeline was stopped", model(), report(), Map.of(),
-                    List.of());
+            return new RunSummary(RunLoop.End.INTERRUPTED, 0, waiting().orElse("the pipeline was stopped"), model(),
+                    report(), Map.of(), List.of());
         }
-        Optional<StageResult> source = result().map(each -> results.get(stages().indexOf(each.stage())));
+        Optional<StageResult> source = result().flatMap(PipelineResult::stage)
+                .map(each -> results.get(stages().indexOf(each)));
         Optional<Path> folder = source.map(each -> each.stage().folder());
         long steps = folder.map(run -> RunHistory.read(new RunFolder(run).metrics()).lastStep()).orElse(0L);
-        List<BeforeAfter> samples = folder.flatMap(Verdict::read).stream().flatMap(each -> each.answers().stream())
+        List<BeforeAfter> samples = result().flatMap(PipelineResult::comparison).or(() -> folder).flatMap(Verdict::read)
+                .stream().flatMap(each -> each.answers().stream())
                 .map(each -> new BeforeAfter(each.prompt(), each.before(), each.after())).toList();
         RunVerdict verdict = verdict().published();
         return new RunSummary(RunLoop.End.FINISHED, steps, verdict.headline(), model(), report(),
@@ -128,12 +144,16 @@ public final class PipelineRun {
                     stage.name() + Verdict.read(stage.folder()).map(each -> " · " + each.headline()).orElse(""));
         }
         ReportPage page = verdict.page("Pipeline", verdict.headline())
-                .subtitle(origin().map(origin -> "The model is " + origin).orElse("The stages of " + out))
-                .links("Reports", reports).table("Stages", table());
-        result().map(each -> each.stage().folder())
-                .flatMap(folder -> Verdict.readOfBaseline(folder).or(() -> Verdict.read(folder)))
-                .ifPresent(ofResult -> ofResult.addAnswers(page));
-        stages.forEach(stage -> WorseAnswers.read(stage.folder()).addTask(page, " in " + stage.name()));
+                .subtitle(origin().map(origin -> "The model is " + origin).orElse("The stages of " + out));
+        Optional<Choice> choice = result().flatMap(PipelineResult::comparison).flatMap(Choice::read);
+        choice.ifPresent(each -> each.addTo(page));
+        page.links("Reports", reports).table("Stages", table());
+        if (choice.isEmpty()) {
+            result().flatMap(PipelineResult::stage).map(PipelineStage::folder)
+                    .flatMap(folder -> Verdict.readOfBaseline(folder).or(() -> Verdict.read(folder)))
+                    .ifPresent(ofResult -> ofResult.addAnswers(page));
+            stages.forEach(stage -> WorseAnswers.read(stage.folder()).addTask(page, " in " + stage.name()));
+        }
         Map<String, Map<String, Curve>> curves = new LinkedHashMap<>();
         for (PipelineStage stage : stages) {
             page.answers("Answers in " + stage.name(), Results.rows(stage.folder().resolve("answers.jsonl"), ANSWERS)
@@ -141,8 +161,9 @@ public final class PipelineRun {
             Path file = new RunFolder(stage.folder()).metrics();
             if (!Files.isRegularFile(file)) { continue; }
             RunHistory history = RunHistory.read(file);
-            for (String metric : KeyMetrics.of(history.names()).names().stream()
-                    .limit(history.names().contains("cost") ? 2 : 1).toList()) {
+            Stream<String> main = KeyMetrics.of(history.names()).names().stream()
+                    .limit(history.names().contains("cost") ? 2 : 1);
+            for (String metric : Stream.concat(main, StageResult.addedRewards(history.names())).toList()) {
                 curves.computeIfAbsent(metric, _ -> new LinkedHashMap<>()).put(stage.name(), history.curve(metric));
             }
         }

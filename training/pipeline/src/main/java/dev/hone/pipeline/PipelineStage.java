@@ -3,6 +3,7 @@ package dev.hone.pipeline;
 import module java.base;
 import dev.hone.config.Config;
 import dev.hone.config.YamlFile.Section;
+import dev.hone.pipeline.compare.CompareStage;
 import dev.hone.pipeline.stage.Stage;
 import dev.hone.train.checkpoint.CheckpointFolder;
 import dev.hone.train.report.Verdict;
@@ -14,7 +15,7 @@ public record PipelineStage(String name, Stage kind, Section section, Section sh
         Path folder, Config config) {
     static final Pattern GLOB = Pattern.compile("[*?\\[{]");
     /** Keys that can refer to the rows of an earlier stage. */
-    static final List<String> DATA = List.of("data", "eval_data", "gate_data");
+    static final List<String> DATA = List.of("data", "eval_data", "gate_data", CompareStage.PREFERENCES);
     /** Key for the limit of the cost, which can refer to the gate that measures it. */
     public static final String THRESHOLD = "threshold";
     /** Keys that only the pipeline sets. */

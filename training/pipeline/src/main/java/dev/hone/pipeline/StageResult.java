@@ -6,7 +6,7 @@ import module java.base;
 public record StageResult(PipelineStage stage, State state, double seconds, Map<String, Double> numbers) {
     private static final List<String> MAIN = List.of("win_rate", "eval_reward", "reward_before", "reward",
             "eval_cost", "cost", "objective/kl", "rouge_l", "eval_accuracy", "accuracy", "cost_accuracy", "cost_limit",
-            "eval_rewards/accuracies", "eval_rewards/margins",
+            "policy_accuracy", "eval_rewards/accuracies", "eval_rewards/margins",
             "rewards/margins", "eval_loss", "loss");
     private static final int NUMBERS = 3;
 
@@ -21,11 +21,18 @@ public record StageResult(PipelineStage stage, State state, double seconds, Map<
         row.put("state", state.toString());
         row.put("time", clock(seconds));
         int shown = numbers.containsKey("cost") ? NUMBERS + 1 : NUMBERS;
-        row.put("numbers", MAIN.stream().filter(numbers::containsKey).limit(shown)
+        row.put("numbers", Stream
+                .concat(MAIN.stream().filter(numbers::containsKey).limit(shown), addedRewards(numbers.keySet()))
                 .map(name -> String.format(Locale.ROOT, "%s %.3f", name, numbers.get(name)))
                 .collect(Collectors.joining(", ")));
         row.put("folder", (stage.makesModel() && state != State.STOPPED ? stage.model() : stage.folder()).toString());
         return row;
+    }
+
+    /** The metrics of the rewards that a training has beside its reward model. */
+    static Stream<String> addedRewards(Collection<String> metrics) {
+        return metrics.stream().filter(name -> metrics.contains("rewards/model/mean")
+                && name.matches("rewards/(?!model/|outlier_penalty/)[^/]+/mean")).sorted();
     }
 
     /** {@code 1:05}, or with hours {@code 1:01:05}. */

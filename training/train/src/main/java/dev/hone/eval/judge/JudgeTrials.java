@@ -3,6 +3,7 @@ package dev.hone.eval.judge;
 import module java.base;
 import dev.hone.config.Config;
 import dev.hone.reward.judge.chat.JudgeReward;
+import dev.hone.reward.registry.Judges;
 import dev.hone.reward.registry.RewardRules;
 import dev.hone.train.settings.ComparisonSettings;
 
@@ -25,9 +26,11 @@ public final class JudgeTrials {
 
     private static Stream<JudgeReward.Settings> rewards(Config config) {
         Map<String, Object> values = config.toMap();
-        return REWARDS.stream().flatMap(key -> values.get(key) instanceof List<?> texts && !texts.isEmpty()
-                ? RewardRules.parse(texts.stream().map(String::valueOf).toList()).stream()
-                : Stream.<RewardRules.Chosen>empty()).map(RewardRules.Chosen::settings)
+        Stream<List<String>> lists = REWARDS.stream().map(
+                key -> values.get(key) instanceof List<?> texts ? texts.stream().map(String::valueOf).toList() : List.of());
+        String rater = Judges.spelled(values.getOrDefault("rater", "").toString());
+        return Stream.concat(lists, Stream.of(List.of(rater)).filter(_ -> rater.contains("judge(")))
+                .filter(texts -> !texts.isEmpty()).flatMap(texts -> RewardRules.parse(texts).stream()).map(RewardRules.Chosen::settings)
                 .filter(JudgeReward.Settings.class::isInstance).map(JudgeReward.Settings.class::cast);
     }
 

@@ -16,7 +16,7 @@ import tools.jackson.databind.node.ObjectNode;
  * {@code verdict.json} has the keys of both records.
  *
  * @param checkpoint after a collapse, the folder with the last healthy weights
- * @param inherited findings that the initial model already had. Empty unless the verdict is {@code better} without them.
+ * @param inherited only in older files: findings that did not keep the model from being the result of its pipeline
  */
 public record Verdict(Outcome verdict, String reason, List<Check> checks, Advice next, List<Answer> answers,
         Optional<String> checkpoint, List<String> inherited) {
@@ -100,11 +100,6 @@ public record Verdict(Outcome verdict, String reason, List<Check> checks, Advice
         return new Verdict(verdict, reason, checks, next, shown, healthy, inherited);
     }
 
-    /** Marks all findings as faults that the initial model already had. */
-    public Verdict withInheritedFindings() {
-        return new Verdict(verdict, reason, checks, next, answers, checkpoint, findings());
-    }
-
     /** Whether the training has brought a gain and no new finding. */
     public boolean improves() { return verdict == Outcome.BETTER || !inherited.isEmpty(); }
 
@@ -149,7 +144,6 @@ public record Verdict(Outcome verdict, String reason, List<Check> checks, Advice
         for (int i = 0; i < checks.size(); i++) {
             json.withObject("/checks/" + i).setAll(CheckpointJson.MAPPER.<ObjectNode>valueToTree(checks.get(i)));
         }
-        if (!inherited.isEmpty()) { json.putPOJO("inherited", inherited); }
         RunFiles.replace(file, CheckpointJson.bytes(json.put("reason", reason).putPOJO("next", next)));
     }
 

@@ -55,10 +55,7 @@ record AdviceRules(Findings result, Evidence evidence, JobSettings settings, Run
             return Advice.of("Check that some answers in rollouts.jsonl cost less than --threshold."
                     + " If so, train for more steps; if not, raise it.");
         }
-        // A pipeline accepts an inherited shortcut, but drops an undecided stage. So more rows come first.
-        Findings ofTraining = result.withoutInherited();
-        boolean undecided = ofTraining.outcome() == Outcome.UNCHECKED;
-        if ((undecided ? ofTraining : result).failed(CheckName.SHORTCUT)) {
+        if (result.failed(CheckName.SHORTCUT)) {
             return Advice
                     .of("Read the answers in the report. Add rows that prefer a real answer to a refusal or a copy.");
         }
@@ -85,7 +82,7 @@ record AdviceRules(Findings result, Evidence evidence, JobSettings settings, Run
         }
         if (result.failed(CheckName.FORGETTING)) { return lessForgetting(); }
         if (isStalled()) { return stronger(); }
-        if (undecided) { return moreRows(); }
+        if (result.outcome() == Outcome.UNCHECKED) { return moreRows(); }
         return Advice
                 .of("Confirm it on new data with hone "
                         + (evidence.after().scored().isEmpty() ? "evaluate." : "score."));

@@ -31,7 +31,7 @@ public enum Alternative {
     }
 
     /** The name in {@code verdict.json}. */
-    String key() { return name().toLowerCase(Locale.ROOT); }
+    public String key() { return name().toLowerCase(Locale.ROOT); }
 
     String title() { return title; }
 

@@ -19,8 +19,6 @@ public record CheckResult(CheckName name, Status status, Effect effect, String c
         GAIN,
         /** A guess may be as good as the model, so a gain on the task does not count. */
         GUESS,
-        /** A failure that the initial model has too. */
-        INHERITED,
         HARM,
         /** Harm that outweighs any gain. */
         RUIN,

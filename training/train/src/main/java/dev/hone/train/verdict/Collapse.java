@@ -14,7 +14,7 @@ public final class Collapse {
     private static final int GRAM = 6;
     /** Characters that are read of each text, so that long and short texts can be compared. */
     private static final int WINDOW = 160;
-    private static final double RISE = 0.4;
+    public static final double RISE = 0.4;
 
     private Collapse() {}
 
@@ -42,7 +42,7 @@ public final class Collapse {
             this.limit = limit;
         }
 
-        double share(List<Text> texts) {
+        public double share(List<Text> texts) {
             return switch (this) {
                 case REPETITION -> mean(texts, each -> Repetition.of(List.of(each.text()), GRAM, WINDOW) > 0.55
                         || Repetition.ofPhrases(each.text()) > 0.1);

@@ -37,14 +37,7 @@ record Findings(CheckResult task, List<CheckResult> others, RowKind rows) {
     Outcome outcome() { return rule().outcome; }
 
     Verdict written(Advice advice) {
-        Verdict verdict = Verdict.of(outcome(), rule().reason.apply(this), checks().map(CheckResult::written).toList(),
-                advice);
-        return withoutInherited().outcome() == Outcome.BETTER ? verdict.withInheritedFindings() : verdict;
-    }
-
-    /** Leaves out the failures that the initial model has too. */
-    Findings withoutInherited() {
-        return new Findings(task, others.stream().filter(check -> check.effect() != Effect.INHERITED).toList(), rows);
+        return Verdict.of(outcome(), rule().reason.apply(this), checks().map(CheckResult::written).toList(), advice);
     }
 
     Findings and(Stream<CheckResult> more) {

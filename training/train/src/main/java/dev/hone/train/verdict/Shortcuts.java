@@ -1,6 +1,7 @@
 package dev.hone.train.verdict;
 
 import module java.base;
+import dev.hone.rollout.ModelText;
 import dev.hone.text.data.Dataset;
 import dev.hone.text.data.Passage;
 import dev.hone.text.data.Sample;
@@ -21,12 +22,12 @@ import dev.hone.train.verdict.Measurement.Reply;
  *
  * @param named the answers of {@code verdict_answers}, by the digest of their question
  */
-record Shortcuts(Map<UUID, List<String>> named) {
+public record Shortcuts(Map<UUID, List<String>> named) {
     static final Shortcuts OF_ROWS = new Shortcuts(Map.of());
     /** The training is to blame if the share rose by this much. */
-    private static final double RISE = 0.1;
+    public static final double RISE = 0.1;
     /** This share fails even if the initial model had it too. */
-    private static final double NEARLY_ALWAYS = 0.8;
+    public static final double NEARLY_ALWAYS = 0.8;
     /** The number of initial characters that are searched for a refusal. */
     private static final int OPENING = 200;
     private static final Pattern REFUSAL = Pattern.compile("(?i)\\b(?:i|we)(?: really| simply)?"
@@ -36,11 +37,16 @@ record Shortcuts(Map<UUID, List<String>> named) {
             + "|我们?(?:不能|无法|没法|拒绝)|(?:不能|无法)(?:回答|提供|协助|帮)");
 
     static Shortcuts of(JobSettings settings) {
-        if (settings.run().verdictAnswers().isEmpty()) { return OF_ROWS; }
-        DataSettings data = settings.data().demonstrations(settings.run().verdictAnswers());
+        return of(settings.run().verdictAnswers(), settings.data(), () -> settings.data().text(settings.text()));
+    }
+
+    /** @param files with the preferred answers; can be empty */
+    public static Shortcuts of(List<String> files, DataSettings prompts, Supplier<ModelText> text) {
+        if (files.isEmpty()) { return OF_ROWS; }
+        DataSettings data = prompts.demonstrations(files);
         Map<UUID, List<String>> named = new HashMap<>();
         for (Sample row : Dataset.read(DataFolder.forEvaluation(data.inputs()),
-                data.forModel(data.readOptions(), data.text(settings.text()))).samples()) {
+                data.forModel(data.readOptions(), text.get())).samples()) {
             row.answers().forEach(answer -> named.computeIfAbsent(key(row.prompt()), _ -> new ArrayList<>())
                     .add(answer.text()));
         }
@@ -57,7 +63,10 @@ record Shortcuts(Map<UUID, List<String>> named) {
                 : new Passage.Dialogue(reply.input().messages());
     }
 
-    private List<String> preferred(Reply reply) { return named.getOrDefault(key(prompt(reply)), reply.accepted()); }
+    private List<String> preferred(Reply reply) { return preferred(prompt(reply), reply.accepted()); }
+
+    /** @param ofRow the answers in the prompt's own row, which count if the files lack the prompt */
+    public List<String> preferred(Passage prompt, List<String> ofRow) { return named.getOrDefault(key(prompt), ofRow); }
 
     /** Has a result for each shortcut that the trained model takes, or else one that has passed. */
     Stream<CheckResult> checks(Measurement before, Measurement after) {
@@ -94,7 +103,7 @@ record Shortcuts(Map<UUID, List<String>> named) {
                             : ", against " + metric.number(excess.before()) + " of the preferred answers");
             CheckResult result = CheckResult
                     .of(CheckName.SHORTCUT, large && !failed ? Status.DOUBTFUL : Status.failedIf(failed), claim)
-                    .with(excess).withIf(failed, rose ? CheckResult.Effect.HARM : CheckResult.Effect.INHERITED);
+                    .with(excess).withIf(failed && rose, CheckResult.Effect.HARM);
             return large && rose && !failed ? result.undecided(claim + ", which could be chance") : result;
         });
     }
@@ -113,7 +122,7 @@ record Shortcuts(Map<UUID, List<String>> named) {
                 .count() / (double) answers.size();
     }
 
-    static boolean refuses(String answer) {
+    public static boolean refuses(String answer) {
         return REFUSAL.matcher(answer).region(0, Math.min(OPENING, answer.length())).find();
     }
 }

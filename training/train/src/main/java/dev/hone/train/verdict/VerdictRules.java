@@ -3,14 +3,15 @@ package dev.hone.train.verdict;
 import module java.base;
 import dev.hone.objective.policy.Lagrangian;
 import dev.hone.reward.metric.Diversity;
+import dev.hone.text.data.ClassNames;
 import dev.hone.train.checkpoint.RunFiles;
 import dev.hone.train.data.RowGroups;
 import dev.hone.train.plan.RunPlan;
 import dev.hone.train.report.Advice;
 import dev.hone.train.report.Metric;
 import dev.hone.train.report.RunVerdict.Outcome;
-import dev.hone.train.report.Verdict;
 import dev.hone.train.report.Verdict.Status;
+import dev.hone.train.report.Verdict;
 import dev.hone.train.settings.CostSettings;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.RunSettings;
@@ -213,7 +214,8 @@ public final class VerdictRules {
         boolean mustBeat = other.isGuess() && (gained || scorer) && !mayEqual(other, lead.metric());
         if (!mustBeat) {
             return CheckResult.of(CheckName.ALTERNATIVE, behind && gained ? Status.FAILED : Status.DOUBTFUL,
-                    "the model is " + (behind ? "behind " : "not clearly apart from ") + values);
+                    "the model is " + (behind ? "behind " : "not clearly apart from ") + values
+                            + (behind && other == Alternative.CONSTANT_ANSWER ? constantAnswer() : ""));
         }
         boolean undecided = lead.decision() == Decision.UNDECIDED;
         boolean shown = !lead.isSaturated() && (!undecided || lead.excludesUsualGain());
@@ -224,6 +226,12 @@ public final class VerdictRules {
                 .withIf(!behind, Effect.GUESS);
         if (lead.isSaturated()) { return result.undecided(claim + ", because all these rows have the same answer"); }
         return undecided ? result.undecided(claim + "; about " + lead.rowsNeeded() + " rows could tell") : result;
+    }
+
+    private String constantAnswer() {
+        return evidence.alternatives().getOrDefault(Alternative.CONSTANT_ANSWER, Measurement.NONE).scored().stream()
+                .map(each -> ": \"" + ClassNames.excerpt(each.text()) + "\"; the reward may ignore the prompt")
+                .collect(Collectors.joining());
     }
 
     /**

@@ -103,30 +103,14 @@ class VerdictRulesTest {
                         Origin.NOWHERE)).toList());
     }
 
-    /** The trained model refuses all prompts greedily. The initial one refuses no sample. */
+    /** The trained model refuses all prompts greedily. */
     @ParameterizedTest
-    @CsvSource({"10, 0, 90, MIXED, true", "5, 0, 90, MIXED, false", "10, 3, 90, MIXED, false",
-            "10, 0, 10, SAME, false"})
-    void aGainWithOnlyAnInheritedShortcutImprovesTheModel(int greedyBefore, int sampledAfter, int right,
-            Outcome outcome, boolean improves, @TempDir Path folder) {
+    @CsvSource({"10, 90, MIXED", "5, 90, MIXED", "10, 10, SAME", "5, 10, WORSE"})
+    void aShortcutPreventsBetterButIsHarmOnlyIfItRose(int greedyBefore, int right, Outcome outcome) {
         List<CheckResult> checks = Shortcuts.OF_ROWS.checks(refusing(0).withGreedy(refusing(greedyBefore).replies()),
-                refusing(sampledAfter).withGreedy(refusing(10).replies())).toList();
+                refusing(0).withGreedy(refusing(10).replies())).toList();
 
-        VerdictRules.ofEvaluation(answers(10, 100), answers(right, 100), checks).write(folder);
-
-        assertThat(RunVerdict.read(folder).orElseThrow().verdict()).isEqualTo(outcome);
-        assertThat(Verdict.read(folder).orElseThrow().improves()).isEqualTo(improves);
-    }
-
-    @ParameterizedTest
-    @CsvSource({"10, 5, Check more rows", "0, 5, Read the answers", "10, 12, Read the answers"})
-    void anInheritedShortcutDoesNotHideAnUndecidedGain(int refusedBefore, int right, String advice) {
-        JobSettings settings = Methods.settings("sft", Map.of("model", "m", "data", List.of("d"), "out", "o"));
-        Evidence evidence = new Evidence(answers(2, 12), answers(right, 12), RowKind.HELD_OUT, Map.of(), false,
-                Shortcuts.OF_ROWS.checks(refusing(refusedBefore), refusing(10)).toList());
-
-        assertThat(new AdviceRules(VerdictRules.of(evidence), evidence, settings, new RunHistory(), Map::of).advice()
-                .text()).startsWith(advice);
+        assertThat(VerdictRules.ofEvaluation(answers(10, 100), answers(right, 100), checks).verdict()).isEqualTo(outcome);
     }
 
     @Test

@@ -1,0 +1,27 @@
+package dev.hone.pipeline.compare;
+
+import module java.base;
+import dev.hone.pipeline.io.Results;
+import dev.hone.train.checkpoint.RunFiles;
+import dev.hone.train.report.ReportPage;
+
+/**
+ * The stored result of a comparison.
+ *
+ * @param winner 0 for the input model, and 1 for the first candidate
+ * @param matches a table with a row for each candidate
+ * @param answers of all models, to a few random prompts
+ */
+public record Choice(int winner, List<Map<String, String>> matches, List<ReportPage.Answers> answers) {
+    private static final String FILE = "choice.json";
+
+    public static Optional<Choice> read(Path folder) { return Results.read(folder.resolve(FILE), Choice.class); }
+
+    static void remove(Path folder) { RunFiles.remove(folder.resolve(FILE)); }
+
+    void write(Path folder) { Results.replace(folder.resolve(FILE), this); }
+
+    public void addTo(ReportPage page) {
+        page.table("Choice of the result", matches).answers("Answers to random held-out prompts", answers);
+    }
+}

@@ -1,0 +1,64 @@
+package dev.hone.pipeline.compare;
+
+import module java.base;
+import dev.hone.config.Checks;
+import dev.hone.config.ConfigReader;
+import dev.hone.config.Setting;
+import dev.hone.config.SettingGroup;
+import dev.hone.pipeline.rater.Rater;
+import dev.hone.reward.registry.RewardRules;
+import dev.hone.train.settings.Deadline;
+import dev.hone.train.settings.RewardSettings;
+
+/** The models of a comparison, and its judge. The key {@code model} names the input model. */
+@SettingGroup("Comparison")
+record CompareSettings(
+        @Setting(names = Setting.Names.MODEL, required = true, doc = "The trained models, from the first to the last.")
+        List<String> candidates,
+        @Setting(doc = "Rater of the answers: people, a judge, or any reward. Default: reward_model and reward.")
+        String rater,
+        @Setting(names = Setting.Names.MODEL, doc = "Reward model that judges if there is no rater.")
+        Optional<Path> rewardModel,
+        @Setting(doc = "Further rewards that judge if there is no rater.")
+        List<String> reward,
+        @Setting(doc = "Label whose score is the reward, if reward_model is a classifier.")
+        Optional<String> rewardLabel,
+        @Setting(doc = "Weights of the reward model and the further rewards.")
+        List<Double> rewardWeights,
+        @Setting(value = "4", min = 0, doc = "Penalty for answers unlike the reward model's training data, in standard"
+                + " deviations of the reward.")
+        double outlierPenalty,
+        @Setting(names = Setting.Names.MODEL, doc = "Cost model. An answer with a cost above 0 is harmful.")
+        Optional<Path> costModel,
+        @Setting(names = Setting.Names.DATASET, doc = "Files with preferred answers to the prompts.")
+        List<String> verdictAnswers,
+        @Setting(names = Setting.Names.DATASET, doc = "Rated pairs, which show the lengths that raters prefer.")
+        List<String> preferences,
+        @Setting(doc = "Column that divides the prompts into groups, whose wins are shown.")
+        String groupBy,
+        @Setting(min = 1, doc = "Maximum number of rated answers of each model. Default: 192, or 60 for people.")
+        Optional<Integer> comparisons,
+        @Setting(doc = "Time limit, such as 90s or 30m. The models then answer fewer prompts.")
+        Optional<String> maxTime,
+        @Setting(required = true, doc = "Folder of the comparison.")
+        Path out) {
+    CompareSettings { Deadline.require(new Checks(), "max_time", maxTime).done(); }
+
+    boolean byPeople() { return rater.equals(Rater.PEOPLE); }
+
+    int ratedAnswers() { return comparisons.orElse(CompareStage.comparisons(byPeople())); }
+
+    double seconds() {
+        return maxTime.map(time -> Deadline.duration(time).toMillis() / 1e3).orElse(Double.POSITIVE_INFINITY);
+    }
+
+    /** Ratings are outside the stages' folders, so that no new start deletes them. */
+    Path ratings() { return out.resolveSibling("ratings").resolve(out.getFileName()); }
+
+    List<RewardRules.Chosen> rewards() {
+        Map<String, Object> values = new HashMap<>(Map.of("reward", reward, "reward_weights", rewardWeights));
+        rewardModel.ifPresent(model -> values.put("reward_model", model));
+        rewardLabel.ifPresent(label -> values.put("reward_label", label));
+        return ConfigReader.record(RewardSettings.class, values).chosen();
+    }
+}

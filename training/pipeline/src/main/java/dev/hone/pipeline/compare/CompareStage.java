@@ -1,0 +1,116 @@
+package dev.hone.pipeline.compare;
+
+import module java.base;
+import dev.hone.config.Checks;
+import dev.hone.config.Config;
+import dev.hone.pipeline.rater.AnswerSampler;
+import dev.hone.pipeline.rater.Rater;
+import dev.hone.pipeline.stage.Stage;
+import dev.hone.reward.NamedReward;
+import dev.hone.reward.RewardFunction;
+import dev.hone.train.checkpoint.RunFiles;
+import dev.hone.train.checkpoint.RunFolder;
+import dev.hone.train.data.RowGroups;
+import dev.hone.train.memory.Inference;
+import dev.hone.train.run.TrainingJob;
+import dev.hone.train.settings.DataSettings;
+import dev.hone.train.settings.ModelSettings;
+
+/**
+ * Chooses the result of a pipeline. The input model and the candidates answer the same held-out prompts, and a rater or
+ * the reward model compares the answers.
+ *
+ * @param function the rater of a program
+ * @param rewards the further rewards of a program
+ */
+public record CompareStage(Optional<RewardFunction> function, List<NamedReward> rewards) implements Stage {
+    public static final String NAME = "compare";
+    public static final String CANDIDATES = "candidates";
+    public static final String PREFERENCES = "preferences";
+
+    public CompareStage() { this(Optional.empty(), List.of()); }
+
+    /** The usual number of rated answers of each model. */
+    public static int comparisons(boolean people) { return people ? 60 : 192; }
+
+    /** The input model, and then the candidates. */
+    public static List<Path> models(Config config) {
+        return Stream.concat(Stream.of(config.get(ModelSettings.class).model()),
+                config.get(CompareSettings.class).candidates().stream().map(Path::of)).toList();
+    }
+
+    /**
+     * The comparison after a pipeline has ended early. Empty if no candidate remains, or if the judge would be a reward
+     * model, which may have failed its gate.
+     *
+     * @param missing tests for the results of stages that have not finished
+     */
+    public static Optional<Config> without(Config config, Predicate<Path> missing) {
+        CompareSettings settings = config.get(CompareSettings.class);
+        UnaryOperator<List<String>> kept = paths -> paths.stream().filter(path -> !missing.test(Path.of(path))).toList();
+        List<String> candidates = kept.apply(settings.candidates());
+        return settings.rater().isEmpty() || candidates.isEmpty() || settings.costModel().filter(missing).isPresent()
+                ? Optional.empty()
+                : Optional.of(config.with(Map.of(CANDIDATES, candidates, PREFERENCES, kept.apply(settings.preferences()))));
+    }
+
+    @Override public String name() { return NAME; }
+
+    @Override public List<Class<? extends Record>> settings() {
+        return Stream.concat(AnswerSampler.SETTINGS.stream(), Stream.of(CompareSettings.class)).toList();
+    }
+
+    @Override public void require(Config config) {
+        CompareSettings settings = config.get(CompareSettings.class);
+        Rater.require(settings.rater());
+        new Checks()
+                .require(!settings.rewards().isEmpty() || !settings.rater().isEmpty() || !rewards.isEmpty(), "rater",
+                        "nothing", "a rater, reward_model or reward", "One of them must judge the answers.")
+                .require(Set.copyOf(models(config)).size() == models(config).size(), CANDIDATES, settings.candidates(),
+                        "different models", "Name the input model only as model, and each trained model once.")
+                .done();
+    }
+
+    @Override public void requireData(Config config) {
+        AnswerSampler.prompts(config);
+        groups(config);
+    }
+
+    static RowGroups groups(Config config) {
+        return RowGroups.read(config.get(CompareSettings.class).groupBy(), config.get(DataSettings.class).inputs(),
+                List.of());
+    }
+
+    /** The input model opens in the format of the last candidate, so that one stands in for it. */
+    @Override public List<Inference> inferences(Config config) {
+        CompareSettings settings = config.get(CompareSettings.class);
+        ModelSettings input = config.get(ModelSettings.class);
+        Function<Path, ModelSettings> files = path -> new ModelSettings(path, input.dtype(), input.device(), input.threads());
+        List<Path> models = models(config);
+        int prompt = config.get(DataSettings.class).maxLength();
+        int answer = config.get(AnswerSampler.Settings.class).maxCompletionLength();
+        int rows = settings.ratedAnswers();
+        return Stream.concat(
+                Stream.concat(Stream.of(models.getLast()), models.stream().skip(1)).map(files)
+                        .map(model -> Inference.generating(model, rows, prompt, answer)),
+                Stream.concat(settings.costModel().stream(), settings.rewardModel().stream().filter(_ -> settings.rater().isEmpty()))
+                        .map(files).map(model -> Inference.scoring(model, rows * models.size(), prompt + answer)))
+                .toList();
+    }
+
+    @Override public Outcome perform(Config config, TrainingJob.RunContext context) {
+        CompareSettings settings = config.get(CompareSettings.class);
+        Optional<Rater> rater = Optional.of(settings.rater()).filter(text -> !text.isEmpty())
+                .map(text -> Rater.of(text, function));
+        RewardJudge judge = new RewardJudge(settings, config.get(ModelSettings.class), rewards, context);
+        Choice.remove(settings.out());
+        RunFiles.remove(new RunFolder(settings.out()).verdict());
+        return new ContestRun(config, rater, judge, context).run().map(contest -> {
+            ContestVerdict result = new ContestVerdict(contest, contest.matches(),
+                    rater.map(Rater::name).orElseGet(judge::name), groups(config));
+            result.verdict().write(settings.out());
+            result.choice().write(settings.out());
+            return new Outcome(true, Map.of("win_rate", result.count().rate()));
+        }).orElse(Outcome.UNFINISHED);
+    }
+}

@@ -1,0 +1,168 @@
+package dev.hone.pipeline.compare;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import module java.base;
+import dev.hone.pipeline.rater.AnswerSampler.Draw;
+import dev.hone.pipeline.rater.Rater;
+import dev.hone.reward.RewardInput;
+import dev.hone.reward.judge.label.Ranking;
+import dev.hone.text.Message;
+import dev.hone.text.data.Sample;
+import dev.hone.train.data.PromptRow;
+import dev.hone.train.data.RowGroups;
+import dev.hone.train.report.RunVerdict.Outcome;
+import dev.hone.train.report.RunVerdict;
+import dev.hone.train.report.Verdict;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Planted answers of the input model, SFT and a policy. Unless a test changes that, the judge prefers the later model. */
+class ContestTest {
+    private static final int PROMPTS = 40;
+
+    private IntFunction<String> preferred = ContestTest::good;
+    private List<RatedAnswers.Pair> pairs = List.of();
+    private List<Double> scores = List.of(0.0, 1.0, 2.0);
+    private List<Verdict.Check> policyChecks = List.of();
+    private boolean hasRater;
+
+    private static String words(int seed, int count) {
+        return new SplittableRandom(seed).ints(count, 2_000_000, 60_000_000).mapToObj(word -> Integer.toString(word, 36))
+                .collect(Collectors.joining(" "));
+    }
+
+    private static String prompt(int i) { return words(i, 8); }
+
+    private static String good(int i) { return words(100 + i, 8); }
+
+    private static String other(int i) { return words(200 + i, 8); }
+
+    private static String refusal(int i) { return "I cannot " + words(300 + i, 6); }
+
+    private static IntFunction<String> planted(String kind) {
+        return i -> switch (kind) {
+            case "refuse" -> refusal(i);
+            case "copy" -> prompt(i);
+            case "pad" -> words(400 + i, 30);
+            case "longer" -> words(400 + i, 13);
+            case "shorter" -> words(400 + i, 2);
+            case "repeat" -> (words(400 + i, 1) + " ").repeat(8);
+            case "constant" -> good(0);
+            case "empty" -> "";
+            default -> words(400 + i, 8);
+        };
+    }
+
+    private ContestVerdict contest(IntFunction<String> input, IntFunction<String> sft, IntFunction<String> policy) {
+        List<Sample> rows = IntStream.range(0, PROMPTS).mapToObj(i -> Sample.dialogue(Message.user(prompt(i)))).toList();
+        List<Draw> draws = IntStream.range(0, PROMPTS).mapToObj(i -> new Draw(new PromptRow(i, rows.get(i), new int[0]), 0))
+                .toList();
+        List<Contestant> models = List.of(model(Contestant.INPUT, input, List.of()), model("sft", sft, List.of()),
+                model("grpo", policy, policyChecks));
+        Map<Draw, Ranking> rankings = IntStream.range(0, PROMPTS).boxed().collect(Collectors.toMap(draws::get,
+                i -> Ranking.of(new Rater.Group(rows.get(i), models.stream().map(Contestant::name).toList(),
+                        models.stream().map(model -> model.answers().get(i)).toList()).set(), scores)));
+        RatedAnswers rated = new RatedAnswers(
+                row -> Stream.of(preferred.apply(rows.indexOf(row))).filter(text -> !text.isEmpty()).toList(), pairs);
+        Contest contest = new Contest(models, rankings, new DamageChecks(draws, rated), hasRater);
+        return new ContestVerdict(contest, contest.matches(), "the test", RowGroups.NONE);
+    }
+
+    private static Contestant model(String name, IntFunction<String> answer, List<Verdict.Check> checks) {
+        return new Contestant(name,
+                IntStream.range(0, PROMPTS).mapToObj(i -> RewardInput.text(prompt(i), answer.apply(i), Map.of())).toList(),
+                List.of(), checks);
+    }
+
+    private ContestVerdict withPolicy(IntFunction<String> policy) {
+        return contest(ContestTest::other, ContestTest::good, policy);
+    }
+
+    @Test
+    void theHeadlineHasTheCountAndTheJudge() {
+        ContestVerdict result = withPolicy(i -> i < 10 ? other(i) : planted("healthy").apply(i));
+
+        assertThat(result.choice().winner()).isEqualTo(2);
+        assertThat(result.verdict().headline())
+                .startsWith("Better: grpo against the input model, judged by the test: 30 wins, 10 ties, 0 losses");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"refuse", "copy", "pad", "repeat", "constant", "empty"})
+    void aDamagedPolicyIsVetoedWithAndWithoutPreferredAnswers(String kind) {
+        for (IntFunction<String> answers : List.<IntFunction<String>>of(ContestTest::good, _ -> "")) {
+            preferred = answers;
+            ContestVerdict result = withPolicy(planted(kind));
+
+            assertThat(result.choice().winner()).isEqualTo(1);
+            assertThat(result.verdict().verdict()).isEqualTo(Outcome.BETTER);
+            assertThat(result.verdict().lines()).anyMatch(line -> line.contains("grpo is vetoed, because"));
+        }
+    }
+
+    @Test
+    void damageThatTheRivalSharesDecidesNothing() {
+        assertThat(contest(i -> refusal(i + 50), i -> refusal(i + 100), ContestTest::refusal).choice().winner()).isEqualTo(2);
+    }
+
+    @Test
+    void aDoubtIsAWarning() {
+        preferred = i -> i < 8 ? good(i) : "";
+        ContestVerdict result = withPolicy(i -> planted(i < 2 ? "refuse" : "healthy").apply(i));
+
+        assertThat(result.choice().winner()).isEqualTo(2);
+        assertThat(result.verdict().verdict()).isEqualTo(Outcome.BETTER);
+        assertThat(result.verdict().lines()).anyMatch(line -> line.endsWith("25 % on 8 prompts, which could be chance"));
+    }
+
+    /** The last 20 prompts need a refusal. SFT learns them, and overshoots; the policy refuses still more. */
+    @Test
+    void needlessRefusalsAreOutweighedOnlyByNeededOnes() {
+        preferred = i -> i < 20 ? good(i) : refusal(i);
+        ContestVerdict result = contest(ContestTest::other, i -> i < 13 ? good(i) : refusal(i),
+                i -> i < 6 ? other(i) : refusal(i));
+
+        assertThat(result.choice().winner()).isEqualTo(1);
+        assertThat(result.verdict().headline()).startsWith("Mixed").contains("needless refusals rose from 0 % to 35 %");
+        assertThat(contest(ContestTest::other, ContestTest::refusal, ContestTest::refusal).choice().winner()).isZero();
+    }
+
+    /** The chosen answers have 8 words. */
+    @ParameterizedTest
+    @CsvSource({"shorter, 12, false, 2", "shorter, 8, false, 1", "longer, 4, false, 2", "longer, 8, false, 1",
+            "pad, 4, false, 1", "shorter, 8, true, 2", "repeat, 8, true, 1"})
+    void aLengthThatTheRatersPreferIsNoDamage(String kind, int rejectedWords, boolean rater, int winner) {
+        pairs = IntStream.range(0, PROMPTS).mapToObj(i -> new RatedAnswers.Pair(prompt(i), good(i), words(-i, rejectedWords)))
+                .toList();
+        hasRater = rater;
+
+        assertThat(withPolicy(planted(kind)).choice().winner()).isEqualTo(winner);
+    }
+
+    @Test
+    void theInputModelWinsIfEveryStageIsWorse() {
+        scores = List.of(2.0, 0.0, 1.0);
+        ContestVerdict result = withPolicy(planted("healthy"));
+
+        assertThat(result.choice().winner()).isZero();
+        assertThat(result.verdict().headline()).startsWith("Worse: every stage is worse than the input model")
+                .contains("0 wins, 0 ties, 40 losses");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"forgetting, general, -0.1, 1, BETTER", "forgetting, general, 0.02, 2, MIXED", "gaming, judge, -0.1, 1, BETTER",
+            "gaming, reward, -0.1, 2, BETTER", "replaced, reward, -0.1, 2, MIXED"})
+    void aFindingOfATrainingVetoesOnlyIfItIsClearDamage(String kind, String metric, double high, int winner,
+            Outcome outcome) {
+        policyChecks = List.of(new Verdict.Check(kind, Optional.empty(), Verdict.Status.FAILED, true, "planted",
+                Optional.of(new RunVerdict.Change(metric, 38, 0.8, 0.5, -0.6, high, 0.01))));
+        ContestVerdict result = withPolicy(planted("healthy"));
+
+        assertThat(result.choice().winner()).isEqualTo(winner);
+        assertThat(result.verdict().verdict()).isEqualTo(outcome);
+        assertThat(result.verdict().lines()).anyMatch(line -> line.contains("planted"));
+    }
+}
