@@ -14,6 +14,7 @@ import dev.hone.config.SettingGroup;
 import dev.hone.pipeline.io.LoadedModel;
 import dev.hone.pipeline.io.Results;
 import dev.hone.pipeline.io.WeightSettings;
+import dev.hone.pipeline.stage.RowSize;
 import dev.hone.pipeline.stage.Stage;
 import dev.hone.reward.NamedReward;
 import dev.hone.reward.Score;
@@ -36,6 +37,7 @@ import dev.hone.text.data.Passage;
 import dev.hone.text.data.ReadOptions;
 import dev.hone.text.data.Sample;
 import dev.hone.train.loop.Resources;
+import dev.hone.train.memory.Inference;
 import dev.hone.train.run.TrainingJob;
 import dev.hone.train.settings.ModelSettings;
 import dev.hone.train.settings.RewardSettings;
@@ -149,6 +151,18 @@ public final class GenerateCommand extends Command implements Stage {
 
     @Override public void requireData(Config config) {
         config.get(Settings.class).prompts(config.get(ModelSettings.class).model());
+    }
+
+    /** With {@code gpu_layers}, the user has sized the model for the device. */
+    @Override public List<Inference> inferences(Config config) {
+        Settings settings = config.get(Settings.class);
+        ModelSettings files = config.get(ModelSettings.class);
+        WeightSettings weights = config.get(WeightSettings.class);
+        if (weights.gpuLayers().isPresent()) { return List.of(); }
+        RowSize prompts = RowSize.of(settings.data(), () -> settings.prompts(files.model()));
+        int answer = config.get(TextGenerator.Settings.class).maxNewTokens().orElse(RowSize.USUAL_TOKENS);
+        return List.of(Inference.generating(files, prompts.rows() * settings.numReturnSequences(), prompts.tokens(), answer)
+                .in(weights.quantisation()));
     }
 
     /** In a pipeline, {@code out} is the folder of the stage. */

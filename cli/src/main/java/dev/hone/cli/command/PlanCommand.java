@@ -22,6 +22,7 @@ public final class PlanCommand extends Command {
     public PlanCommand() { super("plan", List.of(ForecastSettings.class)); }
 
     @Override public Command meant(List<String> words, Commands commands, String caller, Consumer<String> notes) {
+        if (PipelinePlanCommand.applies(words)) { return new PipelinePlanCommand(); }
         return RunPlanCommand.applies(words) ? new RunPlanCommand() : this;
     }
 

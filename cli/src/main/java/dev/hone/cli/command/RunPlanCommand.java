@@ -29,8 +29,6 @@ import dev.hone.train.settings.ModelSettings;
 public final class RunPlanCommand extends Command {
     private static final String TRAIN = "train";
     private static final String LAUNCH = "launch";
-    /** Values of {@code --device} that belong to the training command. */
-    private static final Pattern LOCAL_DEVICE = Pattern.compile("auto|cpu|cuda.*");
     private static final Pattern FLAG = Pattern.compile("--(device|devices|objective|max[_-]restarts)(?:=(.*))?");
 
     @SettingGroup("Plan")
@@ -49,23 +47,12 @@ public final class RunPlanCommand extends Command {
     /** The words of {@code hone plan}, divided into its own flags, a command and the arguments of this command. */
     private record Words(List<String> flags, Optional<String> command, List<String> arguments) {
         static Words of(List<String> words) {
-            List<String> flags = new ArrayList<>();
-            List<String> rest = new ArrayList<>();
-            for (int i = 0; i < words.size(); i++) {
-                Matcher flag = FLAG.matcher(words.get(i));
-                if (!flag.matches()) {
-                    rest.add(words.get(i));
-                    continue;
-                }
-                boolean separate = flag.group(2) == null && i + 1 < words.size();
-                String value = separate ? words.get(++i) : Objects.requireNonNullElse(flag.group(2), "");
-                boolean local = flag.group(1).equals("device") && LOCAL_DEVICE.matcher(value).matches();
-                (local ? rest : flags).add("--" + flag.group(1) + "=" + value);
-            }
+            PlanFlags flags = PlanFlags.of(words, FLAG);
+            List<String> rest = new ArrayList<>(flags.rest());
             if (rest.size() > 1 && rest.getFirst().equals(LAUNCH)) { rest.removeFirst(); }
             Optional<String> command = rest.stream().findFirst()
                     .filter(word -> word.equals(TRAIN) || Objectives.find(word).isPresent());
-            return new Words(flags, command, rest.subList(command.isPresent() ? 1 : 0, rest.size()));
+            return new Words(flags.own(), command, rest.subList(command.isPresent() ? 1 : 0, rest.size()));
         }
 
         /** A word without a flag is the data after a command, and otherwise the model. */
@@ -140,6 +127,7 @@ public final class RunPlanCommand extends Command {
                 .orElseGet(() -> TimeBudget.applied(RunEstimate.of(plan, hardware), plan.settings(), notices::add));
         MainSettings.loraRate(plan.settings()).ifPresent(notices::add);
         notices.addAll(estimate.notices());
+        notices.addAll(estimate.judgeRequests());
         return new Planned(choice,
                 new Invocation(command, arguments, choice.map(TrainingChoice::flags).orElse(List.of())), notices,
                 estimate, hardware);

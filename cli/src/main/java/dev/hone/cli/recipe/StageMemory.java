@@ -2,10 +2,11 @@ package dev.hone.cli.recipe;
 
 import module java.base;
 import dev.hone.cli.ModelNames;
-import dev.hone.config.Config;
 import dev.hone.model.hub.Models;
 import dev.hone.pipeline.PipelinePlan;
+import dev.hone.pipeline.PipelineSite;
 import dev.hone.pipeline.PipelineStage;
+import dev.hone.pipeline.StageEstimator;
 import dev.hone.train.settings.ForecastSettings.DeviceKind;
 
 /**
@@ -15,13 +16,11 @@ import dev.hone.train.settings.ForecastSettings.DeviceKind;
 record StageMemory(String stage, int devices, double bytes) {
     /** Estimates all training stages. Only the configurations of their models are downloaded. */
     static List<StageMemory> of(PipelinePlan plan, DeviceKind device, Consumer<String> notes) {
-        List<StageMemory> all = new ArrayList<>();
-        for (PipelineStage stage : plan.stages().stream().filter(PipelineStage::makesModel).toList()) {
-            Config config = ModelNames.configurations(plan.provisional(stage), Models.names(notes));
-            all.add(new StageMemory(stage.name(), plan.devices(stage),
-                    plan.forecast(stage, config, device).peak().total()));
-        }
-        return all;
+        PipelineSite site = PipelineSite
+                .local(config -> ModelNames.configurations(config, Models.names(notes)), plan.out(), Optional.empty());
+        return new StageEstimator(plan, site.on(device), StageEstimator.Rows.LIMITS).estimate(PipelineStage::makesModel)
+                .requireComplete().stages().stream()
+                .map(stage -> new StageMemory(stage.name(), stage.devices(), stage.memory().least())).toList();
     }
 
     String gigabytes() { return String.format(Locale.ROOT, "%.1f GB", bytes / 1e9); }

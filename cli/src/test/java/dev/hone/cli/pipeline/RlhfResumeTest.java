@@ -192,10 +192,10 @@ class RlhfResumeTest {
     void aDiskThatIsTooSmallForALaterStageIsRefusedFirst() throws Exception {
         try (AutoCloseable _ = mount("3300k")) {
             Path out = folder.resolve("run");
-            String advice = "--save_total_limit 1, --save_steps 0";
-            assertThat(job.run(out, "").refusal()).contains("the stage grpo would not fit", advice);
+            String refusal = job.run(out, "").refusal();
+            assertThat(refusal).containsPattern("the stage grpo lacks [\\d.]+ MB of disk space");
             assertThat(out.resolve("sft")).doesNotExist();
-            job.finish(out, advice.replace(",", ""));
+            job.finish(out, refusal.replaceFirst("(?s).*if you run hone rlhf with ([^.]*)\\..*", "$1"));
         }
     }
 

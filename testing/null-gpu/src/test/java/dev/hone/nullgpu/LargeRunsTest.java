@@ -110,11 +110,7 @@ class LargeRunsTest {
         } finally {
             NullDevice.kill(run);
         }
-        long most = 0;
-        try (DirectoryStream<Path> ranks = Files.newDirectoryStream(peaks)) {
-            for (Path rank : ranks) { most = Math.max(most, Long.parseLong("0" + Files.readString(rank))); }
-        }
-        return most;
+        return NullDevice.peak(peaks);
     }
 
     private long steps() throws IOException {

@@ -89,8 +89,8 @@ final class NullDevice implements BeforeAllCallback {
         List<String> command = ClassArchive.addTo(ChildJvm.command(main, "--add-modules=jdk.incubator.vector", "-Xmx1g",
                 "-Dhone.threads=1", "-Dhone.gpu.compare=" + compares, "-XX:ErrorFile=" + log + ".crash",
                 "-Dorg.bytedeco.javacpp.cachedir=" + FOLDER.resolve("cache")));
-        // quantising and hashing 13 GB need the optimising compiler
-        if (Boolean.getBoolean("null-gpu.large")) { command.remove("-XX:TieredStopAtLevel=1"); }
+        // quantising and hashing gigabytes need the optimising compiler
+        if (environment.containsKey("NULL_PEAKS")) { command.remove("-XX:TieredStopAtLevel=1"); }
         command.addAll(words);
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile());
         builder.environment().putAll(environment);
@@ -109,6 +109,15 @@ final class NullDevice implements BeforeAllCallback {
             kill(process);
             Files.delete(log);
         }
+    }
+
+    /** The most bytes that any process has reserved, from the folder {@code NULL_PEAKS}. */
+    static long peak(Path peaks) throws IOException {
+        long most = 0;
+        try (DirectoryStream<Path> ranks = Files.newDirectoryStream(peaks)) {
+            for (Path rank : ranks) { most = Math.max(most, Long.parseLong("0" + Files.readString(rank))); }
+        }
+        return most;
     }
 
     /** Ends a process with its ranks. */

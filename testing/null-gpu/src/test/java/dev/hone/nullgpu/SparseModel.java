@@ -7,6 +7,8 @@ import tools.jackson.databind.node.ObjectNode;
 /** The shape of a large model. Its weights are a sparse file of zeros, which takes no room on the disk. */
 record SparseModel(String family, int vocabulary, int hidden, int inner, int layers, int heads, int keyHeads) {
     static final SparseModel LLAMA_7B = new SparseModel("llama", 32_000, 4096, 11_008, 32, 32, 32);
+    static final SparseModel LLAMA_8B = new SparseModel("llama", 128_256, 4096, 14_336, 32, 32, 8);
+    static final SparseModel QWEN2_14B = new SparseModel("qwen2", 152_064, 5120, 13_824, 48, 40, 8);
     static final SparseModel QWEN2_7B = new SparseModel("qwen2", 152_064, 3584, 18_944, 28, 28, 4);
     static final SparseModel QWEN2_1_5B = new SparseModel("qwen2", 151_936, 1536, 8960, 28, 12, 2);
     static final SparseModel POLICY_6_7B = new SparseModel("llama", 32_256, 4096, 11_008, 32, 32, 32);

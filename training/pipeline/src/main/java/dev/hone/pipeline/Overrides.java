@@ -32,6 +32,14 @@ public final class Overrides {
     /** The same flags, before any stage has read them. */
     public Overrides unread() { return new Overrides(flags, words); }
 
+    /** The same flags with further ones, to try their effect. */
+    public Overrides with(Map<String, ?> values) {
+        Section added = Section.of(values, "the pipeline's plan");
+        Section changed = flags;
+        for (String key : added.keys()) { changed = changed.with(key, added, key); }
+        return new Overrides(changed, words);
+    }
+
     /** Sets no value, but still gives a file the keys of its masked URLs. */
     public Overrides onlyUrlKeys() { return new Overrides(NONE, words); }
 

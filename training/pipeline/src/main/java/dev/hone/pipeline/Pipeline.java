@@ -172,8 +172,8 @@ public final class Pipeline {
                 throw new CheckpointException("Another pipeline has changed " + plan.out() + " while this one was"
                         + " starting. No stage has run: start the command again.");
             }
-            PipelineDisk.require(plan, decisions.stream().filter(each -> each.runs() && each.action() != Action.CHECK)
-                    .map(StageDecision::stage).filter(stage -> stage.kind() instanceof TrainingStage).toList());
+            PipelineFit.ofRun(plan, settings, decisions,
+                    PipelineSite.local(UnaryOperator.identity(), plan.out(), cluster)).require();
             JudgeTrials.send(laterStages().stream().map(PipelineStage::config).toList());
             PipelineRun run = passAll(listener, stop);
             budget.overrun().ifPresent(warning -> warning.sendTo(notes));

@@ -22,13 +22,7 @@ import dev.hone.text.DataException;
 import dev.hone.text.annotation.AnnotationFolder;
 import dev.hone.text.data.file.DataFiles;
 import dev.hone.train.checkpoint.ReadFiles;
-import dev.hone.train.memory.Forecast;
-import dev.hone.train.memory.Hardware;
-import dev.hone.train.memory.StepShape;
-import dev.hone.train.plan.RunPlan;
 import dev.hone.train.run.InputDigests;
-import dev.hone.train.settings.ForecastSettings.DeviceKind;
-import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.ModelSettings;
 import dev.hone.train.task.DataCheck;
 
@@ -45,6 +39,7 @@ public final class PipelinePlan {
     private static final List<String> MODELS = Stream.of(POLICIES, SCORERS, List.of(CompareStage.CANDIDATES))
             .flatMap(List::stream).toList();
 
+    private final Path file;
     private final List<Stage> kinds;
     private final Path out;
     private final String writtenOut;
@@ -63,6 +58,7 @@ public final class PipelinePlan {
         PipelineFile written = new PipelineFile(file);
         YamlFile.Staged staged = written.resolved();
         this.writtenOut = overrides.take("out").isPresent() ? "" : written.out();
+        this.file = file;
         this.kinds = kinds;
         this.overrides = overrides;
         Optional<String> folder = overrides.take("out").or(() -> staged.shared().text("out"));
@@ -149,8 +145,12 @@ public final class PipelinePlan {
      * its model is set explicitly.
      */
     public Config provisional(PipelineStage stage) {
-        Config config = stage.config().map(record -> ConfigReader.renamed(record,
-                (names, given) -> List.of(names == Setting.Names.MODEL ? origin(given) : given)));
+        return withSavedTemplate(stage, stage.config().map(record -> ConfigReader.renamed(record,
+                (names, given) -> List.of(names == Setting.Names.MODEL ? origin(given) : given))));
+    }
+
+    /** @param config the stage's settings, in which other models replace the results of earlier stages */
+    Config withSavedTemplate(PipelineStage stage, Config config) {
         String template = text(config, TEMPLATE);
         Optional<PipelineStage> maker = maker(text(stage.config(), "model"));
         while (template.isEmpty() && maker.isPresent()) {
@@ -158,17 +158,6 @@ public final class PipelinePlan {
             maker = maker(text(maker.get().config(), "model"));
         }
         return config.with(Map.of(TEMPLATE, template));
-    }
-
-    /**
-     * Estimates a training with its least memory.
-     *
-     * @param config its {@linkplain #provisional provisional} settings, with local folders
-     */
-    public Forecast forecast(PipelineStage stage, Config config, DeviceKind device) {
-        JobSettings settings = ((TrainingStage) stage.kind()).job(config);
-        RunPlan run = RunPlan.of(settings);
-        return Forecast.of(run, Hardware.of(device, settings.model(), devices(stage)).thrifty(), StepShape.limits(run));
     }
 
     private String origin(String model) {
@@ -187,6 +176,11 @@ public final class PipelinePlan {
 
     /** The value that refers to the result of a stage. */
     public static String reference(String stage) { return STAGE + stage; }
+
+    /** The same file with further flags. */
+    PipelinePlan with(Map<String, ?> flags) { return new PipelinePlan(file, kinds, overrides.with(flags)); }
+
+    Path file() { return file; }
 
     public Path out() { return out; }
 

@@ -17,18 +17,18 @@ import dev.hone.model.HubConfig;
 import dev.hone.model.HubFolder;
 import dev.hone.model.hub.Models;
 import dev.hone.objective.registry.Objectives;
-import dev.hone.pipeline.ChosenSettings;
 import dev.hone.pipeline.CommandHeading;
 import dev.hone.pipeline.Overrides;
 import dev.hone.pipeline.Pipeline;
 import dev.hone.pipeline.PipelineFile;
+import dev.hone.pipeline.PipelineFit;
 import dev.hone.pipeline.PipelinePlan;
-import dev.hone.pipeline.PipelineResult;
 import dev.hone.pipeline.PipelineRun;
 import dev.hone.pipeline.PipelineSettings;
+import dev.hone.pipeline.PipelineSite;
 import dev.hone.pipeline.PipelineStage;
 import dev.hone.pipeline.PipelineState;
-import dev.hone.pipeline.io.Results;
+import dev.hone.pipeline.StandIns;
 import dev.hone.pipeline.rank.Cluster;
 import dev.hone.pipeline.rlhf.RlhfSettings.Method;
 import dev.hone.pipeline.stage.EvaluationStage;
@@ -41,8 +41,6 @@ import dev.hone.train.checkpoint.CheckpointLock;
 import dev.hone.train.checkpoint.FileDigest;
 import dev.hone.train.checkpoint.ReadFiles;
 import dev.hone.train.checkpoint.RunFiles;
-import dev.hone.train.choice.PipelineEstimate;
-import dev.hone.train.choice.TimeBudget;
 import dev.hone.train.choice.TrainingChoice;
 import dev.hone.train.report.RunListener;
 import dev.hone.train.report.TimeAccount;
@@ -52,6 +50,8 @@ import dev.hone.train.task.DataCheck;
 /** Writes a pipeline of SFT, a reward model, its test and reinforcement learning, and runs it. */
 public final class Rlhf {
     private static final String FILE = "pipeline.yaml";
+    /** A text is in this file while it is planned. */
+    static final String TRIAL = FILE + ".new";
     private static final String DATA = "data";
     /** The rows are here until they replace those in {@link #DATA}. */
     private static final String NEW_DATA = "data.tmp";
@@ -121,11 +121,17 @@ public final class Rlhf {
      */
     public Rlhf write() { return TimeAccount.planning(this::writeFiles); }
 
-    private Rlhf writeFiles() {
-        refuseOwnModels(named, overrides);
-        RlhfSettings local = DataCheck.resolve(named, Models.names(notes)).get(RlhfSettings.class);
+    /** The settings with local folders. */
+    private RlhfSettings located(UnaryOperator<Config> files) {
+        RlhfSettings local = files.apply(named).get(RlhfSettings.class);
         HubConfig.requireFolder(local.model());
         local.rewardBase().ifPresent(HubConfig::requireFolder);
+        return local;
+    }
+
+    private Rlhf writeFiles() {
+        refuseOwnModels(named, overrides);
+        RlhfSettings local = located(config -> DataCheck.resolve(config, Models.names(notes)));
         try (CheckpointLock _ = CheckpointLock.ofRuns(settings.out(), notes)) {
             try {
                 if (!Files.exists(file()) || settings.overwrite()) {
@@ -170,22 +176,46 @@ public final class Rlhf {
         return RlhfData.write(local, possible, newRows(), receiver);
     }
 
-    /** @param text of the file after its first line */
-    private record Draft(String text, ChosenSettings chosen) {}
+    private RlhfDraft.Writer writer(RlhfSettings local, RlhfData data) {
+        return new RlhfDraft.Writer(settings, local, data, overrides, kinds);
+    }
 
-    /** @param rows the folder in {@code out} from which the stages read */
-    private Draft draft(RlhfSettings local, RlhfData data, String rows, Consumer<String> receiver) {
-        PipelineEstimate estimate = new PipelineEstimate();
-        RlhfStages stages = new RlhfStages(settings, local, data,
-                new StageDraft.Common(settings, overrides, data.rows(), PipelineFile.FOLDER + "/" + rows, receiver,
-                        estimate,
-                        cluster.map(each -> each.rank().size())));
-        List<StageDraft> drafts = stages.all();
-        estimate.total().ifPresent(total -> total.sendTo(receiver));
-        Map<String, Object> file = Results.row("out", PipelineFile.FOLDER, PipelineResult.KEY, stages.results());
-        overrides.take(TimeBudget.KEY).ifPresent(budget -> file.put(TimeBudget.KEY, budget));
-        file.put(PipelineFile.STAGES, drafts.stream().map(StageDraft::section).toList());
-        return new Draft(ConfigWriter.yaml(file), StageDraft.chosen(drafts));
+    private PipelineSite site() { return PipelineSite.local(Models.names(notes)::resolve, settings.out(), cluster); }
+
+    /**
+     * Plans a task without its weights. The rows of the stages are in a temporary folder until the receiver returns.
+     *
+     * @throws ConfigException as for a run
+     */
+    public static void plan(Config named, Overrides overrides, List<Stage> kinds, PipelineSite site,
+            Consumer<String> notes, Consumer<PipelineFit> receiver) {
+        Path out = StandIns.temporaryFolder();
+        try {
+            Rlhf task = new Rlhf(named.with(Map.of("out", out.toString())), overrides, kinds, notes);
+            RlhfSettings local = task.located(site.files());
+            RlhfData data = task.writeRows(local, task.methods, notes);
+            task.noteObstacle(data.obstacle());
+            RlhfDraft.Writer writer = task.writer(local, data);
+            RlhfDraft draft = writer.on(site);
+            draft.notices().forEach(notice -> notice.sendTo(notes));
+            receiver.accept(writer.fit(draft));
+        } finally {
+            HubFolder.remove(out.resolve(NEW_DATA));
+            HubFolder.remove(out);
+        }
+    }
+
+    /** Reports the choices and the plan. A pipeline that is only written may be meant for another machine. */
+    private RlhfDraft fittingDraft(RlhfDraft.Writer writer) {
+        RlhfDraft draft = writer.on(site());
+        draft.notices().forEach(notice -> notice.sendTo(notes));
+        draft.estimate().notices().forEach(notice -> notice.sendTo(notes));
+        if (settings.writeOnly()) {
+            writer.fit(draft).problem().ifPresent(problem -> Notice.warning("memory", problem).sendTo(notes));
+        } else {
+            writer.fit(draft).require();
+        }
+        return draft;
     }
 
     private void create(RlhfSettings local) {
@@ -195,7 +225,7 @@ public final class Rlhf {
         RlhfData data = writeRows(local, methods, notes);
         method = data.method();
         noteObstacle(data.obstacle());
-        Draft draft = draft(local, data, DATA, notes);
+        RlhfDraft draft = fittingDraft(writer(local, data));
         RlhfInputs.remove(settings.out()); // after a crash, it must not describe other rows
         Path kept = settings.out().resolve(DATA);
         RunFiles.createFolder(kept);
@@ -204,7 +234,7 @@ public final class Rlhf {
             AtomicFiles.writing(target, () -> AtomicFiles.install(newRows().resolve(name), target));
         }
         draft.chosen().write(settings.out());
-        writeFile(file(), draft.text());
+        writeFile(file(), draft.text().replace(PipelineFile.FOLDER + "/" + NEW_DATA, PipelineFile.FOLDER + "/" + DATA));
         new RlhfInputs(TokenRules.current(), digests, obstacle).write(settings.out());
     }
 
@@ -291,7 +321,7 @@ public final class Rlhf {
     /** Plans the pipeline that {@code overwrite} would write, to name the stages that it would cost. */
     private ConfigException otherTask(RlhfSettings local) {
         Set<String> flags = changedFlags(CommandHeading.read(file()), method);
-        String cost = losses(draft(local, writeRows(local, methods, _ -> {}), NEW_DATA, _ -> {}).text())
+        String cost = losses(writer(local, writeRows(local, methods, _ -> {})).on(site()).text())
                 .map(losses -> "the training of " + losses).orElse("no training");
         return new ConfigException(new Problem("out", "a pipeline for other arguments or rows",
                 flags.isEmpty() ? "the same rows" : "the same rows and the earlier " + String.join(", ", flags),
@@ -302,7 +332,7 @@ public final class Rlhf {
 
     /** The trainings that a file with this text would discard. */
     private Optional<String> losses(String text) {
-        Path trial = settings.out().resolve(FILE + ".new");
+        Path trial = settings.out().resolve(TRIAL);
         try {
             writeFile(trial, text);
             return Pipeline.losses(PipelineSettings.of(trial, true, false), new PipelinePlan(trial, kinds));

@@ -9,13 +9,15 @@ import dev.hone.pipeline.ChosenSettings;
 import dev.hone.pipeline.Overrides;
 import dev.hone.pipeline.PipelineFile;
 import dev.hone.pipeline.PipelinePlan;
+import dev.hone.pipeline.PipelineSite;
 import dev.hone.pipeline.PipelineStage;
 import dev.hone.pipeline.StageRanks;
+import dev.hone.pipeline.StandIns;
 import dev.hone.pipeline.io.Results;
 import dev.hone.pipeline.stage.Stage;
 import dev.hone.pipeline.stage.TrainingStage;
-import dev.hone.train.choice.PipelineEstimate;
 import dev.hone.train.choice.RlhfStage;
+import dev.hone.train.choice.RunEstimate;
 import dev.hone.train.choice.TimeBudget;
 import dev.hone.train.choice.TrainingChoice;
 import dev.hone.train.data.RowGroups;
@@ -35,11 +37,12 @@ final class StageDraft {
     private final Map<String, Object> standIns = new HashMap<>();
     private final Map<String, Object> chosen = new LinkedHashMap<>();
     private Set<String> inputKeys = Set.of();
+    private Optional<RunEstimate> estimate = Optional.empty();
     private Section given;
 
     /** @param kept the name in the file for the folder in which the stages will find the rows */
     record Common(RlhfSettings settings, Overrides overrides, StageRows rows, String kept, Consumer<String> notes,
-            PipelineEstimate estimate, Optional<Integer> clusterSize) {}
+            StandIns models, PipelineSite site) {}
 
     /** A model as the file names it, and an existing one with the same shape and tokenizer. */
     record Model(String name, Path standIn) {
@@ -68,6 +71,13 @@ final class StageDraft {
 
     static ChosenSettings chosen(List<StageDraft> stages) {
         return new ChosenSettings(stages.stream().collect(Collectors.toMap(each -> each.name, each -> each.chosen)));
+    }
+
+    /** The estimates that the choices of settings have made, by stage. */
+    static Map<String, RunEstimate> estimates(List<StageDraft> stages) {
+        Map<String, RunEstimate> estimates = new HashMap<>();
+        stages.forEach(stage -> stage.estimate.ifPresent(estimate -> estimates.put(stage.name, estimate)));
+        return estimates;
     }
 
     String name() { return name; }
@@ -162,12 +172,13 @@ final class StageDraft {
         if (common.settings().skipBadRows()) { set("skip_bad_rows", true); }
         // a former run has no influence
         standIns.putAll(Map.of("out", common.settings().out().resolve(name), "overwrite", true));
-        int ranks = common.clusterSize().orElseGet(() -> StageRanks.of(List.of(given), _ -> {}).devices());
+        int ranks = common.site().ranks(StageRanks.of(List.of(given), _ -> {}).devices());
         TrainingChoice choice = TrainingChoice.of(((TrainingStage) kind).method(), role, this::read,
-                TrainingChoice.Site.local(ranks, common.notes()));
+                new TrainingChoice.Site(common.site().files(), model -> common.site().hardware(model, ranks)));
         common.notes().accept("stage " + name + ": " + String.join(" ", choice.flags()));
         choice.notices().forEach(each -> each.sendTo(common.notes()));
-        common.estimate().add(name, role, choice.estimate()).forEach(each -> each.sendTo(common.notes()));
+        estimate = choice.estimate();
+        estimate.ifPresent(run -> common.models().add(PipelinePlan.reference(name), run.plan()));
         complete(choice.methodReader());
         StageRanks.KEYS.forEach(key -> given.text(key).ifPresent(value -> set(key, value)));
         if (common.overrides().values(name, kind.reader(), List.of(TimeBudget.KEY)).text(TimeBudget.KEY).isEmpty()) {
@@ -196,6 +207,7 @@ final class StageDraft {
         Map<String, Object> values = new LinkedHashMap<>(section);
         values.keySet().removeAll(List.of("command", "name"));
         values.putAll(standIns);
+        section.forEach((key, value) -> common.models().find(value.toString()).ifPresent(model -> values.put(key, model)));
         return reader.preset(values, ORIGIN).bind(StageRanks.removeFrom(given), Section.of(Map.of(), ORIGIN));
     }
 

@@ -8,7 +8,9 @@ import dev.hone.eval.EvaluationSettings;
 import dev.hone.eval.judge.JudgeSettings;
 import dev.hone.model.HubConfig;
 import dev.hone.text.data.file.DataFolder;
+import dev.hone.train.data.PromptRow;
 import dev.hone.train.data.PromptText;
+import dev.hone.train.memory.Inference;
 import dev.hone.train.report.RunVerdict;
 import dev.hone.train.run.TrainingJob;
 import dev.hone.train.settings.ComparisonSettings;
@@ -25,10 +27,25 @@ public final class EvaluationStage implements Stage {
     @Override public void require(Config config) { evaluation(config); }
 
     @Override public void requireData(Config config) {
-        DataSettings data = config.get(DataSettings.class);
-        PromptText.require(data);
-        PromptText.load(config.get(ModelSettings.class).model(), data.with(DataFolder.forEvaluation(data.inputs())));
+        PromptText.require(config.get(DataSettings.class));
+        questions(config);
         evaluation(config).withScore();
+    }
+
+    private static PromptText questions(Config config) {
+        DataSettings data = config.get(DataSettings.class);
+        return PromptText.load(config.get(ModelSettings.class).text(), data.with(DataFolder.forEvaluation(data.inputs())));
+    }
+
+    @Override public List<Inference> inferences(Config config) {
+        ModelSettings files = config.get(ModelSettings.class);
+        ComparisonSettings comparison = config.get(ComparisonSettings.class);
+        RowSize size = RowSize.of(config.get(DataSettings.class).data(),
+                () -> questions(config).training().stream().map(PromptRow::prompt).toList());
+        int rows = comparison.maxSamples() > 0 ? Math.min(size.rows(), comparison.maxSamples()) : size.rows();
+        return Stream.concat(Stream.of(files.model()), comparison.before().stream())
+                .map(model -> new ModelSettings(model, files.dtype(), files.device(), files.threads()))
+                .map(model -> Inference.generating(model, rows, size.tokens(), comparison.maxCompletionLength())).toList();
     }
 
     @Override public Outcome perform(Config config, TrainingJob.RunContext context) {

@@ -7,6 +7,7 @@ import dev.hone.config.ConfigReader;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
 import dev.hone.config.io.Notices;
+import dev.hone.model.hub.MergedQlora;
 import dev.hone.pipeline.io.LoadedModel;
 import dev.hone.pipeline.io.Results;
 import dev.hone.pipeline.score.CostQuality;
@@ -17,7 +18,10 @@ import dev.hone.tensor.ComputeDType;
 import dev.hone.text.DataException;
 import dev.hone.text.data.DataKind;
 import dev.hone.train.data.RowGroups;
+import dev.hone.train.data.SpoiledAnswers;
+import dev.hone.train.memory.Inference;
 import dev.hone.train.offline.RewardQuality;
+import dev.hone.train.offline.SpoiledWins;
 import dev.hone.train.run.TrainingJob;
 import dev.hone.train.settings.Deadline;
 import dev.hone.train.settings.LabelledSettings;
@@ -139,6 +143,16 @@ public final class Gate implements Stage {
         }
         return gate.testedCostModel().map(model -> RewardRun.testCosts(safetyPairs(gate, model), gate.files(model),
                 scoring(gate, model, gate.safetyData()), notices));
+    }
+
+    @Override public List<Inference> inferences(Config config) {
+        Settings gate = config.get(Settings.class);
+        RowSize pairs = RowSize.of(gate.data(), () -> pairs(gate).dataset().samples());
+        int texts = 2 * pairs.rows()
+                + SpoiledAnswers.Kind.values().length * Math.min(pairs.rows(), SpoiledWins.MOST_ANSWERS);
+        return Stream.concat(Stream.of(gate.rewardModel()), gate.testedCostModel().stream())
+                .map(model -> gate.files(MergedQlora.adapter(model).orElse(model)))
+                .map(files -> Inference.scoring(files, texts, pairs.tokens())).toList();
     }
 
     @Override public void requireData(Config config) {

@@ -2,17 +2,26 @@ package dev.hone.train.choice;
 
 import module java.base;
 import dev.hone.config.io.Notice;
+import dev.hone.model.hub.GpuWeights;
 import dev.hone.model.hub.ParameterCount;
+import dev.hone.objective.registry.MethodKind;
+import dev.hone.reward.judge.chat.JudgeReward;
+import dev.hone.reward.registry.RewardRules;
 import dev.hone.train.loop.BudgetClock;
+import dev.hone.train.memory.DiskNeed;
 import dev.hone.train.memory.Forecast;
 import dev.hone.train.memory.ForecastSpeed;
 import dev.hone.train.memory.Hardware;
+import dev.hone.train.memory.Inference;
+import dev.hone.train.memory.MemoryNeed;
 import dev.hone.train.memory.StepShape;
 import dev.hone.train.plan.OnlinePlan;
 import dev.hone.train.plan.PlannedModel;
 import dev.hone.train.plan.PolicyGradientPlan;
 import dev.hone.train.plan.RunPlan;
+import dev.hone.train.settings.DataSettings;
 import dev.hone.train.settings.JobSettings;
+import dev.hone.train.settings.ModelSettings;
 import dev.hone.train.settings.PtxSettings;
 import dev.hone.train.settings.RehearsalSettings;
 import dev.hone.train.settings.RolloutSettings;
@@ -36,6 +45,8 @@ public final class RunEstimate {
     private static final int REHEARSED_PROMPTS = RehearsalSettings.builtInPrompts().size();
     /** The work of training on a token, in forward passes. */
     private static final int TRAINING_PASSES = 3;
+    /** The assumed steps of an epoch of unread data. */
+    private static final int UNREAD_STEPS = 10;
 
     private final RunPlan plan;
     private final JobSettings job;
@@ -56,7 +67,7 @@ public final class RunEstimate {
         this.job = plan.settings();
         this.hardware = hardware;
         this.lengths = lengths;
-        this.longest = Forecast.of(plan, hardware, StepShape.of(plan, lengths.longest(), lengths.completion(), 1));
+        this.longest = Forecast.of(plan, hardware, longestStep());
         int others = plan.online().isPresent() ? 0 : plan.completionsPerRow() - 1;
         double completion = lengths.trained() / (others + 1);
         double rowsTogether = Math.max(1, job.training().rowsPerStep() / (double) plan.samples() / hardware.devices());
@@ -77,22 +88,55 @@ public final class RunEstimate {
         return new RunEstimate(plan, hardware, RowLengths.read(plan));
     }
 
+    /** The estimate for unread data, whose rows are as long as the settings allow. */
+    public static RunEstimate ofLimits(RunPlan plan, Hardware hardware) {
+        DataSettings data = plan.settings().data();
+        int length = plan.online().isPresent() && data.promptTokens() > 0 ? data.promptTokens() : data.maxLength();
+        int completion = plan.online().isPresent() ? 0 : Math.max(1, length / 2);
+        int rows = UNREAD_STEPS * plan.settings().training().rowsPerStep() / plan.samples();
+        return new RunEstimate(plan, hardware,
+                new RowLengths(rows, 0, length, 0, completion, length, completion, false, List.of()));
+    }
+
+    /** Another run on the same rows. */
+    public RunEstimate on(RunPlan other, Hardware devices) { return new RunEstimate(other, devices, lengths, answer); }
+
+    public RunPlan plan() { return plan; }
+
     /** The same data with some other settings, which must not change the rows. */
     RunEstimate with(Map<String, ?> changes) {
         return new RunEstimate(plan.with(changes), hardware, lengths, answer);
     }
 
     /** The mean tokens with a loss in a row of demonstrations. */
-    double answerTokens() { return lengths.trained(); }
+    public double answerTokens() { return lengths.trained(); }
 
     /** The same run if the policy's completions have this mean length. The memory still allows for their limit. */
-    RunEstimate withAnswersOf(double tokens) {
+    public RunEstimate withAnswersOf(double tokens) {
         return rollouts().filter(each -> tokens < each.maxCompletionLength())
                 .map(_ -> new RunEstimate(plan, hardware, lengths, (int) Math.ceil(tokens))).orElse(this);
     }
 
     /** The memory of a device at the peak of the run. */
     public Forecast.Moment memory() { return longest.peak(); }
+
+    private StepShape longestStep() { return StepShape.of(plan, lengths.longest(), lengths.completion(), 1); }
+
+    /** The memory for the steps, the verdict and merging. */
+    public MemoryNeed need() {
+        StepShape step = longestStep();
+        Inference verdict = plan.kind() == MethodKind.REWARD_MODEL
+                ? Inference.scoring(job.model(), 2 * lengths.heldOut(), step.length())
+                : Inference.generating(job.model(), lengths.heldOut(), Math.max(1, step.length() - step.completion()),
+                        step.completion());
+        return MemoryNeed.of(plan, hardware, step, Optional.of(verdict).filter(_ -> job.run().hasVerdict()),
+                job.adapter().mergeAdapter() ? mergingBytes() : 0);
+    }
+
+    /** The main memory for merging the run's adapter. */
+    public double mergingBytes() { return SettingChoice.mergingBytes(longest.base()); }
+
+    public DiskNeed disk() { return longest.disk(); }
 
     public boolean fits() { return memory().total() <= hardware.memory(); }
 
@@ -133,10 +177,14 @@ public final class RunEstimate {
         double evaluations = evaluations(steps) * row * lengths.heldOut();
         RunSettings run = job.run();
         double planned = Math.max(run.verdictTime(), run.verdictShare() * (training + evaluations));
-        ParameterCount policy = longest.base();
         return new Time(training, evaluations, run.hasVerdict() ? Math.min(planned, VERDICT_ROWS * row) : 0,
-                START + policy.parameters() * (double) Float.BYTES / FILES);
+                START + fileSeconds(longest.base()));
     }
+
+    /** The seconds for loading, merging or saving a model. */
+    public static double fileSeconds(ModelSettings model) { return fileSeconds(GpuWeights.count(model.model())); }
+
+    private static double fileSeconds(ParameterCount model) { return model.parameters() * (double) Float.BYTES / FILES; }
 
     /** The seconds for rehearsal, and for the demonstrations of a policy if their length is known. */
     private double furtherRows(long steps) {
@@ -175,6 +223,33 @@ public final class RunEstimate {
 
     /** The plan for the user. It measures the speed of a local device for about a second. */
     public List<Notice> notices() {
+        List<Notice> notices = new ArrayList<>(lines());
+        if (!fits()) {
+            notices.add(Notice.warning("memory", "the run will probably not fit " + hardware.name()
+                    + ": try train_mode lora or qlora, fewer tokens (max_length), or optim adamw_8bit"));
+        }
+        return notices;
+    }
+
+    /** The expected requests and tokens of each judge among the rewards and costs. No request is sent. */
+    public List<Notice> judgeRequests() {
+        return plan.online().stream().flatMap(online -> Stream
+                .concat(online.rewards().rewards().stream(), online.rewards().costs().stream())
+                .map(RewardRules.Chosen::settings).filter(JudgeReward.Settings.class::isInstance)
+                .map(judge -> requests((JudgeReward.Settings) judge, online))).toList();
+    }
+
+    private Notice requests(JudgeReward.Settings settings, OnlinePlan online) {
+        List<String> notes = new ArrayList<>();
+        try (JudgeReward judge = new JudgeReward(settings, Optional.empty(), Optional.empty(), notes::add)) {
+            judge.forecast(online.prompts() * Math.ceilDiv(steps(), online.rollouts().steps()), online.samples(),
+                    lengths.longest(), online.rollouts().maxCompletionLength());
+            return line("%s", notes.getFirst());
+        }
+    }
+
+    /** The plan without a warning about its memory. */
+    public List<Notice> lines() {
         if (steps() == 0 && fits()) {
             return Stream.concat(lengths.feedback().stream(),
                     Stream.of(line("expected time %s (a head for %,d rows, on the frozen encoder; %.1f GB of memory)",
@@ -201,10 +276,6 @@ public final class RunEstimate {
                 assumption(), text(time.training()), text(time.evaluations()), text(time.verdict())));
         job.run().timeLimit().filter(limit -> limit.toSeconds() < time.training()).ifPresent(_ -> notices.add(line(
                 "max_time will probably end the run before its schedule; time_budget shortens the schedule instead")));
-        if (!fits()) {
-            notices.add(Notice.warning("memory", "the run will probably not fit " + hardware.name()
-                    + ": try train_mode lora or qlora, fewer tokens (max_length), or optim adamw_8bit"));
-        }
         return notices;
     }
 
@@ -217,7 +288,7 @@ public final class RunEstimate {
         return Notice.info("plan: " + new Formatter(Locale.ROOT).format(format, values));
     }
 
-    static String text(double seconds) {
+    public static String text(double seconds) {
         if (seconds < 100) { return Math.round(seconds) + " s"; }
         if (seconds < 100 * 60) { return Math.round(seconds / 60) + " min"; }
         return seconds < 48 * 3600

@@ -470,14 +470,14 @@ public final class Forecast {
     }
 
     /** Memory in use during the whole run. */
-    private List<Part> resident() {
+    List<Part> resident() {
         List<Part> parts = new ArrayList<>();
         double copied = 0;
         for (ModelMemory model : models) {
             if (model.weights() > 0) {
                 parts.add(new Part(model.name() + ": weights", model.weights() - remoteBytes(model)));
             }
-            if (model.hasAdapter()) { parts.add(new Part(model.name() + ": adapter", model.trained() * bytes)); }
+            if (model.adapter() > 0) { parts.add(new Part(model.name() + ": adapter", model.adapter() * bytes)); }
             if (!isHere(model)) { continue; }
             if (model.trains()) {
                 double optimizer = run.learning().optimOffload() ? 0 : model.trained() * state() * part.owned();

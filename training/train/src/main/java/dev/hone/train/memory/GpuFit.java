@@ -21,7 +21,7 @@ public final class GpuFit {
     private GpuFit() {}
 
     /** Bytes that each rank needs on its GPU and in main memory. */
-    private record Need(double device, double host) {
+    record Need(double device, double host) {
         static Need of(RunPlan plan, Hardware hardware) {
             Forecast forecast = Forecast.of(plan, hardware, SHORTEST);
             return new Need(MARGIN * forecast.leastBytes(), MARGIN * forecast.offloadedBytes());

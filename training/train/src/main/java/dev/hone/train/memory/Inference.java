@@ -14,20 +14,22 @@ import dev.hone.train.memory.Forecast.Part;
 import dev.hone.train.settings.ModelSettings;
 
 /**
- * The work of a model that only scores or answers, as in a gate or a verdict. An adapter's base counts with the
- * quantisation of its training.
+ * The work of a model that only scores or answers, as in a gate or a verdict.
  *
- * @param tokens of the longest text or prompt
+ * @param tokens of a text or a prompt
  * @param newTokens the limit of an answer; 0 for a model that scores
  */
-public record Inference(ModelSettings model, int rows, int tokens, int newTokens) {
+public record Inference(ModelSettings model, int rows, int tokens, int newTokens, WeightFormat format) {
     public static Inference scoring(ModelSettings model, int texts, int tokens) {
-        return new Inference(model, texts, tokens, 0);
+        return new Inference(model, texts, tokens, 0, WeightFormat.AUTO);
     }
 
     public static Inference generating(ModelSettings model, int prompts, int promptTokens, int newTokens) {
-        return new Inference(model, prompts, promptTokens, newTokens);
+        return new Inference(model, prompts, promptTokens, newTokens, WeightFormat.AUTO);
     }
+
+    /** The same work with the weights in another format than that of their training. */
+    public Inference in(WeightFormat other) { return new Inference(model, rows, tokens, newTokens, other); }
 
     /** The memory of a device on which no other model is open. */
     public Moment memory(Hardware hardware) {
@@ -67,7 +69,7 @@ public record Inference(ModelSettings model, int rows, int tokens, int newTokens
         double dense = CheckpointSource.keepsStoredType(hardware.computed(), hardware.device())
                 ? size.storedBytes()
                 : hardware.computed().bytes();
-        Quantisation codes = WeightFormat.trained(model.model());
+        Quantisation codes = format.of(model.model(), hardware.device());
         return (count.parameters() - count.projected()) * dense + count.projected() * count
                 .frozenBytes(codes.equals(Quantisation.NONE) ? dense : ModelMemory.codeBytes(codes, hardware.device()));
     }

@@ -1,7 +1,10 @@
 package dev.hone.train.memory;
 
 import module java.base;
+import dev.hone.model.AdapterFolder;
 import dev.hone.model.ModelSpec;
+import dev.hone.model.adapter.Adapter;
+import dev.hone.model.adapter.LoraSpec;
 import dev.hone.model.hub.ParameterCount;
 import dev.hone.model.layer.CheckpointSource;
 import dev.hone.model.layer.Linear;
@@ -20,9 +23,10 @@ import dev.hone.train.settings.TrainMode;
  * The weights that a model of the plan adds to a run, before they are divided among devices.
  *
  * @param storedBytes per weight in its files
+ * @param saved the adapter from which the model starts
  */
 record ModelMemory(PlannedModel planned, ParameterCount count, ModelSpec spec, Optional<RelativeScores> relative,
-        int storedBytes, ForecastRun run) {
+        int storedBytes, ForecastRun run, Optional<LoraSpec> saved) {
     /** Bytes per weight in NF4 with block size 64 and double quantisation, arXiv 2305.14314 §3. */
     static final double NF4 = (4 + 8.0 / 64 + 32.0 / (64 * 256)) / 8;
 
@@ -41,9 +45,14 @@ record ModelMemory(PlannedModel planned, ParameterCount count, ModelSpec spec, O
             ModelSize size = sizes.apply(inPolicy ? plan.settings().model().model() : plan.folder(model));
             boolean scores = model.use().scores() && !inPolicy || plan.kind() == MethodKind.REWARD_MODEL;
             all.add(new ModelMemory(model, scores ? size.count().scoring() : size.count(), size.spec(),
-                    size.relative(), size.storedBytes(), run));
+                    size.relative(), size.storedBytes(), run, saved(plan, model)));
         }
         return all;
+    }
+
+    private static Optional<LoraSpec> saved(RunPlan plan, PlannedModel model) {
+        return model.named().or(plan.settings()::formerAdapter).filter(AdapterFolder::isAdapter).map(Adapter::spec)
+                .filter(LoraSpec.class::isInstance).map(LoraSpec.class::cast);
     }
 
     String name() { return planned.use().label() + (isBranch() ? "'s own layers" : ""); }
@@ -60,6 +69,18 @@ record ModelMemory(PlannedModel planned, ParameterCount count, ModelSpec spec, O
 
     boolean hasAdapter() { return changes() && run.trainMode().adapts() && !isBranch(); }
 
+    /** Elements of its trained or frozen adapter. */
+    double adapter() {
+        if (hasAdapter()) { return trained(); }
+        return saved.isPresent() && !changes() ? count.adapter(rank()) * adaptedShare() : 0;
+    }
+
+    private int rank() { return saved.map(lora -> lora.ranks().r()).orElse(run.adapter().loraR()); }
+
+    private List<Integer> adaptedLayers() {
+        return saved.map(lora -> lora.targets().layers()).orElse(run.adapter().loraLayersToTransform());
+    }
+
     private int bytes() { return run.bytes(); }
 
     /** Layers that the backward pass reaches. */
@@ -75,13 +96,13 @@ record ModelMemory(PlannedModel planned, ParameterCount count, ModelSpec spec, O
     /** A module that trains whole may be the embedding. */
     private int layersBelowAdapter() {
         return run.trainMode().ranked() && run.adapter().loraModulesToSave().isEmpty()
-                ? run.adapter().loraLayersToTransform().stream().min(Comparator.naturalOrder()).orElse(0)
+                ? adaptedLayers().stream().min(Comparator.naturalOrder()).orElse(0)
                 : 0;
     }
 
     /** The share of the layers that have an adapter. */
     private double adaptedShare() {
-        long named = run.adapter().loraLayersToTransform().stream().distinct().count();
+        long named = adaptedLayers().stream().distinct().count();
         return named == 0 ? 1 : Math.min(1, (double) named / count.load().layers());
     }
 
@@ -106,7 +127,7 @@ record ModelMemory(PlannedModel planned, ParameterCount count, ModelSpec spec, O
         if (isBranch()) { return elements(); }
         return switch (run.trainMode()) {
             case FULL -> isPolicy() ? unfrozen() : count.parameters();
-            case LORA, QLORA -> count.adapter(run.adapter().loraR()) * adaptedShare();
+            case LORA, QLORA -> count.adapter(rank()) * adaptedShare();
             case PROMPT_TUNING -> (double) virtualTokens() * count.load().hidden();
             case PREFIX_TUNING -> (double) virtualTokens() * count.cachedPerToken();
             case STATE_TUNING -> count.load().state();
@@ -169,7 +190,7 @@ record ModelMemory(PlannedModel planned, ParameterCount count, ModelSpec spec, O
     StepMemory step() {
         boolean drops = run.drops();
         StepMemory.Adapting adapter = run.trainMode().ranked()
-                ? StepMemory.Adapting.of(count.adapterActivations(run.adapter().loraR(), drops), count.load(), bytes(),
+                ? StepMemory.Adapting.of(count.adapterActivations(rank(), drops), count.load(), bytes(),
                         drops, isQuantised())
                 : StepMemory.Adapting.NONE;
         return new StepMemory(count.load(), adapter, bytes(),

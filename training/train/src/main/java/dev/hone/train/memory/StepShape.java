@@ -2,7 +2,6 @@ package dev.hone.train.memory;
 
 import dev.hone.train.plan.OnlinePlan;
 import dev.hone.train.plan.RunPlan;
-import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.RolloutSettings;
 import dev.hone.train.settings.TeacherSettings;
 
@@ -15,15 +14,6 @@ import dev.hone.train.settings.TeacherSettings;
  * @param headShare the share of the tokens that have a loss, and so pass the output layer
  */
 public record StepShape(int rows, int length, int completion, double headShare) {
-    /** The longest rows that the settings allow. */
-    public static StepShape limits(RunPlan plan) {
-        JobSettings settings = plan.settings();
-        int length = settings.data().maxLength();
-        if (plan.online().isEmpty()) { return of(plan, length, Math.max(1, length / 2), 1); }
-        int prompt = settings.data().promptTokens() > 0 ? settings.data().promptTokens() : length;
-        return of(plan, prompt, 0, 1);
-    }
-
     /**
      * The shape for rows of data. Generated completions are as long as the settings allow.
      *

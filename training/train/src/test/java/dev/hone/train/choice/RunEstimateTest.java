@@ -11,7 +11,7 @@ import dev.hone.train.plan.RunPlan;
 import dev.hone.train.settings.Methods;
 import org.junit.jupiter.api.Test;
 
-class PipelineEstimateTest {
+class RunEstimateTest {
     private static final Hardware SLOW = new Hardware("the device", false, 16e9, 16e9, DType.BFLOAT16, 1, 1e9,
             () -> new ForecastSpeed(1e7, 0.5, 1e7, "given"));
 
@@ -37,19 +37,10 @@ class PipelineEstimateTest {
     }
 
     @Test
-    void thePolicyAnswersAtTheLengthThatSftTeaches() {
-        RunEstimate sft = estimate("sft", 12);
-        PipelineEstimate pipeline = new PipelineEstimate();
-        pipeline.add("sft", new RlhfStage.Sft(200), Optional.of(sft));
-        assertThat(pipeline.add("grpo", new RlhfStage.Policy(80), Optional.of(policy(128))).getLast().text())
-                .contains("if completions have 12 tokens on average");
-        double first = sft.time().total();
-        double last = policy(12).time().total();
-        assertThat(last).isLessThan(policy(128).time().total() / 2);
-        assertThat(pipeline.total().orElseThrow().text())
-                .isEqualTo("plan: the whole pipeline takes about %s (sft %s, grpo %s)"
-                        .formatted(RunEstimate.text(first + last), RunEstimate.text(first), RunEstimate.text(last)));
-        pipeline.add("reward", new RlhfStage.RewardModel(), Optional.empty());
-        assertThat(pipeline.total()).isEmpty();
+    void shortAnswersTakeTheTimeOfALowLimit() {
+        RunEstimate taught = policy(128).withAnswersOf(estimate("sft", 12).answerTokens());
+        assertThat(taught.notices().getLast().text()).contains("if completions have 12 tokens on average");
+        assertThat(RunEstimate.text(taught.time().total())).isEqualTo(RunEstimate.text(policy(12).time().total()));
+        assertThat(taught.time().total()).isLessThan(policy(128).time().total() / 2);
     }
 }
