@@ -17,6 +17,7 @@
 
   <dependencies>
     <dependency><groupId>dev.hone</groupId><artifactId>hone-pipeline</artifactId></dependency>
+    <dependency><groupId>dev.hone</groupId><artifactId>hone-serve</artifactId></dependency>
     <!-- No builder calls it. Start, the ranks of a training, and programs that call Main need it. -->
     <dependency><groupId>dev.hone</groupId><artifactId>hone-cli</artifactId></dependency>
     <dependency><groupId>dev.hone</groupId><artifactId>hone-testkit</artifactId><scope>test</scope></dependency>

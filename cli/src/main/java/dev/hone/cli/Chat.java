@@ -1,6 +1,7 @@
 package dev.hone.cli;
 
 import module java.base;
+import dev.hone.pipeline.io.TextGenerator;
 import dev.hone.rollout.Conversation;
 import dev.hone.rollout.DrawKey;
 import dev.hone.rollout.GenerationConfig;

@@ -10,6 +10,7 @@ import dev.hone.model.backbone.Decoder;
 import dev.hone.model.head.QValueHeads;
 import dev.hone.model.hub.Models;
 import dev.hone.model.hub.WeightFormat;
+import dev.hone.pipeline.io.TextGenerator;
 import dev.hone.text.tokenizer.Vocabulary;
 import dev.hone.train.loop.Resources;
 import dev.hone.train.settings.ModelSettings;

@@ -3,6 +3,7 @@ package dev.hone.cli;
 import module java.base;
 import dev.hone.config.io.Notice;
 import dev.hone.pipeline.io.Results;
+import dev.hone.pipeline.io.TextGenerator;
 import dev.hone.reward.NamedReward;
 import dev.hone.reward.RewardInput;
 import dev.hone.reward.RewardScores;
@@ -10,6 +11,7 @@ import dev.hone.reward.Rewards;
 import dev.hone.reward.Score;
 import dev.hone.reward.judge.chat.JudgeException;
 import dev.hone.reward.judge.chat.JudgeReward;
+import dev.hone.reward.judge.label.FurtherColumns;
 import dev.hone.rollout.ModelText;
 import dev.hone.rollout.ReplyDecoder;
 import dev.hone.rollout.Rollout;
@@ -18,8 +20,6 @@ import dev.hone.text.DataException;
 import dev.hone.text.Message;
 import dev.hone.text.data.Passage;
 import dev.hone.text.data.Sample;
-import dev.hone.text.template.ReplyParts;
-import dev.hone.text.template.TemplateVariables;
 
 /**
  * Selects among the completions of each prompt by their rewards (rejection sampling).
@@ -104,16 +104,14 @@ public record ScoredCompletions(List<Sample> prompts, List<List<Scored>> groups,
                 chat ? prompt.messages().stream().map(Message::toMap).toList() : prompt.text(), "chosen",
                 answer(chosen.rollout, replies), "rejected", answer(rejected.rollout, replies), "score_chosen",
                 chosen.reward(), "score_rejected", rejected.reward());
-        if (!prompt.tools().isEmpty()) { row.put("tools", prompt.tools()); }
-        if (!prompt.variables().isEmpty()) { row.put(TemplateVariables.NAME, prompt.variables()); }
+        FurtherColumns.of(prompts.get(chosen.rollout.prompt())).forEach(row::putIfAbsent);
         return row;
     }
 
-    /** A message with its reasoning and tool calls, or plain text for a model without a chat template. */
+    /** A list with one message, or plain text for a model without a chat template. */
     private Object answer(Rollout rollout, ReplyDecoder replies) {
-        if (text.template().isEmpty()) { return rollout.text().orElse(""); }
-        ReplyParts parts = replies.read(rollout);
-        return List
-                .of((parts.isMalformed() ? Message.assistant(rollout.text().orElse("")) : parts.toMessage(0)).toMap());
+        return text.template().isEmpty()
+                ? rollout.text().orElse("")
+                : List.of(TextGenerator.reply(rollout, replies).toMap());
     }
 }

@@ -13,6 +13,7 @@ help:
       data        check a data file and show how Hone reads it
       train       train on your data; Hone chooses the method and the settings
       rlhf        learn from people's ratings: SFT, reward model, then RL
+      annotate    rate answers in the browser, or compare two models blindly
       board       start and watch runs in the browser
       evaluate    measure a model on questions, or compare two models
       chat        talk to a model in the terminal
@@ -303,6 +304,7 @@ ratings:
     good ratings. It then says whether a version is rated better or worse than the one that served beside it. The
     95 % intervals stay valid however often you look. Versions that did not serve at the same time get a warning.
     docs/ratings.md shows how a service divides its requests between two versions.
+    For the folder of a blind comparison, it prints wins, ties, losses and an interval.
   examples:
     - hone ratings feedback
 
@@ -437,18 +439,20 @@ serve:
 
 annotate:
   summary: rank, write and label answers in the browser
-  usage: '--data FILE [--model DIR] [--out DIR] [--key value …]'
+  usage: '--data FILE [--model DIR [--before DIR]] [--out DIR] [--key value …]'
   purpose: |
     Opens a page on which people rank answers, write better ones, or label them with yes and no or on a scale. The
     answers are in the data, or --model writes them. Answers are anonymous and shuffled for each annotator.
     Everything works with the keyboard. Annotations are on disk before the next record appears; the same command
     continues. The folder has the rows that training reads: pairs.jsonl, rankings.jsonl, demonstrations.jsonl,
     labels.jsonl or scores.jsonl, and Open-Assistant's message trees in trees.jsonl.
+    With --before people compare two models blindly. The command ends with wins, ties, losses and an interval.
     With --task tree people write prompts and continue each other's conversations.
     With --task review people accept or reject the corrections in a recorder's folder, or choose the class.
     With --train dpo the model trains after every 200 annotations and writes the next answers.
   examples:
     - hone annotate --data prompts.txt --model runs/chat/model --out annotations/first
+    - hone annotate --data prompts.txt --model runs/chat/model --before models/base --out annotations/blind
     - hone annotate --data answers.jsonl --guidelines guidelines.txt --annotators_per_record 2
     - hone annotate --data answers.jsonl --task scale --question 'How polite is this answer?'
     - hone annotate --data prompts.txt --model runs/chat/model --out annotations/loop --train dpo
@@ -475,6 +479,7 @@ label:
     score from 0 to 1, two answers become chosen and rejected, more get scores. With mode=pairs the model compares
     two answers at a time, in both orders. Each row names the model that labelled it. If the data has labels, the
     summary reports how often the model agrees with them, beside the longer answer.
+    mode=pairs joins rows that have the same prompt and one answer each. --reward labels with any other reward.
     With --dialogues N the model writes N new dialogues on tasks like those in the data.
     With --reword N it writes N copies of each row, with the first request in other words.
     Replies are stored beside --out, so a repeated command continues. docs/rewards.md describes judge(…).

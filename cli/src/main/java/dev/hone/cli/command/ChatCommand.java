@@ -7,7 +7,7 @@ import dev.hone.cli.Commands;
 import dev.hone.cli.Dialogue;
 import dev.hone.cli.DraftSettings;
 import dev.hone.cli.Terminal;
-import dev.hone.cli.TextGenerator;
+import dev.hone.pipeline.io.TextGenerator;
 import dev.hone.config.Checks;
 import dev.hone.config.Nearest;
 import dev.hone.config.Setting;

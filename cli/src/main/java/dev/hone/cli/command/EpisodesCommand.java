@@ -3,7 +3,7 @@ package dev.hone.cli.command;
 import module java.base;
 import dev.hone.cli.Command;
 import dev.hone.cli.Terminal;
-import dev.hone.cli.TextGenerator;
+import dev.hone.pipeline.io.TextGenerator;
 import dev.hone.config.Checks;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;

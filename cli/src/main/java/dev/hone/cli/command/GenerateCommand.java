@@ -6,7 +6,7 @@ import dev.hone.cli.DraftSettings;
 import dev.hone.cli.ReplyStream;
 import dev.hone.cli.ScoredCompletions;
 import dev.hone.cli.Terminal;
-import dev.hone.cli.TextGenerator;
+import dev.hone.pipeline.io.TextGenerator;
 import dev.hone.config.Checks;
 import dev.hone.config.Config;
 import dev.hone.config.Setting;

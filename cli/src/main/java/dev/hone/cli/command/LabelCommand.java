@@ -7,14 +7,17 @@ import dev.hone.config.Checks;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
 import dev.hone.pipeline.io.Results;
+import dev.hone.reward.NamedReward;
 import dev.hone.reward.judge.chat.JudgeException;
 import dev.hone.reward.judge.chat.JudgeReward;
 import dev.hone.reward.judge.label.Labeller;
 import dev.hone.reward.judge.label.Rewording;
 import dev.hone.reward.judge.label.TaskWriter;
 import dev.hone.reward.registry.Judges;
+import dev.hone.reward.registry.RewardRules;
 import dev.hone.text.data.Sample;
 import dev.hone.train.data.AnyData;
+import dev.hone.train.loop.Resources;
 import dev.hone.train.settings.ColumnSettings;
 
 /** {@code hone label}: a chat model scores or compares the answers in a data set, or writes similar rows. */
@@ -23,9 +26,11 @@ public final class LabelCommand extends Command {
     record Settings(
             @Setting(names = Setting.Names.DATASET, required = true, doc = "Files, folders or globs: .jsonl, .json, .csv, .parquet. Rows have a prompt with completion, responses, or chosen and rejected; or messages.")
             List<String> data,
-            @Setting(required = true, doc = "Chat model that labels the data: its URL, or"
+            @Setting(doc = "Chat model that labels the data: its URL, or"
                     + " judge(url=http://localhost:8000/v1, mode=pairs).")
             List<String> judge,
+            @Setting(doc = "Reward that labels the data instead of a judge; docs/rewards.md lists them.")
+            List<String> reward,
             @Setting(doc = "File for the labelled rows; none = standard output.")
             Optional<Path> out,
             @Setting(value = "0", min = 0, doc = "Number of new dialogues to write instead of labelling. Their tasks"
@@ -40,6 +45,11 @@ public final class LabelCommand extends Command {
             long seed) {
         Settings {
             new Checks().require(reword == 0 || dialogues == 0, "reword", reword, "no value together with dialogues")
+                    .require(judge.isEmpty() != reward.isEmpty(), "judge",
+                            judge.isEmpty() ? "nothing" : "both judge and reward", "one of judge and reward",
+                            "Give --judge URL or --reward NAME.")
+                    .require(reward.isEmpty() || dialogues + reword == 0, "reward", reward,
+                            "no value with dialogues or reword", "Only a --judge writes texts.")
                     .done();
         }
     }
@@ -48,6 +58,7 @@ public final class LabelCommand extends Command {
 
     @Override public int run(Call call, Terminal terminal) {
         Settings settings = call.get(Settings.class);
+        if (!settings.reward().isEmpty()) { return labelByReward(call, terminal); }
         JudgeReward.Settings model = Judges.parse(String.join(",", settings.judge()), Map.of(), JudgeReward.Mode.SCORE);
         List<Sample> rows = AnyData.read("data", settings.data(), call.get(ColumnSettings.class), terminal::note);
         Judges judges = Judges.beside(settings.out(), terminal::note);
@@ -60,15 +71,30 @@ public final class LabelCommand extends Command {
                 terminal.note(String.format(Locale.ROOT, "%,d rows written", rewording.write(rows, results::write)));
                 left(rewording.left(), terminal);
             } else {
-                label(rows, judge, results, terminal);
+                label(rows, new Labeller(judge), results, terminal);
             }
             results.complete();
             return 0;
         }
     }
 
-    private static void label(List<Sample> rows, JudgeReward judge, Results results, Terminal terminal) {
-        Labeller labeller = new Labeller(judge);
+    private static int labelByReward(Call call, Terminal terminal) {
+        Settings settings = call.get(Settings.class);
+        List<RewardRules.Chosen> chosen = RewardRules.parse(settings.reward());
+        new Checks().require(chosen.size() == 1, "reward", chosen.size() + " rewards", "one reward").done();
+        List<Sample> rows = AnyData.read("data", settings.data(), call.get(ColumnSettings.class), terminal::note);
+        List<AutoCloseable> opened = new ArrayList<>();
+        try (Results results = new Results(settings.out(), terminal::result)) {
+            NamedReward reward = Judges.beside(settings.out(), terminal::note).openChecked(chosen.getFirst(), opened);
+            label(rows, new Labeller(reward), results, terminal);
+            results.complete();
+            return 0;
+        } finally {
+            Resources.close(opened);
+        }
+    }
+
+    private static void label(List<Sample> rows, Labeller labeller, Results results, Terminal terminal) {
         labeller.label(rows, results::write);
         terminal.note(String.format(Locale.ROOT, "%,d rows labelled", labeller.rows()));
         labeller.summary().forEach(notice -> notice.sendTo(terminal::note));

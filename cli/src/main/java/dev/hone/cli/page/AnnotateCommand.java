@@ -4,19 +4,23 @@ import module java.base;
 import dev.hone.cli.Command;
 import dev.hone.cli.Commands;
 import dev.hone.cli.Terminal;
-import dev.hone.cli.TextGenerator;
 import dev.hone.config.Checks;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
+import dev.hone.eval.judge.RatingSummary;
 import dev.hone.model.HubConfig;
 import dev.hone.objective.registry.Objectives;
+import dev.hone.pipeline.PipelineState;
+import dev.hone.pipeline.io.BlindComparison;
+import dev.hone.pipeline.io.TextGenerator;
 import dev.hone.pipeline.io.WeightSettings;
-import dev.hone.serve.Route;
+import dev.hone.reward.judge.label.RatingFolder;
 import dev.hone.serve.ServerSettings;
 import dev.hone.serve.annotate.Annotation;
 import dev.hone.serve.annotate.AnnotationSettings;
 import dev.hone.serve.annotate.Task;
+import dev.hone.serve.pages.PageServer;
 import dev.hone.serve.pages.Pages;
 import dev.hone.train.settings.ColumnSettings;
 
@@ -30,8 +34,16 @@ public final class AnnotateCommand extends Command {
     record Settings(
             @Setting(names = Setting.Names.MODEL, doc = "Model that writes answers for prompts that have too few.")
             Optional<Path> model,
+            @Setting(names = Setting.Names.MODEL, doc = "Second model, for a blind comparison: each model writes one"
+                    + " answer to each prompt.")
+            Optional<Path> before,
+            @Setting(value = "false", doc = "With before: only write the answers, to be rated later.")
+            boolean writeOnly,
             @Setting(value = "2", min = 1, max = 9, doc = "Number of answers that the model writes for each prompt.")
             int answers,
+            @Setting(files = true, doc = "Chat template: a built-in name, a .jinja file, or none to continue"
+                    + " plain text; empty = the model's template.")
+            String chatTemplate,
             @Setting(doc = "Variables of the chat template, such as enable_thinking=false.")
             Map<String, String> chatTemplateKwargs,
             @Setting(doc = "Method that trains the model on the annotations, such as dpo. The trained model then writes the next answers.")
@@ -42,7 +54,12 @@ public final class AnnotateCommand extends Command {
             Map<String, String> trainSettings) {
         Settings {
             trainSettings = Map.copyOf(trainSettings);
-            Checks.ranges(Settings.class, model, answers, chatTemplateKwargs, train, trainAfter, trainSettings)
+            Checks.ranges(Settings.class, model, before, writeOnly, answers, chatTemplate, chatTemplateKwargs, train,
+                    trainAfter, trainSettings)
+                    .require(before.isEmpty() || model.isPresent(), "model", "nothing", "a model to compare with before")
+                    .require(before.isEmpty() || answers == 2, "answers", answers, "2 with before, one of each model")
+                    .require(before.isEmpty() || train.isEmpty(), "train", train.orElse(""), "no value with before")
+                    .require(before.isPresent() || !writeOnly, "write_only", true, "false without before")
                     .require(train.isEmpty() || model.isPresent(), "train", train.orElse(""),
                             "no value without a model",
                             "Give the --model to train.")
@@ -54,20 +71,33 @@ public final class AnnotateCommand extends Command {
         /** Trainings compute like the command, unless {@code train_settings} has other values. */
         Settings with(ComputeSettings compute) {
             Map<String, String> all = new HashMap<>(compute.flags());
+            if (!chatTemplate.isEmpty()) { all.put("chat_template", chatTemplate); }
             all.putAll(trainSettings);
-            return new Settings(model, answers, chatTemplateKwargs, train, trainAfter, all);
+            return new Settings(model, before, writeOnly, answers, chatTemplate, chatTemplateKwargs, train, trainAfter,
+                    all);
         }
     }
 
     /** @param main main class of the program, to start trainings */
     public AnnotateCommand(String main) {
         super("annotate", List.of(AnnotationSettings.class, ColumnSettings.class, Settings.class,
-                TextGenerator.Settings.class,
-                ComputeSettings.class, WeightSettings.class, ServerSettings.class));
+                TextGenerator.Settings.class, ComputeSettings.class, WeightSettings.class, ServerSettings.class));
         this.main = main;
     }
 
     @Override public ConfigReader reader() { return super.reader().with(_ -> Map.of("port", PORT)); }
+
+    /** Beside {@code --data}, {@code --model A B} means {@code --model A --before B}. */
+    @Override public List<String> arguments(List<String> words) {
+        int second = words.indexOf("--model") + 2;
+        if (second < 2 || second >= words.size() || !words.contains("--data")
+                || words.get(second).matches("-.*|.*\\.(ya?ml|json)")) {
+            return words;
+        }
+        List<String> all = new ArrayList<>(words);
+        all.add(second, "--before");
+        return all;
+    }
 
     @Override public int run(Call call, Terminal terminal) {
         Settings settings = call.get(Settings.class);
@@ -79,26 +109,69 @@ public final class AnnotateCommand extends Command {
                 .require(!annotated.isReview() || settings.model().isEmpty(), "model", settings.model(),
                         "no value with the task review", "The recorder's folder has the answers.")
                 .done();
+        if (settings.before().isPresent()) { return compare(call, terminal); }
         settings.model().ifPresent(HubConfig::requireFolder);
-        ComputeSettings compute = call.get(ComputeSettings.class);
-        Function<Path, ModelAnswers> opener = model -> ModelAnswers.open(compute.of(model),
-                call.get(WeightSettings.class), call.get(TextGenerator.Settings.class), settings,
-                terminal::note);
-        try (AnnotationRounds rounds = new AnnotationRounds(settings.with(compute), annotated.out(), main, opener,
-                terminal::note);
+        Function<Path, ModelAnswers> opener = model -> ModelAnswers.open(call.config(), model, terminal::note);
+        try (AnnotationRounds rounds = new AnnotationRounds(settings.with(call.get(ComputeSettings.class)),
+                annotated.out(), main, opener, terminal::note);
                 Annotation annotation = new Annotation(annotated, call.get(ColumnSettings.class), rounds.writer(),
                         terminal::note)) {
             rounds.follow(annotation);
-            List<Route> routes = Stream.concat(Pages.annotation().stream(), annotation.routes().stream()).toList();
-            int code = PageServer.serve("annotation", call.get(ServerSettings.class), routes, terminal);
+            int code = serve(annotation, call, terminal);
             rounds.close();
-            annotation.close();
-            terminal.note(annotation.done() + (annotated.isReview()
-                    ? " reviews are stored. Each training on the recorder's folder now follows them"
-                    : " annotations in " + annotated.out() + ". To train on them: "
-                            + Commands.typed(
-                                    AnnotationRounds.words(annotation.task(), annotated.out(), settings.model()))));
+            finish(annotation, call, terminal);
             return code;
+        }
+    }
+
+    private static int compare(Call call, Terminal terminal) {
+        AnnotationSettings annotated = call.get(AnnotationSettings.class).forComparison();
+        RatingFolder folder = new BlindComparison(BlindComparison.config(call.config().toMap(), "hone annotate"),
+                terminal::note).write();
+        if (call.get(Settings.class).writeOnly()) {
+            terminal.note("To rate the answers: " + Commands.typed(folder.command()));
+            return 0;
+        }
+        try (Annotation annotation = new Annotation(annotated, ColumnSettings.defaults(), Optional.empty(),
+                terminal::note)) {
+            int code = serve(annotation, call, terminal);
+            finish(annotation, call, terminal);
+            return code;
+        }
+    }
+
+    private static int serve(Annotation annotation, Call call, Terminal terminal) {
+        return annotation.isComplete()
+                ? 0
+                : new PageServer(call.get(ServerSettings.class), Pages.annotation(annotation))
+                        .serve("annotation", terminal::note, annotation::isComplete);
+    }
+
+    /** Closes the folder, and prints its result or the next step. */
+    private static void finish(Annotation annotation, Call call, Terminal terminal) {
+        annotation.close();
+        Path out = call.get(AnnotationSettings.class).out();
+        Optional<Path> model = call.get(Settings.class).model();
+        RatingFolder folder = new RatingFolder(out);
+        if (annotation.task() == Task.REVIEW) {
+            terminal.note(annotation.done()
+                    + " reviews are stored. Each training on the recorder's folder now follows them");
+        } else if (folder.isAsked()) {
+            RatingSummary summary = RatingSummary.of(folder);
+            summary.lines().forEach(terminal::result);
+            if (summary.open() > 0) {
+                terminal.note("To continue: " + Commands.typed(folder.command()));
+            } else if (Files.exists(out.resolve("../..").resolve(PipelineState.FILE))) {
+                terminal.note("To continue the run, repeat its command with --resume.");
+            }
+        } else {
+            terminal.note(annotation.done() + " annotations in " + out + ". To train on them: "
+                    + Commands.typed(AnnotationRounds.words(annotation.task(), out, model)));
+            if (annotation.task() != Task.WRITE && annotation.task() != Task.TREE) {
+                terminal.note("With a reward model and reinforcement learning: " + Commands.typed(List.of("hone",
+                        "rlhf", "--model", model.map(Path::toString).orElse("MODEL"), "--preferences", out.toString(),
+                        "--out", out.resolve("rlhf").toString())));
+            }
         }
     }
 }

@@ -9,9 +9,11 @@ import dev.hone.config.ConfigReader;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
 import dev.hone.eval.VersionRatings;
+import dev.hone.eval.judge.RatingSummary;
 import dev.hone.hub.Hub;
 import dev.hone.model.HubConfig;
 import dev.hone.model.hub.Models;
+import dev.hone.pipeline.io.BlindComparison;
 import dev.hone.pipeline.io.LoadedModel;
 import dev.hone.pipeline.io.WeightSettings;
 import dev.hone.rollout.ModelText;
@@ -19,12 +21,14 @@ import dev.hone.rollout.chat.LocalModel;
 import dev.hone.serve.Metrics;
 import dev.hone.serve.Route;
 import dev.hone.serve.ServerSettings;
+import dev.hone.serve.annotate.RunAnnotations;
 import dev.hone.serve.board.Board;
 import dev.hone.serve.board.FormCommand;
 import dev.hone.serve.board.RecorderFolders;
 import dev.hone.serve.board.RunStarter;
 import dev.hone.serve.openai.OpenAiRoutes;
 import dev.hone.serve.openai.ServedModels;
+import dev.hone.serve.pages.PageServer;
 import dev.hone.serve.pages.Pages;
 
 /** {@code hone board}: live curves of all runs in a folder, in the browser. */
@@ -60,15 +64,20 @@ public final class BoardCommand extends Command {
                 evaluate.stage().orElseThrow()::require);
         Command rlhf = call.commands().require("rlhf");
         FormCommand stages = new FormCommand(rlhf.name(), rlhf.manual().summary(), rlhf::reader, _ -> {});
+        FormCommand comparison = new FormCommand("annotate", "let people compare two models blindly",
+                BlindComparison::reader, BlindComparison::require, List.of("--write_only=true"));
         Board board = new Board(folder,
                 new RecorderFolders(List.of(settings.files(), folder), each -> VersionRatings.read(List.of(each))),
+                each -> RatingSummary.of(each).json(),
                 Optional.of(
-                        new RunStarter(folder, settings.files(), main, Commands::typed, List.of(stages, evaluation),
-                                RunPlanCommand::notices)));
-        try (ServedModels models = new ServedModels(model -> open(model, board, call, terminal), board::models)) {
-            List<Route> routes = Stream.of(Pages.board(), board.routes(), OpenAiRoutes.chat(models, new Metrics()))
-                    .flatMap(List::stream).toList();
-            return PageServer.serve("board of " + folder, call.get(ServerSettings.class), routes, terminal);
+                        new RunStarter(folder, settings.files(), main, Commands::typed,
+                                List.of(stages, evaluation, comparison), RunPlanCommand::notices)));
+        try (ServedModels models = new ServedModels(model -> open(model, board, call, terminal), board::models);
+                RunAnnotations annotations = new RunAnnotations(board, terminal::note)) {
+            List<Route> routes = Stream.of(Pages.board(), board.routes(), annotations.routes(),
+                    OpenAiRoutes.chat(models, new Metrics())).flatMap(List::stream).toList();
+            return new PageServer(call.get(ServerSettings.class), routes).serve("board of " + folder, terminal::note,
+                    () -> false);
         }
     }
 

@@ -1,16 +1,15 @@
 package dev.hone.cli.page;
 
 import module java.base;
-import dev.hone.cli.TextGenerator;
+import dev.hone.config.Config;
 import dev.hone.hub.Hub;
+import dev.hone.pipeline.io.TextGenerator;
 import dev.hone.pipeline.io.WeightSettings;
 import dev.hone.rollout.GenerationConfig;
-import dev.hone.rollout.PromptTokens;
 import dev.hone.rollout.Rollout;
 import dev.hone.rollout.StopReason;
 import dev.hone.serve.annotate.AnswerWriter;
 import dev.hone.text.data.Passage;
-import dev.hone.train.settings.ModelSettings;
 
 /** A model that writes answers for annotators. */
 final class ModelAnswers implements AnswerWriter, AutoCloseable {
@@ -24,11 +23,12 @@ final class ModelAnswers implements AnswerWriter, AutoCloseable {
     }
 
     /** Opens a model that samples several answers for each prompt, by default at temperature 1. */
-    static ModelAnswers open(ModelSettings files, WeightSettings weights, TextGenerator.Settings sampling,
-            AnnotateCommand.Settings settings, Consumer<String> notes) {
-        return new ModelAnswers(Hub.named(files.model().toString()),
-                TextGenerator.open(files, weights, "", settings.chatTemplateKwargs(), sampling.varied(),
-                        settings.answers(), List.of(), notes));
+    static ModelAnswers open(Config config, Path model, Consumer<String> notes) {
+        AnnotateCommand.Settings settings = config.get(AnnotateCommand.Settings.class);
+        return new ModelAnswers(Hub.named(model.toString()),
+                TextGenerator.open(config.get(ComputeSettings.class).of(model), config.get(WeightSettings.class),
+                        settings.chatTemplate(), settings.chatTemplateKwargs(),
+                        config.get(TextGenerator.Settings.class).varied(), settings.answers(), List.of(), notes));
     }
 
     @Override public String model() { return name; }
@@ -39,9 +39,7 @@ final class ModelAnswers implements AnswerWriter, AutoCloseable {
         if (closed) { return answers.stream().map(each -> List.copyOf(each.values())).toList(); }
         GenerationConfig usual = generator.config();
         GenerationConfig config = usual.withSampling(usual.sampling().withSeed(usual.sampling().seed() + round));
-        List<PromptTokens> tokens = PromptTokens.of(prompts.stream()
-                .map(prompt -> generator.prompts().encode(prompt)).toList());
-        for (Rollout rollout : generator.engine().generate(tokens, config)) {
+        for (Rollout rollout : generator.generate(prompts, config)) {
             rollout.text().map(String::strip).filter(text -> !text.isEmpty())
                     .ifPresent(text -> answers.get(rollout.prompt()).putIfAbsent(text,
                             new Answer(text, rollout.stop() == StopReason.LENGTH)));

@@ -4,7 +4,7 @@ import module java.base;
 import dev.hone.cli.Chat;
 import dev.hone.cli.Command;
 import dev.hone.cli.Terminal;
-import dev.hone.cli.TextGenerator;
+import dev.hone.pipeline.io.TextGenerator;
 import dev.hone.config.ConfigException;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.Problem;

@@ -223,6 +223,8 @@ class GenerateCommandTest {
         Cli trained = Cli.model("dpo", "--data", pairs.toString(), "--out", folder.resolve("run").toString(),
                 "--chat_template", template, "--max_steps", "1", "--samples", "0");
         assertThat(trained.code()).as(trained.err()).isZero();
+        assertThat(pairs).content().contains("\"answer\":");
+        assertThat(trained.err()).contains("does not use the column answer.");
     }
 
     @Test

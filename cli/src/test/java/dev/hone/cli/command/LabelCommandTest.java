@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
 import com.sun.net.httpserver.HttpServer;
+import dev.hone.cli.main.Cli;
 import dev.hone.cli.main.Main;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -81,6 +82,14 @@ class LabelCommandTest {
         assertThat(label("{\"prompt\":\"q\",\"chosen\":\"no\",\"rejected\":\"maybe\"}\n")).isEqualTo(2);
         assertThat(told.toString(StandardCharsets.UTF_8)).contains("scored none", "no verdict");
         assertThat(out).hasContent("earlier");
+    }
+
+    @Test
+    void aRewardLabelsInThePlaceOfAJudge() throws IOException {
+        Path data = Files.writeString(folder.resolve("data.jsonl"),
+                "{\"prompt\":\"2+2\",\"chosen\":\"5\",\"rejected\":\"4\",\"answer\":\"4\"}");
+        Cli cli = Cli.run("label", "--data", data.toString(), "--reward", "exact_match");
+        assertThat(cli.out()).as(cli.err()).contains("\"chosen\":\"4\"", "\"labelled_by\":\"exact_match\"");
     }
 
     @Test

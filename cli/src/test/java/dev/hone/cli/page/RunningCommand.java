@@ -24,6 +24,12 @@ public record RunningCommand(Thread thread, ByteArrayOutputStream output) implem
         return found.group(1);
     }
 
+    /** Waits until the command ends by itself, and returns its output. */
+    String ended() {
+        patiently().until(() -> !thread.isAlive());
+        return text();
+    }
+
     private String text() { return output.toString(StandardCharsets.UTF_8); }
 
     @Override public void close() {

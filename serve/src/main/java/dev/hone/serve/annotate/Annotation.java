@@ -2,8 +2,12 @@ package dev.hone.serve.annotate;
 
 import module java.base;
 import dev.hone.config.Checks;
+import dev.hone.config.ConfigReader;
 import dev.hone.config.io.Notice;
 import dev.hone.config.io.TryParse;
+import dev.hone.reward.judge.label.AnswerSet;
+import dev.hone.reward.judge.label.Ranking;
+import dev.hone.reward.judge.label.RatingFolder;
 import dev.hone.serve.ApiException;
 import dev.hone.serve.Fields;
 import dev.hone.serve.Json;
@@ -48,12 +52,18 @@ public final class Annotation implements AutoCloseable {
     private final Map<List<Message>, Integer> tries = new HashMap<>();
     /** The variables of the chat template that the data sets for a prompt. */
     private final Map<List<Message>, Map<String, Object>> variables = new HashMap<>();
+    /** The answers of a {@link RatingFolder}, by the ids of their records. */
+    private final Map<String, AnswerSet> sets = new LinkedHashMap<>();
+    /** Whether all open records were skipped before the start. The annotators have then come back for them. */
+    private final boolean revisited;
     private final Consumer<String> notes;
     private final Thread worker;
     private volatile Optional<AnswerWriter> writer;
     private volatile String news = "";
     private final CountDownLatch closing = new CountDownLatch(1);
     private long written = -1;
+    /** The number of prompts that the model is answering. */
+    private volatile int answering;
     private int round;
     private boolean warned;
 
@@ -78,6 +88,7 @@ public final class Annotation implements AutoCloseable {
                         new OpenRecords(found.openRecords()), found.former());
                 annotations.add(found.items());
             } else {
+                readSets();
                 Map<String, Item> stored = new LinkedHashMap<>();
                 AnnotationFolder folder = new AnnotationFolder(settings.out());
                 logs.add(SyncedLog.open(folder.records(), row -> {
@@ -85,11 +96,11 @@ public final class Annotation implements AutoCloseable {
                     stored.put(item.id(), item);
                 }, notes));
                 List<Item> data = settings.data().isEmpty()
-                        ? List.of()
+                        ? sets.values().stream().filter(set -> !set.isEqual()).map(AnswerSet::item).toList()
                         : ItemReader.read(settings.data(), columns, variables::put, notes);
                 this.task = settings.task().orElseGet(() -> usual(
-                        Stream.concat(stored.values().stream(), data.stream()).toList(), writer.isPresent(),
-                        settings.newPrompts()));
+                        Stream.concat(stored.values().stream(), data.stream()).toList(),
+                        writer.isPresent() || !sets.isEmpty(), settings.newPrompts()));
                 this.corrections = Optional.empty();
                 this.annotations = open(folder, task, settings, logs::add, notes);
                 take(stored, task == Task.TREE ? Trees.roots(settings.newPrompts(), data) : data);
@@ -99,7 +110,23 @@ public final class Annotation implements AutoCloseable {
             logs.forEach(SyncedLog::close);
             throw refused;
         }
+        this.revisited = annotations.isSettled();
         this.worker = Thread.ofPlatform().name("annotation").daemon().start(this::work);
+    }
+
+    /** Serves the answers that wait in a folder, with the default settings. */
+    public static Annotation of(RatingFolder folder, Consumer<String> notes) {
+        return new Annotation(ConfigReader.record(AnnotationSettings.class, Map.of("out", folder.path().toString())),
+                ColumnSettings.defaults(), Optional.empty(), notes);
+    }
+
+    private void readSets() {
+        new RatingFolder(settings.out()).asked().forEach(set -> sets.putIfAbsent(set.item().id(), set));
+        boolean ranksOnly = settings.data().isEmpty() && writer.isEmpty() && settings.newPrompts() == 0
+                && settings.task().orElse(Task.RANK) == Task.RANK;
+        new Checks().require(sets.isEmpty() || ranksOnly, "out", settings.out(),
+                "a folder without the answers of a comparison or of hone rlhf",
+                "To rank these answers, leave out data, model and task. Otherwise name a new folder.").done();
     }
 
     private static Task usual(List<Item> items, boolean writes, int newPrompts) {
@@ -133,7 +160,10 @@ public final class Annotation implements AutoCloseable {
     }
 
     private void take(Map<String, Item> stored, List<Item> data) {
-        annotations.add(stored.values());
+        // A run can have replaced its answers. Only the rated ones among the former stay.
+        annotations.add(stored.values().stream().filter(
+                item -> sets.isEmpty() || sets.containsKey(item.id()) || !annotations.done(item.id()).isEmpty())
+                .toList());
         int few = 0;
         for (Item item : data) {
             if (item.answers().size() < task.answers()) {
@@ -144,7 +174,7 @@ public final class Annotation implements AutoCloseable {
                 annotations.add(List.of(item));
             }
         }
-        if (writer.isEmpty()) {
+        if (writer.isEmpty() && sets.isEmpty()) {
             new Checks().require(!annotations.items().isEmpty(), "data", settings.data(),
                     few > 0
                             ? "records with at least " + task.answers() + " answers for the task " + task.text()
@@ -152,7 +182,9 @@ public final class Annotation implements AutoCloseable {
                     few > 0 ? "Give a --model that generates the answers, or choose another task." : "").done();
             if (few > 0) {
                 notes.accept(few + " records have fewer than " + task.answers() + " answers and are left out: give a"
-                        + " --model that writes them");
+                        + " --model that writes them" + (task == Task.RANK
+                                ? ". To compare two models, with equal answers as ties, give --model and --before"
+                                : ""));
             }
         }
         refill();
@@ -178,6 +210,9 @@ public final class Annotation implements AutoCloseable {
 
     /** Number of records that still need an annotator. */
     public int left() { return annotations.left(); }
+
+    /** Whether all answers of a {@link RatingFolder} are rated or skipped. Other annotations have no end. */
+    public boolean isComplete() { return !sets.isEmpty() && (revisited ? left() == 0 : annotations.isSettled()); }
 
     /**
      * Replaces the model that generates the answers. Removes the old model's records that no annotator has seen, and
@@ -223,6 +258,7 @@ public final class Annotation implements AutoCloseable {
             while (now.isPresent() && annotations.left() < AHEAD && next.size() < BATCH && !prompts.isEmpty()) {
                 next.add(prompts.removeFirst());
             }
+            answering = next.size();
         }
         if (next.isEmpty()) { return false; }
         List<Passage.Dialogue> dialogues = next.stream()
@@ -230,6 +266,7 @@ public final class Annotation implements AutoCloseable {
                 .toList();
         List<List<AnswerWriter.Answer>> answers = now.orElseThrow().write(dialogues, round++);
         synchronized (prompts) {
+            answering = 0;
             if (now.equals(writer)) {
                 add(next, answers, now.get().model());
             } else { // the model changed meanwhile: these prompts belong to the new one
@@ -281,32 +318,42 @@ public final class Annotation implements AutoCloseable {
     public synchronized Map<String, Integer> save() {
         long version = annotations.version();
         if (version == written || task == Task.REVIEW) { return Map.of(); } // training reads the reviews themselves
-        Map<String, Integer> rows = TrainingRows.write(settings, task, annotations);
+        Map<String, Integer> rows = TrainingRows.write(settings, task, annotations, sets);
         written = version;
         return rows;
     }
 
-    public List<Route> routes() {
+    public List<Route> routes() { return routes(_ -> this); }
+
+    /** @param of finds the annotation that a request is for */
+    static List<Route> routes(Function<Request, Annotation> of) {
         return List.of(Route.get("/annotate/task", "Describes the task and its guidelines.",
-                _ -> Response.json(about())),
+                request -> Response.json(of.apply(request).about())),
                 Route.get("/annotate/status", "Returns the progress of `?annotator=`.",
-                        request -> Response.json(status(annotator(request.query("annotator"))))),
+                        request -> Response.json(of.apply(request).status(annotator(request.query("annotator"))))),
                 Route.get("/annotate/latest", "Returns the latest annotations of `?annotator=`.",
-                        request -> Response.json(latest(annotator(request.query("annotator"))))),
-                Route.post("/annotate/next", "Returns the next record for an annotator.", request -> {
-                    Fields form = request.json();
-                    return Response.json(next(annotator(form.text("annotator")), form.text("queue")));
-                }),
+                        request -> Response.json(of.apply(request).latest(annotator(request.query("annotator"))))),
+                Route.post("/annotate/next", "Returns the next `item` with its `prompt` and `answers`. Body:"
+                        + " `annotator`, and optionally `queue` (`draft` or `skipped`).", request -> {
+                            Fields form = request.json();
+                            return Response.json(
+                                    of.apply(request).next(annotator(form.text("annotator")), form.text("queue")));
+                        }),
                 Route.get("/annotate/image", "Returns the image of a record by its `?tag=`, as PNG.",
                         request -> Response.bytes(200, "image/png", request.query("tag").flatMap(Image::find)
                                 .orElseThrow(() -> ApiException.notFound("there is no such image")).preview(PREVIEW))),
-                Route.post("/annotate/judge", "Stores an annotation.", this::judge),
-                Route.post("/annotate/undo", "Takes an annotation back.", request -> {
-                    String annotator = annotator(request.json().text("annotator"));
-                    return Response.json(annotations.undo(annotator).map(last -> view(annotations.require(last.item()),
-                            annotator, Optional.of(last))).orElseThrow(
-                                    () -> ApiException.badRequest("there is nothing to undo")));
-                }));
+                Route.post("/annotate/judge", "Stores an annotation, and returns the next record. Body: a unique `id`,"
+                        + " `annotator`, `item` and `state` (`done`, `draft` or `skipped`). The task needs `text`,"
+                        + " `scores`, `all_bad` or `groups`: `[[1], [0]]` prefers the second answer, and `[[0, 1]]` is"
+                        + " a tie.", request -> of.apply(request).judge(request)),
+                Route.post("/annotate/undo", "Takes the latest annotation back. Body: `annotator`.",
+                        request -> Response.json(of.apply(request).undo(annotator(request.json().text("annotator"))))));
+    }
+
+    private Map<String, Object> undo(String annotator) {
+        return annotations.undo(annotator)
+                .map(last -> view(annotations.require(last.item()), annotator, Optional.of(last)))
+                .orElseThrow(() -> ApiException.badRequest("there is nothing to undo"));
     }
 
     private static String annotator(Optional<String> name) {
@@ -325,14 +372,21 @@ public final class Annotation implements AutoCloseable {
     }
 
     private Map<String, Object> status(String annotator) {
-        List<Item> items = annotations.items();
+        List<Item> items;
+        int unanswered;
+        int left;
+        synchronized (prompts) {
+            items = annotations.items();
+            unanswered = unanswered();
+            left = annotations.left();
+        }
         Map<String, Map<Judgement.State, Long>> counts = annotations.annotators();
         Map<Judgement.State, Long> byState = counts.getOrDefault(annotator, Map.of());
         Map<String, Integer> answers = items.stream()
                 .collect(Collectors.toMap(Item::id, item -> item.answers().size()));
         Agreement agreement = Agreement.of(task, items.stream().map(item -> annotations.done(item.id()))
                 .filter(done -> done.size() > 1).toList(), answers);
-        return Json.object("total", items.size(), "left", annotations.left(), "mine",
+        return Json.object("total", items.size() + unanswered, "left", left + unanswered, "pairs", pairs(items), "mine",
                 byState.getOrDefault(Judgement.State.DONE, 0L), "drafts",
                 byState.getOrDefault(Judgement.State.DRAFT, 0L),
                 "skipped", byState.getOrDefault(Judgement.State.SKIPPED, 0L), "news", news, "annotators",
@@ -341,6 +395,20 @@ public final class Annotation implements AutoCloseable {
                 "agreement", Json.orNull(Optional.of(agreement).filter(each -> each.compared() > 0)
                         .map(each -> Json.object("compared", each.compared(), "share", each.share(), "alpha",
                                 Double.isNaN(each.alpha()) ? Json.orNull(Optional.empty()) : each.alpha()))));
+    }
+
+    private int pairs(List<Item> items) {
+        return task != Task.RANK
+                ? 0
+                : items.stream().mapToInt(item -> Ranking.byPeople(AnswerSet.of(item), item,
+                        annotations.done(item.id())).pairs(settings.keepTruncated()).size()).sum();
+    }
+
+    /** The number of prompts that the model has yet to answer. */
+    private int unanswered() {
+        synchronized (prompts) {
+            return writer.isPresent() ? prompts.size() + answering : 0;
+        }
     }
 
     private Map<String, Object> latest(String annotator) {
@@ -356,12 +424,9 @@ public final class Annotation implements AutoCloseable {
             default -> throw ApiException.badField("queue", "queue is '" + name + "', expected draft or skipped");
         });
         return annotations.next(annotator, state).map(item -> view(item, annotator,
-                annotations.judgement(item.id(), annotator))).orElseGet(() -> {
-                    synchronized (prompts) {
-                        return Json.object("item", Json.orNull(Optional.empty()), "waiting",
-                                writer.isPresent() && !prompts.isEmpty());
-                    }
-                });
+                annotations.judgement(item.id(), annotator)))
+                .orElseGet(() -> Json.object("item", Json.orNull(Optional.empty()), "waiting", unanswered() > 0,
+                        "complete", isComplete(), "status", status(annotator)));
     }
 
     private Map<String, Object> view(Item item, String annotator, Optional<Judgement> judgement) {

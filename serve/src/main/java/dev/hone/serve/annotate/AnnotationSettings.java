@@ -2,6 +2,7 @@ package dev.hone.serve.annotate;
 
 import module java.base;
 import dev.hone.config.Checks;
+import dev.hone.config.Config;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
 
@@ -50,6 +51,14 @@ public record AnnotationSettings(
     }
 
     public boolean isReview() { return task.equals(Optional.of(Task.REVIEW)); }
+
+    /** The settings for the page of a blind comparison, whose folder has the answers. Checks the guidelines too. */
+    public AnnotationSettings forComparison() {
+        new Checks().require(task.orElse(Task.RANK) == Task.RANK, "task", task.map(Task::text).orElse(""),
+                "rank in a comparison of two models").done();
+        guidelineText();
+        return Config.with(this, Map.of("data", List.of()));
+    }
 
     boolean hasDefaultOut() { return out.equals(Path.of(OUT)); }
 

@@ -93,6 +93,12 @@ final class Annotations {
         return (int) items.values().stream().filter(item -> done(item.id()).size() < wanted).count();
     }
 
+    /** Whether enough people have finished or skipped each record. */
+    synchronized boolean isSettled() {
+        return items.keySet().stream().allMatch(
+                item -> of(item).stream().filter(each -> each.state() != Judgement.State.DRAFT).count() >= wanted);
+    }
+
     /** Selects the next record for an annotator and keeps it for them. */
     synchronized Optional<Item> next(String annotator, Optional<Judgement.State> queue) {
         Instant now = clock.instant();

@@ -1,6 +1,7 @@
 package dev.hone.serve.annotate;
 
 import module java.base;
+import dev.hone.reward.judge.label.AnswerSet;
 import dev.hone.text.DataException;
 import dev.hone.text.Message;
 import dev.hone.text.annotation.Item;
@@ -22,7 +23,7 @@ final class ItemReader {
             BiConsumer<List<Message>, Map<String, Object>> variables, Consumer<String> notes) {
         Map<List<Message>, Set<String>> records = new LinkedHashMap<>();
         for (Sample row : AnyData.read("data", files, columns.readOptions().withImages(ImageOptions.ANY), notes)) {
-            Sample sample = withPrompt(row);
+            Sample sample = AnswerSet.withPrompt(row);
             if (sample.prompt() instanceof Passage.Dialogue dialogue && !dialogue.variables().isEmpty()) {
                 variables.accept(prompt(sample), dialogue.variables());
             }
@@ -31,17 +32,6 @@ final class ItemReader {
         }
         return records.entrySet().stream()
                 .map(record -> Item.of(record.getKey(), List.copyOf(record.getValue()), "")).toList();
-    }
-
-    /** A single text without a prompt is a prompt here. */
-    private static Sample withPrompt(Sample sample) {
-        if (!sample.prompt().isBlank()) { return sample; }
-        if (sample.answers().size() != 1) {
-            throw new DataException(sample.origin() + ": found " + sample.answers().size()
-                    + " answers without a prompt, expected a prompt to show with them: name its column with"
-                    + " prompt_field");
-        }
-        return sample.withPrompt(Passage.user(sample.answers().getFirst().text())).withAnswers(List.of());
     }
 
     private static List<Message> prompt(Sample sample) {

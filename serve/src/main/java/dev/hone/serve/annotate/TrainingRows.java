@@ -2,6 +2,8 @@ package dev.hone.serve.annotate;
 
 import module java.base;
 import dev.hone.config.io.AtomicFiles;
+import dev.hone.reward.judge.label.AnswerSet;
+import dev.hone.reward.judge.label.Ranking;
 import dev.hone.serve.Json;
 import dev.hone.text.Message;
 import dev.hone.text.Role;
@@ -26,16 +28,22 @@ final class TrainingRows {
     private final Task task;
     private final int scale;
     private final boolean keepTruncated;
+    private final Map<String, AnswerSet> sets;
 
-    private TrainingRows(Task task, AnnotationSettings settings) {
+    private TrainingRows(Task task, AnnotationSettings settings, Map<String, AnswerSet> sets) {
+        this.sets = sets;
         this.task = task;
         this.scale = settings.scale();
         this.keepTruncated = settings.keepTruncated();
     }
 
-    /** @return the number of rows by file name */
-    static Map<String, Integer> write(AnnotationSettings settings, Task task, Annotations annotations) {
-        TrainingRows rows = new TrainingRows(task, settings);
+    /**
+     * @param sets the tool calls and further columns of some records, by id
+     * @return the number of rows by file name
+     */
+    static Map<String, Integer> write(AnnotationSettings settings, Task task, Annotations annotations,
+            Map<String, AnswerSet> sets) {
+        TrainingRows rows = new TrainingRows(task, settings, sets);
         if (task == Task.TREE) {
             rows.files.putAll(Trees.rows(annotations));
         } else {
@@ -137,18 +145,9 @@ final class TrainingRows {
     }
 
     private void ranks(Item item, List<Map<String, Object>> prompt, List<Judgement> done, List<Double> places) {
-        for (int i = 0; i < places.size(); i++) {
-            for (int j = 0; j < places.size(); j++) {
-                int better = i;
-                int worse = j;
-                int votes = done.stream().map(each -> each.places(places.size())).filter(each -> !each.isEmpty())
-                        .mapToInt(each -> Integer.signum(each.get(worse) - each.get(better))).sum();
-                if (votes > 0 && mayTeach(item, item.answers().get(better))) {
-                    row("pairs", "prompt", prompt, "chosen", reply(item.answers().get(better)), "rejected",
-                            reply(item.answers().get(worse)));
-                }
-            }
-        }
+        AnswerSet set = Objects.requireNonNullElseGet(sets.get(item.id()), () -> AnswerSet.of(item));
+        files.computeIfAbsent("pairs", _ -> new ArrayList<>())
+                .addAll(Ranking.byPeople(set, item, done).pairs(keepTruncated));
         // of equal answers, a ranked list has one
         List<String> order = usable(item).stream().filter(i -> i < places.size())
                 .collect(Collectors.toMap(places::get, item.answers()::get, (first, _) -> first, TreeMap::new))

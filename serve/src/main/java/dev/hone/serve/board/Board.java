@@ -6,6 +6,7 @@ import dev.hone.config.io.TryParse;
 import dev.hone.hub.Hub;
 import dev.hone.model.ModelException;
 import dev.hone.model.StoredManifest;
+import dev.hone.reward.judge.label.RatingFolder;
 import dev.hone.serve.ApiException;
 import dev.hone.serve.Fields;
 import dev.hone.serve.FileTail;
@@ -33,15 +34,24 @@ public final class Board {
     private final Path folder;
     private final RunFinder finder;
     private final RecorderFolders recorders;
+    private final Function<RatingFolder, Object> counter;
     private final Optional<RunStarter> starter;
     private final SequencedMap<Path, RunCurves> curves = new LinkedHashMap<>(16, 0.75f, true);
 
     /** @param starter starts runs from the page; without it, the page only watches */
-    public Board(Path folder, Optional<RunStarter> starter) { this(folder, RecorderFolders.NONE, starter); }
+    public Board(Path folder, Optional<RunStarter> starter) {
+        this(folder, RecorderFolders.NONE, _ -> Map.of(), starter);
+    }
 
-    /** A board that also shows the ratings of a service's users. */
-    public Board(Path folder, RecorderFolders recorders, Optional<RunStarter> starter) {
+    /**
+     * A board that also shows the ratings of a service's users.
+     *
+     * @param counter gives the result of a blind comparison, as {@code hone ratings} prints it in JSON
+     */
+    public Board(Path folder, RecorderFolders recorders, Function<RatingFolder, Object> counter,
+            Optional<RunStarter> starter) {
         this.recorders = recorders;
+        this.counter = counter;
         this.folder = folder.toAbsolutePath().normalize();
         this.finder = new RunFinder(this.folder);
         this.starter = starter;
@@ -72,6 +82,9 @@ public final class Board {
 
     private Map<String, Object> json(ListedRun run) {
         Map<String, Object> json = run.json(starter.flatMap(each -> each.state(run)));
+        if ("stopped".equals(json.get("state")) || "failed".equals(json.get("state"))) {
+            json.putAll(run.ratings().json(counter));
+        }
         json.put("controlled", starter.filter(each -> each.controls(run)).isPresent());
         if ("failed".equals(json.get("state"))) { json.put("error", error(run)); }
         starter.flatMap(each -> each.exports().json(run)).ifPresent(export -> json.put("export", export));
@@ -117,6 +130,12 @@ public final class Board {
         return finder.runs().values().stream().filter(run -> models(run).containsValue(base))
                 .flatMap(run -> run.model().stream()).map(model -> model.resolve("chat_template.jinja"))
                 .filter(Files::exists).findFirst();
+    }
+
+    /** The folder with the latest answers that a run has handed to people. */
+    public RatingFolder ratingFolder(String id) {
+        return RatingFolder.latest(run(id).folder().root())
+                .orElseThrow(() -> ApiException.notFound("the run '" + id + "' has no answers to rate"));
     }
 
     private ListedRun run(Request request) { return run(request.query("run").orElse("")); }

@@ -13,8 +13,14 @@ import dev.hone.train.settings.Methods;
  * A command that the board's form starts. It has the settings {@code model} and {@code out}, and settings for data.
  *
  * @param check throws a {@link dev.hone.config.ConfigException} for settings that the command would refuse
+ * @param flags follow the settings of the form
  */
-public record FormCommand(String name, String summary, Supplier<ConfigReader> reader, Consumer<Config> check) {
+public record FormCommand(String name, String summary, Supplier<ConfigReader> reader, Consumer<Config> check,
+        List<String> flags) {
+    public FormCommand(String name, String summary, Supplier<ConfigReader> reader, Consumer<Config> check) {
+        this(name, summary, reader, check, List.of());
+    }
+
     /** {@code hone train}, followed by the methods. */
     static List<FormCommand> training() {
         List<FormCommand> commands = new ArrayList<>();

@@ -29,6 +29,7 @@ final class ListedRun {
 
     private final String id;
     private final RunFolder folder;
+    private final RunRatings ratings;
     private Stamp metrics = Stamp.NONE;
     private Stamp manifest = Stamp.NONE;
     private StoredManifest about = StoredManifest.NONE;
@@ -40,6 +41,7 @@ final class ListedRun {
     ListedRun(String id, Path folder) {
         this.id = id;
         this.folder = new RunFolder(folder);
+        this.ratings = new RunRatings(folder);
     }
 
     /** Size and time of a file, to notice changes. */
@@ -59,6 +61,8 @@ final class ListedRun {
     String id() { return id; }
 
     RunFolder folder() { return folder; }
+
+    RunRatings ratings() { return ratings; }
 
     synchronized StoredManifest about() {
         refresh();

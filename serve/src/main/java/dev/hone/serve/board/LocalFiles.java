@@ -9,6 +9,7 @@ import dev.hone.config.io.TryParse;
 import dev.hone.hub.Hub;
 import dev.hone.model.AdapterFolder;
 import dev.hone.model.ModelException;
+import dev.hone.reward.judge.label.RatingFolder;
 import dev.hone.serve.ApiException;
 import dev.hone.serve.FileTail;
 import dev.hone.serve.Json;
@@ -29,6 +30,8 @@ record LocalFiles(SortedSet<String> models, SortedSet<String> data) {
     private static final int MOST_FOLDERS = 2000;
     private static final int MOST_NAMES = 500;
     private static final Pattern DATA = Pattern.compile("(?i).+\\.(jsonl|json|csv|tsv|xls[xm]|parquet)(\\.gz|\\.zst)?");
+    /** Most text files are no data, so the list has only some of them. */
+    private static final Pattern PROMPTS = Pattern.compile("(?i).*(prompt|question).*\\.txt");
     private static final Pattern SKIPPED = Pattern
             .compile("\\..*|~\\$.*|target|build|src|node_modules|venv|checkpoint-\\d+"
                     + "|(package|package-lock|composer|[jt]sconfig.*|renovate|pipeline|gate|chosen)\\.json");
@@ -72,7 +75,7 @@ record LocalFiles(SortedSet<String> models, SortedSet<String> data) {
             parts(recorder).forEach(part -> add(data, Path.of(folder + part)));
             return List.of();
         }
-        boolean run = RunFinder.marks(folder).anyMatch(Files::exists);
+        boolean run = RunFinder.marks(folder).anyMatch(Files::exists) || new RatingFolder(folder).isAsked();
         List<Path> folders = new ArrayList<>();
         for (Path child : AtomicFiles.childrenIfReadable(folder)) {
             String name = String.valueOf(child.getFileName());
@@ -81,7 +84,7 @@ record LocalFiles(SortedSet<String> models, SortedSet<String> data) {
                 folders.add(child);
             } else if (name.endsWith(".gguf")) {
                 add(models, child);
-            } else if (!run && DATA.matcher(name).matches()) { add(data, child); }
+            } else if (!run && (DATA.matcher(name).matches() || PROMPTS.matcher(name).matches())) { add(data, child); }
         }
         return folders;
     }
@@ -105,9 +108,9 @@ record LocalFiles(SortedSet<String> models, SortedSet<String> data) {
 
     /** Stores an uploaded file below the board's folder. It never replaces a file, since a run may need that to resume. */
     static Path store(Path board, String name, InputStream content) throws IOException {
-        if (!DATA.matcher(name).matches() || name.length() > MAX_NAME_LENGTH) {
+        if (!(DATA.matcher(name).matches() || name.endsWith(".txt")) || name.length() > MAX_NAME_LENGTH) {
             throw ApiException.badField("data", "expected a file name of at most " + MAX_NAME_LENGTH
-                    + " characters that ends in .csv, .tsv, .xlsx, .jsonl, .json or .parquet");
+                    + " characters that ends in .csv, .tsv, .xlsx, .jsonl, .json, .txt or .parquet");
         }
         String plain = name.replaceAll("^\\.|[^\\p{L}\\p{N}_.-]", "_");
         Path uploads = board.resolve("uploads");
@@ -129,10 +132,12 @@ record LocalFiles(SortedSet<String> models, SortedSet<String> data) {
     /** @throws ApiException with status 400 if the model or a data file does not exist, or if the columns do not fit */
     static void require(Config config) {
         Map<String, Object> values = config.toMap();
-        Path model = Path.of(String.valueOf(values.get("model")));
-        if (!Files.exists(model) && !isOnHub(model.toString())) {
-            throw ApiException.badField("model", "model: there is no folder " + model + " in "
-                    + Path.of("").toAbsolutePath() + ". Choose one from the list, or give a name on the hub: ORG/NAME");
+        for (String key : List.of("model", "before", "reward_model")) {
+            if (values.get(key) instanceof String model && !Files.exists(Path.of(model)) && !isOnHub(model)) {
+                throw ApiException.badField(key, key + ": there is no folder " + model + " in "
+                        + Path.of("").toAbsolutePath()
+                        + ". Choose one from the list, or give a name on the hub: ORG/NAME");
+            }
         }
         for (String key : DATA_KEYS) {
             if (values.get(key) instanceof List<?> files) {

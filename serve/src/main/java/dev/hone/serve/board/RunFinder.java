@@ -2,6 +2,7 @@ package dev.hone.serve.board;
 
 import module java.base;
 import dev.hone.config.io.AtomicFiles;
+import dev.hone.reward.judge.label.RatingFolder;
 import dev.hone.train.checkpoint.RunFolder;
 
 /** Finds the runs in a folder and its subfolders, such as the runs of a pipeline or a sweep. */
@@ -38,10 +39,12 @@ final class RunFinder {
     private static void search(Path folder, String id, int depth, Map<String, Path> found, int[] left) {
         if (left[0]-- <= 0) { return; }
         List<Path> inside = AtomicFiles.childrenIfReadable(folder);
-        if (marks(folder).anyMatch(inside::contains)) { found.put(id.isEmpty() ? "." : id, folder); }
+        Optional<RatingFolder> rated = RatingFolder.latest(folder);
+        if (rated.isPresent() || marks(folder).anyMatch(inside::contains)) { found.put(id.isEmpty() ? "." : id, folder); }
         if (depth == 0) { return; }
         for (Path child : inside) {
             String name = String.valueOf(child.getFileName());
+            if (rated.filter(each -> each.path().startsWith(child)).isPresent()) { continue; } // a part of this run
             if (!PARTS.matcher(name).matches() && Files.isDirectory(child, LinkOption.NOFOLLOW_LINKS)) {
                 search(child, id.isEmpty() ? name : id + "/" + name, depth - 1, found, left);
             }

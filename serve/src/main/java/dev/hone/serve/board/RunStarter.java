@@ -77,7 +77,7 @@ public final class RunStarter {
                         request -> Response.json(Map.of("file",
                                 LocalFiles.store(folder, request.query("name").orElse(""), request.body()).toString())))
                         .taking("application/octet-stream", LocalFiles.MAX_UPLOAD_BYTES),
-                Route.post("/board/export", "Writes the model of a run as a GGUF file.",
+                Route.post("/board/export", "Writes the model of a run as a GGUF file. Body: `run`.",
                         request -> Response.json(exports.start(runs.apply(request.json().requiredText("run"))))),
                 Route.post("/board/command", "Checks a form and returns its command line.",
                         request -> Response.json(command(request.json()))),
@@ -85,14 +85,14 @@ public final class RunStarter {
                         request -> Response.json(LocalFiles.preview(request.json().requiredText("data")))),
                 Route.post("/board/plan", "Checks a form and returns the rows, steps, memory and time of its run.",
                         request -> Response.json(plan.of(words(request.json())))),
-                Route.post("/board/start", "Starts a run.", request -> {
+                Route.post("/board/start", "Starts a run. Body: a form with `method`, `name` and `settings`.", request -> {
                     Map<String, Object> run = start(request.json());
                     refresh.run();
                     return Response.json(run);
                 }),
-                Route.post("/board/stop", "Stops a run with a checkpoint.",
+                Route.post("/board/stop", "Stops a run with a checkpoint. Body: `run`.",
                         request -> Response.json(stop(runs.apply(request.json().requiredText("run"))))),
-                Route.post("/board/resume", "Continues a run that the board started, from its last checkpoint.",
+                Route.post("/board/resume", "Continues a run that the board started. Body: `run`.",
                         request -> Response.json(resume(runs.apply(request.json().requiredText("run"))))));
     }
 
@@ -149,6 +149,7 @@ public final class RunStarter {
                     mistake.problems().stream().map(RunStarter::message).collect(Collectors.joining("\n")));
         }
         words.addFirst(entry.name());
+        words.addAll(entry.flags());
         return words;
     }
 

@@ -4,6 +4,7 @@ import module java.base;
 import dev.hone.config.io.JarFiles;
 import dev.hone.serve.Response;
 import dev.hone.serve.Route;
+import dev.hone.serve.annotate.Annotation;
 
 /** Serves the web pages. They use the same routes as other clients. */
 public final class Pages {
@@ -15,6 +16,8 @@ public final class Pages {
     private static final List<String> CHAT = List.of("chat.css", "chat.js", "markdown.js", "markdown-it.js",
             "board.css",
             "board.js", "verdict.js", "curves.js", "uplot.js", "uplot.css");
+    private static final List<String> ANNOTATE = List.of("annotate.css", "annotate.js", "review.js", "markdown.js",
+            "markdown-it.js");
     private static final Map<String, String> TYPES = Map.of("html", "text/html", "css", "text/css", "js",
             "text/javascript");
 
@@ -23,17 +26,17 @@ public final class Pages {
     /** The chat page of a server for models. */
     public static List<Route> routes() { return pages(Map.of("/", "chat.html"), CHAT); }
 
-    /** The page of {@link dev.hone.serve.board.Board}, and a chat page for the trained models. */
+    /** The page of {@link dev.hone.serve.board.Board}, with pages to chat with its models and to rate their answers. */
     public static List<Route> board() {
-        return pages(Map.of("/", "board.html", "/chat", "chat.html"),
-                Stream.concat(CHAT.stream(), Stream.of("board-page.js", "start.js", "columns.js", "ratings.js"))
-                        .toList());
+        return pages(Map.of("/", "board.html", "/chat", "chat.html", "/annotate", "annotate.html"),
+                Stream.of(CHAT, ANNOTATE, List.of("board-page.js", "start.js", "columns.js", "ratings.js"))
+                        .flatMap(List::stream).toList());
     }
 
-    /** The page of {@link dev.hone.serve.annotate.Annotation}. */
-    public static List<Route> annotation() {
-        return pages(Map.of("/", "annotate.html"),
-                List.of("annotate.css", "annotate.js", "review.js", "markdown.js", "markdown-it.js"));
+    /** The page of an annotation, with its routes. */
+    public static List<Route> annotation(Annotation annotation) {
+        return Stream.concat(pages(Map.of("/", "annotate.html"), ANNOTATE).stream(), annotation.routes().stream())
+                .toList();
     }
 
     /** @param html the pages by their paths */

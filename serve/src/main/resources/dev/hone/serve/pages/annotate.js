@@ -1,11 +1,12 @@
 // The annotation page. What an annotator enters is kept in the browser until the server has stored it.
-import { ask, make } from '/pages/dom.js';
+import { make, ask as request } from '/pages/dom.js';
 import { markdown } from '/pages/markdown.js';
 import { reviewCards, reviewQuestion, reviewResult } from '/pages/review.js';
 
 const $ = id => document.getElementById(id);
 const NAME = 'hone-annotator';
-const UNSENT = 'hone-unsent'; // judgements that the server has not confirmed, each under a key of its own
+const RUN = new URLSearchParams(location.search).get('run'); // the run whose answers are rated on the board
+const UNSENT = RUN ? `hone-run/${encodeURIComponent(RUN)}/unsent` : 'hone-unsent'; // judgements that the server has not confirmed, each under a key of its own
 const DRAFT = 'hone-draft-';
 const WAIT = 2000;
 const KEYS = {
@@ -25,6 +26,8 @@ let record; // what the server sent
 let entry; // {groups, joined, bad, text, scores, current, since}
 let busy = false;
 const notes = { trouble: [], server: [] };
+
+const ask = (path, body) => request(RUN ? `${path}${path.includes('?') ? '&' : '?'}run=${encodeURIComponent(RUN)}` : path, body);
 
 /** Shows what went wrong here, or what the server tells everybody. Trouble stays until the next request succeeds. */
 function note(kind, ...parts) {
@@ -88,11 +91,14 @@ function show(next) {
   } else {
     entry = undefined;
     clearTimeout(show.timer);
+    progress(next.status);
+    if (next.complete && !RUN) { return; } // the command ends now
     show.timer = setTimeout(() => { if (!record.item && !busy) { load(); } }, WAIT);
   }
 }
 
-function idleText({ item, waiting }) {
+function idleText({ item, waiting, complete: ended }) {
+  if (ended) { return `All answers are rated. ${RUN ? 'Go back to the board to continue.' : 'You can close this page.'}`; }
   const queue = $('queue').value;
   return item ? '' : waiting ? 'The model writes the next answers …'
     : queue ? `There are no ${queue === 'draft' ? 'drafts' : 'skipped records'}.` : 'No open records. All are done, or others have them open.';
@@ -185,6 +191,7 @@ function answer(text, place) {
     if (getSelection().toString() || event.target.closest('.rates, a')) { return; } // somebody copies text
     if (about.task === 'rank') { choose(place); } else if (writes()) { improve(text); } else { entry.current = place; update(); }
   } }, head, reply(text),
+  text ? '' : make('div', { className: 'cut', textContent: 'This answer is empty.' }),
   record.truncated?.[place] ? make('div', { className: 'cut', textContent: 'Cut off at the length limit.'
     + (about.keep_truncated ? '' : ' It is not used as a good example.') }) : '',
   ...(rates ? [make('div', { className: 'rates', role: 'group', 'aria-label': `Label of answer ${place + 1}` }, ...rates.map(([name, value]) =>
@@ -325,10 +332,14 @@ const begin = () => alone(async () => {
 
 async function status() {
   const now = await ask('/annotate/status?annotator=' + encodeURIComponent(annotator)).catch(() => undefined);
-  if (!now) { return; }
+  if (now) { progress(now); }
+}
+
+function progress(now) {
   $('progress').max = now.total || 1;
   $('progress').value = now.total - now.left;
   $('count').textContent = `${now.total - now.left} of ${now.total} done, ${now.mine} by you`;
+  $('pairs').textContent = now.pairs ? `${now.pairs} ${now.pairs === 1 ? 'pair' : 'pairs'} for training` : '';
   $('queue').options[1].textContent = `my drafts (${now.drafts})`;
   $('queue').options[2].textContent = `skipped records (${now.skipped})`;
   note('server', ...(now.news ? [now.news] : []));
@@ -394,7 +405,12 @@ $('who').onclick = () => { $('name').value = annotator; $('login').showModal(); 
 $('login').onclose = () => { annotator = $('name').value.trim() || annotator; named(); };
 $('past').ontoggle = past;
 
-about = await insist('/annotate/task');
+$('board').hidden = !RUN;
+$('board').search = location.search;
+about = await insist('/annotate/task').catch(failure => {
+  note('trouble', failure.message);
+  throw failure;
+});
 $('raw').onchange = () => document.querySelectorAll('.reply').forEach(element => { reply(element.source, element); });
 $('guidelines').textContent = about.guidelines;
 $('guide').hidden = !about.guidelines;

@@ -15,21 +15,24 @@ function show(view) {
 }
 
 /** Opens the form for a comparison of a run's model with its base. The user chooses the questions. */
-async function evaluate(id) {
-  const { folder, settings } = await ask('/board/about?run=' + encodeURIComponent(id));
-  await form.open({ form: { method: 'evaluate', settings: { model: folder + '/model', before: settings.model, reward: 'exact_match' } } });
+async function compare(id, method, more) {
+  const { folder, settings, form: started } = await ask('/board/about?run=' + encodeURIComponent(id));
+  await form.open({ form: { method, settings: { model: folder + '/model', before: settings?.model ?? started?.settings.model, ...more } } });
 }
 
 /** The buttons of a run. The board stops and resumes only runs that it started. */
 function actions({ id, state, controlled, chat, export: exported }) {
   const ended = state === 'stopped' || state === 'failed';
   return [
+    state === 'waits_for_ratings' && ['Rate the answers', async () => location.assign('/annotate?' + new URLSearchParams({ run: id }))],
+    controlled && state === 'rated' && ['Continue', () => ask('/board/resume', { run: id })],
     controlled && ['starting', 'running'].includes(state) && ['Stop', () => ask('/board/stop', { run: id })],
     controlled && ended && ['Resume', () => ask('/board/resume', { run: id })],
     controlled && ended && ['Change settings', async () => form.open(await ask('/board/about?run=' + encodeURIComponent(id)))],
     state === 'finished' && chat.length && [chat.length > 1 ? 'Chat beside its base' : 'Chat',
       async () => location.assign('/chat?' + new URLSearchParams(chat.map(name => ['model', name])))],
-    state === 'finished' && chat.length && ['Evaluate', () => evaluate(id)],
+    state === 'finished' && chat.length && ['Evaluate', () => compare(id, 'evaluate', { reward: 'exact_match' })],
+    state === 'finished' && chat.length && ['Compare blindly', () => compare(id, 'annotate')],
     state === 'finished' && chat.length && exported?.state !== 'running' && ['Export as GGUF', () => ask('/board/export', { run: id })],
   ].filter(Boolean);
 }
@@ -43,5 +46,7 @@ const board = new Board($('board'), {
   },
   again: about => form.open(about),
 });
+const named = new URLSearchParams(location.search).get('run');
+if (named) { board.expect(named); }
 $('switch').onclick = () => show($('board').hidden ? 'board' : 'ratings');
 $('start').onclick = () => form.open();

@@ -57,6 +57,7 @@ export class Board {
     this.gone = make('p', { className: 'note', role: 'status' });
     this.failure = make('p', { className: 'failure', role: 'alert', hidden: true });
     this.verdict = make('div', { hidden: true });
+    this.rated = make('div', { hidden: true });
     this.files = make('div', { className: 'bar files', role: 'status' });
     this.actions = make('div', { className: 'bar actions' });
     this.warnings = make('div', { className: 'warnings', hidden: true });
@@ -82,7 +83,7 @@ export class Board {
     this.curves = make('div', {}, this.key, this.rest);
     this.panel = make('div', { id: 'panel', role: 'tabpanel', tabIndex: 0 });
     this.main = make('section', { className: 'view', 'aria-label': 'Chosen runs' }, this.note, this.gone,
-      make('div', { className: 'bar title' }, this.actions, this.files), this.verdict, this.failure, this.warnings, make('div', { className: 'bar' }, this.tabs, this.controls), this.panel);
+      make('div', { className: 'bar title' }, this.actions, this.files), this.rated, this.verdict, this.failure, this.warnings, make('div', { className: 'bar' }, this.tabs, this.controls), this.panel);
     root.classList.add('board');
     root.replaceChildren(this.side, this.main);
     this.open('curves');
@@ -197,6 +198,7 @@ export class Board {
   /** What can be done with the chosen run, and why it failed. */
   control(run) {
     this.showFiles(run);
+    this.showRated(run);
     const told = this.jobs?.get(run?.id);
     const error = told?.error ?? run?.error ?? '';
     this.failure.hidden = !error;
@@ -220,6 +222,18 @@ export class Board {
     this.files.replaceChildren(...(exported?.state === 'running' ? ['Writing the GGUF file …'] : links));
     if (exported?.state === 'finished') { this.files.append(make('pre', { className: 'faint', textContent: exported.log })); }
     if (exported?.state === 'failed') { this.files.append(make('pre', { className: 'failure', textContent: 'The export failed.\n' + exported.log })); }
+  }
+
+  /** The ratings that a run waits for, or the result of a blind comparison. */
+  showRated({ state, open, controlled, blind } = {}) {
+    const [match] = blind?.comparisons ?? [];
+    const [title, ...lines] = match ? [match.headline, ...blind.notes]
+      : open ? [`The answers to ${open} ${open === 1 ? 'prompt' : 'prompts'} wait for ratings.`, 'Each rating is stored at once, so you can pause.']
+        : state === 'rated' ? ['All answers are rated.', controlled ? 'Press Continue.' : "Repeat the run's command with --resume."] : [];
+    this.rated.hidden = !title;
+    if (this.rated.textContent === [title, ...lines].join('')) { return; }
+    this.rated.className = title ? 'card verdict ' + (['better', 'worse'].find(each => each === match?.verdict) ?? '') : '';
+    this.rated.replaceChildren(...(title ? [make('h2', { textContent: title }), ...lines.map(textContent => make('p', { textContent }))] : []));
   }
 
   showVerdict(run) {
@@ -303,6 +317,7 @@ export class Board {
       const { state, method } = this.runs.get(this.chosen.at(-1).id) ?? {};
       const curveless = state === 'finished' || method === 'evaluate';
       const textContent = method === 'rlhf' ? 'Each stage is a run of its own in the list, with its curves.'
+        : method === 'annotate' ? 'A comparison has no curves.'
         : curveless ? 'This run has no curves. Its report has the details.' : 'There are no metrics yet. Curves appear with the first steps.';
       this.panel.replaceChildren(make('p', { className: 'empty', textContent }));
     } else if (this.page === 'curves') {

@@ -40,7 +40,10 @@ function kindsOf(method, properties) {
   if (method === "reward-bins") {
     return ["classes"];
   }
-  return properties.reward ? ["prompts"] : properties.columns ? ["pairs"] : ["answers", "texts"];
+  if (method === "annotate" || (properties.reward && method !== "rlhf")) {
+    return ["prompts"];
+  }
+  return properties.columns ? ["pairs"] : ["answers", "texts"];
 }
 
 export class ColumnChoice {

@@ -5,19 +5,21 @@ import { ask, make, withoutFlags } from '/pages/dom.js';
 /** Settings that most runs of a method have, in this order; all others can be added. */
 const USUAL = ['model', 'data', 'reward', 'teacher_model', 'learning_rate', 'num_train_epochs', 'train_mode'];
 const USUAL_OF = { train: ['model', 'data'], evaluate: ['model', 'data', 'before', 'reward'],
-  rlhf: ['model', 'preferences', 'demonstrations', 'reward_base'] };
-const REQUIRED = ['model', 'data', 'preferences'];
+  annotate: ['model', 'before', 'data', 'max_new_tokens'],
+  rlhf: ['model', 'preferences', 'prompts', 'rater', 'ratings', 'rounds', 'demonstrations', 'reward_model'] };
+const REQUIRED = ['model', 'data'];
 const UPLOADED = ['data', 'preferences', 'demonstrations', 'prompts'];
 const OWN = new Set(['out', 'output_dir', 'resume', 'resume_from_checkpoint', 'overwrite', 'overwrite_output_dir']);
 /** The list of the server from which a setting can be picked. */
 const PICKED = { model: 'models', teacher_model: 'models', ref_model: 'models', before: 'models', reward_base: 'models',
+  reward_model: 'models', rater: 'raters',
   data: 'data', eval_data: 'data', preferences: 'data', demonstrations: 'data', prompts: 'data' };
 /** The fields that nearly every run has, with their titles and explanations. Other fields have the names of their settings. */
 const TITLES = { model: ['Model', 'A folder, or a name on the hub such as HuggingFaceTB/SmolLM2-135M-Instruct.'],
   data: ['Data', 'A table (CSV or Excel), JSON Lines or Parquet, or a name on the hub.'] };
 /** A part of a recorder's folder. It is added to the data, because a new model needs the original rows too. */
 const RECORDER = /#(classes|replies)$/;
-const EVERYDAY = ['train', 'rlhf', 'evaluate'];
+const EVERYDAY = ['train', 'rlhf', 'evaluate', 'annotate'];
 const PAUSE = 300;
 
 export class StartForm {
@@ -31,7 +33,7 @@ export class StartForm {
   /** Opens the form; about is a run whose settings are filled in. Without it, the last entries stay. */
   async open(about) {
     this.methods ??= await ask('/board/methods');
-    this.files = await ask('/board/files');
+    this.files = { ...await ask('/board/files'), raters: ['people'] };
     const [method, ...words] = about?.form ? [about.form.method] : about?.command ?? [this.method?.value ?? 'train'];
     if (about) { this.values = { ...about.form?.settings }; }
     for (let i = 0; i < words.length; i++) {
@@ -166,6 +168,8 @@ export class StartForm {
   check() {
     clearTimeout(this.timer);
     const missing = [...this.settings.querySelectorAll(':invalid')].map(input => input.closest('label').dataset.key);
+    if (this.method.value === 'rlhf' && !this.values.preferences && !this.values.prompts) { missing.push('preferences or prompts'); }
+    if (this.method.value === 'annotate' && !this.values.before) { missing.push('before'); }
     this.go.disabled = true;
     this.plan.classList.add('stale');
     if (missing.length) {

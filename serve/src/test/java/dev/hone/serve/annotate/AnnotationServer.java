@@ -26,7 +26,7 @@ public record AnnotationServer(Annotation annotation, WebServer web) implements 
                 ColumnSettings.defaults(), writer, System.err::println);
         ServerSettings server = new ServerSettings("127.0.0.1", port, "", List.of(), 16, 1000, 0);
         return new AnnotationServer(annotation, WebServer.start(server, key,
-                Stream.concat(Pages.annotation().stream(), annotation.routes().stream()).toList(),
+                Pages.annotation(annotation),
                 System.err::println));
     }
 

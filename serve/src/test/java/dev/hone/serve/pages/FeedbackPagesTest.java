@@ -69,7 +69,8 @@ class FeedbackPagesTest {
 
     private void ratings(TestBrowser browser, Recorder recorder) {
         Board board = new Board(folder.resolve("runs"),
-                new RecorderFolders(List.of(folder), each -> VersionRatings.read(List.of(each))), Optional.empty());
+                new RecorderFolders(List.of(folder), each -> VersionRatings.read(List.of(each))), _ -> Map.of(),
+                Optional.empty());
         try (WebServer server = WebServer.start(ServerSettings.local(), Optional.empty(),
                 Stream.concat(Pages.board().stream(), board.routes().stream()).toList(), System.err::println)) {
             Page page = browser.page(server, 1200, ColorScheme.LIGHT);

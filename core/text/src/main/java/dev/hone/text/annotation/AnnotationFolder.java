@@ -68,6 +68,21 @@ public record AnnotationFolder(Path path) {
     /** The log of the {@linkplain Reviews reviews} of a recorder's corrections. */
     public Path reviews() { return path.resolve("reviews.jsonl"); }
 
+    /** The answers that a run or a blind comparison has handed to people, with their authors. */
+    public Path toRate() { return path.resolve("to-rate.jsonl"); }
+
+    /** Whether this is a folder of {@code hone annotate}, and no recorder's. */
+    public boolean isAnnotated() {
+        return Files.exists(toRate()) || Files.exists(judgements()) && Files.exists(records()) && !isRecorded()
+                && Stream.of("open.jsonl", "trees.jsonl").map(path::resolve).anyMatch(Files::exists);
+    }
+
+    /** The main file with rows for training that {@code hone annotate} has written. */
+    public Optional<Path> rows() {
+        return Stream.of("pairs", "scores", "labels", "demonstrations").map(name -> path.resolve(name + ".jsonl"))
+                .filter(file -> file.toFile().length() > 0).findFirst();
+    }
+
     private Path marker() { return path.resolve("recorder.json"); }
 
     /** Whether a recorder writes this folder. */

@@ -80,6 +80,15 @@ public record Columns(Map<String, String> demonstrations, Map<String, String> pa
         return roles;
     }
 
+    /** Whether a column of this name would be read as a part of a preference pair or of its prompt. */
+    @Internal
+    public static boolean belongsToPair(String column) {
+        return Part.english(column).matches("(.*_)?(chosen|rejected)(_.*)?") || ImageColumns.USUAL.contains(column)
+                || Stream.of(Part.MESSAGES, Part.SYSTEM, Part.TOOLS, Part.HISTORY, Part.TASK, Part.MATERIAL,
+                        Part.QUESTION, Part.CHOSEN, Part.REJECTED, Part.MARGIN, Part.REFERENCE)
+                        .anyMatch(part -> part.isNamed(column));
+    }
+
     /** All names that the user has given. */
     Set<String> names() {
         return Stream.of(demonstrations.values(), roles().values(), List.of(system)).flatMap(Collection::stream)

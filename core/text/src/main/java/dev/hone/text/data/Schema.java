@@ -205,11 +205,14 @@ public record Schema(Shape shape, Map<String, String> fields, List<String> unuse
 
     /** A warning with the unused columns; empty if there are none, or if rewards receive them. */
     public Optional<String> unusedColumns() {
-        if (unused.isEmpty() || shape == Shape.PROMPT) { return Optional.empty(); }
-        List<String> counting = unused.stream().filter(name -> Part.counts(name) || RatingNames.isJudgement(name))
+        // Hone's own commands add these columns to the rows that they rate.
+        List<String> foreign = unused.stream().filter(name -> !name.equals("labelled_by")
+                && !(shape == Shape.PREFERENCE && name.matches("score_(chosen|rejected)"))).toList();
+        if (foreign.isEmpty() || shape == Shape.PROMPT) { return Optional.empty(); }
+        List<String> counting = foreign.stream().filter(name -> Part.counts(name) || RatingNames.isJudgement(name))
                 .toList();
-        String columns = "training does not use the column" + (unused.size() == 1 ? " " : "s ")
-                + String.join(", ", unused);
+        String columns = "training does not use the column" + (foreign.size() == 1 ? " " : "s ")
+                + String.join(", ", foreign);
         if (counting.isEmpty()) { return Optional.of(columns); }
         boolean verdicts = shape.demonstrates() && counting.stream().anyMatch(column -> Part.LABEL.isNamed(column)
                 || Part.SCORE.isNamed(column) || RatingNames.isJudgement(column)

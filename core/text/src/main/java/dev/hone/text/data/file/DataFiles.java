@@ -114,8 +114,14 @@ public final class DataFiles {
 
     /** The sorted data files below a folder, without hidden files, .txt files and metadata; or else its workbooks. */
     static List<Path> below(Path folder) {
-        List<Path> all = below(folder,
-                file -> !isHidden(folder.relativize(file)) && !FeedbackRows.isBeside(file, folder));
+        AnnotationFolder annotated = new AnnotationFolder(folder);
+        if (annotated.isAnnotated()) {
+            return List.of(annotated.rows().orElseThrow(() -> new DataException("the annotations in " + folder
+                    + " give no rows yet; ties, skipped records and truncated winners give none. Rate more answers"
+                    + " with hone annotate --out " + folder)));
+        }
+        List<Path> all = below(folder, file -> !isHidden(folder.relativize(file))
+                && !FeedbackRows.isBeside(file, folder) && !isBesideAnnotatedRows(file, folder));
         List<Path> files = all.stream().filter(file -> {
             Matcher name = matched(file);
             return name.matches() && !"txt".equals(name.group(2)) && !NOTES.contains(file.getFileName().toString());
@@ -128,6 +134,13 @@ public final class DataFiles {
                             .orElse("; .txt files are read if you name them"));
         }
         return files;
+    }
+
+    /** A folder of {@code hone annotate} stands for its rows. Its logs, further exports and runs are no data. */
+    private static boolean isBesideAnnotatedRows(Path file, Path root) {
+        return Stream.iterate(file.getParent(), Objects::nonNull, Path::getParent)
+                .takeWhile(folder -> folder.startsWith(root)).map(AnnotationFolder::new)
+                .anyMatch(folder -> folder.isAnnotated() && !folder.rows().equals(Optional.of(file)));
     }
 
     static boolean isFolder(String input) { return TryParse.path(input).filter(Files::isDirectory).isPresent(); }

@@ -2,12 +2,13 @@ package dev.hone.reward.judge.label;
 
 import module java.base;
 import dev.hone.config.io.Sha256;
+import dev.hone.text.DataException;
 import dev.hone.text.Message;
-import dev.hone.text.template.ReplyParts;
 import dev.hone.text.annotation.Item;
 import dev.hone.text.data.Passage;
 import dev.hone.text.data.Sample;
 import dev.hone.text.data.file.JsonText;
+import dev.hone.text.template.ReplyParts;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -36,6 +37,17 @@ public record AnswerSet(List<Message> prompt, List<Answer> answers, Map<String, 
     public static AnswerSet of(Item record) {
         return new AnswerSet(record.prompt(), record.answers().stream()
                 .map(text -> new Answer(record.model(), text, record.truncated().contains(text))).toList(), Map.of());
+    }
+
+    /** Prepares a row of any kind for raters: a single text without a prompt becomes the prompt. */
+    public static Sample withPrompt(Sample sample) {
+        if (!sample.prompt().isBlank()) { return sample; }
+        if (sample.answers().size() != 1) {
+            throw new DataException(sample.origin() + ": found " + sample.answers().size()
+                    + " answers without a prompt, expected a prompt to show with them: name its column with"
+                    + " prompt_field");
+        }
+        return sample.withPrompt(Passage.user(sample.answers().getFirst().text())).withAnswers(List.of());
     }
 
     /** Reads a row that {@link #json} wrote. */

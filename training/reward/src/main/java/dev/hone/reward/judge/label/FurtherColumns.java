@@ -2,6 +2,7 @@ package dev.hone.reward.judge.label;
 
 import module java.base;
 import dev.hone.text.RowTexts;
+import dev.hone.text.data.Columns;
 import dev.hone.text.data.Passage;
 import dev.hone.text.data.Sample;
 import dev.hone.text.data.file.JsonText;
@@ -9,12 +10,9 @@ import dev.hone.text.template.TemplateVariables;
 
 /** The columns that a row with newly rated answers inherits from the row of its prompt. */
 public final class FurtherColumns {
-    /** Training would read these columns as a part of the prompt, as an answer or as its rating. */
-    private static final Pattern REPLACED = Pattern.compile("(?i)prompt|messages|conversations?|system|history|tools"
-            + "|instruction|input|context|question|images?|chosen|rejected|completions?|responses?|scores?|margin");
     /** {@code hone generate} and {@code hone label} describe an answer with these columns. */
     private static final Set<String> OF_ANSWER = Set.of("row", "sample", "stop", "token_count", "token_ids", "logprobs",
-            "policy_logprobs", "score_chosen", "score_rejected", "labelled_by");
+            "policy_logprobs", "completion", "responses", "score", "scores", "labelled_by");
 
     private FurtherColumns() {}
 
@@ -22,7 +20,7 @@ public final class FurtherColumns {
     public static Map<String, Object> of(Sample sample) {
         Map<String, Object> columns = new TreeMap<>();
         sample.fields().forEach((name, text) -> {
-            if (REPLACED.matcher(name).matches() || OF_ANSWER.contains(name)) { return; }
+            if (Columns.belongsToPair(name) || OF_ANSWER.contains(name)) { return; }
             columns.put(name, RowTexts.isJson(sample.fields(), name) ? JsonText.MAPPER.readTree(text) : text);
         });
         columns.putAll(of(sample.prompt()));

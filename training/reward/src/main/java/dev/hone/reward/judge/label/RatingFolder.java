@@ -24,7 +24,7 @@ public record RatingFolder(Path path) {
     /** The {@link #latest} folder, if some of its answers are still open. */
     public static Optional<RatingFolder> waiting(Path run) { return latest(run).filter(each -> each.open() > 0); }
 
-    private Path file() { return path.resolve("to-rate.jsonl"); }
+    private Path file() { return new AnnotationFolder(path).toRate(); }
 
     /** Whether {@link #ask} has stored answers. */
     public boolean isAsked() { return Files.isRegularFile(file()); }

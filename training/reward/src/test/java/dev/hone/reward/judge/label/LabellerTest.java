@@ -11,9 +11,13 @@ import dev.hone.reward.judge.chat.JudgeReward;
 import dev.hone.text.DataException;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Dataset;
+import dev.hone.text.data.Passage;
 import dev.hone.text.data.ReadOptions;
+import dev.hone.text.data.Sample;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Judges here count the letter "a" in an answer. */
@@ -169,6 +173,33 @@ class LabellerTest {
                 label(labeller, rows);
                 assertThat(labeller.summary().toString()).contains(each.getValue());
             }
+        }
+    }
+
+    /** As hone generate writes several completions. */
+    @Test
+    void aJudgeOfPairsJoinsTheRowsOfAPrompt() throws IOException {
+        String row = "{\"prompt\":\"%s\",\"completion\":\"%s\"}";
+        try (ChatMock mock = new ChatMock(LabellerTest::reply); JudgeReward judge = judge(mock, "pairs")) {
+            assertThat(label(new Labeller(judge), row.formatted("q", "b"), row.formatted("r", "a"),
+                    row.formatted("q", "a"), row.formatted("r", "a"))).containsExactly(
+                            "{\"prompt\":\"q\",\"chosen\":\"a\",\"rejected\":\"b\",\"labelled_by\":\"judge-1\"}");
+            assertThat(mock.asked).hasSize(2);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"'chosen': %s, 'rejected': %s", "'responses': [%s, %s, %s], 'scores': [3, 1, 2]"})
+    void toolCallsAreJudgedAndKept(String answers) throws IOException {
+        String call = "[{'role': 'assistant', 'tool_calls': [{'function': {'name': '%s', 'arguments': {}}}]}]";
+        String row = "{'prompt': [{'role': 'user', 'content': 'q'}], 'tools': [{'name': 'aa'}], "
+                + answers.formatted(call.formatted("b"), call.formatted("aa"), call.formatted("a")) + "}";
+        try (ChatMock mock = new ChatMock(LabellerTest::reply); JudgeReward judge = judge(mock, "pairs")) {
+            Sample pair = read(label(new Labeller(judge), row.replace('\'', '"')), DataKind.PREFERENCES).samples()
+                    .getFirst();
+            assertThat(pair.answers()).extracting(each -> each.messages().getFirst().toolCalls().getFirst().name())
+                    .containsExactlyElementsOf(answers.contains("scores") ? List.of("b", "aa", "a") : List.of("aa", "b"));
+            assertThat(((Passage.Dialogue) pair.prompt()).tools()).hasSize(1);
         }
     }
 

@@ -1,4 +1,4 @@
-package dev.hone.cli;
+package dev.hone.pipeline.io;
 
 import module java.base;
 import dev.hone.config.Checks;
@@ -9,11 +9,12 @@ import dev.hone.model.HubConfig;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.backbone.PrepackedWeights;
 import dev.hone.model.head.QValueHeads;
-import dev.hone.pipeline.io.LoadedModel;
-import dev.hone.pipeline.io.WeightSettings;
 import dev.hone.rollout.GenerationConfig;
 import dev.hone.rollout.GenerationDefaults;
 import dev.hone.rollout.ModelText;
+import dev.hone.rollout.PromptTokens;
+import dev.hone.rollout.ReplyDecoder;
+import dev.hone.rollout.Rollout;
 import dev.hone.rollout.RolloutEngine;
 import dev.hone.rollout.sampling.AllowedTokens;
 import dev.hone.rollout.sampling.Choices;
@@ -21,7 +22,10 @@ import dev.hone.rollout.sampling.DecodingStrategy;
 import dev.hone.rollout.sampling.Perturbed;
 import dev.hone.rollout.sampling.Sampling;
 import dev.hone.rollout.sampling.SpeculativeDecoding;
+import dev.hone.text.Message;
+import dev.hone.text.data.Passage;
 import dev.hone.text.encode.PromptEncoder;
+import dev.hone.text.template.ReplyParts;
 import dev.hone.text.tokenizer.Tokenizer;
 import dev.hone.train.settings.ModelSettings;
 
@@ -155,13 +159,24 @@ public record TextGenerator(LoadedModel<Decoder> model, PromptEncoder prompts, G
     }
 
     /** Adds speculative decoding. The result owns the draft model and replaces this generator. */
-    TextGenerator withDraft(Decoder small, int tokens) {
+    public TextGenerator withDraft(Decoder small, int tokens) {
         return new TextGenerator(model, prompts, config, heads,
                 Optional.of(new SpeculativeDecoding(model.model(), small, tokens)), false);
     }
 
     /** See {@link RolloutEngine.Builder#drafts(boolean)}. The result replaces this generator. */
-    TextGenerator withDrafts(boolean on) { return new TextGenerator(model, prompts, config, heads, draft, on); }
+    public TextGenerator withDrafts(boolean on) { return new TextGenerator(model, prompts, config, heads, draft, on); }
+
+    /** Completes conversations. */
+    public List<Rollout> generate(List<Passage.Dialogue> asked, GenerationConfig chosen) {
+        return engine().generate(PromptTokens.of(asked.stream().map(prompts::encode).toList()), chosen);
+    }
+
+    /** A completion as a message with its reasoning and tool calls. A malformed one keeps its whole text. */
+    public static Message reply(Rollout rollout, ReplyDecoder replies) {
+        ReplyParts parts = replies.read(rollout);
+        return parts.isMalformed() ? Message.assistant(rollout.text().orElse("")) : parts.toMessage(0);
+    }
 
     public RolloutEngine engine() {
         return RolloutEngine.builder(model.model()).text(model.tokenizer()::decodeWithoutSpecialTokens)

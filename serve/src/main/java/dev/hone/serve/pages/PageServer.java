@@ -1,0 +1,56 @@
+package dev.hone.serve.pages;
+
+import module java.base;
+import dev.hone.config.ConfigReader;
+import dev.hone.serve.Route;
+import dev.hone.serve.ServerSettings;
+import dev.hone.serve.WebServer;
+import dev.hone.serve.annotate.Annotation;
+import dev.hone.train.report.Interrupts;
+
+/** Serves a web page. Browsers log in with the printed link, also on this machine. */
+public record PageServer(ServerSettings settings, List<Route> routes) {
+    private static final Duration LOOK = Duration.ofMillis(200);
+    private static final int KEY_BYTES = 12;
+
+    /** The page of an annotation on a free port of this machine. */
+    public static PageServer of(Annotation annotation) {
+        return new PageServer(ConfigReader.record(ServerSettings.class, Map.of("port", 0)), Pages.annotation(annotation));
+    }
+
+    /**
+     * Serves until the work is done, or until Ctrl-C.
+     *
+     * @param name of the page for messages
+     * @return the exit code
+     */
+    public int serve(String name, Consumer<String> notes, BooleanSupplier done) {
+        try (Interrupts interrupts = Interrupts.listen(_ -> {})) {
+            boolean ended = serve(link -> notes.accept(name + ": " + link), notes,
+                    () -> interrupts.requested() || done.getAsBoolean());
+            return ended ? interrupts.exitCode().orElse(0) : 1;
+        }
+    }
+
+    /** Serves until the work is done, without handling signals. Returns false if this thread is interrupted. */
+    public boolean serve(Consumer<URI> link, Consumer<String> notes, BooleanSupplier done) {
+        Optional<String> configured = settings.key(System.getenv());
+        String key = configured.orElseGet(PageServer::random);
+        try (WebServer server = WebServer.start(settings, Optional.of(key), routes, notes)) {
+            link.accept(URI.create(server.loginUrl()));
+            notes.accept("The link works once. Other browsers open " + server.url() + " and enter "
+                    + (configured.isPresent() ? "the key of " + settings.apiKeyEnv() : "the key " + key) + ".");
+            while (!done.getAsBoolean()) { Thread.sleep(LOOK); }
+            return true;
+        } catch (InterruptedException stopped) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+
+    private static String random() {
+        byte[] bytes = new byte[KEY_BYTES];
+        new SecureRandom().nextBytes(bytes);
+        return HexFormat.of().formatHex(bytes);
+    }
+}
