@@ -170,11 +170,19 @@ final class StageDraft {
     /** Completes a training with the settings that the rules choose for its role. */
     StageDraft choose(RlhfStage role) {
         if (common.settings().skipBadRows()) { set("skip_bad_rows", true); }
+        if (!(role instanceof RlhfStage.Policy)) {
+            given = AdapterFlags.withoutCommonMerge(given, common.overrides(), name, kind.reader());
+        }
         // a former run has no influence
         standIns.putAll(Map.of("out", common.settings().out().resolve(name), "overwrite", true));
         int ranks = common.site().ranks(StageRanks.of(List.of(given), _ -> {}).devices());
         TrainingChoice choice = TrainingChoice.of(((TrainingStage) kind).method(), role, this::read,
                 new TrainingChoice.Site(common.site().files(), model -> common.site().hardware(model, ranks)));
+        if (role instanceof RlhfStage.Sft && Boolean.FALSE.equals(choice.settings().get(AdapterFlags.MERGE))
+                && !AdapterFlags.allowContinuing(given, common.overrides(), kind.reader())) {
+            common.notes().accept("stage " + name + " merges its adapter, because another stage trains other weights");
+            return set(AdapterFlags.MERGE, true).choose(role);
+        }
         common.notes().accept("stage " + name + ": " + String.join(" ", choice.flags()));
         choice.notices().forEach(each -> each.sendTo(common.notes()));
         estimate = choice.estimate();

@@ -272,7 +272,8 @@ public final class ModelReward implements BatchReward, AutoCloseable {
     /** Settings of a reward model or classifier. */
     @SettingGroup("model")
     public record Settings(
-            @Setting(names = Setting.Names.MODEL, required = true, doc = "Folder of the reward model or classifier, with its own tokenizer.")
+            @Setting(names = Setting.Names.MODEL, required = true, doc = "Folder of the reward model or classifier,"
+                    + " with its own tokenizer.")
             Path path,
             @Setting(doc = "Type of the reward: score; log_odds or probability of a classifier's label;"
                     + " expected, the expected bin; steps, for a model that scores steps; or match, which label_fact"
