@@ -4,6 +4,7 @@ import static dev.hone.serve.Waiting.patiently;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
+import dev.hone.reward.judge.label.RatingFolder;
 import dev.hone.runtime.Recorder;
 import dev.hone.serve.Json;
 import dev.hone.serve.RawClient;
@@ -145,6 +146,20 @@ class BoardTest {
         assertThat(post("/board/start", form).path("run").asString("")).isEqualTo("first");
         assertThat(state("first")).isEqualTo("finished");
         assertThat(post("/board/start", form).path("error").path("message").asString("")).contains("another name");
+    }
+
+    @Test
+    void aRunWaitsForRatingsAndIsContinued() throws Exception {
+        post("/board/start", form("asks", Map.of("model", "org/rated", "data", "org/rows")));
+        assertThat(state("asks")).isEqualTo("waits_for_ratings");
+        assertThat(get("/board/runs").path("runs").valueStream()).singleElement()
+                .matches(run -> run.path("open").asInt(0) == 1 && !run.has("error"));
+        RatingFolder ratings = RatingFolder.waiting(folder.resolve("asks")).orElseThrow();
+        Files.writeString(ratings.path().resolve("annotations.jsonl"), Json.text(Map.of("item",
+                ratings.asked().getFirst().item().id(), "state", "done", "all_bad", true)) + "\n");
+        assertThat(state("asks")).isEqualTo("rated");
+        post("/board/resume", Map.of("run", "asks"));
+        assertThat(state("asks")).isEqualTo("finished");
     }
 
     @Test

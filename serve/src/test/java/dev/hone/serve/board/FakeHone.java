@@ -1,10 +1,15 @@
 package dev.hone.serve.board;
 
 import module java.base;
+import dev.hone.reward.judge.label.AnswerSet;
+import dev.hone.reward.judge.label.RatingFolder;
+import dev.hone.text.Message;
+import dev.hone.text.annotation.Item;
 
 /**
  * Stands for the program in tests: writes a run with two steps, or fails if the model's name is "org/missing". With
- * "org/booting", it ends like a JVM that gets a signal while it boots, and fails when it is resumed.
+ * "org/booting", it ends like a JVM that gets a signal while it boots, and fails when it is resumed. With
+ * "org/rated", it waits for ratings until it is resumed.
  */
 final class FakeHone {
     private FakeHone() {}
@@ -24,6 +29,12 @@ final class FakeHone {
                     """);
             System.exit(1);
         }
-        RunFixtures.run(Path.of(words.get(words.indexOf("--out") + 1)), 2, 0.5);
+        Path out = Path.of(words.get(words.indexOf("--out") + 1));
+        if (words.contains("org/rated") && !words.contains("--resume=true")) {
+            new RatingFolder(out.resolve("ratings/rate"))
+                    .ask(List.of(AnswerSet.of(Item.of(List.of(Message.user("q")), List.of("a", "b"), ""))));
+            System.exit(1);
+        }
+        RunFixtures.run(out, 2, 0.5);
     }
 }

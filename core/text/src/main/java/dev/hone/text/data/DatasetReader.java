@@ -420,8 +420,12 @@ final class DatasetReader {
     private static List<Passage> unordered(Row row) {
         return Part.ANSWERS.names().stream().map(name -> JsonText.unpacked(Columns.value(row.fields(), name)))
                 .filter(JsonNode::isArray).limit(1).flatMap(JsonNode::valueStream)
-                .map(answer -> AnswerText.written(AnswerText.of(answer))).filter(JsonNode::isString)
-                .map(text -> Passage.assistant(text.stringValue())).toList();
+                .map(answer -> AnswerText.written(AnswerText.of(answer)))
+                .filter(answer -> answer.isString() || TurnReader.endsWithReply(answer))
+                .map(answer -> answer.isString()
+                        ? Passage.assistant(answer.stringValue())
+                        : new Passage.Dialogue(new TurnReader(row).read(answer, "answers")))
+                .toList();
     }
 
     /**

@@ -189,7 +189,8 @@ class LabellerTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"'chosen': %s, 'rejected': %s", "'responses': [%s, %s, %s], 'scores': [3, 1, 2]"})
+    @ValueSource(strings = {"'chosen': %s, 'rejected': %s", "'responses': [%s, %s, %s], 'scores': [3, 1, 2]",
+            "'responses': [%s, %s]"})
     void toolCallsAreJudgedAndKept(String answers) throws IOException {
         String call = "[{'role': 'assistant', 'tool_calls': [{'function': {'name': '%s', 'arguments': {}}}]}]";
         String row = "{'prompt': [{'role': 'user', 'content': 'q'}], 'tools': [{'name': 'aa'}], "
