@@ -82,6 +82,7 @@ class CompareStageTest {
         assertDelivers(out.resolve("red/model"));
         assertThat(out.resolve("pipeline.html")).content().contains("Choice of the result", "random held-out prompts");
         assertThat(run().out()).contains("(from the stage red)").doesNotContain(" ran ");
+        assertThat(run("--skip", "compare").out()).contains("(from the stage red)");
 
         assertThat(run("--rater", "regex(\"red|cat\"):-1").out()).contains("every stage is worse", "(the input model)");
         assertDelivers(Cli.MODEL);

@@ -21,12 +21,14 @@ public record PipelineResult(Path model, Optional<PipelineStage> stage, String o
     private static final String FROM = "from the stage ";
 
     /**
-     * @param passed the stages that are done or were skipped in this run
+     * @param results of the stages that are done or were skipped in this run
      * @return empty if the file has no comparison, and no stage under {@code result} has a model
      */
-    static Optional<PipelineResult> of(PipelinePlan plan, List<PipelineStage> passed) {
-        PipelineState state = PipelineState.of(plan);
-        return passed.reversed().stream().filter(each -> each.kind() instanceof CompareStage && state.isCurrent(each))
+    static Optional<PipelineResult> of(PipelinePlan plan, List<StageResult> results) {
+        List<PipelineStage> passed = results.stream().map(StageResult::stage).toList();
+        return results.reversed().stream().filter(each -> each.stage().kind() instanceof CompareStage)
+                .filter(each -> each.state() != StageResult.State.SKIPPED || PipelineState.of(plan).isCurrent(each.stage()))
+                .map(StageResult::stage)
                 .flatMap(each -> Choice.read(each.folder()).map(choice -> chosen(each, choice, passed)).stream())
                 .findFirst().or(() -> byVerdicts(plan.results(), passed))
                 .or(() -> plan.comparison().map(each -> new PipelineResult(

@@ -77,7 +77,7 @@ public final class PipelineRun {
 
     private List<PipelineStage> stages() { return results.stream().map(StageResult::stage).toList(); }
 
-    private Optional<PipelineResult> result() { return PipelineResult.of(plan, stages()); }
+    private Optional<PipelineResult> result() { return PipelineResult.of(plan, results); }
 
     /** Whether a stage has worked in this run. */
     boolean hasRun(String stage) {

@@ -27,6 +27,7 @@ record ContestVerdict(Contest contest, List<Match> matches, String judge, RowGro
     private static final double MARGIN = 0.05;
     private static final int SHOWN = 5;
     private static final String MATCH = "comparison";
+    private static final String READ = "Read the answers in pipeline.html.";
     /** The checks of a training that the contest does not repeat. */
     private static final Set<String> KEPT = Stream
             .of(CheckName.FORGETTING, CheckName.REPLACED, CheckName.OLDER_ROWS, CheckName.COST).map(CheckName::key)
@@ -84,7 +85,7 @@ record ContestVerdict(Contest contest, List<Match> matches, String judge, RowGro
                 .allMatch(match -> match.veto().isPresent() || match.count().verdict() == Comparison.Verdict.WORSE);
         return Verdict.of(worse ? Outcome.WORSE : undecided(), (worse ? "every stage is worse than " : "no stage beats ")
                 + Contestant.INPUT + ", so it is the result; " + claim + veto(matches.getLast()), checks,
-                Advice.of("Read the answers in pipeline.html. Rate more of this model's own answers, and train again."));
+                Advice.of(READ + " Rate more of this model's own answers, and train again."));
     }
 
     private Outcome undecided() {
@@ -118,12 +119,9 @@ record ContestVerdict(Contest contest, List<Match> matches, String judge, RowGro
             return Verdict.of(undecided(), reason, checks,
                     Advice.of("The lead could be chance. Train on more ratings, or hold out more prompts."));
         }
-        boolean warns = objection.isPresent() || matches.stream().anyMatch(each -> each.veto().isPresent());
-        return Verdict.of(failure.isPresent() ? Outcome.MIXED : objection.isPresent() ? Outcome.UNCHECKED : Outcome.BETTER,
-                reason, checks, warns || !contest.hasRater()
-                        ? Advice.of("Read the answers in pipeline.html."
-                                + (contest.hasRater() ? "" : " A reward model can be wrong; a rater can test the result."))
-                        : Advice.NONE);
+        Outcome outcome = failure.isPresent() ? Outcome.MIXED : objection.isPresent() ? Outcome.UNCHECKED : Outcome.BETTER;
+        return Verdict.of(outcome, reason, checks,
+                Advice.of(READ + (contest.hasRater() ? "" : " A reward can be wrong; a rater can test the result.")));
     }
 
     /** A check of the winner's training, if it still matters. A doubt about the reward model becomes a warning. */
@@ -143,7 +141,7 @@ record ContestVerdict(Contest contest, List<Match> matches, String judge, RowGro
                 .filter(each -> tests == 1 || Comparison.holdsAmong(each.interval(), tests))
                 .map(each -> Status.failedIf(each.difference() < 0)).orElse(Status.DOUBTFUL);
         return new Check(name.key(), Optional.empty(), status, true, claim,
-                paired.map(each -> new RunVerdict.Change(Metric.WINS.key(), count.prompts(), 1 - count.rate(),
+                paired.map(each -> new RunVerdict.Change(Metric.PROMPTS_WON.key(), count.prompts(), 1 - count.rate(),
                         count.rate(), each.interval().low(), each.interval().high(), each.p())));
     }
 }

@@ -6,6 +6,7 @@ import dev.hone.config.io.Notice;
 import dev.hone.eval.statistics.Sample;
 import dev.hone.pipeline.rater.Rater;
 import dev.hone.pipeline.stage.Stage;
+import dev.hone.reward.FatalRewardException;
 import dev.hone.reward.NamedReward;
 import dev.hone.reward.RewardScores;
 import dev.hone.reward.Rewards;
@@ -78,6 +79,10 @@ record RewardJudge(CompareSettings settings, ModelSettings machine, List<NamedRe
             for (List<Rater.Group> batch : groups.stream().gather(Gatherers.windowFixed(BATCH)).toList()) {
                 if (context.stop().getAsBoolean()) { return Optional.empty(); }
                 scores = scores.plus(rewards.score(batch.stream().flatMap(group -> group.answers().stream()).toList()));
+            }
+            if (scores.usable() == 0) {
+                throw new FatalRewardException("no answer of the comparison has a score: " + scores.unusable()
+                        + ". Correct the reward, or set a rater");
             }
             if (scores.usable() < scores.totals().size()) {
                 Stage.notices(context).notice(Notice.warning("rater", "some answers have no score: " + scores.unusable()));

@@ -145,8 +145,7 @@ public record AnswerSampler(Config config, PromptText text, Path folder, Trainin
 
         private RolloutEngine open() {
             Decoder model = LoadedModel.weights(files,
-                    new WeightSettings(settings.quantisation(), Optional.empty(), Map.of()),
-                    Stage.notices(sampler.context));
+                    new WeightSettings(settings.quantisation(), Optional.empty(), Map.of()), _ -> {});
             owned.add(new LoadedModel<>(model, sampler.text.modelText()));
             return new RolloutEngine(model, sampler.text.words());
         }

@@ -22,7 +22,9 @@ public enum Metric {
     REFUSALS("refusals", true),
     COPIES("copies of the prompt", true),
     /** 1 if a judge prefers this answer to that of the other model; a half for the other model itself. */
-    WINS("win rate", true);
+    WINS("win rate", true),
+    /** The win rate in the comparison of a pipeline. Its claim has the counts and the interval. */
+    PROMPTS_WON("win rate", true);
 
     private final String label;
     private final boolean share;

@@ -68,7 +68,8 @@ public record Verdict(Outcome verdict, String reason, List<Check> checks, Advice
         String sentence() { return failed() && !counts ? "failed, but does not count: " + claim : claim; }
 
         Optional<String> interval() {
-            return change.map(each -> Metric.of(each.metric()).interval(each.low(), each.high()));
+            return change.filter(each -> Metric.of(each.metric()) != Metric.PROMPTS_WON)
+                    .map(each -> Metric.of(each.metric()).interval(each.low(), each.high()));
         }
 
         private RunVerdict.Check published() {
