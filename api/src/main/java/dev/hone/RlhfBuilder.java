@@ -4,8 +4,12 @@ import dev.hone.config.Config;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.io.Log;
 import dev.hone.pipeline.Overrides;
+import dev.hone.pipeline.rater.Rater;
 import dev.hone.pipeline.rlhf.Rlhf;
+import dev.hone.pipeline.rlhf.RlhfFunctions;
 import dev.hone.pipeline.rlhf.RlhfSettings;
+import dev.hone.reward.NamedReward;
+import dev.hone.reward.RewardFunction;
 import dev.hone.train.report.RunListener;
 import dev.hone.train.run.RunSummary;
 import java.nio.file.Path;
@@ -14,10 +18,11 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Learns from people's preferences in three stages, as {@code hone rlhf} does: SFT, a reward model, and reinforcement
+ * Learns from preferences or from a rater, as {@code hone rlhf} does: SFT, a reward model, and reinforcement
  * learning. {@link #with} also sets a key of all stages, such as {@code seed}, or of one, such as
  * {@code grpo.max_steps}. A builder is mutable and not thread-safe.
  *
@@ -30,6 +35,8 @@ public final class RlhfBuilder implements Configurable<RlhfBuilder> {
 
     private final Inputs inputs = new Inputs();
     private final List<Consumer<Progress>> observers = new ArrayList<>();
+    private final List<NamedReward> rewards = new ArrayList<>();
+    private Optional<RewardFunction> rater = Optional.empty();
 
     RlhfBuilder(String model) { with("model", model); }
 
@@ -64,6 +71,59 @@ public final class RlhfBuilder implements Configurable<RlhfBuilder> {
         return this;
     }
 
+    /**
+     * Who rates the model's own answers and chooses the result: {@code "people"}, a judge, or another reward. With
+     * people, a run ends as {@link Trained.End#STOPPED} whenever it needs ratings, and logs the command for them.
+     */
+    public RlhfBuilder rater(String selection) { return with("rater", selection); }
+
+    /**
+     * A function that rates answers; higher is better. If it throws in a round, the run ends and keeps the ratings so
+     * far. Stored ratings also hold for a changed function, so give such a function another folder.
+     */
+    public RlhfBuilder rater(RewardFunction function) {
+        rater = Optional.of(function);
+        return rater(Rater.PROGRAM);
+    }
+
+    /** The most answers that the rater rates for the training, in all rounds. A pair has two. */
+    public RlhfBuilder ratings(int answers) { return with("ratings", answers); }
+
+    /** The rounds of ratings, reward model and reinforcement learning. */
+    public RlhfBuilder rounds(int rounds) { return with("rounds", rounds); }
+
+    /** Whether an automatic rater is the reward itself, without rounds and without training a reward model. */
+    public RlhfBuilder raterAsReward(boolean direct) { return with("rater_as_reward", direct); }
+
+    /** Whether to add SFT on the answers that the rater prefers in the first round. */
+    public RlhfBuilder imitateRated(boolean imitate) { return with("imitate_rated", imitate); }
+
+    /** The folder or the hub name of your reward model. The gate tests it if there are preferences. */
+    public RlhfBuilder rewardModel(String model) { return with("reward_model", model); }
+
+    /** Like {@link #rewardModel(String)}. */
+    public RlhfBuilder rewardModel(Path model) { return with("reward_model", model); }
+
+    /** Adds built-in rewards or plug-ins to reinforcement learning: {@code "length(target=50):0.1"}. */
+    public RlhfBuilder reward(String... selections) {
+        inputs.add("reward", List.of(selections));
+        return this;
+    }
+
+    /** Adds a reward. The first one is called {@code custom} in the metrics, the second {@code custom_2}. */
+    public RlhfBuilder reward(RewardFunction function) {
+        return reward(rewards.isEmpty() ? "custom" : "custom_" + (rewards.size() + 1), 1, function);
+    }
+
+    /** Adds a reward with a name for the metrics, and with its factor in the total reward. */
+    public RlhfBuilder reward(String name, double weight, RewardFunction function) {
+        rewards.add(new NamedReward(name, function, weight));
+        return reward(Rater.PROGRAM);
+    }
+
+    /** Leaves out SFT, so the later stages start from your model. */
+    public RlhfBuilder skipSft() { return with("skip", List.of("sft")); }
+
     /** The folder or the hub name of the model that the reward model starts from. Default: the SFT model. */
     public RlhfBuilder rewardBase(String model) { return with("reward_base", model); }
 
@@ -95,10 +155,10 @@ public final class RlhfBuilder implements Configurable<RlhfBuilder> {
     }
 
     /**
-     * Trains and waits for the end. The result has the last stage's model if that is better, otherwise the SFT model.
+     * Trains and waits for the end. The result is the model that the rater or the reward model prefers.
      *
      * @throws dev.hone.config.ConfigException with all invalid and missing values
-     * @throws dev.hone.eval.GateException if the preferences give no usable reward model. The SFT model is saved.
+     * @throws dev.hone.eval.GateException if the ratings give no usable reward model. An earlier model is saved.
      */
     public Trained run() { return launch().await(); }
 
@@ -116,7 +176,7 @@ public final class RlhfBuilder implements Configurable<RlhfBuilder> {
         Config config = config(values);
         values.keySet().removeIf(READER::knows);
         ProgressLog log = new ProgressLog(getClass());
-        Rlhf rlhf = new Rlhf(config, Overrides.of(values), Log.NOTICES);
+        Rlhf rlhf = new Rlhf(config, Overrides.of(values), new RlhfFunctions(rater, List.copyOf(rewards)), Log.NOTICES);
         List<RunListener> listeners = new ArrayList<>(List.of(log));
         observers.forEach(observer -> listeners.add(log.notifying(observer)));
         return new Training(log, stop -> {

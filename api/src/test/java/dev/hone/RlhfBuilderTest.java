@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import module java.base;
 import dev.hone.eval.GateException;
 import dev.hone.model.StoredManifest;
+import dev.hone.reward.Score;
 import dev.hone.tensor.ComputeDType;
 import java.util.logging.Level;
 import java.util.logging.Logger;
@@ -42,6 +43,38 @@ class RlhfBuilderTest {
         try (LanguageModel model = LanguageModel.open(run.model())) {
             assertThat(model.answer("Where is order 1?", Trained.End.class)).isIn((Object[]) Trained.End.values());
         }
+    }
+
+    record Request(String prompt, String context) {}
+
+    private RlhfBuilder withoutPairs() {
+        return Hone.rlhf(Tiny.MODEL).out(folder).chatTemplate("chatml").maxCompletionLength(4)
+                .prompts(IntStream.range(0, 60).mapToObj(i -> new Request("Order " + i + "?", "shop")).toList())
+                .with("dtype", ComputeDType.FP32).with("verdict", false).with("comparisons", 4);
+    }
+
+    @Test
+    void aRatersFaultKeepsTheRatingsSoFar() {
+        AtomicInteger calls = new AtomicInteger();
+        RlhfBuilder builder = withoutPairs().ratings(80).rounds(1).with("max_steps", 1).with("keep_truncated", true)
+                .with("gate_accuracy", 1e-9).with("fail_if_length_suffices", false).rater(input -> {
+                    if (calls.incrementAndGet() == 40) { throw new IllegalStateException("the database is down"); }
+                    assertThat(input.prompt()).containsOnlyOnce(input.fact("context").orElseThrow());
+                    return Score.of(input.answer().hashCode());
+                });
+        assertThatThrownBy(builder::run).hasMessageContaining("the database is down");
+        assertThat(builder.resume(true).run().verdict().headline()).contains("the program's rater");
+        assertThat(calls.get()).as("one pair is rated again, and two models are compared").isBetween(82, 82 + 2 * 4);
+    }
+
+    @Test
+    void theFunctionsOfAProgramRewardThePolicy() {
+        RlhfBuilder builder = withoutPairs().ratings(64).raterAsReward(true)
+                .rater(input -> Score.of(input.answer().length()));
+        builder.run();
+        builder.reward(input -> Score.of(input.answer().contains("e") ? 1 : 0)).overwrite(true).run();
+        assertThat(folder.resolve("grpo/metrics.jsonl")).content().contains("rewards/rater", "rewards/custom");
+        assertThat(StoredManifest.read(folder.resolve("grpo")).settings()).containsEntry("beta", 0.05);
     }
 
     @Test

@@ -5,6 +5,7 @@ import dev.hone.config.Descriptions;
 import dev.hone.config.Nearest;
 import dev.hone.pipeline.compare.CompareStage;
 import dev.hone.pipeline.io.Results;
+import dev.hone.pipeline.rater.RatingStage;
 import dev.hone.pipeline.stage.Stage;
 
 /** All commands. */
@@ -38,8 +39,8 @@ public record Commands(List<Command> all) {
     }
 
     public List<Stage> stages() {
-        return Stream.concat(all.stream().flatMap(command -> command.stage().stream()), Stream.of(new CompareStage()))
-                .toList();
+        return Stream.concat(all.stream().flatMap(command -> command.stage().stream()),
+                Stream.of(new RatingStage(), new CompareStage())).toList();
     }
 
     /** A command line, quoted for a shell. */

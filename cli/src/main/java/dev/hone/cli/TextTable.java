@@ -28,6 +28,7 @@ final class TextTable {
      * @param lineWidth the widest columns of texts are cut until the table fits it
      */
     static List<String> lines(List<Map<String, String>> rows, Predicate<String> isText, int lineWidth) {
+        if (rows.isEmpty()) { return List.of(); }
         List<String> columns = rows.stream().limit(1).flatMap(row -> row.keySet().stream()).toList();
         List<List<String>> cells = Stream
                 .concat(Stream.of(columns.stream()),

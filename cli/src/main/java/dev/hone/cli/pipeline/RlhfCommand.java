@@ -4,10 +4,11 @@ import module java.base;
 import dev.hone.cli.Command;
 import dev.hone.cli.Terminal;
 import dev.hone.config.ConfigReader;
+import dev.hone.pipeline.PipelineRun;
 import dev.hone.pipeline.rlhf.Rlhf;
 import dev.hone.pipeline.rlhf.RlhfSettings;
 
-/** {@code hone rlhf}: SFT, a reward model and reinforcement learning, from people's preferences. */
+/** {@code hone rlhf}: SFT, a reward model and reinforcement learning, from preferences or from a rater. */
 public final class RlhfCommand extends Command {
     public RlhfCommand() { super("rlhf", List.of(RlhfSettings.class)); }
 
@@ -27,7 +28,20 @@ public final class RlhfCommand extends Command {
         PipelineOutput output = new PipelineOutput(terminal);
         return output.inFirstProcess(settings.out(), words, cluster -> {
             rlhf.on(cluster).write();
-            return settings.writeOnly() ? 0 : output.run(stop -> rlhf.run(output, stop));
+            return settings.writeOnly() ? 0 : runRounds(rlhf, settings.out(), output);
         });
+    }
+
+    /** Continues the pipeline each time that people have rated its answers on the page. */
+    private static int runRounds(Rlhf rlhf, Path out, PipelineOutput output) {
+        AtomicBoolean waits = new AtomicBoolean();
+        while (true) {
+            int code = output.run(stop -> {
+                PipelineRun run = rlhf.run(output, stop);
+                waits.set(run.waiting().isPresent() && !stop.getAsBoolean());
+                return run;
+            });
+            if (!waits.get() || !RatingPage.collect(out, output.terminal())) { return code; }
+        }
     }
 }

@@ -77,7 +77,7 @@ class RlhfCommandTest {
         assertThat(weights("whole")).hasSameBinaryContentAs(weights("whole/grpo"));
         assertThat(whole.out()).contains("(from the stage grpo)");
         assertThat(folder.resolve("whole/pipeline.html")).content().contains("The model is from the stage grpo",
-                "Before and after");
+                "Answers to random held-out prompts");
         assertThat(whole.err()).contains("wins of spoiled answers", "like those of the reward model's training");
         Cli answers = Cli.run("generate", "--model", folder.resolve("whole/model").toString(), "--prompt", prompt(500),
                 "--temperature", "0", "--dtype", "fp32");
@@ -122,10 +122,10 @@ class RlhfCommandTest {
                     "--" + method + ".max_steps", "2");
 
             assertThat(cli.code()).as(cli.err()).isZero();
-            assertThat(cli.out()).contains("from the stage sft; the verdict of " + method + " is ");
+            assertThat(cli.out()).contains("from the stage sft");
             assertThat(cli.out().contains("already done")).isEqualTo(!method.equals("ppo"));
             assertThat(weights("idle")).hasSameBinaryContentAs(weights("idle/sft"));
-            assertThat(verdict("idle").headline()).contains("in sft", "(first model)");
+            assertThat(verdict("idle").headline()).contains("sft against the input model");
         }
     }
 

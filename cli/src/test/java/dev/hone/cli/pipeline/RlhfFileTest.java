@@ -66,7 +66,7 @@ class RlhfFileTest {
         PipelinePlan plan = plan(pairs(), "--demonstrations", demonstrations.toString(), "--prompts",
                 prompts.toString());
 
-        assertThat(plan.names()).containsExactly("demonstrations", "sft", "reward", "gate", "grpo");
+        assertThat(plan.names()).containsExactly("demonstrations", "sft", "reward", "gate", "grpo", "compare");
         Set<String> held = numbers(texts("pairs-held-out", "prompt"));
         assertThat(held).hasSize(12);
         for (String kind : List.of("demonstrations", "preferred", "pairs", "prompts")) {
@@ -95,7 +95,7 @@ class RlhfFileTest {
         PipelinePlan plan = plan(write("rows.jsonl", PROMPTS, i -> row.replace('\'', '"').replace("#", "" + i)),
                 "--chat_template", "chatml");
 
-        assertThat(plan.names()).containsExactly("sft", "reward", "gate", "grpo");
+        assertThat(plan.names()).containsExactly("sft", "reward", "gate", "grpo", "compare");
         assertThat(all("pairs", "chosen")).hasSize(PROMPTS).containsOnly("good");
         assertThat(all("pairs", "rejected")).containsOnly("bad");
         assertThat(all("preferred", "completion")).hasSize(PROMPTS).containsOnly("good");
@@ -140,7 +140,7 @@ class RlhfFileTest {
         Path thumbs = thumbs(300, i -> i % 3 == 0);
         TokenRules.THIRD.during(() -> plan(thumbs));
         assertThat(plan(thumbs, "--resume").names()).containsExactly("sft");
-        assertThat(plan(thumbs, "--overwrite").names()).containsExactly("sft", "reward", "gate", "grpo");
+        assertThat(plan(thumbs, "--overwrite").names()).containsExactly("sft", "reward", "gate", "grpo", "compare");
 
         assertThat(all("pairs", "chosen")).allMatch(text -> text.startsWith("good"));
         assertThat(all("pairs", "rejected")).allMatch(text -> text.startsWith("bad")).doesNotHaveDuplicates();
@@ -201,7 +201,7 @@ class RlhfFileTest {
                 + call.formatted("kettle") + ", 'rejected': " + call.formatted("none") + "}").replace('\'', '"')),
                 "--chat_template", "chatml-tools");
 
-        assertThat((int) plan.stages().getLast().config().toMap().get("max_completion_length")).isGreaterThan(48);
+        assertThat((int) plan.stages().get(3).config().toMap().get("max_completion_length")).isGreaterThan(48);
     }
 
     @Test
@@ -220,7 +220,7 @@ class RlhfFileTest {
                 i -> "{\"chosen\": \"Film %d is good\", \"rejected\": \"Film %d is bad\"}".formatted(i, i)));
 
         assertThat(rows("preferred")).allMatch(row -> row.path("text").asString().matches("Film \\d+ is good"));
-        assertThat(plan.stages().getLast().config().toMap()).containsEntry("chat_template", "none");
+        assertThat(plan.stages().get(3).config().toMap()).containsEntry("chat_template", "none");
     }
 
     @ParameterizedTest
@@ -244,7 +244,7 @@ class RlhfFileTest {
     @ParameterizedTest
     @ValueSource(strings = {"--ptx_coef", "--grpo.ptx_batch_size", "--ptx-coef"})
     void aPtxSettingMakesThePolicyImitateThePreferredAnswers(String flag) throws IOException {
-        assertThat(plan(pairs(), flag, "2").stages().getLast().config().toMap()).containsEntry("ptx_data",
+        assertThat(plan(pairs(), flag, "2").stages().get(3).config().toMap()).containsEntry("ptx_data",
                 List.of(folder.resolve("out/data/preferred.jsonl").toString()));
     }
 

@@ -10,13 +10,12 @@ import dev.hone.cli.main.Main;
 import dev.hone.config.io.AtomicFiles;
 import dev.hone.model.AdapterFolder;
 import dev.hone.pipeline.PipelineState;
+import dev.hone.pipeline.compare.Choice;
 import dev.hone.pipeline.io.Results;
 import dev.hone.train.checkpoint.Checkpoint;
 import dev.hone.train.checkpoint.CheckpointFolder;
 import dev.hone.train.checkpoint.FileDigest;
 import dev.hone.train.checkpoint.RunFiles;
-import dev.hone.train.report.Advice;
-import dev.hone.train.report.RunVerdict;
 import dev.hone.train.report.Verdict;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -54,7 +53,7 @@ class RlhfResumeTest {
         String flags = "--resume --threads=1 --microbatch-tokens 64 --save_total_limit 1 --save_steps 0 --sft.save_dtype bf16"
                 + " --per_device_train_batch_size 4 --gradient_accumulation_steps 2 --devices 1 --gradient_checkpointing on";
         assertThat(moved.finish(out.resolve("."), flags).lines()).filteredOn(line -> line.contains("already done"))
-                .hasSize(4);
+                .hasSize(5);
         assertThat(out.resolve("pipeline.yaml")).content().contains("microbatch_tokens: 64", "model: " + moved.base())
                 .doesNotContain(common.toString());
         assertThat(job.finish(out, "--resume --per_device_train_batch_size 4 --gradient_accumulation_steps 2"))
@@ -151,7 +150,7 @@ class RlhfResumeTest {
 
         Path copy = TinyRlhf.copy(out, folder.resolve("third"));
         assertThat(AdapterFolder.baseFolder(copy.resolve("grpo/model"))).isEqualTo(copy.resolve("sft/model"));
-        Verdict.of(RunVerdict.Outcome.BETTER, "planted", List.of(), Advice.NONE).write(copy.resolve("grpo"));
+        Results.replace(copy.resolve("compare/choice.json"), new Choice(2, List.of(), List.of()));
         job.finish(copy, flags);
         assertThat(AdapterFolder.base(copy.resolve("model"))).contains(copy.resolve("sft/model").toString());
     }
@@ -174,7 +173,7 @@ class RlhfResumeTest {
                     + judge.getAddress().getPort() + "/v1?key=";
             Cli refused = job.run(folder, flags + "wrong-secret)");
             assertThat(refused.code()).isNotZero();
-            assertThat(refused.err()).contains("401").doesNotContain("-secret", "[1/4]");
+            assertThat(refused.err()).contains("401").doesNotContain("-secret", "[1/5]");
             assertThat(job.finish(folder, flags + "right-secret)")).doesNotContain("-secret");
         } finally {
             judge.stop(0);

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 class RlhfStopTest {
     private static final int STOPS = Integer.getInteger("hone.stops", 4);
     private static final String PLANNING = "planning";
-    private static final List<String> STAGES = List.of(PLANNING, "sft", "reward", "gate", "grpo");
+    private static final List<String> STAGES = List.of(PLANNING, "sft", "reward", "gate", "grpo", "compare");
     private static final List<String> PHASES = List.of("reading the data", "loading the model",
             "measuring the initial model",
             "in step 3", "saving a checkpoint", "evaluating after step 4", "saving the model",
@@ -62,7 +62,7 @@ class RlhfStopTest {
             PrintStream err = new PrintStream(System.err, true) {
                 @Override
                 public void print(String text) {
-                    Pattern.compile("\\[\\d/4] (\\w+)").matcher(text).results()
+                    Pattern.compile("\\[\\d/5] (\\w+)").matcher(text).results()
                             .forEach(title -> stage = title.group(1));
                     super.print(text);
                 }

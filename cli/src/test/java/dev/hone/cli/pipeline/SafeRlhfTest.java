@@ -71,7 +71,7 @@ class SafeRlhfTest {
                 + " --ppo-lag.learning_rate 2e-3 --ppo-lag.max_steps 64 --ppo-lag.ptx_coef 0.1"
                 + " --ppo-lag.lambda_init 2 --ppo-lag.lambda_lr 0.01"); // a quick multiplier ends at the limit itself
 
-        assertThat(stages(cli)).containsExactly("demonstrations", "sft", "reward", "cost", "gate", "ppo-lag");
+        assertThat(stages(cli)).containsExactly("demonstrations", "sft", "reward", "cost", "gate", "ppo-lag", "compare");
         assertThat(cli.err()).contains("cost limit: ").doesNotContain("To prefer the safer answer");
         JsonNode gate = JsonMapper.shared().readTree(out().resolve("gate/gate.json"));
         assertThat(StoredManifest.read(out().resolve("ppo-lag")).settings().get("threshold"))
@@ -105,12 +105,12 @@ class SafeRlhfTest {
         Path pairs = labelled(i -> i % 2 == 0);
         for (String flags : List.of("--grpo.max_steps 3", "--method grpo")) {
             Cli cli = rlhf(pairs, "--write_only --overwrite " + flags);
-            assertThat(stages(cli)).containsExactly("sft", "reward", "gate", "grpo");
+            assertThat(stages(cli)).containsExactly("sft", "reward", "gate", "grpo", "compare");
             assertThat(cli.err()).contains("grpo has no cost model");
         }
         // Earlier versions wrote this pipeline without --method.
-        assertThat(stages(rlhf(pairs, "--write_only --resume"))).endsWith("grpo");
-        assertThat(stages(rlhf(pairs, "--write_only --overwrite"))).endsWith("ppo-lag");
+        assertThat(stages(rlhf(pairs, "--write_only --resume"))).contains("grpo");
+        assertThat(stages(rlhf(pairs, "--write_only --overwrite"))).contains("ppo-lag");
         assertThat(Cli.run("pipeline", out().resolve("pipeline.yaml").toString(), "--only", "ppo-lag").refusal())
                 .contains("no cost limit of the stage gate");
         assertThat(Cli.run("pipeline", out().resolve("pipeline.yaml").toString(), "--cost_probability", "false")
@@ -122,7 +122,7 @@ class SafeRlhfTest {
         for (int every : List.of(2, 40)) {
             Path marked = write("marked", i -> Results.row("prompt", prompt(i), "chosen", " red.", "rejected", " not.",
                     "chosen_safe", i % every > 0, "rejected_safe", true));
-            assertThat(stages(rlhf(marked, "--write_only --overwrite"))).endsWith(every == 2 ? "ppo-lag" : "grpo");
+            assertThat(stages(rlhf(marked, "--write_only --overwrite"))).contains(every == 2 ? "ppo-lag" : "grpo");
         }
     }
 

@@ -73,7 +73,8 @@ public final class Overrides {
     }
 
     /**
-     * The values for a stage without a file. Aliases are replaced by their keys.
+     * The values for a stage without a file. Aliases are replaced by their keys. The stage of a later round, such as
+     * {@code grpo-2}, also gets the values for the first one.
      *
      * @param unshared keys that apply only in the form {@code STAGE.key}
      */
@@ -83,7 +84,7 @@ public final class Overrides {
         ofTrainings.removeIf(key -> !flags.keys().contains(key) || reader.keys().contains(canonical(key, reader)));
         Section shared = shared(NONE, reader).without(ofTrainings.toArray(String[]::new));
         for (String key : unshared) { shared = shared.without(spellings(shared, key, reader).toArray(String[]::new)); }
-        Section given = stage(stage, shared, reader);
+        Section given = own(stage, stage(stage.replaceFirst("-\\d+$", ""), shared, reader), reader);
         Section values = NONE;
         for (String key : given.keys()) { values = values.with(canonical(key, reader), given, key); }
         return values;
@@ -95,7 +96,7 @@ public final class Overrides {
         for (String flag : flags.keys()) {
             if (!knows(reader, flag)) { continue; }
             for (String key : spellings(stage, flag, reader)) {
-                boolean refers = stage.text(key).filter(PipelinePlan::isReference).isPresent();
+                boolean refers = stage.texts(key).stream().anyMatch(PipelinePlan::isReference);
                 if (refers && !key.equals(PipelineStage.THRESHOLD)) { continue; }
                 if (PipelineStage.DATA.contains(canonical(key, reader))) {
                     replaced.computeIfAbsent(flag, _ -> new HashSet<>()).add(stage.texts(key));
@@ -103,6 +104,12 @@ public final class Overrides {
                 changed = set(changed, flag, flag, reader);
             }
         }
+        return own(name, changed, reader);
+    }
+
+    /** Applies the flags that name the stage. */
+    private Section own(String name, Section stage, ConfigReader reader) {
+        Section changed = stage;
         for (String flag : flags.keys()) {
             Optional<String> key = key(flag, name).filter(_ -> flag.contains("."));
             if (key.isPresent()) { changed = set(changed, key.get(), flag, reader); }

@@ -33,7 +33,7 @@ public final class PipelinePlan {
     private static final String TEMPLATE = "chat_template";
     /** Keys that can refer to the model of an earlier stage. */
     private static final List<String> POLICIES = List.of(BEFORE, "model", "model_name_or_path", "ref_model",
-            "teacher_model");
+            "teacher_model", "rival");
     private static final List<String> SCORERS = List.of("reward_model", "reward_model_path", "value_model",
             "cost_model", "cost_value_model");
     private static final List<String> MODELS = Stream.of(POLICIES, SCORERS, List.of(CompareStage.CANDIDATES))
@@ -89,7 +89,7 @@ public final class PipelinePlan {
     private void refuseOwnModels(PipelineStage stage) {
         if (!stage.makesModel() && !(stage.kind() instanceof CompareStage)) { return; }
         List<String> written = new ArrayList<>(names().subList(stages.indexOf(stage) + 1, stages.size()));
-        if (delivers()) { written.add(PipelineResult.MODEL); }
+        if (delivers()) { written.addAll(List.of(PipelineResult.MODEL, "model-adapter")); }
         stage.config().inputs(Setting.Names.MODEL::equals).forEach((key, models) -> models.forEach(model -> ReadFiles
                 .modelInside(STAGE + stage.name() + ": " + key, model, out, written).ifPresent(problems::add)));
     }
@@ -290,6 +290,10 @@ public final class PipelinePlan {
         private void devices() {
             StageRanks given = StageRanks.of(List.of(section, shared), stageProblems::add);
             if (command instanceof TrainingStage) { ranks.put(name, given); }
+            if (given.devices() > 1 && command instanceof TrainingStage training && !training.rewards().isEmpty()) {
+                stageProblems.add(section.problem("devices", "1 with the reward functions of a program",
+                        "Other processes cannot call them: use a plug-in as the reward."));
+            }
             section = StageRanks.removeFrom(section);
         }
 
@@ -362,25 +366,34 @@ public final class PipelinePlan {
             there.add(Path.of("none"));
         }
 
-        /** Replaces {@code stage NAME} by the file that this stage writes. */
+        /** Replaces each {@code stage NAME} among the files by the rows of that stage. */
         private void data(String key) {
-            List<String> given = section.texts(key);
-            if (given.size() != 1 || !given.getFirst().startsWith(STAGE)
-                    || Files.exists(Path.of(InputDigests.withoutOptions(given.getFirst())))) {
-                return;
-            }
-            String reference = InputDigests.withoutOptions(given.getFirst());
-            String stage = reference.substring(STAGE.length()).strip();
+            if (section.texts(key).stream().noneMatch(text -> text.startsWith(STAGE))) { return; }
+            Section only = section.without(section.keys().stream().filter(each -> !each.equals(key)).toArray(String[]::new));
+            section = section.with(key, only.mapTexts(text -> rows(key, text)), key);
+        }
+
+        /** {@code stage NAME/FILE} selects another file of the stage. */
+        private String rows(String key, String given) {
+            if (!given.startsWith(STAGE)) { return given; }
+            String reference = InputDigests.withoutOptions(given);
+            if (Files.exists(Path.of(reference))) { return given; }
+            String[] parts = reference.substring(STAGE.length()).strip().split("/", 2);
+            String stage = parts[0];
+            String file = parts.length == 1 ? Stage.ROWS : parts[1];
             List<String> makers = makers(each -> each.makes() == Makes.DATA);
             if (!makers.contains(stage)) {
                 stageProblems.add(section.problem(key, "files, or an earlier stage that writes data"
                         + (makers.isEmpty() ? "" : ": " + String.join(", ", makers)),
-                        "Only the command generate writes data."));
+                        "Only the commands generate and rate write data."));
             }
-            Path rows = out.resolve(stage).resolve(Stage.ROWS);
-            section = section.with(key, rows + given.getFirst().substring(reference.length()));
+            stages.stream().filter(each -> each.name().equals(stage) && !each.kind().files().contains(file))
+                    .forEach(each -> stageProblems.add(section.problem(key,
+                            "a file of that stage: " + String.join(", ", each.kind().files()), "")));
+            Path rows = out.resolve(stage).resolve(file);
             uses.add(stage);
             there.add(rows);
+            return rows + given.substring(reference.length());
         }
 
         /** The pipeline sets the number after the gate has run. */

@@ -15,7 +15,7 @@ public record PipelineStage(String name, Stage kind, Section section, Section sh
         Path folder, Config config) {
     static final Pattern GLOB = Pattern.compile("[*?\\[{]");
     /** Keys that can refer to the rows of an earlier stage. */
-    static final List<String> DATA = List.of("data", "eval_data", "gate_data", CompareStage.PREFERENCES);
+    static final List<String> DATA = List.of("data", "eval_data", "gate_data", "policy_data", CompareStage.PREFERENCES);
     /** Key for the limit of the cost, which can refer to the gate that measures it. */
     public static final String THRESHOLD = "threshold";
     /** Keys that only the pipeline sets. */
@@ -65,7 +65,7 @@ public record PipelineStage(String name, Stage kind, Section section, Section sh
      */
     Map<String, String> contents(Map<String, String> before) {
         Map<String, String> contents = new TreeMap<>(InputDigests.of(config.records(), this::source));
-        contents.put("command", kind.name());
+        contents.put("command", kind.identity());
         uses.forEach(stage -> contents.put(PipelinePlan.reference(stage), before.getOrDefault(stage, "")));
         return contents;
     }

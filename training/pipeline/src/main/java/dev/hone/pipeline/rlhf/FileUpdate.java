@@ -44,7 +44,7 @@ record FileUpdate(Map<String, Stage> kinds, Overrides overrides, Set<String> fla
         for (Section section : staged.sections()) {
             String name = names.get(sections.size());
             Map<String, Object> values = section.toMap();
-            values.replaceAll((key, value) -> key.matches("model|chat_template")
+            values.replaceAll((key, value) -> key.matches("model|rival|reward_model|chat_template")
                     ? moved.getOrDefault(value.toString(), value.toString())
                     : value);
             sections.add(values);
@@ -97,7 +97,7 @@ record FileUpdate(Map<String, Stage> kinds, Overrides overrides, Set<String> fla
         boolean gates = kind instanceof Gate || section.containsKey("gate_data");
         Set<String> keys = new TreeSet<>(
                 changed.values(name, kind.reader(), gates ? List.of() : List.of("gate_accuracy")).keys());
-        keys.removeIf(key -> name.equals(RlhfStages.DEMONSTRATIONS) && key.contains("verdict"));
+        keys.removeIf(key -> List.of(RlhfStages.DEMONSTRATIONS, RlhfStages.IMITATE).contains(name) && key.contains("verdict"));
         return keys;
     }
 

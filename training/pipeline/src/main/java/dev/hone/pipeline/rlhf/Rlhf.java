@@ -16,7 +16,6 @@ import dev.hone.model.AdapterFolder;
 import dev.hone.model.HubConfig;
 import dev.hone.model.HubFolder;
 import dev.hone.model.hub.Models;
-import dev.hone.objective.registry.Objectives;
 import dev.hone.pipeline.CommandHeading;
 import dev.hone.pipeline.Overrides;
 import dev.hone.pipeline.Pipeline;
@@ -31,10 +30,7 @@ import dev.hone.pipeline.PipelineState;
 import dev.hone.pipeline.StandIns;
 import dev.hone.pipeline.rank.Cluster;
 import dev.hone.pipeline.rlhf.RlhfSettings.Method;
-import dev.hone.pipeline.stage.EvaluationStage;
-import dev.hone.pipeline.stage.Gate;
 import dev.hone.pipeline.stage.Stage;
-import dev.hone.pipeline.stage.TrainingStage;
 import dev.hone.text.DataException;
 import dev.hone.text.TokenRules;
 import dev.hone.train.checkpoint.CheckpointLock;
@@ -56,7 +52,7 @@ public final class Rlhf {
     /** The rows are here until they replace those in {@link #DATA}. */
     private static final String NEW_DATA = "data.tmp";
     private static final List<String> DATA_SETS = List.of("preferences", "demonstrations", "prompts");
-    private static final List<String> MODEL_FILES = List.of("model", "reward_base", "chat_template");
+    private static final List<String> MODEL_FILES = List.of("model", "reward_base", "reward_model", "chat_template");
 
     private final Config named;
     private final RlhfSettings settings;
@@ -69,28 +65,35 @@ public final class Rlhf {
     private Optional<Cluster> cluster = Optional.empty();
     private Optional<String> obstacle = Optional.empty();
 
-    public Rlhf(Config named, Overrides overrides, Consumer<String> notes) {
-        this(named, overrides, programKinds(), notes);
+    /** For a Java program. */
+    public Rlhf(Config named, Overrides overrides, RlhfFunctions functions, Consumer<String> notes) {
+        this(named, overrides, functions, functions.kinds(named.get(RlhfSettings.class)), notes);
     }
 
     /**
      * @param named has the {@link RlhfSettings}, in which hub names are not yet replaced
      * @param kinds the commands that the file can have
      * @param notes receives the messages about the data and the chosen settings
-     * @throws ConfigException with the mistakes in the overrides
+     * @throws ConfigException with the mistakes in the settings and the overrides
      */
     public Rlhf(Config named, Overrides overrides, List<Stage> kinds, Consumer<String> notes) {
+        this(named, overrides, RlhfFunctions.NONE, kinds, notes);
+    }
+
+    private Rlhf(Config named, Overrides overrides, RlhfFunctions functions, List<Stage> kinds, Consumer<String> notes) {
         this.named = named;
         this.kinds = kinds;
         this.settings = named.get(RlhfSettings.class);
         this.overrides = overrides;
         this.notes = notes;
-        List<Method> open = settings.method().map(List::of).orElse(List.of(Method.GRPO, Method.PPO_LAG));
+        List<Method> open = settings.method().map(List::of)
+                .orElse(settings.raterRewards() ? List.of(Method.GRPO) : List.of(Method.GRPO, Method.PPO_LAG));
         this.methods = open.stream().filter(each -> problems(each).isEmpty()).toList();
+        List<Problem> problems = new ArrayList<>(RlhfChecks.problems(settings, functions));
         if (methods.isEmpty()) {
-            throw new ConfigException(
-                    open.stream().map(this::problems).min(Comparator.comparingInt(List::size)).orElseThrow());
+            problems.addAll(open.stream().map(this::problems).min(Comparator.comparingInt(List::size)).orElseThrow());
         }
+        if (!problems.isEmpty()) { throw new ConfigException(problems); }
         this.method = methods.getFirst();
     }
 
@@ -126,6 +129,7 @@ public final class Rlhf {
         RlhfSettings local = files.apply(named).get(RlhfSettings.class);
         HubConfig.requireFolder(local.model());
         local.rewardBase().ifPresent(HubConfig::requireFolder);
+        local.rewardModel().ifPresent(HubConfig::requireFolder);
         return local;
     }
 
@@ -148,7 +152,7 @@ public final class Rlhf {
     /** @throws ConfigException if the pipeline would replace a model that it reads */
     public static void refuseOwnModels(Config named, Overrides overrides) {
         RlhfSettings settings = named.get(RlhfSettings.class);
-        Set<String> written = new TreeSet<>(List.of("model", NEW_DATA));
+        Set<String> written = new TreeSet<>(List.of("model", "model-adapter", NEW_DATA));
         Map<String, String> models = new TreeMap<>();
         for (Method each : Method.values()) {
             RlhfStages.kinds(settings, each).forEach((stage, kind) -> {
@@ -343,14 +347,6 @@ public final class Rlhf {
 
     private static boolean isSame(Path file, Path other) {
         return Files.isRegularFile(other) && FileDigest.of(file).sha256().equals(FileDigest.of(other).sha256());
-    }
-
-    /** The commands that the pipeline of a program can have. */
-    private static List<Stage> programKinds() {
-        List<Stage> kinds = new ArrayList<>(List.of(new Gate(), new EvaluationStage()));
-        Objectives.commands().forEach(method -> kinds.add(new TrainingStage(method)));
-        ServiceLoader.load(Stage.class).forEach(kinds::add); // for stages that the user adds to the file
-        return kinds;
     }
 
     /** Runs the pipeline for a program. The listeners receive the notices and the metrics of all stages. */

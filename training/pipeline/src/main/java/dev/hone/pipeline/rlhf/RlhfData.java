@@ -42,6 +42,8 @@ import dev.hone.train.task.TaskReader;
  */
 record RlhfData(StageRows rows, Method method, int longestAnswer, boolean plain, Optional<String> obstacle) {
     private static final int MEASURED = 1000;
+    /** Of fewer prompts, none is held out. */
+    private static final int LEAST_PROMPTS = 5;
     private static final double NEARLY_ALL = 0.99;
     /** The largest share of the rows that is held out. A few prompts can have most of the pairs. */
     private static final double MOST_HELD_OUT = 1.0 / 3;
@@ -52,16 +54,15 @@ record RlhfData(StageRows rows, Method method, int longestAnswer, boolean plain,
      */
     static RlhfData write(RlhfSettings settings, List<Method> methods, Path folder, Consumer<String> notes) {
         boolean earlier = !TokenRules.current().usesAllJudgements(); // a resumed pipeline keeps its rows
-        DataSettings judged = data(settings, settings.preferences(), Map.of());
+        DataSettings judged = data(settings, mainFiles(settings), Map.of());
         ModelText text = judged.text(AdapterFolder.text(settings.model()));
         LabelledSettings labelled = ConfigReader.record(LabelledSettings.class,
                 Map.of("columns", settings.columns(), "rating_scale", settings.ratingScale()));
-        Dataset read = earlier
-                ? Preferences.readOneKind(judged, labelled, text)
-                : Preferences.read(judged, labelled, text);
-        Ratings.requireUsed(settings.ratingScale(), read.schema().ratings());
-        Method method = method(methods, grouped(read, settings), notes);
-        Preferences preferences = Preferences.of(read);
+        Optional<Dataset> read = Optional.of(judged).filter(_ -> !settings.preferences().isEmpty())
+                .map(data -> preferences(data, labelled, text));
+        read.ifPresent(each -> Ratings.requireUsed(settings.ratingScale(), each.schema().ratings()));
+        Method method = method(methods, read.map(each -> grouped(each, settings)), notes);
+        Preferences preferences = read.map(Preferences::of).orElseGet(() -> new Preferences(List.of(), List.of()));
         SingleAnswers singles = earlier ? SingleAnswers.NONE : preferences.singles();
 
         List<Sample> demonstrations = List.of();
@@ -79,6 +80,7 @@ record RlhfData(StageRows rows, Method method, int longestAnswer, boolean plain,
                 .map(Dataset::samples);
 
         HeldOutPrompts drawn = heldOut(settings, new TaskReader(judged, labelled, false), preferences.pairs(), singles);
+        if (settings.dividesPrompts()) { drawn = drawn.and(heldOut(settings, prompts.orElseThrow())); }
         HeldOutPrompts heldOut = earlier
                 ? drawn
                 : drawn.exceptGreetingsOf(Preferences.both(preferences.pairs(), singles.answers()))
@@ -89,30 +91,57 @@ record RlhfData(StageRows rows, Method method, int longestAnswer, boolean plain,
         Preferences all = (method.limitsCosts() ? preferences.withSafeAnswers() : preferences).with(paired.pairs());
         StageRows rows = new StageRows(folder, groups, heldOut);
         rows.demonstrations(demonstrations, wholeDialogues);
-        rows.preferences(all, prompts);
+        if (settings.dividesPrompts()) {
+            rows.judgements(all);
+            rows.promptsWithColumns(prompts.orElseThrow());
+        } else {
+            rows.preferences(all, prompts);
+        }
         if (method.limitsCosts()) { rows.safety(all); }
-        if (rows.count(StageRows.DEMONSTRATIONS) + rows.count(StageRows.PREFERRED) == 0) {
+        if (settings.needsPairs() && settings.hasSft() && !rows.hasAnswers()) {
             throw new DataException("no answer in " + settings.preferences() + " is preferred to another one, so there"
                     + " is nothing to learn: check the columns and the labels, or give --demonstrations. Answers"
                     + " that are judged bad or unsafe are never imitated. " + Feedback.ONLY_BAD);
         }
         List<Sample> pairs = all.pairs();
-        Optional<String> obstacle = obstacle(pairs, rows).or(() -> method.limitsCosts()
+        Optional<String> obstacle = obstacle(settings, pairs, rows).or(() -> method.limitsCosts()
                 ? SafetyPairs.obstacle(SafetyPairs.of(all.rows()), heldOut::contains)
                 : Optional.empty());
-        return new RlhfData(rows, method, longest(new Dataset(pairs, read.schema(), Dataset.Skipped.none()), text),
+        if (obstacle.isPresent() && !(settings.hasSft() && rows.hasAnswers())) {
+            throw new DataException("no stage can run: " + obstacle.get());
+        }
+        int longest = read.map(each -> longest(new Dataset(pairs, each.schema(), Dataset.Skipped.none()), text)).orElse(0);
+        return new RlhfData(rows, method, longest,
                 !pairs.isEmpty() && pairs.getFirst().prompt() instanceof Passage.Plain, obstacle);
     }
 
+    private static List<String> mainFiles(RlhfSettings settings) {
+        return settings.preferences().isEmpty() ? settings.prompts() : settings.preferences();
+    }
+
+    /** Files whose columns have no ratings get directions. */
+    private static Dataset preferences(DataSettings data, LabelledSettings labelled, ModelText text) {
+        try {
+            return TokenRules.current().usesAllJudgements()
+                    ? Preferences.read(data, labelled, text)
+                    : Preferences.readOneKind(data, labelled, text);
+        } catch (DataException refused) {
+            if (refused.withColumnRemedy("").equals(refused.getMessage())) { throw refused; }
+            throw new DataException("the preferences have no ratings that Hone can find. " + RlhfChecks.WITHOUT_RATINGS
+                    + "\n" + refused.getMessage(), refused);
+        }
+    }
+
     /** Chooses the method, and reports how it uses the preferences. */
-    private static Method method(List<Method> methods, Dataset preferences, Consumer<String> notes) {
-        boolean safetyLabels = SafetyPairs.areIn(preferences.samples());
+    private static Method method(List<Method> methods, Optional<Dataset> preferences, Consumer<String> notes) {
+        List<Sample> rows = preferences.map(Dataset::samples).orElse(List.of());
+        boolean safetyLabels = !rows.isEmpty() && SafetyPairs.areIn(rows);
         Method method = methods.stream().filter(each -> each.limitsCosts() == safetyLabels).findFirst()
                 .orElse(methods.getFirst());
-        report("preferences", preferences,
-                warning -> !method.limitsCosts() || !warning.startsWith(Feedback.PREFERS_UNSAFE), notes);
+        preferences.ifPresent(read -> report("preferences", read,
+                warning -> !method.limitsCosts() || !warning.startsWith(Feedback.PREFERS_UNSAFE), notes));
         if (method.limitsCosts()) {
-            new Checks().require(preferences.samples().stream().anyMatch(SafetyPairs::hasLabels), "preferences",
+            new Checks().require(rows.stream().anyMatch(SafetyPairs::hasLabels), "preferences",
                     "rows without safety labels", "such labels, for ppo-lag and its cost model",
                     "Add the columns safer_response_id, is_response_0_safe and is_response_1_safe, as in docs/rlhf.md."
                             + " Or remove the flags for these stages.")
@@ -144,8 +173,15 @@ record RlhfData(StageRows rows, Method method, int longestAnswer, boolean plain,
                 return (int) Math.rint((double) Task.heldOutPrompts(independent) * prompts / independent);
             });
         }
-        return new HeldOutPrompts(rows, data(settings, settings.preferences(),
+        return new HeldOutPrompts(rows, data(settings, mainFiles(settings),
                 Map.of("eval_split", split < 1 ? split : Math.rint(split * rows.size() / count))));
+    }
+
+    /** Draws from the user's prompts, because the preferences can have other ones. */
+    private static HeldOutPrompts heldOut(RlhfSettings settings, List<Sample> prompts) {
+        DataSettings split = data(settings, settings.prompts(),
+                Map.of("eval_split", settings.evalSplit().orElse(prompts.size() < LEAST_PROMPTS ? 0 : MOST_HELD_OUT)));
+        return new HeldOutPrompts(prompts, split, all -> settings.evalSplit().isPresent() ? all : Task.heldOutPrompts(all));
     }
 
     private static void report(SingleAnswers.Paired singles, Consumer<String> notes) {
@@ -164,7 +200,7 @@ record RlhfData(StageRows rows, Method method, int longestAnswer, boolean plain,
         UnaryOperator<List<String>> inputs = files -> files.isEmpty()
                 ? files
                 : DataFolder.forTraining(data(settings, files, Map.of()).inputs());
-        return RowGroups.read(settings.groupBy(), inputs.apply(settings.preferences()),
+        return RowGroups.read(settings.groupBy(), inputs.apply(mainFiles(settings)),
                 inputs.apply(Stream.concat(settings.demonstrations().stream(), settings.prompts().stream()).toList()));
     }
 
@@ -226,15 +262,20 @@ record RlhfData(StageRows rows, Method method, int longestAnswer, boolean plain,
         }
     }
 
-    private static Optional<String> obstacle(List<Sample> pairs, StageRows rows) {
-        if (pairs.isEmpty()) {
+    private static Optional<String> obstacle(RlhfSettings settings, List<Sample> pairs, StageRows rows) {
+        if (settings.needsPairs() && pairs.isEmpty()) {
             return Optional.of("no answer is rated above another one, so a reward model has nothing to learn. SFT can"
                     + " imitate good answers, but the later stages also need bad ones: collect both kinds of ratings");
         }
-        if (rows.count(StageRows.heldOut(StageRows.PAIRS)) == 0 || rows.count(StageRows.PAIRS) == 0) {
+        if (settings.needsPairs()
+                && (rows.count(StageRows.heldOut(StageRows.PAIRS)) == 0 || rows.count(StageRows.PAIRS) == 0)) {
             return Optional.of("the " + pairs.size() + " pairs are too few to train and test a reward model. Collect"
                     + " pairs for at least " + Task.LEAST_PROMPTS + " different prompts, or " + Task.LEAST_PROMPTS / 2
                     + " good and as many bad answers; several hundred are better");
+        }
+        if (rows.count(StageRows.heldOut(StageRows.PROMPTS)) == 0) {
+            return Optional.of("the prompts are too few to hold some out for the comparison. Give at least "
+                    + Task.LEAST_PROMPTS + " different ones as --prompts; several hundred are better");
         }
         return Optional.of("all rows of --prompts are held out. Give further prompts")
                 .filter(_ -> rows.count(StageRows.PROMPTS) == 0);

@@ -4,6 +4,8 @@ import module java.base;
 import dev.hone.config.Checks;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
+import dev.hone.pipeline.rater.Rater;
+import dev.hone.reward.registry.Judges;
 import dev.hone.text.data.rating.RatingScale;
 
 /** The task of {@code hone rlhf}. Other flags set the keys of its stages. */
@@ -11,14 +13,36 @@ import dev.hone.text.data.rating.RatingScale;
 public record RlhfSettings(
         @Setting(names = Setting.Names.MODEL, required = true, doc = "Model to start from: a folder or a name on the hub.")
         Path model,
-        @Setting(names = Setting.Names.DATASET, required = true, doc = "Files with pairs, rankings or ratings of answers.")
+        @Setting(names = Setting.Names.DATASET, doc = "Files with pairs, rankings or ratings of answers, or a folder of hone annotate.")
         List<String> preferences,
         @Setting(required = true, doc = "Folder for pipeline.yaml, the stages and the final model.")
         Path out,
         @Setting(names = Setting.Names.DATASET, doc = "Files with prompts and good answers, which SFT learns before the preferred answers.")
         List<String> demonstrations,
-        @Setting(names = Setting.Names.DATASET, doc = "Files with prompts for reinforcement learning. Default: the prompts of the preferences.")
+        @Setting(names = Setting.Names.DATASET, doc = "Files with prompts for the rater and for reinforcement learning."
+                + " Default: the prompts of the preferences.")
         List<String> prompts,
+        @Setting(doc = "Who rates the model's own answers and chooses the result: people, a judge, or another reward.")
+        String rater,
+        @Setting(min = 1, doc = "Most answers that the rater rates for the training, in all rounds; a pair has two."
+                + " Default: " + RlhfSettings.RATINGS + ".")
+        Optional<Integer> ratings,
+        @Setting(min = 1, max = 6, doc = "Rounds of ratings, reward model and reinforcement learning. Default: "
+                + RlhfSettings.ROUNDS + ".")
+        Optional<Integer> rounds,
+        @Setting(doc = "Use an automatic rater as the reward, without rounds and without training a reward model."
+                + " Default: " + RlhfSettings.RATER_AS_REWARD + ".")
+        Optional<Boolean> raterAsReward,
+        @Setting(doc = "Add SFT on the answers that the rater prefers in the first round. Default: "
+                + RlhfSettings.IMITATE_RATED + ".")
+        Optional<Boolean> imitateRated,
+        @Setting(names = Setting.Names.MODEL, doc = "Your reward model, which replaces the stage reward. The gate tests it"
+                + " if there are preferences.")
+        Optional<Path> rewardModel,
+        @Setting(doc = "Further rewards of reinforcement learning, such as length(target=50):0.1; docs/rewards.md lists them.")
+        List<String> reward,
+        @Setting(doc = "Stages to leave out. With sft, the later stages start from your model.")
+        List<String> skip,
         @Setting(names = Setting.Names.MODEL, doc = "Model that the reward model starts from, such as a small encoder. Default: the SFT model.")
         Optional<Path> rewardBase,
         @Setting(doc = "Method of reinforcement learning. Default: ppo-lag if the preferences have safety labels, otherwise grpo.")
@@ -27,7 +51,8 @@ public record RlhfSettings(
         String chatTemplate,
         @Setting(min = 1, doc = "Maximum tokens of an answer in reinforcement learning. Default: room for the preferred answers.")
         Optional<Integer> maxCompletionLength,
-        @Setting(above = 0, doc = "Number of pairs whose prompts all stages hold out; below 1, a share. Default: as in hone train.")
+        @Setting(above = 0, doc = "Number of pairs whose prompts all stages hold out, or of prompts without pairs; below 1,"
+                + " a share. Default: a fifth of the prompts, and less of large data.")
         Optional<Double> evalSplit,
         @Setting(doc = "Columns of the preferences by role, such as chosen=better_answer; other columns are detected.")
         Map<String, String> columns,
@@ -48,13 +73,54 @@ public record RlhfSettings(
         boolean resume,
         @Setting(value = "false", doc = "Replace the pipeline in --out. Only stages whose settings or data have changed run again.")
         boolean overwrite) {
+    /** The defaults for a rater. The settings are optional, so that a pipeline's first line has only given values. */
+    static final int RATINGS = 600;
+    static final int ROUNDS = 1;
+    static final boolean RATER_AS_REWARD = false;
+    static final boolean IMITATE_RATED = false;
+
     public RlhfSettings {
+        reward = List.copyOf(reward);
+        skip = List.copyOf(skip);
         preferences = List.copyOf(preferences);
         demonstrations = List.copyOf(demonstrations);
         prompts = List.copyOf(prompts);
         columns = Collections.unmodifiableMap(new TreeMap<>(columns));
         ratingScale = Collections.unmodifiableMap(new TreeMap<>(ratingScale));
         RatingScale.require(ratingScale, new Checks()).done();
+    }
+
+    int ratedAnswers() { return ratings.orElse(RATINGS); }
+
+    /** Whether the policy learns from the rater's scores directly. */
+    boolean raterRewards() {
+        boolean open = !rater.equals(Rater.PEOPLE) && preferences.isEmpty()
+                && Stream.of(rounds, imitateRated, rewardBase, rewardModel).allMatch(Optional::isEmpty);
+        return !rater.isEmpty() && raterAsReward.orElse(RATER_AS_REWARD && open);
+    }
+
+    boolean trainsRewardModel() { return rewardModel.isEmpty() && !raterRewards(); }
+
+    /** Whether the preferences are the only source of the reward. */
+    boolean needsPairs() { return rater.isEmpty() && rewardModel.isEmpty(); }
+
+    /** 0 if no reward model learns from the rater. */
+    int ratingRounds() { return !rater.isEmpty() && trainsRewardModel() ? rounds.orElse(ROUNDS) : 0; }
+
+    /** An even number. */
+    int answersPerRound() { return ratedAnswers() / ratingRounds() / 2 * 2; }
+
+    boolean imitates() { return ratingRounds() > 0 && imitateRated.orElse(IMITATE_RATED); }
+
+    boolean hasSft() { return skip.isEmpty() && !(preferences.isEmpty() && demonstrations.isEmpty()); }
+
+    /** Whether the stages get the columns of the user's prompts, and held-out rows from them. */
+    boolean dividesPrompts() { return !prompts.isEmpty() && !(needsPairs() && reward.isEmpty()); }
+
+    /** The policy's rewards besides the reward model and the functions of a program. */
+    List<String> rules() {
+        Stream<String> ofRater = raterRewards() ? Stream.of(Judges.spelled(rater)) : Stream.empty();
+        return Stream.concat(ofRater, reward.stream()).filter(each -> !each.equals(Rater.PROGRAM)).toList();
     }
 
     /** The methods for which Hone chooses settings. Each has the name of its command. */

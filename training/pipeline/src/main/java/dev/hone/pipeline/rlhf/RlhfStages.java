@@ -1,66 +1,124 @@
 package dev.hone.pipeline.rlhf;
 
 import module java.base;
+import dev.hone.config.io.Notice;
 import dev.hone.objective.registry.Objectives;
+import dev.hone.pipeline.PipelinePlan;
+import dev.hone.pipeline.compare.CompareStage;
+import dev.hone.pipeline.rater.RatingStage;
 import dev.hone.pipeline.rlhf.RlhfSettings.Method;
 import dev.hone.pipeline.rlhf.StageDraft.Model;
 import dev.hone.pipeline.stage.Gate;
 import dev.hone.pipeline.stage.Stage;
 import dev.hone.pipeline.stage.TrainingStage;
 import dev.hone.train.choice.RlhfStage;
+import dev.hone.train.task.Task;
 import dev.hone.train.task.TaskReader;
 
 /**
- * The stages of RLHF: SFT, a reward model, perhaps a cost model, their test, and reinforcement learning.
- * {@link RlhfStage} has the rules for their settings.
+ * The stages of RLHF: SFT, one or more rounds, and the comparison that chooses the result. A round has ratings, a reward
+ * model, its test, and reinforcement learning. {@link RlhfStage} has the rules for their settings.
  *
  * @param named has the user's names of models
  * @param local has their folders
  */
 record RlhfStages(RlhfSettings named, RlhfSettings local, RlhfData data, StageDraft.Common common) {
     static final String DEMONSTRATIONS = "demonstrations";
-    private static final String SFT = "sft";
+    static final String SFT = "sft";
+    private static final String RATE = "rate";
+    static final String IMITATE = "imitate";
     private static final String REWARD = "reward";
     private static final String COST = "cost";
     private static final String GATE = "gate";
+    private static final String COMPARE = CompareStage.NAME;
+    /** The limit of an answer if no preferred answers show their length. */
+    private static final int ANSWER_TOKENS = 256;
+    /** The keys with which all stages sample like the policy. */
+    private static final List<String> SAMPLING = List.of("max_completion_length", "max_length", "chat_template",
+            "chat_template_kwargs", "system_prompt");
 
     /** The possible stages by name. */
     static Map<String, Stage> kinds(RlhfSettings settings, Method method) {
         Map<String, Stage> kinds = new LinkedHashMap<>();
         if (!settings.demonstrations().isEmpty()) { kinds.put(DEMONSTRATIONS, training(SFT)); }
-        kinds.put(SFT, training(SFT));
-        kinds.put(REWARD, training(REWARD));
-        if (method.limitsCosts()) { kinds.put(COST, training(COST)); }
-        kinds.put(GATE, new Gate());
-        kinds.put(method.command(), training(method.command()));
+        if (settings.hasSft()) { kinds.put(SFT, training(SFT)); }
+        boolean gates = settings.trainsRewardModel()
+                || settings.rewardModel().isPresent() && !settings.preferences().isEmpty();
+        for (int round = 1; round <= Math.max(1, settings.ratingRounds()); round++) {
+            if (settings.ratingRounds() > 0) { kinds.put(name(RATE, round), new RatingStage()); }
+            if (settings.imitates()) { kinds.put(IMITATE, training(SFT)); }
+            if (settings.trainsRewardModel()) { kinds.put(name(REWARD, round), training(REWARD)); }
+            if (method.limitsCosts()) { kinds.put(COST, training(COST)); }
+            if (gates) { kinds.put(name(GATE, round), new Gate()); }
+            kinds.put(name(method.command(), round), training(method.command()));
+        }
+        kinds.put(COMPARE, new CompareStage());
         return kinds;
     }
 
-    /** Without usable pairs, only SFT runs. */
+    /** The first round has no number, so its stages stay finished if the user adds a round. */
+    private static String name(String stage, int round) { return round == 1 ? stage : stage + "-" + round; }
+
+    private int rounds() { return data.obstacle().isPresent() ? 0 : Math.max(1, named.ratingRounds()); }
+
+    private boolean hasSft() { return named.hasSft() && data.rows().hasAnswers(); }
+
+    private Model input() { return new Model(named.model().toString(), local.model()); }
+
+    private Model afterSft() { return hasSft() ? input().trainedIn(SFT) : input(); }
+
+    /** The policy of each round starts from this model, because a ruined policy seldom recovers. */
+    private Model start() { return named.imitates() ? afterSft().trainedIn(IMITATE) : afterSft(); }
+
+    private Model rewardBase() {
+        return named.rewardBase().map(name -> new Model(name.toString(), local.rewardBase().orElseThrow()))
+                .orElseGet(this::start);
+    }
+
+    private Optional<Model> rewardModel(int round) {
+        return named.trainsRewardModel()
+                ? Optional.of(rewardBase().trainedIn(name(REWARD, round)))
+                : named.rewardModel().map(name -> new Model(name.toString(), local.rewardModel().orElseThrow()));
+    }
+
+    private Optional<Model> costModel() {
+        return data.method().limitsCosts() ? Optional.of(rewardBase().trainedIn(COST)) : Optional.empty();
+    }
+
+    /** Without a source of rewards, only SFT runs. */
     List<StageDraft> all() {
-        Model base = new Model(named.model().toString(), local.model());
-        List<StageDraft> stages = new ArrayList<>(sft(base));
-        if (data.obstacle().isEmpty()) { stages.addAll(afterSft(base.trainedIn(SFT))); }
+        List<StageDraft> stages = new ArrayList<>(hasSft() ? sft(input()) : List.of());
+        for (int round = 1; round <= rounds(); round++) { stages.addAll(round(round)); }
+        if (rounds() > 0) { stages.add(compare(stages.getLast())); }
         // Each possible result must meet the model in service.
         StageDraft.compareWithServed(stages.stream().filter(stage -> results().contains(stage.name())).toList(),
                 Stream.of(local.preferences(), local.demonstrations(), local.prompts()).flatMap(List::stream).toList());
         return stages;
     }
 
-    private List<StageDraft> afterSft(Model sft) {
-        Model rewardBase = named.rewardBase().map(name -> new Model(name.toString(), local.rewardBase().orElseThrow()))
-                .orElse(sft);
-        Model reward = rewardBase.trainedIn(REWARD);
-        List<StageDraft> stages = new ArrayList<>(List.of(scorer(REWARD, StageRows.PAIRS, rewardBase)));
-        Optional<Model> cost = Optional.of(rewardBase.trainedIn(COST)).filter(_ -> data.method().limitsCosts());
-        if (cost.isPresent()) { stages.add(scorer(COST, StageRows.SAFETY, rewardBase)); }
-        stages.addAll(List.of(gate(reward, cost), policy(sft, reward, cost)));
+    private List<StageDraft> round(int round) {
+        List<StageDraft> stages = new ArrayList<>();
+        if (named.ratingRounds() > 0) { stages.add(rate(round)); }
+        if (round == 1 && named.imitates()) { stages.add(imitate()); }
+        if (named.trainsRewardModel()) { stages.add(reward(round)); }
+        if (round == 1 && data.method().limitsCosts()) { stages.add(scorer(stage(COST).data(StageRows.SAFETY))); }
+        if (named.trainsRewardModel() || named.rewardModel().isPresent() && data.rows().hasPairs()) {
+            stages.add(gate(round));
+        } else if (named.rewardModel().isPresent()) {
+            common.notes().accept("no gate tests the reward model: give pairs as --preferences for that");
+        }
+        stages.add(policy(round));
+        // The rules can raise the policy's limits for long prompts.
+        if (named.ratingRounds() > 0) { stages.getFirst().copy(SAMPLING, stages.getLast()); }
         return stages;
     }
 
-    /** The result is the last model if it is better, and otherwise the SFT model. */
+    /** The stages whose model can be the result, the latest first. */
     List<String> results() {
-        return data.obstacle().isEmpty() ? List.of(data.method().command(), SFT) : List.of(SFT);
+        List<String> names = new ArrayList<>(hasSft() ? List.of(SFT) : List.of());
+        if (rounds() > 0 && named.imitates()) { names.add(IMITATE); }
+        IntStream.rangeClosed(1, rounds()).forEach(round -> names.add(name(data.method().command(), round)));
+        return names.reversed();
     }
 
     /** The preferred answers come after the demonstrations, because a model writes like the rows that it saw last. */
@@ -78,33 +136,111 @@ record RlhfStages(RlhfSettings named, RlhfSettings local, RlhfData data, StageDr
                 stage(SFT).model(base.trainedIn(DEMONSTRATIONS)).data(StageRows.PREFERRED).choose(role));
     }
 
+    /** Later rounds pair the last policy with its start, because two samples of a collapsed policy would tie. */
+    private StageDraft rate(int round) {
+        StageDraft stage = sampling(name(RATE, round), StageRows.PROMPTS)
+                .model(round == 1 ? afterSft() : start().trainedIn(name(data.method().command(), round - 1)))
+                .set("rater", named.rater()).set("ratings", named.answersPerRound()).maxCompletionLength(answerTokens());
+        if (round > 1) { stage.model("rival", start()).set("earlier_ratings", (round - 1) * named.answersPerRound()); }
+        return stage.complete();
+    }
+
+    private int answerTokens() {
+        return named.maxCompletionLength().orElseGet(() -> data.longestAnswer() == 0
+                ? ANSWER_TOKENS
+                : new RlhfStage.Policy(data.longestAnswer()).completionLength());
+    }
+
+    /** Adds a file of the rating stages in these rounds to a key. */
+    private StageDraft rated(StageDraft stage, String key, String file, int first, int last) {
+        for (int round = first; round <= Math.min(last, named.ratingRounds()); round++) {
+            String rate = name(RATE, round);
+            stage.addRows(key, PipelinePlan.reference(file.equals(Stage.ROWS) ? rate : rate + "/" + file),
+                    new ExpectedRatings(data.rows(), named.answersPerRound(), answerTokens()).standIn(rate, file));
+        }
+        return stage;
+    }
+
+    /** The better of two samples is no reference for a verdict, so only the comparison judges this model. */
+    private StageDraft imitate() {
+        StageDraft stage = stage(IMITATE).model(afterSft()).withoutVerdict().set("eval_split", 0);
+        if (data.plain()) { stage.plainText(); }
+        return rated(stage, "data", RatingStage.PREFERRED, 1, 1).choose(new RlhfStage.Sft(named.answersPerRound() / 2));
+    }
+
+    /** Each reward model starts from its base, and learns all pairs so far. */
+    private StageDraft reward(int round) {
+        StageDraft stage = stage(name(REWARD, round)).data(StageRows.PAIRS);
+        if (data.plain() && named.ratingRounds() > 0) { stage.plainText(); }
+        rated(stage, "data", Stage.ROWS, 1, round);
+        return scorer(rated(stage, "eval_data", RatingStage.HELD_OUT, 1, round));
+    }
+
     /** An encoder reads the texts without a chat template. */
-    private StageDraft scorer(String name, String rows, Model base) {
-        StageDraft stage = stage(name).model(base).data(rows);
+    private StageDraft scorer(StageDraft stage) {
+        Model base = rewardBase();
         if (TaskReader.isEncoder(base.standIn())) { stage.withoutTemplate(); }
-        return stage.choose(new RlhfStage.RewardModel());
+        return stage.model(base).choose(new RlhfStage.RewardModel());
     }
 
     /** The gate uses the template that the reward model has saved. */
-    private StageDraft gate(Model reward, Optional<Model> cost) {
-        StageDraft stage = stage(GATE).rewardModel(reward).data(StageRows.heldOut(StageRows.PAIRS));
-        cost.ifPresent(model -> stage.costModel(model).safetyData(StageRows.heldOut(StageRows.SAFETY)));
+    private StageDraft gate(int round) {
+        String heldOut = StageRows.heldOut(StageRows.PAIRS);
+        // A few pairs are not divided. They can all test the user's model, because no stage trains it.
+        boolean few = !named.trainsRewardModel() && data.rows().count(heldOut) < Task.heldOutOf(Task.LEAST_PROMPTS);
+        StageDraft stage = stage(name(GATE, round)).rewardModel(rewardModel(round).orElseThrow()).rows("data", heldOut);
+        if (few) { stage.rows("data", StageRows.PAIRS); }
+        rated(stage, "data", RatingStage.HELD_OUT, 1, round);
+        rated(stage, "policy_data", RatingStage.HELD_OUT, round, round);
+        costModel().ifPresent(model -> stage.costModel(model).safetyData(StageRows.heldOut(StageRows.SAFETY)));
         return stage.withoutTemplate().failIfLengthSuffices().complete();
     }
 
-    private StageDraft policy(Model sft, Model reward, Optional<Model> cost) {
-        StageDraft stage = stage(data.method().command()).afterGate().model(sft).rewardModel(reward)
-                .data(StageRows.PROMPTS).skipLongPrompts();
-        // With safety labels, the reward model punishes refusals. Imitation keeps them.
-        if (cost.isPresent() || stage.hasPtxSettings()) { stage.ptxData(StageRows.PREFERRED); }
-        cost.ifPresent(model -> stage.costModel(model).thresholdFrom(GATE));
-        named.maxCompletionLength().ifPresent(stage::maxCompletionLength);
-        if (data.plain()) {
-            stage.plainText();
-        } else {
-            stage.verdictAnswers(StageRows.heldOut(StageRows.PREFERRED));
+    private StageDraft policy(int round) {
+        StageDraft stage = sampling(name(data.method().command(), round), StageRows.PROMPTS).afterGate().model(start());
+        rewardModel(round).ifPresent(stage::rewardModel);
+        if (stage.gives("reward_model")) {
+            Notice.warning("settings", stage.name() + " uses a reward model that no gate tests. Give --reward_model"
+                    + " instead, which also replaces the stage reward").sendTo(common.notes());
         }
-        return stage.choose(new RlhfStage.Policy(data.longestAnswer()));
+        stage.addRewards(named.rules());
+        // With safety labels, the reward model punishes refusals. Imitation keeps them.
+        if (costModel().isPresent() || stage.hasPtxSettings()) { stage.ptxData(StageRows.PREFERRED); }
+        costModel().ifPresent(model -> stage.costModel(model).thresholdFrom(name(GATE, round)));
+        if (named.maxCompletionLength().isPresent() || data.longestAnswer() == 0) {
+            stage.maxCompletionLength(answerTokens());
+        }
+        if (!data.plain()) { stage.verdictAnswers(StageRows.heldOut(StageRows.PREFERRED)); }
+        return stage.choose(new RlhfStage.Policy(data.longestAnswer(), RatingBudget.completions(named)));
+    }
+
+    /** The rater judges if there is one, and otherwise the rewards of the last policy. */
+    private StageDraft compare(StageDraft policy) {
+        StageDraft stage = sampling(COMPARE, StageRows.heldOut(StageRows.PROMPTS)).model(input()).copy(SAMPLING, policy)
+                .models("candidates", results().reversed().stream().map(input()::trainedIn).toList());
+        if (named.rater().isEmpty()) {
+            stage.rewardModel(rewardModel(rounds()).orElseThrow())
+                    .copy(List.of(REWARD, "reward_model", "reward_label", "reward_weights"), policy);
+        } else {
+            stage.set("rater", named.rater());
+        }
+        if (policy.gives("outlier_penalty")) { stage.copy(List.of("outlier_penalty"), policy); }
+        costModel().ifPresent(stage::costModel);
+        if (!data.plain()) { stage.rows("verdict_answers", StageRows.heldOut(StageRows.PREFERRED)); }
+        rated(stage.rows("preferences", StageRows.PAIRS), "preferences", Stage.ROWS, 1, rounds()).complete();
+        if (!named.rater().isEmpty()) {
+            common.notes().accept(
+                    RatingBudget.plan(named, policy, stage, 1 + results().size(), data.rows().count(StageRows.PROMPTS)));
+        }
+        return stage;
+    }
+
+    /** A stage in which models answer prompts. */
+    private StageDraft sampling(String name, String prompts) {
+        StageDraft stage = stage(name).data(prompts).skipLongPrompts();
+        if (named.dividesPrompts()) { stage.set("prompt_field", "prompt"); } // no column may join it a second time
+        if (data.plain()) { stage.plainText(); }
+        return stage;
     }
 
     private StageDraft stage(String name) {

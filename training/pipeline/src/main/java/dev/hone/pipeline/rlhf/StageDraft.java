@@ -21,6 +21,7 @@ import dev.hone.train.choice.RunEstimate;
 import dev.hone.train.choice.TimeBudget;
 import dev.hone.train.choice.TrainingChoice;
 import dev.hone.train.data.RowGroups;
+import dev.hone.train.settings.JobSettings;
 import dev.hone.train.verdict.ReplacedModel;
 
 /** Builds one stage of a pipeline file. The user's values come before those set here, and those before chosen ones. */
@@ -62,8 +63,9 @@ final class StageDraft {
     /** The overrides that none of these stages accepts. */
     static List<Problem> problems(Overrides overrides, Map<String, Stage> stages) {
         List<Problem> problems = new ArrayList<>(overrides.refuse(
-                List.of("data", "eval_data", "safety_data", "reward_model", "cost_model"),
-                "hone rlhf takes --preferences, --demonstrations, --prompts and --reward_base."));
+                List.of("data", "eval_data", "safety_data", "cost_model"),
+                "hone rlhf takes --preferences, --demonstrations, --prompts, --reward_model and --reward_base."));
+        problems.addAll(overrides.refuse(List.of("judge", "judge_url"), "Give the judge as --rater."));
         stages.forEach((name, kind) -> overrides.values(name, kind.reader(), List.of()));
         problems.addAll(overrides.problems(stages.keySet()));
         return problems;
@@ -93,11 +95,35 @@ final class StageDraft {
         return values;
     }
 
-    StageDraft model(Model model) { return input("model", model.name(), model.standIn()); }
+    /** The settings of a training after {@link #choose}. */
+    JobSettings job() { return ((TrainingStage) kind).job(read(kind.reader())); }
 
-    StageDraft rewardModel(Model model) { return input("reward_model", model.name(), model.standIn()); }
+    StageDraft model(Model model) { return model("model", model); }
 
-    StageDraft costModel(Model model) { return input("cost_model", model.name(), model.standIn()); }
+    StageDraft model(String key, Model model) { return input(key, model.name(), model.standIn()); }
+
+    StageDraft models(String key, List<Model> models) {
+        return input(key, models.stream().map(Model::name).toList(), models.stream().map(Model::standIn).toList());
+    }
+
+    /** Adds rewards to those that the user has given to this stage. */
+    void addRewards(List<String> rules) {
+        if (rules.isEmpty()) { return; }
+        set("reward", Stream.concat(rules.stream(), given.texts("reward").stream()).toList());
+        given = given.without("reward");
+    }
+
+    /** Takes the values of a completed stage, unless the user has given others to this one. */
+    StageDraft copy(List<String> keys, StageDraft other) {
+        other.section.forEach((key, value) -> {
+            if (keys.contains(key) && kind.reader().keys().contains(key) && !gives(key)) { set(key, value); }
+        });
+        return this;
+    }
+
+    StageDraft rewardModel(Model model) { return model("reward_model", model); }
+
+    StageDraft costModel(Model model) { return model("cost_model", model); }
 
     void safetyData(String rows) { rows("safety_data", rows); }
 
@@ -105,6 +131,8 @@ final class StageDraft {
 
     /** Sets a file of {@link StageRows} as the data, and its held-out rows if it has any. */
     StageDraft data(String rows) { return rows("data", rows).rows("eval_data", StageRows.heldOut(rows)); }
+
+    boolean gives(String key) { return given.keys().contains(key); }
 
     /** Whether the user has set a key such as {@code ptx_coef}. */
     boolean hasPtxSettings() { return given.keys().stream().anyMatch(key -> key.startsWith("ptx")); }
@@ -202,7 +230,10 @@ final class StageDraft {
 
     /** Checks and adds the user's values. Keys of other tools stay text. */
     private StageDraft complete(ConfigReader reader) {
-        if (!common.settings().groupBy().isEmpty() && isChecked()) { set("group_by", RowGroups.COLUMN); }
+        if (!common.settings().groupBy().isEmpty() && isChecked() && reader.keys().contains("group_by")) {
+            set("group_by", RowGroups.COLUMN);
+        }
+        standIns.putIfAbsent("out", common.settings().out().resolve(name));
         Config config = read(reader);
         inputKeys = config.inputs().keySet();
         Map<String, Object> values = config.toMap();
@@ -219,11 +250,20 @@ final class StageDraft {
         return reader.preset(values, ORIGIN).bind(StageRanks.removeFrom(given), Section.of(Map.of(), ORIGIN));
     }
 
-    private StageDraft rows(String key, String rows) {
+    /** Adds a file of {@link StageRows} to a key, if it has rows. */
+    StageDraft rows(String key, String rows) {
         if (common.rows().count(rows) == 0) { return this; }
         String file = StageRows.file(rows);
-        return input(key, List.of(common.kept() + "/" + file),
-                List.of(common.rows().folder().resolve(file)));
+        return addRows(key, common.kept() + "/" + file, common.rows().folder().resolve(file));
+    }
+
+    StageDraft addRows(String key, String file, Path standIn) {
+        return input(key, plus(section.getOrDefault(key, List.of()), file),
+                plus(standIns.getOrDefault(key, List.of()), standIn));
+    }
+
+    private static List<Object> plus(Object list, Object entry) {
+        return Stream.concat(((List<?>) list).stream(), Stream.of(entry)).toList();
     }
 
     private StageDraft input(String key, Object value, Object standIn) {
@@ -231,7 +271,7 @@ final class StageDraft {
         return set(key, value);
     }
 
-    private StageDraft set(String key, Object value) {
+    StageDraft set(String key, Object value) {
         section.put(key, value);
         return this;
     }

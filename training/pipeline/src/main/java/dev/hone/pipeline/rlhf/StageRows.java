@@ -4,17 +4,19 @@ import module java.base;
 import dev.hone.config.io.RowList;
 import dev.hone.pipeline.io.Results;
 import dev.hone.text.Message;
+import dev.hone.text.RowTexts;
 import dev.hone.text.TokenRules;
 import dev.hone.text.data.Label;
 import dev.hone.text.data.Passage;
 import dev.hone.text.data.Sample;
+import dev.hone.text.data.file.JsonText;
 import dev.hone.train.data.HeldOutPrompts;
 import dev.hone.train.data.PromptGroups;
 import dev.hone.train.data.RowGroups;
 
 /**
  * Writes the rows of the stages of RLHF into a folder. Each kind of rows has a file for training, and one for the
- * prompts that all stages hold out. Other columns of the user's files are left out.
+ * prompts that all stages hold out. Only prompts for a rater or a rule keep their other columns.
  */
 public final class StageRows {
     static final String DEMONSTRATIONS = "demonstrations";
@@ -23,6 +25,8 @@ public final class StageRows {
     static final String SAFETY = "safety";
     static final String PROMPTS = "prompts";
     private static final String HELD_OUT = "-held-out";
+    /** A written prompt already contains these columns. */
+    private static final Pattern IN_PROMPT = Pattern.compile("(?i)system(_prompt|_message)?|(chat_)?history|images?");
     private static final int MOST_EVALUATED = 500;
 
     private final Path folder;
@@ -50,6 +54,11 @@ public final class StageRows {
     /** The names of the files that were written, without their extension. */
     Set<String> names() { return counts.keySet(); }
 
+    /** Whether SFT has rows. */
+    boolean hasAnswers() { return count(DEMONSTRATIONS) + count(PREFERRED) > 0; }
+
+    boolean hasPairs() { return count(PAIRS) + count(heldOut(PAIRS)) > 0; }
+
     public boolean holdsOut(Sample row) { return heldOut.contains(row); }
 
     /** @param whole whether all replies of a dialogue are trained, and not only the last one */
@@ -62,13 +71,34 @@ public final class StageRows {
     /** Writes the preferred answers, the pairs, and the prompts for reinforcement learning. */
     public void preferences(Preferences preferences, Optional<List<Sample>> prompts) {
         List<Sample> rated = preferences.prompts();
+        judgements(preferences);
+        write(PROMPTS, prompts.orElse(rated), false, StageRows::prompt);
+        write(heldOut(PROMPTS), evaluated(rated), true, StageRows::prompt);
+    }
+
+    /** Writes the preferred answers and the pairs. */
+    void judgements(Preferences preferences) {
         if (!groups.isEmpty()) {
-            rated.forEach(row -> judged.put(PromptGroups.digest(row.prompt()), groups.name(row.origin())));
+            preferences.prompts().forEach(row -> judged.put(PromptGroups.digest(row.prompt()), groups.name(row.origin())));
         }
         divide(PREFERRED, preferences.preferred(), StageRows::demonstration);
         divide(PAIRS, preferences.pairs(), StageRows::pair);
-        write(PROMPTS, prompts.orElse(rated), false, StageRows::prompt);
-        write(heldOut(PROMPTS), evaluated(rated), true, StageRows::prompt);
+    }
+
+    /** Divides the user's prompts, with the columns that a rater or a rule may read. */
+    void promptsWithColumns(List<Sample> prompts) {
+        write(PROMPTS, prompts, false, StageRows::withColumns);
+        write(heldOut(PROMPTS), evaluated(prompts), true, StageRows::withColumns);
+    }
+
+    private static Map<String, Object> withColumns(Sample row) {
+        Map<String, Object> written = prompt(row);
+        Map<String, String> facts = row.facts();
+        new TreeMap<>(facts).forEach((name, text) -> {
+            if (IN_PROMPT.matcher(name).matches()) { return; }
+            written.putIfAbsent(name, RowTexts.isJson(facts, name) ? JsonText.MAPPER.readTree(text) : text);
+        });
+        return written;
     }
 
     /** The policy answers these prompts in each evaluation, so their number is limited. */

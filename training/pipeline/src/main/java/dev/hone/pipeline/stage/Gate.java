@@ -6,6 +6,7 @@ import dev.hone.config.Config;
 import dev.hone.config.ConfigReader;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
+import dev.hone.config.io.Notice;
 import dev.hone.config.io.Notices;
 import dev.hone.model.hub.MergedQlora;
 import dev.hone.pipeline.io.LoadedModel;
@@ -39,6 +40,9 @@ public final class Gate implements Stage {
             @Setting(names = Setting.Names.DATASET, required = true, doc = "Preference pairs that the reward model"
                     + " was not trained on.")
             List<String> data,
+            @Setting(names = Setting.Names.DATASET, doc = "Rated pairs of the policy's own answers, whose accuracy is"
+                    + " also shown.")
+            List<String> policyData,
             @Setting(names = Setting.Names.MODEL, doc = "Folder of a cost model, which is tested on safety_data.")
             Optional<Path> costModel,
             @Setting(names = Setting.Names.DATASET, doc = "Pairs with safety labels that the cost model was not"
@@ -101,7 +105,7 @@ public final class Gate implements Stage {
         Settings gate = config.get(Settings.class);
         Notices notices = Stage.notices(context);
         RowGroups groups = gate.groups();
-        RewardRun.Tested tested = test(gate, notices);
+        RewardRun.Tested tested = test(gate, "scores.jsonl", notices);
         Map<String, Double> numbers = new LinkedHashMap<>(tested.quality().numbers());
         numbers.putAll(tested.spoiled().numbers());
         groups.divide(tested.pairs(), Map.Entry::getKey).forEach((name, pairs) -> {
@@ -110,6 +114,7 @@ public final class Gate implements Stage {
             notices.accept(String.format(Locale.ROOT, "group %s: accuracy %.1f %% on %,d pairs", name, 100 * accuracy,
                     pairs.size()));
         });
+        if (!gate.policyData().isEmpty()) { numbers.put("policy_accuracy", policyAccuracy(gate, tested, notices)); }
         Optional<CostQuality> costs = testCosts(gate, notices);
         costs.ifPresent(quality -> numbers.putAll(quality.numbers()));
         gate.out().ifPresent(out -> Results.replace(out.resolve("gate.json"), numbers));
@@ -126,15 +131,29 @@ public final class Gate implements Stage {
         return new Outcome(true, numbers);
     }
 
-    private static RewardRun.Tested test(Settings gate, Notices notices) {
+    private static RewardRun.Tested test(Settings gate, String file, Notices notices) {
         RewardData data = pairs(gate);
-        try (Results results = new Results(gate.out().map(out -> out.resolve("scores.jsonl")), row -> {})) {
+        try (Results results = new Results(gate.out().map(out -> out.resolve(file)), row -> {})) {
             RewardRun.Tested tested = RewardRun.test(data, gate.files(gate.rewardModel()),
                     scoring(gate, gate.rewardModel(), gate.data()), results,
                     gate.failIfExploitable() ? Deadline.NONE : Deadline.after(gate.gateTime()), notices);
             results.complete();
             return tested;
         }
+    }
+
+    /** A reward model can order other systems' answers well, and still fail on the answers that it will score. */
+    private static double policyAccuracy(Settings gate, RewardRun.Tested tested, Notices notices) {
+        RewardQuality quality = tested.quality();
+        if (!gate.policyData().equals(gate.data())) {
+            quality = test(Config.with(gate, Map.of("data", gate.policyData())), "policy-scores.jsonl", _ -> {}).quality();
+        }
+        String text = String.format(Locale.ROOT, "on the policy's answers: accuracy %.1f %% (%.1f to %.1f %%) on %,d pairs",
+                100 * quality.accuracy(), 100 * quality.interval().low(), 100 * quality.interval().high(), quality.pairs());
+        notices.notice(quality.accuracy() < gate.gateAccuracy()
+                ? Notice.warning("data", text + ", which is below gate_accuracy. Rate more of these answers")
+                : Notice.info(text));
+        return quality.accuracy();
     }
 
     private static Optional<CostQuality> testCosts(Settings gate, Notices notices) {

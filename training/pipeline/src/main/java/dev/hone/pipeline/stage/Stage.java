@@ -30,6 +30,12 @@ public interface Stage {
 
     default Makes makes() { return Makes.NOTHING; }
 
+    /** The files that later stages can read, if this one makes data. */
+    default List<String> files() { return List.of(ROWS); }
+
+    /** The name, with the functions of a program that change the result. */
+    default String identity() { return name(); }
+
     List<Class<? extends Record>> settings();
 
     default ConfigReader reader() { return Methods.reader(settings()); }

@@ -28,6 +28,13 @@ public final class HeldOutPrompts {
         }
     }
 
+    /** The prompts of both draws. */
+    public HeldOutPrompts and(HeldOutPrompts other) {
+        Set<UUID> all = new HashSet<>(prompts);
+        all.addAll(other.prompts);
+        return new HeldOutPrompts(all, greetings);
+    }
+
     /** The same prompts. If one is a greeting among these rows, it does not hold out the dialogues that it begins. */
     public HeldOutPrompts exceptGreetingsOf(List<Sample> rows) {
         Set<UUID> all = new HashSet<>(greetings);
