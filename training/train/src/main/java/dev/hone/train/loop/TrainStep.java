@@ -24,6 +24,9 @@ public interface TrainStep extends Stateful {
     /** The factor of the scheduled learning rate, after this number of completed steps. */
     default double rateFactor(long step) { return 1; }
 
+    /** Before each step: a time budget has left out this many of the planned steps so far. */
+    default void shortenedBy(long steps) {}
+
     /** Whether {@link #train} itself changes weights. */
     default boolean changesWeights() { return false; }
 

@@ -128,6 +128,7 @@ public final class Trainer {
     Outcome step(Batch batch, long scheduled) {
         long begun = System.nanoTime();
         long sent = plan.gradients().sentBytes();
+        trainStep.shortenedBy(scheduled - stepsDone);
         double rate = plan.learningRate() * plan.schedule().factor(scheduled) * trainStep.rateFactor(stepsDone);
         draws.ifPresent(each -> each.before(stepsDone, optimizer));
         Gradients found = inBackward.map(steps -> during(steps, batch, rate)).orElseGet(() -> after(batch, rate));

@@ -38,9 +38,10 @@ import dev.hone.train.loop.TrainStep;
  * @param later trains the later steps
  * @param steps the number of steps that only imitate
  * @param state saved in checkpoints
+ * @param skipped planned steps that a time budget has left out
  */
 record ImitationStep(TrainStep imitation, TrainStep method, TrainStep later, long steps,
-        Stateful state) implements TrainStep {
+        Stateful state, AtomicLong skipped) implements TrainStep {
     /** The share of the steps that {@code imitation_share auto} gives to a model that needs them. */
     static final double AUTO_SHARE = 0.75;
     /** The learning rates for pairs are too low for imitation. Those for SFT are at least this many times as high. */
@@ -60,7 +61,7 @@ record ImitationStep(TrainStep imitation, TrainStep method, TrainStep later, lon
         WithLikelihood later = new WithLikelihood(inputs, objective);
         return new ImitationStep(imitation(policy, options), new SequenceStep<>(inputs, objective),
                 new SequenceStep<>(later, later), steps, new Stateful() {
-                });
+                }, new AtomicLong());
     }
 
     static ImitationStep of(Decoder policy, ForwardOptions options, UnpairedInputBuilder inputs,
@@ -71,7 +72,7 @@ record ImitationStep(TrainStep imitation, TrainStep method, TrainStep later, lon
 
     /** For single completions, which have {@link Label#DESIRABLE}. */
     static ImitationStep of(Decoder policy, ForwardOptions options, TrainStep method, TrainStep later, long steps) {
-        return new ImitationStep(imitation(policy, options), method, later, steps, later);
+        return new ImitationStep(imitation(policy, options), method, later, steps, later, new AtomicLong());
     }
 
     private static TrainStep imitation(Decoder policy, ForwardOptions options) {
@@ -83,7 +84,7 @@ record ImitationStep(TrainStep imitation, TrainStep method, TrainStep later, lon
     }
 
     @Override public Result train(Batch batch, long seed, long step) {
-        if (step >= steps || batch.rows().stream().noneMatch(ImitationStep::isImitated)) {
+        if (!imitates(step) || batch.rows().stream().noneMatch(ImitationStep::isImitated)) {
             return later.train(batch, seed, step);
         }
         List<List<Example>> chosen = batch.microbatches().stream().map(rows -> rows.stream()
@@ -92,7 +93,11 @@ record ImitationStep(TrainStep imitation, TrainStep method, TrainStep later, lon
                 batch.context(), batch.gradients(), batch.sharing()), seed, step);
     }
 
-    @Override public double rateFactor(long step) { return step < steps ? RATE_FACTOR : 1; }
+    private boolean imitates(long step) { return step + skipped.get() < steps; }
+
+    @Override public void shortenedBy(long count) { skipped.set(count); }
+
+    @Override public double rateFactor(long step) { return imitates(step) ? RATE_FACTOR : 1; }
 
     @Override public Result evaluate(Batch batch) {
         method.loadStateDict(later.stateDict()); // a loss can depend on the rewards of earlier steps

@@ -79,18 +79,18 @@ class BudgetClockTest {
                 .containsOnly(schedule(1000, Collective.ALONE, 24));
     }
 
-    /** The origin marks the steps as an estimate, which is wrong on any machine. */
+    /** The origin marks the steps as an estimate, which is wrong on any machine. Only the first step imitates. */
     @Test
     void aRunThatTheClockHasEndedStaysFinished(@TempDir Path folder) {
         RecipeRuns runs = RecipeRuns.in(folder);
-        List<String> words = runs.words("run", RecipeRuns.POLICY, runs.data("gkd"), "--time_budget", "0.001s",
-                "--learning_rate", "1e-3", "--resume");
-        JobSettings job = RunPlan.of(RecipeRuns.settings("sft", words)).with(Map.of("max_steps", 100), "time_budget")
+        List<String> words = runs.words("run", RecipeRuns.POLICY, runs.data("dpo"), "--time_budget", "0.001s",
+                "--learning_rate", "1e-3", "--imitation_share", "0.3", "--resume");
+        JobSettings job = RunPlan.of(RecipeRuns.settings("dpo", words)).with(Map.of("max_steps", 100), "time_budget")
                 .settings();
         for (int start = 0; start < 2; start++) {
             assertThat(Recipes.job(job, new TrainingJob.RunContext(words, new PrintStream(runs.told()), () -> false))
                     .run().end()).isEqualTo(RunLoop.End.EARLY_STOPPED);
-            assertThat(runs.history("run").curve("learning_rate").ys()).containsExactly(1e-3, 5e-4);
+            assertThat(runs.history("run").curve("learning_rate").ys()).containsExactly(2.5e-3, 5e-4);
         }
     }
 }

@@ -58,6 +58,8 @@ public record MixedStep(TrainStep method, BatchSource demonstrations, TrainStep 
                 .plus(MetricTotals.mean(ptx ? "ptx_loss" : "rehearsal_loss", loss / mix.weight(), 1));
     }
 
+    @Override public void shortenedBy(long steps) { method.shortenedBy(steps); }
+
     @Override public double rateFactor(long step) { return method.rateFactor(step); }
 
     @Override public boolean changesWeights() { return method.changesWeights(); }
