@@ -27,11 +27,17 @@ public final class TimeBudget {
         if (job.run().timeBudget().isEmpty() || ORIGIN.equals(job.origins().get(SettingRules.STEPS))) { return plan; }
         plan.require();
         long steps = stored(job.run())
-                .orElseGet(() -> steps(RunEstimate.of(plan, Hardware.local(job.model(), ranks.size())), job.run(),
-                        notice -> notice.sendTo(notes)));
+                .orElseGet(() -> steps(estimate(plan, ranks), job.run(), notice -> notice.sendTo(notes)));
         long least = ranks.gather(Long.toString(steps).getBytes(StandardCharsets.UTF_8)).stream()
                 .mapToLong(each -> Long.parseLong(new String(each, StandardCharsets.UTF_8))).min().orElseThrow();
         return plan.with(Map.of(SettingRules.STEPS, least), ORIGIN);
+    }
+
+    /** Assumes completions of half their limit, because the clock can remove steps but cannot add any. */
+    private static RunEstimate estimate(RunPlan plan, Collective ranks) {
+        RunEstimate longest = RunEstimate.of(plan, Hardware.local(plan.settings().model(), ranks.size()));
+        return plan.online().map(each -> longest.withAnswersOf(each.rollouts().maxCompletionLength() / 2.0))
+                .orElse(longest);
     }
 
     /** An estimate for the steps that the run's budget allows. */
