@@ -37,6 +37,11 @@ def write_rows(file: Path, rows: list[dict[str, Any]]) -> Path:
     return file
 
 
+def peak_gigabytes(pid: int) -> float:
+    status = Path(f"/proc/{pid}/status").read_text(encoding="utf-8")
+    return int(status.split("VmHWM:")[1].split()[0]) * 1024 / 1e9
+
+
 def run(*command: object) -> Finished:
     words = [str(word) for word in command]
     begun = time.perf_counter()
@@ -94,8 +99,7 @@ class Server:
             return json.load(response)
 
     def gigabytes(self) -> float:
-        status = Path(f"/proc/{self.pid}/status").read_text(encoding="utf-8")
-        return int(status.split("VmHWM:")[1].split()[0]) * 1024 / 1e9
+        return peak_gigabytes(self.pid)
 
 
 @contextmanager

@@ -39,7 +39,8 @@ public record Dataset(List<Sample> samples, Schema schema, Skipped skipped) {
      *         unusable (with its file, line and field), or no row remains
      */
     public static Dataset read(List<String> inputs, ReadOptions options) {
-        return RowCache.read(inputs, options, () -> new DatasetReader(options, Mode.COMBINED).read(inputs));
+        return RowCache.selected(inputs,
+                RowCache.read(inputs, options, () -> new DatasetReader(options, Mode.COMBINED).read(inputs)));
     }
 
     /** Like {@link #read}, but each rating and vote of a table stays a sample. */

@@ -44,7 +44,8 @@ public enum DialogueFormat {
         for (boolean more = true; more;) {
             Role role = mark.group(1) == null ? Role.ASSISTANT : Role.USER;
             int start = mark.end();
-            more = mark.find();
+            int next = text.indexOf(this == HH ? '\n' : '#', start); // much faster than the pattern's own search
+            more = next >= 0 && mark.find(Math.max(start, next - 1));
             messages.add(new Message(role, text.substring(start, more ? mark.start() : text.length()).strip()));
         }
         if (messages.size() > 1 && messages.getLast().content().isEmpty()) { messages.removeLast(); }

@@ -60,13 +60,13 @@ public final class RowImages {
         List<String> sources = columns.of(row, texts);
         List<String> parts = new ArrayList<>(); // the columns with parts that have no source
         for (String name : texts) { row.fields().set(name, joined(row.fields().path(name), name, parts)); }
+        if (options.marker().isEmpty() && parts.isEmpty() && !areImages(sources)) { return; }
         boolean marked = columns.exist() || !parts.isEmpty() || options.marker().equals(MARKER);
         Pattern marker = Pattern.compile(Stream.of(marked ? MARKER : "", options.marker())
                 .filter(each -> !each.isEmpty()).map(Pattern::quote).reduce((one, other) -> one + "|" + other)
                 .orElse("(?!)"));
         int[] counts = texts.stream().mapToInt(name -> count(row.fields().path(name), marker)).toArray();
         int markers = IntStream.of(counts).sum();
-        if (options.marker().isEmpty() && parts.isEmpty() && !areImages(sources)) { return; }
         // a column such as file_name can repeat an image that the messages already have
         boolean complete = markers == 0 && sources.stream().anyMatch(columns::isDetected)
                 && texts.stream().anyMatch(name -> Image.occursIn(row.fields().path(name).toString()));

@@ -1,9 +1,9 @@
 package dev.hone.text.tokenizer;
 
 import module java.base;
-import ai.djl.huggingface.tokenizers.Encoding;
 import ai.djl.huggingface.tokenizers.HuggingFaceTokenizer;
 import ai.djl.huggingface.tokenizers.jni.CharSpan;
+import ai.djl.huggingface.tokenizers.jni.TokenizersLibrary;
 import dev.hone.decision.TokenizerProperties;
 import dev.hone.text.DataException;
 
@@ -42,13 +42,16 @@ public final class HubTokenizer implements Tokenizer {
         }
     }
 
-    @Override public int[] encode(String text) { return ints(run(text, false).getIds()); }
+    @Override public int[] encode(String text) { return run(text, false, HubTokenizer::ids); }
 
-    @Override public int[] encodeWithSpecialTokens(String text) { return ints(run(text, true).getIds()); }
+    @Override public int[] encodeWithSpecialTokens(String text) { return run(text, true, HubTokenizer::ids); }
 
     @Override public TokenSpans encodeWithSpans(String text) {
-        Encoding encoding = run(text, false);
-        CharSpan[] spans = encoding.getCharTokenSpans();
+        return run(text, false, encoding -> spans(text, encoding));
+    }
+
+    private static TokenSpans spans(String text, long encoding) {
+        CharSpan[] spans = TokenizersLibrary.LIB.getTokenCharSpans(encoding);
         CodePoints points = new CodePoints(text);
         int[] starts = new int[spans.length];
         int[] ends = new int[spans.length];
@@ -58,7 +61,7 @@ public final class HubTokenizer implements Tokenizer {
                 ends[i] = points.utf16(spans[i].getEnd());
             }
         }
-        return new TokenSpans(ints(encoding.getIds()), starts, ends);
+        return new TokenSpans(ids(encoding), starts, ends);
     }
 
     @Override public String decode(int[] ids) { return decode(ids, false); }
@@ -67,10 +70,14 @@ public final class HubTokenizer implements Tokenizer {
 
     @Override public Vocabulary vocabulary() { return vocabulary; }
 
-    private Encoding run(String text, boolean addSpecialTokens) {
+    /** Reads only the needed parts of a native encoding. The binding's own method copies every token's text too. */
+    private <T> T run(String text, boolean addSpecialTokens, LongFunction<T> reader) {
+        long encoding = TokenizersLibrary.LIB.encode(nativeTokenizer.getHandle(),
+                CodePoints.withoutUnpairedSurrogates(text), addSpecialTokens);
         try {
-            return nativeTokenizer.encode(CodePoints.withoutUnpairedSurrogates(text), addSpecialTokens, false);
+            return reader.apply(encoding);
         } finally {
+            TokenizersLibrary.LIB.deleteEncoding(encoding);
             Reference.reachabilityFence(this); // the binding frees its memory in a finalizer
         }
     }
@@ -88,5 +95,7 @@ public final class HubTokenizer implements Tokenizer {
         }
     }
 
-    private static int[] ints(long[] wide) { return LongStream.of(wide).mapToInt(id -> (int) id).toArray(); }
+    private static int[] ids(long encoding) {
+        return LongStream.of(TokenizersLibrary.LIB.getTokenIds(encoding)).mapToInt(id -> (int) id).toArray();
+    }
 }

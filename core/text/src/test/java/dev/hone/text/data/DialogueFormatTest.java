@@ -20,6 +20,8 @@ class DialogueFormatTest {
                 .split("###Human: Hi###Assistant: Hello.\n\nHow are you?###Human:Fine ###Assistant:Good"))
                 .contains(TALK);
         assertThat(DialogueFormat.HH.split("Some text\n\nHuman: Hi")).isEmpty();
+        assertThat(DialogueFormat.HH.split("Human:\r\n\r\nAssistant: a\nb\n\r\n\r\nHuman: c"))
+                .contains(List.of(Message.user(""), Message.assistant("a\nb"), Message.user("c")));
         assertThat(DialogueFormat.HH.split("")).isEmpty();
         assertThat(DialogueFormat.NONE.split("Human: Hi")).isEmpty();
     }

@@ -23,6 +23,7 @@ import dev.hone.train.settings.DataSettings;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.LabelledSettings;
 import dev.hone.train.settings.ScoreSettings;
+import dev.hone.train.task.DataSample;
 
 /**
  * The size of a run's data in rows and tokens. It is read as the run reads it, but large data is measured on a sample.
@@ -42,10 +43,11 @@ record RowLengths(int rows, int heldOut, double tokens, double shared, double tr
 
     /** @throws dev.hone.text.DataException if the run would refuse its data */
     static RowLengths read(RunPlan plan) {
-        return plan.kind().isOnline() ? prompts(plan.settings()) : examples(plan);
+        DataSample sample = DataSample.forPlan(plan.settings());
+        return sample.during(() -> plan.kind().isOnline() ? prompts(plan.settings(), sample) : examples(plan, sample));
     }
 
-    private static RowLengths examples(RunPlan plan) {
+    private static RowLengths examples(RunPlan plan, DataSample sample) {
         JobSettings job = plan.settings();
         SampleOrder.Reads reads = new SampleOrder.Reads(SAMPLE, true, 0);
         LabelledSettings labelled = job.find(LabelledSettings.class).orElseGet(LabelledSettings::defaults);
@@ -64,7 +66,7 @@ record RowLengths(int rows, int heldOut, double tokens, double shared, double tr
         int heldOut = data.evaluation().map(held -> job.data().packing()
                 ? (int) Math.ceilDiv(held.tokens(), job.data().maxLength())
                 : held.size()).orElse(0);
-        return new RowLengths(rows, heldOut,
+        return new RowLengths(sample.training(rows), sample.heldOut(heldOut),
                 packed.stream().mapToInt(Packed::tokens).average().orElse(1),
                 job.data().packing() ? 0 : shared(packed.stream().map(Packed::ids).toList()),
                 packed.stream().mapToInt(Packed::trained).average().orElse(1),
@@ -89,14 +91,15 @@ record RowLengths(int rows, int heldOut, double tokens, double shared, double tr
                 .reduce(1, Math::max);
     }
 
-    private static RowLengths prompts(JobSettings job) {
+    private static RowLengths prompts(JobSettings job, DataSample sample) {
         PromptText text = PromptText.load(job.text(), job.data());
         List<PromptRow> all = text.training();
         List<PromptRow> rows = RowList.spaced(all, SAMPLE);
         List<int[]> ids = rows.stream().map(PromptRow::ids).toList();
         int answer = rows.stream().map(PromptRow::prompt).map(Sample::expected)
                 .mapToInt(expected -> text.tokenizer().encode(expected).length).max().orElse(0);
-        return new RowLengths(text.mixture().map(Mixture::size).orElse(all.size()), text.evaluation().size(),
+        return new RowLengths(sample.training(text.mixture().map(Mixture::size).orElse(all.size())),
+                sample.heldOut(text.evaluation().size()),
                 ids.stream().mapToInt(row -> row.length).average().orElse(1), shared(ids), 0,
                 Stream.concat(rows.stream(), text.evaluation().stream()).mapToInt(row -> row.ids().length).max()
                         .orElse(1),

@@ -11,8 +11,10 @@ import dev.hone.text.data.Sample;
 public final class PromptGroups {
     /** An opening that more dialogues share is a greeting, if they are also a twentieth of all. */
     private static final int COMMON = 20;
-    private static final Pattern BLANKS = Pattern.compile("(?U)\\s+");
     private static final String FINAL_MARKS = ".?!。 ";
+    private static final UUID NO_TURNS = digest("");
+    /** The digests of the prompts that are in the heap. The split, the warnings and the verdict all read them. */
+    private static final Map<Passage, List<UUID>> DIGESTS = Collections.synchronizedMap(new WeakHashMap<>());
 
     private final int[] first;
 
@@ -20,7 +22,7 @@ public final class PromptGroups {
 
     /** [samples] for each sample, the index of the first sample in its group. */
     static int[] of(List<Sample> samples) {
-        List<List<UUID>> prompts = samples.stream().map(PromptGroups::readPrompts).toList();
+        List<List<UUID>> prompts = samples.parallelStream().map(PromptGroups::readPrompts).toList();
         Set<UUID> greetings = greetings(prompts.stream(), samples.size());
         return of(samples, i -> prompts.get(i).stream().filter(prompt -> !greetings.contains(prompt)).findFirst()
                 .or(() -> prompts.get(i).reversed().stream().findFirst()));
@@ -63,29 +65,38 @@ public final class PromptGroups {
 
     /** The digests of a sample's {@link #key} and, in a dialogue, of the prompts of its earlier replies; shortest first. */
     static List<UUID> readPrompts(Sample sample) {
-        Optional<Passage> key = key(sample);
-        if (key.isEmpty()) { return List.of(); }
-        List<Message> turns = key.get().messages().isEmpty()
-                ? DialogueFormat.HH.split(key.get().text()).orElse(List.of())
-                : key.get().messages();
+        return key(sample).map(PromptGroups::digests).orElse(List.of());
+    }
+
+    private static List<UUID> digests(Passage prompt) {
+        List<UUID> known = DIGESTS.get(prompt);
+        if (known != null) { return known; }
+        List<UUID> digests = digests(prompt.messages().isEmpty()
+                ? DialogueFormat.HH.split(prompt.text()).orElse(List.of(Message.user(prompt.text())))
+                : prompt.messages());
+        // Equal calls have different digests if their arguments are in another order.
+        if (prompt.messages().stream().noneMatch(Message::hasToolCalls)) { DIGESTS.put(prompt, digests); }
+        return digests;
+    }
+
+    private static List<UUID> digests(List<Message> turns) {
         List<UUID> prompts = new ArrayList<>();
-        UUID prefix = digest("");
+        UUID prefix = NO_TURNS;
         for (Message turn : turns) {
             if (turn.role() == Role.ASSISTANT && !turn.content().isBlank() || turn.hasToolCalls()) {
                 prompts.add(prefix);
             }
             prefix = extended(prefix, turn);
         }
-        prompts.add(turns.isEmpty() ? digest(key.get()) : prefix);
-        return prompts;
+        prompts.add(prefix);
+        return List.copyOf(prompts);
     }
 
     /** Returns the prompts that no sample has as its key or before an earlier reply. */
     public static Set<UUID> unseen(Collection<UUID> prompts, List<Sample> samples) {
-        Set<UUID> unseen = new HashSet<>(prompts);
-        for (int i = 0; i < samples.size() && !unseen.isEmpty(); i++) {
-            readPrompts(samples.get(i)).forEach(unseen::remove);
-        }
+        Set<UUID> unseen = ConcurrentHashMap.newKeySet();
+        unseen.addAll(prompts);
+        if (!unseen.isEmpty()) { samples.parallelStream().forEach(row -> readPrompts(row).forEach(unseen::remove)); }
         return unseen;
     }
 
@@ -99,14 +110,7 @@ public final class PromptGroups {
     }
 
     /** Equal for prompts that differ only in letter case, blanks, the form of characters or a final mark. */
-    public static UUID digest(Passage prompt) {
-        List<Message> turns = prompt.messages().isEmpty()
-                ? DialogueFormat.HH.split(prompt.text()).orElse(List.of(Message.user(prompt.text())))
-                : prompt.messages();
-        UUID prefix = digest("");
-        for (Message turn : turns) { prefix = extended(prefix, turn); }
-        return prefix;
-    }
+    public static UUID digest(Passage prompt) { return digests(prompt).getLast(); }
 
     private static UUID extended(UUID prefix, Message turn) {
         if (turn.content().isBlank() && !turn.hasToolCalls()) { return prefix; }
@@ -123,10 +127,21 @@ public final class PromptGroups {
     static String normalised(Passage passage) { return normalised(passage.text()); }
 
     private static String normalised(String text) {
-        String plain = BLANKS.matcher(Normalizer.normalize(text, Normalizer.Form.NFKC)).replaceAll(" ").strip();
+        String plain = withSingleBlanks(Normalizer.normalize(text, Normalizer.Form.NFKC)).strip();
         int end = plain.length();
         while (end > 1 && FINAL_MARKS.indexOf(plain.charAt(end - 1)) >= 0) { end--; }
         return plain.substring(0, end).toLowerCase(Locale.ROOT);
+    }
+
+    /** Replaces each run of Unicode's white space by a blank. A regular expression is too slow for large data. */
+    static String withSingleBlanks(String text) {
+        char[] chars = text.toCharArray();
+        int length = 0;
+        for (char c : chars) {
+            boolean blank = c <= '\r' ? c >= '\t' : c == 0x85 || Character.isSpaceChar(c);
+            if (!blank || length == 0 || chars[length - 1] != ' ') { chars[length++] = blank ? ' ' : c; }
+        }
+        return new String(chars, 0, length);
     }
 
     private int root(int sample) {

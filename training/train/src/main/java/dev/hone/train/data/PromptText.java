@@ -13,6 +13,7 @@ import dev.hone.text.TokenRules;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Dataset;
 import dev.hone.text.data.ExpectedAnswer;
+import dev.hone.text.data.RowCache;
 import dev.hone.text.data.Sample;
 import dev.hone.text.data.file.DataFolder;
 import dev.hone.text.encode.EncodeOptions;
@@ -41,16 +42,15 @@ public record PromptText(ModelText modelText, List<PromptRow> training,
         ModelText modelText = data.text(model);
         Tokenizer tokenizer = modelText.tokenizer();
         Optional<ChatTemplate> template = modelText.template();
-        ExampleEncoder encoder = ExampleEncoder.of(tokenizer, template,
-                EncodeOptions.of(window(model, data)).withSkipLongRows(data.skipBadRows()));
+        EncodeOptions options = EncodeOptions.of(window(model, data)).withSkipLongRows(data.skipBadRows());
         List<String> warnings = new ArrayList<>();
-        List<PromptRow> whole = rows(DataFolder.forTraining(data.inputs()), data, encoder, modelText, warnings);
+        List<PromptRow> whole = rows(DataFolder.forTraining(data.inputs()), data, options, modelText, warnings);
         boolean[] held = DataSplit.heldOut(SplitRule.Rows.PROMPTS, samples(whole), data);
         int[] kept = IntStream.range(0, held.length).filter(i -> !held[i]).toArray();
         List<PromptRow> evaluation = data.evalData().isEmpty()
                 ? IntStream.range(0, held.length).filter(i -> held[i]).mapToObj(whole::get).toList()
                 : selected(data.evalParts(),
-                        rows(DataFolder.forEvaluation(data.evalInputs()), data, encoder, modelText, warnings));
+                        rows(DataFolder.forEvaluation(data.evalInputs()), data, options, modelText, warnings));
         List<PromptRow> training = RowList.part(whole, kept);
         DataWarnings.seen(samples(training), samples(evaluation)).ifPresent(warnings::add);
         ModelText trained = new ModelText(modelText.folder(), tokenizer,
@@ -131,14 +131,16 @@ public record PromptText(ModelText modelText, List<PromptRow> training,
                 .done();
     }
 
-    private static List<PromptRow> rows(List<String> files, DataSettings data, ExampleEncoder encoder,
+    private static List<PromptRow> rows(List<String> files, DataSettings data, EncodeOptions options,
             ModelText text, List<String> warnings) {
         Optional<ChatTemplate> template = text.template();
         Dataset given = TextOpenings.of(Dataset.read(files, data.forModel(data.promptOptions(), text)),
                 data.promptTokens(), text.tokenizer());
         Dataset read = CallArguments.fit(data.withInstructions(given, template), template);
         warnings.addAll(read.schema().warnings());
-        EncodedDataset encoded = encoder.encode(read, DataKind.PROMPTS);
+        EncodedDataset encoded = ExampleEncoder
+                .of(RowCache.tokenizer(text.tokenizer(), text.folder(), read), template, options)
+                .encode(read, DataKind.PROMPTS);
         if (encoded.counts().tooLong() + read.skipped().rows() > 0) {
             warnings.add(String.format(Locale.ROOT, "%,d rows were left out: %,d without a prompt, %,d too long",
                     encoded.counts().tooLong() + read.skipped().rows(), read.skipped().rows(),

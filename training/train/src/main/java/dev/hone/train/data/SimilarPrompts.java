@@ -13,8 +13,9 @@ final class SimilarPrompts {
     private static final int BLOCK = 4096;
     /** The end of a prompt that is compared. */
     private static final int CHARACTERS = 2000;
-    private static final Pattern WORD = Pattern
-            .compile("[" + SpoiledAnswers.UNSPACED + "]|[\\p{L}\\p{M}\\p{N}&&[^" + SpoiledAnswers.UNSPACED + "]]++");
+    /** The first alternative and the lookahead spare ASCII text the slow tests for scripts. */
+    private static final Pattern WORD = Pattern.compile("[a-z0-9]++(?!\\P{ASCII})|(?=[a-z0-9\\P{ASCII}])(?:["
+            + SpoiledAnswers.UNSPACED + "]|[\\p{L}\\p{M}\\p{N}&&[^" + SpoiledAnswers.UNSPACED + "]]++)");
 
     private final List<Answer> answers;
     private final long seed;

@@ -27,6 +27,10 @@ public record SpoiledPairs(Dataset rows, Map<Kind, Integer> counts, Set<Kind> mi
     private static final String SIMILAR = "of a similar prompt";
     /** The number of answers that are read to decide whether people prefer copies. */
     private static final int SAMPLE = 2000;
+    /** Rows that are spoiled in parallel. */
+    private static final int BLOCK = 2048;
+
+    private record Attempt(Kind kind, Optional<Sample> pair) {}
 
     /**
      * The kinds take turns. A pair is omitted if its kind cannot be made, or if it does not fit {@code max_length}. A
@@ -49,33 +53,44 @@ public record SpoiledPairs(Dataset rows, Map<Kind, Integer> counts, Set<Kind> mi
         List<Sample> rows = new RowList<>();
         Map<Kind, Integer> counts = new EnumMap<>(Kind.class);
         Set<Kind> missing = EnumSet.noneOf(Kind.class);
-        long turn = 0;
-        for (int i = 0; i < given.size(); i++) {
-            Sample source = scored.get(i);
-            rows.add(given.samples().get(i));
-            if (skipsCopies && Copying.isCopy(answers.get(i))) {
-                turn = Math.round((i + 1) * share);
-                continue;
-            }
-            for (; turn < Math.round((i + 1) * share); turn++) {
-                Kind kind = Kind.values()[(int) (turn % Kind.values().length)];
-                missing.add(kind);
-                spoiler.spoil(i, kind).map(text -> pair(source, data, kind.key(), text))
-                        .filter(pair -> fits(pair, data, encoder)).ifPresent(pair -> {
-                            rows.add(pair);
-                            counts.merge(kind, 1, Integer::sum);
-                        });
-            }
-            if (Math.round((i + 1) * similarShare) > Math.round(i * similarShare)) {
-                Optional<Sample> pair = prompts.answer(i).map(text -> pair(source, data, SIMILAR, text))
-                        .filter(each -> fits(each, data, encoder));
-                pair.ifPresent(rows::add);
-                similar += pair.isPresent() ? 1 : 0;
+        IntFunction<List<Attempt>> attempts = i -> turns(i, share).mapToObj(turn -> {
+            Kind kind = Kind.values()[(int) (turn % Kind.values().length)];
+            return new Attempt(kind, spoiler.spoil(i, kind).map(text -> pair(scored.get(i), data, kind.key(), text))
+                    .filter(pair -> fits(pair, data, encoder)));
+        }).toList();
+        IntPredicate wantsSimilar = i -> turns(i, similarShare).count() > 0;
+        IntPredicate isSource = i -> (turns(i, share).count() > 0 || wantsSimilar.test(i))
+                && !(skipsCopies && Copying.isCopy(answers.get(i)));
+        for (int from = 0; from < given.size(); from += BLOCK) {
+            int to = Math.min(given.size(), from + BLOCK);
+            Map<Integer, List<Attempt>> made = IntStream.range(from, to).parallel().filter(isSource).boxed()
+                    .collect(Collectors.toMap(i -> i, attempts::apply));
+            for (int i = from; i < to; i++) {
+                rows.add(given.samples().get(i));
+                for (Attempt attempt : made.getOrDefault(i, List.of())) {
+                    missing.add(attempt.kind());
+                    attempt.pair().ifPresent(pair -> {
+                        rows.add(pair);
+                        counts.merge(attempt.kind(), 1, Integer::sum);
+                    });
+                }
+                if (made.containsKey(i) && wantsSimilar.test(i)) {
+                    Sample source = scored.get(i);
+                    Optional<Sample> pair = prompts.answer(i).map(text -> pair(source, data, SIMILAR, text))
+                            .filter(each -> fits(each, data, encoder));
+                    pair.ifPresent(rows::add);
+                    similar += pair.isPresent() ? 1 : 0;
+                }
             }
         }
         missing.removeAll(counts.keySet());
         return new SpoiledPairs(new Dataset(rows, given.schema(), given.skipped()), counts, missing,
                 similarShare > 0 ? OptionalInt.of(similar) : OptionalInt.empty());
+    }
+
+    /** The numbers of a row's added pairs, counted over all rows. */
+    private static LongStream turns(int row, double share) {
+        return LongStream.range(Math.round(row * share), Math.round((row + 1) * share));
     }
 
     /** The spoiled answer replaces the rejected one, so a margin and a gold answer stay. */

@@ -11,6 +11,7 @@ import dev.hone.text.data.AnswerChoice;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Dataset;
 import dev.hone.text.data.ReadOptions;
+import dev.hone.text.data.RowCache;
 import dev.hone.text.data.Sample;
 import dev.hone.text.data.Schema;
 import dev.hone.text.data.rating.Ratings;
@@ -157,8 +158,9 @@ public record TrainingData(DataKind kind, ModelText modelText, EncodedDataset tr
                 : shared;
         ModelText trained = new ModelText(modelText.folder(), tokenizer, template.map(defaults::applyTo));
         Optional<ChatTemplate> encoding = prompted ? trained.template() : template;
-        ExampleEncoder encoder = scorer.map(input -> ExampleEncoder.forScores(tokenizer, encoding, options, input))
-                .orElseGet(() -> ExampleEncoder.of(tokenizer, encoding, options));
+        Tokenizer stored = RowCache.tokenizer(tokenizer, modelText.folder(), training);
+        ExampleEncoder encoder = scorer.map(input -> ExampleEncoder.forScores(stored, encoding, options, input))
+                .orElseGet(() -> ExampleEncoder.of(stored, encoding, options));
         SpoiledPairs spoiled = SpoiledPairs.add(training, kind, labelled, encoder);
         SampleOrder.Encoded encoded = SampleOrder.encode(spoiled.rows(), data.parts(),
                 data.packing() ? SampleOrder.Reads.ALL : reads,

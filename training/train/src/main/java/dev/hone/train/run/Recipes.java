@@ -24,6 +24,7 @@ import dev.hone.train.plan.ProgramInputs;
 import dev.hone.train.plan.RunPlan;
 import dev.hone.train.plan.SharedVocabulary;
 import dev.hone.train.settings.JobSettings;
+import dev.hone.train.task.DataSample;
 import dev.hone.train.verdict.RunCheck;
 
 /** Creates the training job for an objective. The recipe follows from the {@link MethodKind}. */
@@ -38,17 +39,16 @@ public final class Recipes {
     public static void require(JobSettings settings) { RunPlan.of(settings).require(); }
 
     /**
-     * Reads the data of a run as the run would, without opening a model.
+     * Reads the data of a run as the run would, without opening a model. Of large data, it encodes a sample.
      *
      * @throws dev.hone.text.DataException if the run would refuse it
      */
     public static void requireData(JobSettings settings) {
         RunPlan plan = RunPlan.of(settings);
-        if (plan.online().filter(online -> online.rewards().hasEnvironment()).isPresent()) { // its recipe would start it
-            PromptText.load(settings.text(), settings.data());
-        } else {
-            recipe(plan);
-        }
+        // A recipe would start the environment.
+        boolean environment = plan.online().filter(online -> online.rewards().hasEnvironment()).isPresent();
+        DataSample.forCheck(settings)
+                .during(() -> environment ? PromptText.load(settings.text(), settings.data()) : recipe(plan));
     }
 
     /**

@@ -3,10 +3,14 @@ package dev.hone.train.run;
 import module java.base;
 import dev.hone.environment.EpisodeSource;
 import dev.hone.eval.GateException;
+import dev.hone.model.StoredManifest;
 import dev.hone.model.backbone.Model;
 import dev.hone.tensor.collective.Collective;
+import dev.hone.text.data.RowCache;
+import dev.hone.text.tokenizer.TokenStore;
 import dev.hone.train.checkpoint.CheckpointException;
 import dev.hone.train.checkpoint.EarlierRun;
+import dev.hone.train.checkpoint.RunFiles;
 import dev.hone.train.loop.Evaluator;
 import dev.hone.train.loop.Recipe;
 import dev.hone.train.loop.Resources;
@@ -124,14 +128,17 @@ public final class TrainingJob<M extends Model> {
             EarlierRun earlier = plan.settings().run().earlier();
             RunRules rules = RunRules.of(earlier).among(host.ranks());
             RunSummary summary = earlier.during(() -> rules.during(() -> phases(rules)));
-            if (host.isFirst() && summary.end() != RunLoop.End.INTERRUPTED) { requireVerdict(summary); }
+            if (host.isFirst() && summary.end() != RunLoop.End.INTERRUPTED) {
+                RunFiles.remove(host.folder().root().resolve(TokenStore.FILE));
+                requireVerdict(summary);
+            }
             return summary;
         }
     }
 
     private RunSummary phases(RunRules rules) {
         CheckedRun<M> checked = host.time().during(Part.LOADING, "reading the data",
-                () -> CheckedRun.of(plan, recipes, host));
+                () -> CheckedRun.of(plan, () -> RowCache.withTokensIn(tokenFolder(), recipes), host));
         try (Resources resources = new Resources()) {
             OpenedRun<M> opened = host.time().during(Part.LOADING, "loading the model",
                     () -> OpenedRun.of(checked, host, resources));
@@ -141,6 +148,12 @@ public final class TrainingJob<M extends Model> {
                     () -> TrainedRun.of(prepared, host, resources));
             return host.time().during(Part.SAVING, "saving the model", new RunFinish(prepared, trained, host)::finish);
         }
+    }
+
+    /** The stages of a pipeline share their tokens, because they have many texts in common. */
+    private Path tokenFolder() {
+        Path parent = RunFiles.folderOf(host.folder().root());
+        return Files.exists(parent.resolve(StoredManifest.PIPELINE)) ? parent : host.folder().root();
     }
 
     private void requireVerdict(RunSummary summary) {

@@ -49,6 +49,7 @@ public final class ColumnNames {
     private static final Set<String> LISTS = Set.of("messages", "conversation", "conversations", "dialogue", "answers",
             "responses", "completions", "replies", "output", "outputs", "scores", "rewards", "labels", "steps", "tools",
             "prefix");
+    private static final Pattern GAP = Pattern.compile("[\\s-]+");
     private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9]*([_.-][a-z0-9]+)*");
 
     /** A sentence, which few columns have as their name. */
@@ -72,7 +73,7 @@ public final class ColumnNames {
 
     /** Normalises a name for comparisons. */
     public static String normal(String name) {
-        return name.strip().toLowerCase(Locale.ROOT).replaceAll("[\\s-]+", "_");
+        return GAP.matcher(name.strip().toLowerCase(Locale.ROOT)).replaceAll("_");
     }
 
     /** A name with the quotes that a shell needs. */
