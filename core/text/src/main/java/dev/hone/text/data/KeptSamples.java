@@ -8,6 +8,12 @@ import dev.hone.config.io.RowList;
  * on, starting with the first.
  */
 final class KeptSamples {
+    /**
+     * At this row, the garbage of earlier readings is collected. The serial collector would enlarge the heap instead, and
+     * the tensors would lack that memory.
+     */
+    private static final int COLLECTS_AT = 50_000;
+
     private final long most;
     private final List<Sample> samples;
     private final List<Integer> lengths = new ArrayList<>();
@@ -22,6 +28,7 @@ final class KeptSamples {
     }
 
     void add(Sample sample) {
+        if (seen == COLLECTS_AT) { System.gc(); }
         if (seen++ % step != 0) { return; }
         samples.add(sample);
         if (most == Long.MAX_VALUE) { return; }
