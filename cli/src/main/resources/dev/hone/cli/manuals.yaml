@@ -229,11 +229,15 @@ train:
 
 rlhf:
   summary: "learn from people's preferences: SFT, a reward model and reinforcement learning"
-  usage: --model DIR --preferences FILE --out DIR [--key value …]
+  usage: --model DIR (--preferences FILE | --prompts FILE --rater RATER) --out DIR [--key value …]
   purpose: |
     Trains three stages. SFT learns the demonstrations, and then the preferred answers. A reward model learns the pairs. It
     is tested on held-out pairs and on spoiled answers. The policy then learns from this reward. All stages hold out the
-    same prompts. DIR/model is the last stage's model if its verdict is better, and otherwise the SFT model.
+    same prompts. A comparison of your model and the trained ones chooses DIR/model.
+
+    With --rater, people, a judge or another reward rate the model's own answers to --prompts, and judge the comparison.
+    In a terminal, --rater people serves the annotation page, and continues after the last rating.
+    --skip sft keeps your model, --reward_model replaces the stage reward, and --reward adds a rule.
 
     If the preferences have safety labels, a cost model learns them, and ppo-lag limits the cost of the policy's answers.
 
@@ -241,6 +245,7 @@ rlhf:
     --key value sets a key in all stages, --STAGE.key value in one. docs/rlhf.md has the details.
   examples:
     - hone rlhf --model models/base --preferences pairs.jsonl --out runs/rlhf
+    - hone rlhf --model models/base --prompts prompts.txt --rater people --rounds 2 --out runs/rlhf
     - hone rlhf --model models/base --preferences ratings.jsonl --demonstrations answers.jsonl --out runs/rlhf
     - hone rlhf --model models/base --preferences pairs.jsonl --out runs/rlhf --method ppo --ppo.max_steps 100
 
@@ -561,6 +566,8 @@ plan:
   purpose: |
     With a training command (also train) or its file, it reads the data and prints rows, lengths, steps, memory
     and the expected time of the whole run. It fetches no weights and writes no file.
+    With rlhf or a pipeline file, it prints the time, GPU memory, main memory and disk space of each stage.
+    --main_memory GB describes another host. If a stage does not fit, it names a remedy and ends with exit code 2.
 
     Without a command, the settings below describe the run. It estimates the memory (weights, gradients,
     optimizer, activations, cache, output layer, and the method's other models) and its time, and reports whether

@@ -16,6 +16,8 @@ import dev.hone.model.hub.Models;
 import dev.hone.pipeline.io.BlindComparison;
 import dev.hone.pipeline.io.LoadedModel;
 import dev.hone.pipeline.io.WeightSettings;
+import dev.hone.pipeline.rlhf.RlhfChecks;
+import dev.hone.pipeline.rlhf.RlhfSettings;
 import dev.hone.rollout.ModelText;
 import dev.hone.rollout.chat.LocalModel;
 import dev.hone.serve.Metrics;
@@ -63,7 +65,8 @@ public final class BoardCommand extends Command {
         FormCommand evaluation = new FormCommand(evaluate.name(), evaluate.manual().summary(), evaluate::reader,
                 evaluate.stage().orElseThrow()::require);
         Command rlhf = call.commands().require("rlhf");
-        FormCommand stages = new FormCommand(rlhf.name(), rlhf.manual().summary(), rlhf::reader, _ -> {});
+        FormCommand stages = new FormCommand(rlhf.name(), rlhf.manual().summary(), rlhf::reader,
+                config -> RlhfChecks.require(config.get(RlhfSettings.class)));
         FormCommand comparison = new FormCommand("annotate", "let people compare two models blindly",
                 BlindComparison::reader, BlindComparison::require, List.of("--write_only=true"));
         Board board = new Board(folder,

@@ -42,7 +42,7 @@ class BoardToChatTest {
         return page.getByRole(AriaRole.COMBOBOX, new Page.GetByRoleOptions().setName(name).setExact(true));
     }
 
-    private static void set(Page page, String key, String value) {
+    static void set(Page page, String key, String value) {
         page.getByLabel("Add a setting").fill(key);
         page.getByLabel("Add a setting").dispatchEvent("change");
         page.locator("[data-key=" + key + "] input").fill(value);
@@ -120,7 +120,7 @@ class BoardToChatTest {
             button(page, "Start").click();
 
             assertThat(page.locator(".state"))
-                    .hasText(Collections.nCopies(safety ? 5 : 4, "finished").toArray(String[]::new));
+                    .hasText(Collections.nCopies(safety ? 6 : 5, "finished").toArray(String[]::new));
             assertThat(page.locator(".verdict h2"))
                     .hasText(RunVerdict.read(folder.resolve("runs/polite")).orElseThrow().headline());
             assertThat(button(page, "Export as GGUF")).isVisible();

@@ -368,7 +368,8 @@ public final class Annotation implements AutoCloseable {
 
     private Map<String, Object> about() {
         return Json.object("task", task.text(), "question", settings.question(), "scale", settings.scale(),
-                "guidelines", guidelines, "writes", writer.isPresent(), "keep_truncated", settings.keepTruncated());
+                "guidelines", guidelines, "writes", writer.isPresent(), "keep_truncated", settings.keepTruncated(),
+                "ranks_only", !sets.isEmpty());
     }
 
     private Map<String, Object> status(String annotator) {

@@ -92,7 +92,7 @@ function show(next) {
     entry = undefined;
     clearTimeout(show.timer);
     progress(next.status);
-    if (next.complete && !RUN) { return; } // the command ends now
+    if (next.complete) { return; }
     show.timer = setTimeout(() => { if (!record.item && !busy) { load(); } }, WAIT);
   }
 }
@@ -162,7 +162,7 @@ function update() {
   actions.replaceChildren(
     button('submit', 'Enter', 'Submit', () => send('done'), { className: 'main keyless', disabled: !complete() }),
     ...(rank ? [button('equal', '=', 'Equal', equal), button('bad', '0', 'All bad', allBad, { 'aria-pressed': String(entry.bad) }),
-      button('edit', 'e', 'Write a better one', edit)] : []),
+      button('edit', 'e', 'Write a better one', edit, { hidden: about.ranks_only })] : []),
     make('span', { className: 'space' }),
     button('undo', 'u', 'Undo', undo), button('draft', 'd', 'Draft', () => send('draft')), button('skip', 's', 'Skip', () => send('skipped')));
   update.parts.order.textContent = rank ? told() : reviews() ? reviewResult(record.review, entry) : '';
@@ -193,7 +193,7 @@ function answer(text, place) {
   } }, head, reply(text),
   text ? '' : make('div', { className: 'cut', textContent: 'This answer is empty.' }),
   record.truncated?.[place] ? make('div', { className: 'cut', textContent: 'Cut off at the length limit.'
-    + (about.keep_truncated ? '' : ' It is not used as a good example.') }) : '',
+    + (about.keep_truncated || about.ranks_only ? '' : ' It is not used as a good example.') }) : '',
   ...(rates ? [make('div', { className: 'rates', role: 'group', 'aria-label': `Label of answer ${place + 1}` }, ...rates.map(([name, value]) =>
     make('button', { textContent: name, 'aria-pressed': String(entry.scores[place] === value), 'data-name': `rate-${place}-${value}`,
       onclick: () => rate(place, value) })))] : []));
@@ -339,7 +339,7 @@ function progress(now) {
   $('progress').max = now.total || 1;
   $('progress').value = now.total - now.left;
   $('count').textContent = `${now.total - now.left} of ${now.total} done, ${now.mine} by you`;
-  $('pairs').textContent = now.pairs ? `${now.pairs} ${now.pairs === 1 ? 'pair' : 'pairs'} for training` : '';
+  $('pairs').textContent = now.pairs ? `${now.pairs} ${now.pairs === 1 ? 'pair' : 'pairs'}` : '';
   $('queue').options[1].textContent = `my drafts (${now.drafts})`;
   $('queue').options[2].textContent = `skipped records (${now.skipped})`;
   note('server', ...(now.news ? [now.news] : []));
@@ -368,7 +368,7 @@ function named() {
 const PRESSED = {
   Enter: () => send('done'), s: () => send('skipped'), d: () => send('draft'), u: undo,
   '=': () => about.task === 'rank' && equal(), 0: () => about.task === 'rank' && allBad(), Backspace: () => about.task === 'rank' && back(),
-  e: () => (about.task === 'rank' || reviews()) && edit(),
+  e: () => (about.task === 'rank' && !about.ranks_only || reviews()) && edit(),
   y: () => reviews() ? decide(record.review.proposal) : about.task === 'yes_no' && rate(entry.current, 1),
   n: () => reviews() ? decide('') : about.task === 'yes_no' && rate(entry.current, 0),
   ArrowDown: () => move(1), ArrowUp: () => move(-1),
@@ -414,7 +414,7 @@ about = await insist('/annotate/task').catch(failure => {
 $('raw').onchange = () => document.querySelectorAll('.reply').forEach(element => { reply(element.source, element); });
 $('guidelines').textContent = about.guidelines;
 $('guide').hidden = !about.guidelines;
-$('keys').append(...[...KEYS[about.task], ...COMMON].flatMap(([keys, meaning]) =>
+$('keys').append(...[...KEYS[about.task], ...COMMON].filter(([key]) => key !== 'e' || !about.ranks_only).flatMap(([keys, meaning]) =>
   [make('dt', {}, ...keys.split(' ').map(textContent => make('kbd', { textContent }))), make('dd', { textContent: meaning })]));
-setInterval(() => { if (!document.hidden && annotator) { status(); } }, 10000);
+setInterval(() => { if (!document.hidden && annotator && !record?.complete) { status(); } }, 10000);
 named();

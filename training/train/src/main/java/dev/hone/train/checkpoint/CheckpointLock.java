@@ -87,8 +87,8 @@ public final class CheckpointLock implements AutoCloseable {
     }
 
     @Override public void close() {
-        try {
-            channel.close();
+        try (channel) {
+            channel.truncate(0); // the process can live on, and the board would show the run as running
         } catch (IOException ignored) {
             // The channel has no unsaved data, and closing it releases the lock.
         } finally {
