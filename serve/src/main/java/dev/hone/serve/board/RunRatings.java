@@ -26,10 +26,11 @@ final class RunRatings {
             comparison = latest.filter(_ -> open == 0 && folder.path().equals(run)).map(counter);
             stamp = now;
         }
-        if (open > 0) { return Map.of("state", "waits_for_ratings", "open", open); }
-        if (comparison.isPresent()) { return Map.of("state", "finished", "blind", comparison.get()); }
+        String asked = Instant.ofEpochMilli(folder.askedAt()).toString(); // the list is sorted by this time
+        if (open > 0) { return Map.of("state", "waits_for_ratings", "open", open, "started", asked); }
+        if (comparison.isPresent()) { return Map.of("state", "finished", "blind", comparison.get(), "started", asked); }
         boolean continued = Stream.of(RunFinder.LOG, "pipeline.json")
                 .anyMatch(name -> run.resolve(name).toFile().lastModified() > log.lastModified());
-        return continued ? Map.of() : Map.of("state", "rated");
+        return continued ? Map.of() : Map.of("state", "rated", "started", asked);
     }
 }
