@@ -18,11 +18,14 @@ public final class TimeBudget {
     public static final String KEY = "time_budget";
     /** The origin of {@code max_steps} that a budget has set. */
     static final String ORIGIN = KEY;
+    private static final String VERDICT_TIME = "verdict_time";
+    private static final double VERDICT_SHARE = 0.1;
 
     private TimeBudget() {}
 
     /** The plan of a run with the steps that its budget allows. All ranks get the steps of the slowest one. */
-    public static RunPlan applied(RunPlan plan, Collective ranks, Consumer<String> notes) {
+    public static RunPlan applied(RunPlan given, Collective ranks, Consumer<String> notes) {
+        RunPlan plan = withShorterVerdict(given);
         JobSettings job = plan.settings();
         if (job.run().timeBudget().isEmpty() || ORIGIN.equals(job.origins().get(SettingRules.STEPS))) { return plan; }
         plan.require();
@@ -31,6 +34,15 @@ public final class TimeBudget {
         long least = ranks.gather(Long.toString(steps).getBytes(StandardCharsets.UTF_8)).stream()
                 .mapToLong(each -> Long.parseLong(new String(each, StandardCharsets.UTF_8))).min().orElseThrow();
         return plan.with(Map.of(SettingRules.STEPS, least), ORIGIN);
+    }
+
+    /** The default {@code verdict_time} would take most of a short budget. */
+    private static RunPlan withShorterVerdict(RunPlan plan) {
+        RunSettings run = plan.settings().run();
+        if (!run.hasVerdict() || plan.settings().origins().containsKey(VERDICT_TIME)) { return plan; }
+        return run.budgetedTime().map(budget -> Math.max(1, VERDICT_SHARE * budget.toSeconds()))
+                .filter(seconds -> seconds < run.verdictTime())
+                .map(seconds -> plan.with(Map.of(VERDICT_TIME, seconds), ORIGIN)).orElse(plan);
     }
 
     /** Assumes completions of half their limit, because the clock can remove steps but cannot add any. */
