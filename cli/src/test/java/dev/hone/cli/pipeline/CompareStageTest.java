@@ -120,7 +120,7 @@ class CompareStageTest {
         write(teaches("red", ", train_mode: qlora"), compare("rater: people"));
         Cli waiting = run();
         assertThat(waiting.code()).as(waiting.err()).isEqualTo(1);
-        assertThat(waiting.err()).contains("compare waits for the ratings of", "hone annotate");
+        assertThat(waiting.err()).contains("compare waits for the ratings of", "hone annotate", "it is quantised");
 
         RatingFolder ratings = RatingFolder.waiting(out).orElseThrow();
         Files.write(new AnnotationFolder(ratings.path()).judgements(), ratings.asked().stream().map(set -> {

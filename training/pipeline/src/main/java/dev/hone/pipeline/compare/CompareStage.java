@@ -88,11 +88,12 @@ public record CompareStage(Optional<RewardFunction> function, List<NamedReward> 
         Function<Path, ModelSettings> files = path -> new ModelSettings(path, input.dtype(), input.device(), input.threads());
         List<Path> models = models(config);
         int prompt = config.get(DataSettings.class).maxLength();
-        int answer = config.get(AnswerSampler.Settings.class).maxCompletionLength();
+        AnswerSampler.Settings sampling = config.get(AnswerSampler.Settings.class);
+        int answer = sampling.maxCompletionLength();
         int rows = settings.ratedAnswers();
         return Stream.concat(
                 Stream.concat(Stream.of(models.getLast()), models.stream().skip(1)).map(files)
-                        .map(model -> Inference.generating(model, rows, prompt, answer)),
+                        .map(model -> Inference.generating(model, rows, prompt, answer).in(sampling.quantisation())),
                 Stream.concat(settings.costModel().stream(), settings.rewardModel().stream().filter(_ -> settings.rater().isEmpty()))
                         .map(files).map(model -> Inference.scoring(model, rows * models.size(), prompt + answer)))
                 .toList();

@@ -89,9 +89,10 @@ record ContestRun(Config config, Optional<Rater> rater, RewardJudge judge, Train
         Quantisation.Kind kind = WeightFormat.trained(last).kind();
         boolean open = !AdapterFolder.isAdapter(model)
                 && config.get(AnswerSampler.Settings.class).quantisation() == WeightFormat.AUTO;
-        return open && (kind == Quantisation.Kind.NF4 || kind == Quantisation.Kind.INT8)
-                ? config.with(Map.of("quantisation", WeightFormat.valueOf(kind.name())))
-                : config;
+        if (!open || kind != Quantisation.Kind.NF4 && kind != Quantisation.Kind.INT8) { return config; }
+        Stage.notices(context).accept("it is quantised as in the training, so the comparison ignores the cost of that."
+                + " If the dense model fits, set --" + settings().out().getFileName() + ".quantisation none");
+        return config.with(Map.of("quantisation", WeightFormat.valueOf(kind.name())));
     }
 
     /** People rate only the samples. The greedy answers are still checked for damage. */
