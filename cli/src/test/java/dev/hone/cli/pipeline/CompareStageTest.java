@@ -123,6 +123,7 @@ class CompareStageTest {
         assertThat(waiting.err()).contains("compare waits for the ratings of", "hone annotate", "it is quantised");
 
         RatingFolder ratings = RatingFolder.waiting(out).orElseThrow();
+        assertThat(ratings.asked()).anyMatch(set -> set.answers().getLast().reply().content().startsWith(" "));
         Files.write(new AnnotationFolder(ratings.path()).judgements(), ratings.asked().stream().map(set -> {
             Item item = set.item();
             int trained = item.answers().indexOf(set.answers().getLast().text());

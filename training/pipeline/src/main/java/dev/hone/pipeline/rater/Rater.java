@@ -30,8 +30,11 @@ public sealed interface Rater permits PeopleRater, RewardRater {
         public AnswerSet set() {
             return AnswerSet.of(row, IntStream.range(0, answers.size()).mapToObj(i -> {
                 RewardInput answer = answers.get(i);
+                // A plain answer keeps its first blank, which a model without a chat template needs.
+                boolean verbatim = answer.parts().isMalformed()
+                        || answer.completion().strip().equals(answer.answer().strip());
                 return new AnswerSet.Answer(models.get(i),
-                        answer.parts().isMalformed() ? Message.assistant(answer.completion()) : answer.parts().toMessage(0),
+                        verbatim ? Message.assistant(answer.completion()) : answer.parts().toMessage(0),
                         answer.stop() == StopReason.LENGTH);
             }).toList());
         }
