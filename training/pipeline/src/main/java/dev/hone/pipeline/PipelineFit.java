@@ -67,16 +67,17 @@ public record PipelineFit(PipelineEstimate estimate, String command, Variants va
         return estimate.shortfalls().stream().anyMatch(each -> each.resource() == resource);
     }
 
-    /** Tries single changes, and then all together. If a change conflicts with a stage, only the short stages get it. */
+    /** Tries single changes, and then all together. If a flag for all stages fails, only the short ones get it. */
     private Optional<String> flags() {
         List<Map<String, Object>> changes = changes();
         Map<String, Object> all = new TreeMap<>();
         for (Map<String, Object> change : changes) {
             for (Map<String, Object> flags : List.of(change, ofShortStages(change))) {
-                Optional<PipelineEstimate> changed = tried(flags, estimate.site());
+                Optional<PipelineEstimate> changed = tried(flags, estimate.site())
+                        .filter(each -> missing(each) < missing(estimate));
                 if (changed.isEmpty()) { continue; }
                 if (changed.get().fits()) { return Optional.of(words(flags)); }
-                if (missing(changed.get()) < missing(estimate)) { all.putAll(flags); }
+                all.putAll(flags);
                 break;
             }
         }

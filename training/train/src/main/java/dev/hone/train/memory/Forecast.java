@@ -48,6 +48,7 @@ public final class Forecast {
     /** Training rows of a step, on all devices together. */
     private final int rows;
     private final RankPart part;
+    private final List<Part> resident;
     private final ForecastCut cut;
 
     /** Reads the configurations of the run's models. It leaves out other models than the policy that do not exist. */
@@ -113,7 +114,8 @@ public final class Forecast {
         this.peers = run.devices() / Math.max(1, run.placed().size());
         this.rows = plan.trainedRows(shape.rows());
         this.part = part();
-        this.cut = ForecastCut.of(run, rowTokens(), rowsHere(), layers(),
+        this.resident = residentParts();
+        this.cut = ForecastCut.of(run, (long) new Moment("", resident).total(), rowTokens(), rowsHere(), layers(),
                 run.training().gradientCheckpointing().always() || spread(),
                 tried -> Math.max(ahead(tried).total(), behind(tried).total()) - StepMemory.PROCESS);
     }
@@ -470,7 +472,9 @@ public final class Forecast {
     }
 
     /** Memory in use during the whole run. */
-    List<Part> resident() {
+    List<Part> resident() { return new ArrayList<>(resident); }
+
+    private List<Part> residentParts() {
         List<Part> parts = new ArrayList<>();
         double copied = 0;
         for (ModelMemory model : models) {

@@ -31,6 +31,7 @@ public record MemoryPlan(int microbatchTokens, int stepTokens, int checkpointedL
         long stepBytes) {
     private static final int SMALLEST = 512;
     private static final int ROUNDING = 64;
+    private static final long QUANTISED_STEP = 3_500_000_000L;
     private static final double SHARE = 0.7;
     /** A GPU has no other users, so its reserve only covers the allocator's fragmentation and errors of the estimate. */
     static final double GPU_SHARE = 0.87;
@@ -76,6 +77,7 @@ public record MemoryPlan(int microbatchTokens, int stepTokens, int checkpointedL
         long available = device.isCpu()
                 ? (long) (SHARE * free / cut.ranks().localSize()) - fixed
                 : onGpu(free, fixed, cut.ranks().gpuSharers());
+        if (device.isCpu() && !policy.quantised().isEmpty()) { available = Math.min(available, quantisedStep(fixed)); }
         Step step = new Step(policy, settings, cut, frozenLayers);
         int wanted = cut.microbatchTokens() > 0
                 ? cut.microbatchTokens()
@@ -99,6 +101,9 @@ public record MemoryPlan(int microbatchTokens, int stepTokens, int checkpointedL
     static long onGpu(long free, long fixed, int ranks) {
         return (long) (GPU_SHARE * (free / (double) ranks + fixed)) - fixed;
     }
+
+    /** The most bytes of a step on a CPU with quantised weights. These save memory that activations must not fill again. */
+    static long quantisedStep(long fixed) { return Math.max(QUANTISED_STEP, fixed); }
 
     /** Estimates a step of a model with its critics. */
     private static final class Step {
