@@ -239,7 +239,9 @@ def main() -> None:
     for name in names:
         if name in OUTCOMES:
             task, model = OUTCOMES[name]
-            settings = flags(out=options.work / name, model=options.model or model, data=options.data, hone=options.hone)
+            settings = flags(
+                out=options.work / name, model=options.model or model, data=options.data, hone=options.hone
+            )
             resume = flags(resume=(options.work / name / task).exists())
             script = Path(__file__).with_name("outcomes.py")
             subprocess.run([sys.executable, script, task, *settings, *resume, *options.flags], check=True)

@@ -13,7 +13,8 @@ import dev.hone.text.data.rating.RatingScale;
 public record RlhfSettings(
         @Setting(names = Setting.Names.MODEL, required = true, doc = "Model to start from: a folder or a name on the hub.")
         Path model,
-        @Setting(names = Setting.Names.DATASET, doc = "Files with pairs, rankings or ratings of answers, or a folder of hone annotate.")
+        @Setting(names = Setting.Names.DATASET, doc = "Files with pairs, rankings or ratings of answers, or"
+                + " a folder of hone annotate.")
         List<String> preferences,
         @Setting(required = true, doc = "Folder for pipeline.yaml, the stages and the final model.")
         Path out,
@@ -43,7 +44,8 @@ public record RlhfSettings(
         List<String> reward,
         @Setting(doc = "Stages to leave out. With sft, the later stages start from your model.")
         List<String> skip,
-        @Setting(names = Setting.Names.MODEL, doc = "Model that the reward model starts from, such as a small encoder. Default: the SFT model.")
+        @Setting(names = Setting.Names.MODEL, doc = "Model that the reward model starts from, such as a small encoder."
+                + " Default: the SFT model.")
         Optional<Path> rewardBase,
         @Setting(doc = "Method of reinforcement learning. Default: ppo-lag if the preferences have safety labels, otherwise grpo.")
         Optional<Method> method,

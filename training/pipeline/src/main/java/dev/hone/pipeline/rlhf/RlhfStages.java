@@ -63,6 +63,10 @@ record RlhfStages(RlhfSettings named, RlhfSettings local, RlhfData data, StageDr
 
     private boolean hasSft() { return named.hasSft() && data.rows().hasAnswers(); }
 
+    private boolean hasGate() {
+        return named.trainsRewardModel() || named.rewardModel().isPresent() && data.rows().hasPairs();
+    }
+
     private Model input() { return new Model(named.model().toString(), local.model()); }
 
     private Model afterSft() { return hasSft() ? input().trainedIn(SFT) : input(); }
@@ -102,7 +106,7 @@ record RlhfStages(RlhfSettings named, RlhfSettings local, RlhfData data, StageDr
         if (round == 1 && named.imitates()) { stages.add(imitate()); }
         if (named.trainsRewardModel()) { stages.add(reward(round)); }
         if (round == 1 && data.method().limitsCosts()) { stages.add(scorer(stage(COST).data(StageRows.SAFETY))); }
-        if (named.trainsRewardModel() || named.rewardModel().isPresent() && data.rows().hasPairs()) {
+        if (hasGate()) {
             stages.add(gate(round));
         } else if (named.rewardModel().isPresent()) {
             common.notes().accept("no gate tests the reward model: give pairs as --preferences for that");
@@ -197,7 +201,8 @@ record RlhfStages(RlhfSettings named, RlhfSettings local, RlhfData data, StageDr
     }
 
     private StageDraft policy(int round) {
-        StageDraft stage = sampling(name(data.method().command(), round), StageRows.PROMPTS).afterGate().model(start());
+        StageDraft stage = sampling(name(data.method().command(), round), StageRows.PROMPTS).model(start());
+        if (hasGate()) { stage.afterGate(); }
         rewardModel(round).ifPresent(stage::rewardModel);
         if (stage.gives("reward_model")) {
             Notice.warning("settings", stage.name() + " uses a reward model that no gate tests. Give --reward_model"
