@@ -201,6 +201,7 @@ class Bench:
         table = self.work / f"{self.stem(name, job, title)}-meteor.txt"
         if not table.exists():
             settings = flags(model=model, data=prompts, metrics="meteor", max_new_tokens=NEW_TOKENS[job.data_set])
+            settings += flags(out=table.with_suffix(""))
             table.write_bytes(subprocess.check_output([self.hone, "evaluate", *settings, *DECODINGS["greedy"]]))
         line = next(line for line in table.read_text(encoding="utf-8").splitlines() if "meteor" in line)
         print(f"| {name} | {title} | {prompts.stem} | greedy | {' '.join(line.split())} |", flush=True)
