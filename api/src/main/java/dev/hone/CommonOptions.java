@@ -390,8 +390,8 @@ public final class CommonOptions {
         /** End the training after this time, such as 90s, 30m, 1h30m or 2d, and save the model. The current step is
             completed. --resume continues for the same time again. Optional. Key: {@code max_time}. */
         default B maxTime(String value) { return with("max_time", value); }
-        /** Shorten the run to the steps that take about this time, such as 30m. The learning rate follows its whole
-            schedule. Optional. Key: {@code time_budget}. */
+        /** Time for the whole run, such as 30m. The run does the steps that fit, and the learning rate follows its
+            whole schedule. A pipeline divides it among its stages. Optional. Key: {@code time_budget}. */
         default B timeBudget(String value) { return with("time_budget", value); }
         /** When to write checkpoints: every save_steps, after each epoch, or only at the end and on Ctrl-C (no). The
             best checkpoint is always written. One of no, steps or epoch. Default: steps. Key: {@code save_strategy}. */

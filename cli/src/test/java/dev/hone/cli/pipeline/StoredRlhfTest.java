@@ -6,9 +6,8 @@ import module java.base;
 import dev.hone.cli.main.Cli;
 import dev.hone.model.HubFolder;
 import dev.hone.pipeline.PipelineState;
-import dev.hone.testkit.Shared;
+import dev.hone.testkit.Clone;
 import dev.hone.train.report.RunVerdict;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,7 +23,7 @@ class StoredRlhfTest {
     private Path original;
 
     private void copy(String run) throws IOException {
-        stored = Shared.path("stored").orElseGet(() -> Assumptions.abort("the stored runs are missing"));
+        stored = Clone.releases();
         original = stored.resolve(run);
         TinyRlhf.copy(original, out);
     }
