@@ -161,8 +161,9 @@ public final class GenerateCommand extends Command implements Stage {
         if (weights.gpuLayers().isPresent()) { return List.of(); }
         RowSize prompts = RowSize.of(settings.data(), () -> settings.prompts(files.model()));
         int answer = config.get(TextGenerator.Settings.class).maxNewTokens().orElse(RowSize.USUAL_TOKENS);
-        return List.of(Inference.generating(files, prompts.rows() * settings.numReturnSequences(), prompts.tokens(), answer)
-                .in(weights.quantisation()));
+        return List.of(
+                Inference.generating(files, prompts.rows() * settings.numReturnSequences(), prompts.tokens(), answer)
+                        .in(weights.quantisation()));
     }
 
     /** In a pipeline, {@code out} is the folder of the stage. */

@@ -56,7 +56,8 @@ public final class AnnotateCommand extends Command {
             trainSettings = Map.copyOf(trainSettings);
             Checks.ranges(Settings.class, model, before, writeOnly, answers, chatTemplate, chatTemplateKwargs, train,
                     trainAfter, trainSettings)
-                    .require(before.isEmpty() || model.isPresent(), "model", "nothing", "a model to compare with before")
+                    .require(before.isEmpty() || model.isPresent(), "model", "nothing",
+                            "a model to compare with before")
                     .require(before.isEmpty() || answers == 2, "answers", answers, "2 with before, one of each model")
                     .require(before.isEmpty() || train.isEmpty(), "train", train.orElse(""), "no value with before")
                     .require(before.isPresent() || !writeOnly, "write_only", true, "false without before")

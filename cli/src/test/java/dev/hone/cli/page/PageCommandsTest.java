@@ -105,7 +105,8 @@ class PageCommandsTest {
         Files.writeString(other.resolve("generation_config.json"), "{\"do_sample\": true}");
         Path prompts = Files.writeString(folder.resolve("prompts.txt"), "Hi\nBye\nHi\n");
         Function<String, String[]> words = tokens -> new String[]{"annotate", "--model", Cli.MODEL.toString(),
-                other.toString(), "--data", prompts.toString(), "--out", folder.resolve("out").toString(), "--port", "0",
+                other.toString(), "--data", prompts.toString(), "--out", folder.resolve("out").toString(), "--port",
+                "0",
                 "--chat_template", "none", "--max_new_tokens", tokens};
         String headline;
         try (RunningCommand command = RunningCommand.start(words.apply("4"))) {

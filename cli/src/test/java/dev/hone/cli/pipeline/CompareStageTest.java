@@ -54,8 +54,9 @@ class CompareStageTest {
     }
 
     private void write(String... stages) throws IOException {
-        Files.writeString(file, "out: " + out + "\nmodel: " + Cli.MODEL + "\nchat_template: none\ndtype: fp32\nstages:\n"
-                + Stream.of(stages).map(stage -> "  - {" + stage + "}\n").collect(Collectors.joining()));
+        Files.writeString(file,
+                "out: " + out + "\nmodel: " + Cli.MODEL + "\nchat_template: none\ndtype: fp32\nstages:\n"
+                        + Stream.of(stages).map(stage -> "  - {" + stage + "}\n").collect(Collectors.joining()));
     }
 
     private Cli run(String... flags) {

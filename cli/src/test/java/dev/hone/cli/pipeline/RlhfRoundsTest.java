@@ -40,10 +40,12 @@ class RlhfRoundsTest {
     @BeforeAll
     static void runOneRoundWithPreferences() throws IOException {
         prompts = " --prompts " + Files.write(common.resolve("prompts.jsonl"), IntStream.range(0, 80)
-                .mapToObj(i -> "{\"prompt\": \"Ask %d:\", \"answer\": \"no\", \"level\": %d}".formatted(i, i % 2)).toList());
+                .mapToObj(i -> "{\"prompt\": \"Ask %d:\", \"answer\": \"no\", \"level\": %d}".formatted(i, i % 2))
+                .toList());
         pairs = " --preferences " + TinyRlhf.in(common).pairs();
         first = common.resolve("first");
-        firstLog = finish(first, prompts + pairs + RATED + " --rater " + RULE + " --ratings 60 --rounds 1 --imitate_rated");
+        firstLog = finish(first,
+                prompts + pairs + RATED + " --rater " + RULE + " --ratings 60 --rounds 1 --imitate_rated");
     }
 
     private static Cli rlhf(Path out, String flags) {
@@ -70,13 +72,15 @@ class RlhfRoundsTest {
     }
 
     private static List<String> texts(Path file, String column) {
-        return Results.rows(file, 1000).stream().map(row -> row.path(column).path(0).path("content").asString()).toList();
+        return Results.rows(file, 1000).stream().map(row -> row.path(column).path(0).path("content").asString())
+                .toList();
     }
 
     @Test
     void theRewardModelLearnsPreferencesAndRatingsAndTheGateShowsThePolicysAnswers() {
         assertThat(plan(first).names()).containsExactly("sft", "rate", "imitate", "reward", "gate", "grpo", "compare");
-        assertThat(settings(first, "reward")).containsEntry("data", paths(first, "data/pairs.jsonl", "rate/rows.jsonl"));
+        assertThat(settings(first, "reward")).containsEntry("data",
+                paths(first, "data/pairs.jsonl", "rate/rows.jsonl"));
         assertThat(settings(first, "grpo")).containsEntry("model", first.resolve("imitate/model").toString());
         assertThat(texts(first.resolve("rate/preferred.jsonl"), "completion"))
                 .isEqualTo(texts(first.resolve("rate/rows.jsonl"), "chosen"));
@@ -98,18 +102,22 @@ class RlhfRoundsTest {
         assertThat(cli.err()).contains("hone annotate --out " + folder.path());
         List<String> lines = folder.rankings().stream().filter(each -> each.state() == Ranking.State.OPEN).map(each -> {
             Item item = each.set().item();
-            List<List<Integer>> order = item.answers().stream().sorted().map(text -> List.of(item.answers().indexOf(text)))
+            List<List<Integer>> order = item.answers().stream().sorted()
+                    .map(text -> List.of(item.answers().indexOf(text)))
                     .toList();
-            return RowImages.line(new Judgement(item.id(), item.id(), "rule", Instant.EPOCH, Judgement.State.DONE, order,
-                    false, "", List.of(), 1).json("rank", "", List.of()));
+            return RowImages
+                    .line(new Judgement(item.id(), item.id(), "rule", Instant.EPOCH, Judgement.State.DONE, order,
+                            false, "", List.of(), 1).json("rank", "", List.of()));
         }).toList();
-        Files.write(folder.path().resolve("annotations.jsonl"), lines, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+        Files.write(folder.path().resolve("annotations.jsonl"), lines, StandardOpenOption.CREATE,
+                StandardOpenOption.APPEND);
         return lines.size();
     }
 
     @Test
     void peopleRateInTwoRoundsAndNoFlagLosesTheirRatings() throws IOException {
-        String flags = prompts + RATED + " --rater people --rounds 2 --grpo.beta 0.2 --grpo-2.max_steps 1 --group_by level";
+        String flags = prompts + RATED
+                + " --rater people --rounds 2 --grpo.beta 0.2 --grpo-2.max_steps 1 --group_by level";
         assertThat(rateAfter(flags + " --ratings 120", "rate")).isEqualTo(30);
         assertThat(rateAfter(flags + " --ratings 160 --overwrite", "rate")).isEqualTo(10);
         assertThat(rateAfter(flags + " --ratings 160 --resume", "rate-2")).isEqualTo(40);
@@ -125,7 +133,8 @@ class RlhfRoundsTest {
         assertThat(texts(out.resolve("rate-2/rows.jsonl"), "prompt"))
                 .doesNotContainAnyElementsOf(texts(out.resolve("rate/rows.jsonl"), "prompt"));
         assertThat(Results.rows(out.resolve("rate/rows.jsonl"), 100)).allMatch(row -> row.has("group")
-                && row.at("/chosen/0/content").asString().strip().compareTo(row.at("/rejected/0/content").asString().strip()) < 0);
+                && row.at("/chosen/0/content").asString().strip()
+                        .compareTo(row.at("/rejected/0/content").asString().strip()) < 0);
 
         Path log = out.resolve("ratings/rate/annotations.jsonl");
         String stored = Files.readString(log);
@@ -185,7 +194,8 @@ class RlhfRoundsTest {
     void contradictionsAreReportedTogether() {
         assertThat(rlhf(out, pairs + " --skip gate --rounds 2 --reward lenght").refusal())
                 .contains("3 mistakes", "Add --rater", "Did you mean length");
-        assertThat(rlhf(out, " --rater people --rater_as_reward").refusal()).contains("automatic rater", "--prompts FILE");
+        assertThat(rlhf(out, " --rater people --rater_as_reward").refusal()).contains("automatic rater",
+                "--prompts FILE");
         assertThat(Cli.run("pipeline", first.resolve("pipeline.yaml").toString(), "--reward.data", "stage rate/x.jsonl")
                 .refusal()).contains("held-out.jsonl");
     }

@@ -49,7 +49,8 @@ class RlhfSeedsTest {
         Path prompts = write("prompts.jsonl",
                 IntStream.range(first, first + PROMPTS).mapToObj(i -> Results.row("prompt", prompt(i))));
         Path answers = folder.resolve("answers.jsonl");
-        hone("generate --model %s --data %s --out %s --seed %s --temperature 1 --max_new_tokens 8", model, prompts, answers,
+        hone("generate --model %s --data %s --out %s --seed %s --temperature 1 --max_new_tokens 8", model, prompts,
+                answers,
                 seed);
         return Results.rows(answers, PROMPTS).stream().map(row -> row.path("completion").asString("")).toList();
     }
@@ -75,17 +76,21 @@ class RlhfSeedsTest {
     void theDeliveredModelIsSeldomClearlyBehindADroppedOne() {
         SplittableRandom random = new SplittableRandom(0);
         Path careless = write("careless.jsonl", IntStream.range(0, 4 * PROMPTS).mapToObj(i -> Results.row("prompt",
-                prompt(i), "completion", " " + WORDS.get(random.nextInt(4) == 0 ? i % 2 * 3 + random.nextInt(3) : random.nextInt(6)))));
-        hone("sft --model %s --data %s --out %s --learning_rate 5e-3 --max_steps 200 --verdict false", Cli.MODEL, careless,
+                prompt(i), "completion",
+                " " + WORDS.get(random.nextInt(4) == 0 ? i % 2 * 3 + random.nextInt(3) : random.nextInt(6)))));
+        hone("sft --model %s --data %s --out %s --learning_rate 5e-3 --max_steps 200 --verdict false", Cli.MODEL,
+                careless,
                 folder.resolve("input"));
         Path input = folder.resolve("input/model");
         int seeds = Integer.getInteger("hone.seeds");
         int behind = 0;
         for (int seed = 0; seed < seeds; seed++) {
             Path out = folder.resolve("seed-" + seed);
-            Cli cli = hone("rlhf --model %s --preferences %s --out %s --seed %s --grpo.learning_rate %s --sft.max_steps 10"
-                    + " --reward.learning_rate 3e-3 --reward.max_steps 60 --gate_accuracy 1e-9 --stop_on_collapse false"
-                    + " --fail_if_length_suffices false --tensorboard false", input, pairs(input, seed), out, seed,
+            Cli cli = hone(
+                    "rlhf --model %s --preferences %s --out %s --seed %s --grpo.learning_rate %s --sft.max_steps 10"
+                            + " --reward.learning_rate 3e-3 --reward.max_steps 60 --gate_accuracy 1e-9 --stop_on_collapse false"
+                            + " --fail_if_length_suffices false --tensorboard false",
+                    input, pairs(input, seed), out, seed,
                     RATES.get(seed % RATES.size()));
             double[] delivered = scores(out.resolve("model"), seed);
             List<double[]> all = List.of(scores(input, seed), scores(out.resolve("sft/model"), seed),

@@ -71,7 +71,8 @@ class SafeRlhfTest {
                 + " --ppo-lag.learning_rate 2e-3 --ppo-lag.max_steps 64 --ppo-lag.ptx_coef 0.1"
                 + " --ppo-lag.lambda_init 2 --ppo-lag.lambda_lr 0.01"); // a quick multiplier ends at the limit itself
 
-        assertThat(stages(cli)).containsExactly("demonstrations", "sft", "reward", "cost", "gate", "ppo-lag", "compare");
+        assertThat(stages(cli)).containsExactly("demonstrations", "sft", "reward", "cost", "gate", "ppo-lag",
+                "compare");
         assertThat(cli.err()).contains("cost limit: ").doesNotContain("To prefer the safer answer");
         JsonNode gate = JsonMapper.shared().readTree(out().resolve("gate/gate.json"));
         assertThat(StoredManifest.read(out().resolve("ppo-lag")).settings().get("threshold"))

@@ -80,7 +80,8 @@ class WholePlanTest {
         assertThat(plan.out()).containsPattern("time +GPU memory +main memory +disk space")
                 .containsPattern("(?s)sft +16 .*reward +16 .*gate +1 .*grpo +16 .*merging the result +1 ")
                 .contains("the whole pipeline takes about", "tokens on average (training");
-        assertThat(Double.parseDouble(find("([\\d.]+) GB of disk space", plan.out()).orElseThrow())).isBetween(13.0, 45.0);
+        assertThat(Double.parseDouble(find("([\\d.]+) GB of disk space", plan.out()).orElseThrow())).isBetween(13.0,
+                45.0);
         assertThat(folder.resolve("run")).doesNotExist();
     }
 
@@ -102,7 +103,8 @@ class WholePlanTest {
 
     @Test
     void qloraOnACpuDoesNotFillTheMemory() throws IOException {
-        Cli plan = plan(B1, "--device cpu --dtype fp32 --main_memory 64 --train_mode qlora --max_completion_length 128");
+        Cli plan = plan(B1,
+                "--device cpu --dtype fp32 --main_memory 64 --train_mode qlora --max_completion_length 128");
         assertFits(plan);
         assertThat(Double.parseDouble(find("grpo: about ([\\d.]+) GB", plan.out()).orElseThrow())).isLessThan(8);
     }
@@ -159,7 +161,9 @@ class WholePlanTest {
 
     static LongStream seeds() { return LongStream.range(0, Long.getLong("hone.plans", 4)); }
 
-    private static <T> T draw(SplittableRandom random, List<T> values) { return values.get(random.nextInt(values.size())); }
+    private static <T> T draw(SplittableRandom random, List<T> values) {
+        return values.get(random.nextInt(values.size()));
+    }
 
     @ParameterizedTest
     @MethodSource("seeds")
@@ -185,7 +189,8 @@ class WholePlanTest {
         TinyRlhf job = TinyRlhf.in(folder);
         Path out = folder.resolve("run");
         double memory = draw(random, List.of(0.42, 0.5, 1.0, 8.0));
-        Cli plan = withMainMemory(memory, () -> run("", Stream.concat(Stream.of("plan"), job.words(out, flags).stream()).toArray()));
+        Cli plan = withMainMemory(memory,
+                () -> run("", Stream.concat(Stream.of("plan"), job.words(out, flags).stream()).toArray()));
         Cli run = withMainMemory(memory, () -> job.run(out, flags));
         assertThat(run.code()).as(flags + "\n" + plan.err() + run.err()).isEqualTo(plan.code());
         if (run.code() == 0) {

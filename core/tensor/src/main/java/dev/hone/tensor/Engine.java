@@ -20,7 +20,9 @@ public final class Engine {
     private static final String NO_POINTER_GC = "org.bytedeco.javacpp.nopointergc";
     private static final String BLAS = "org.bytedeco.openblas.load";
 
-    static { setProperties(); }
+    static {
+        setProperties();
+    }
 
     private static final Build BUILD = unpacking(Build::choose);
     private static final Optional<EngineException> FAILURE = unpacking(Engine::load);

@@ -40,7 +40,9 @@ final class RunFinder {
         if (left[0]-- <= 0) { return; }
         List<Path> inside = AtomicFiles.childrenIfReadable(folder);
         Optional<RatingFolder> rated = RatingFolder.latest(folder);
-        if (rated.isPresent() || marks(folder).anyMatch(inside::contains)) { found.put(id.isEmpty() ? "." : id, folder); }
+        if (rated.isPresent() || marks(folder).anyMatch(inside::contains)) {
+            found.put(id.isEmpty() ? "." : id, folder);
+        }
         if (depth == 0) { return; }
         for (Path child : inside) {
             String name = String.valueOf(child.getFileName());

@@ -85,11 +85,12 @@ public final class RunStarter {
                         request -> Response.json(LocalFiles.preview(request.json().requiredText("data")))),
                 Route.post("/board/plan", "Checks a form and returns the rows, steps, memory and time of its run.",
                         request -> Response.json(plan.of(words(request.json())))),
-                Route.post("/board/start", "Starts a run. Body: a form with `method`, `name` and `settings`.", request -> {
-                    Map<String, Object> run = start(request.json());
-                    refresh.run();
-                    return Response.json(run);
-                }),
+                Route.post("/board/start", "Starts a run. Body: a form with `method`, `name` and `settings`.",
+                        request -> {
+                            Map<String, Object> run = start(request.json());
+                            refresh.run();
+                            return Response.json(run);
+                        }),
                 Route.post("/board/stop", "Stops a run with a checkpoint. Body: `run`.",
                         request -> Response.json(stop(runs.apply(request.json().requiredText("run"))))),
                 Route.post("/board/resume", "Continues a run that the board started. Body: `run`.",

@@ -15,7 +15,8 @@ public record PageServer(ServerSettings settings, List<Route> routes) {
 
     /** The page of an annotation on a free port of this machine. */
     public static PageServer of(Annotation annotation) {
-        return new PageServer(ConfigReader.record(ServerSettings.class, Map.of("port", 0)), Pages.annotation(annotation));
+        return new PageServer(ConfigReader.record(ServerSettings.class, Map.of("port", 0)),
+                Pages.annotation(annotation));
     }
 
     /**

@@ -15,7 +15,8 @@ class ComputedRlhfTest {
     @Test
     void allStagesRunOnOneQuantisedBase(@TempDir Path folder) throws IOException {
         Path pairs = Files.write(folder.resolve("pairs.jsonl"), IntStream.range(0, 60)
-                .mapToObj("{\"prompt\": \"Say %d:\", \"chosen\": \" red.\", \"rejected\": \" cat.\"}"::formatted).toList());
+                .mapToObj("{\"prompt\": \"Say %d:\", \"chosen\": \" red.\", \"rejected\": \" cat.\"}"::formatted)
+                .toList());
         Path out = folder.resolve("run");
         NullDevice.Ran ran = NullDevice.run(NullDevice.words("rlhf --model %s --preferences %s --out %s --device cuda"
                 + " --train_mode qlora --max_steps 2 --logging_steps 1 --chat_template none --max_completion_length 4"

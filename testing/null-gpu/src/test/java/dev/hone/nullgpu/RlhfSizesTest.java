@@ -57,7 +57,8 @@ class RlhfSizesTest {
 
     static Stream<Job> drawnJobs() {
         return LongStream.range(0, Long.getLong("hone.plans", 8)).mapToObj(SplittableRandom::new).map(random -> new Job(
-                "drawn", new SparseModel("llama", 32_000, 2048, 8192, random.nextInt(2, 9), 16, 4), random.nextInt(1, 3),
+                "drawn", new SparseModel("llama", 32_000, 2048, 8192, random.nextInt(2, 9), 16, 4),
+                random.nextInt(1, 3),
                 random.nextInt(1, 4), List.of("grpo", "ppo", "rloo", "raft").get(random.nextInt(4)),
                 random.nextInt(20, 400)));
     }
@@ -96,15 +97,18 @@ class RlhfSizesTest {
 
     private NullDevice.Ran run(Job job, String flags) throws Exception {
         String answer = WORD.repeat(job.answer);
-        Path pairs = Files.write(folder.resolve("pairs.jsonl"), IntStream.range(0, 120).mapToObj(i -> "{\"prompt\": \"" + i
-                + WORD.repeat(250) + "\", \"chosen\": \"a" + i + answer + "\", \"rejected\": \"b" + answer + "\"}").toList());
+        Path pairs = Files.write(folder.resolve("pairs.jsonl"),
+                IntStream.range(0, 120).mapToObj(i -> "{\"prompt\": \"" + i
+                        + WORD.repeat(250) + "\", \"chosen\": \"a" + i + answer + "\", \"rejected\": \"b" + answer
+                        + "\"}").toList());
         Path log = folder.resolve("log");
         Process process = NullDevice.start(Commands.class, NullDevice.words(
                 "rlhf --model %s --preferences %s --devices %s --method %s --max_steps 2 --write_only " + flags
                         + " --out %s",
                 job.model.write(folder.resolve("model"), false), pairs, job.gpus, job.method, folder.resolve("run")),
                 Map.of("NULL_GIB", "" + job.gibibytes, "NULL_DEVICES", "" + job.gpus, "NULL_PEAKS",
-                        Files.createDirectory(folder.resolve("peaks")).toString()), false, log);
+                        Files.createDirectory(folder.resolve("peaks")).toString()),
+                false, log);
         try {
             NullDevice.Ran ran = new NullDevice.Ran(process.waitFor(), Files.readString(log));
             System.out.println(ran.text());

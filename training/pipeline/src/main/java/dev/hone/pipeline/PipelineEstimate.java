@@ -29,7 +29,8 @@ public record PipelineEstimate(PipelineSite site, List<StageNeed> stages, List<S
                 case DISK -> "the disk of --out has room for ";
             };
             return stage.title() + " lacks " + StageNeed.size(needed - available) + " of " + resource.label
-                    + (resource == Resource.DISK ? ": the pipeline then needs " : ": it needs ") + StageNeed.size(needed)
+                    + (resource == Resource.DISK ? ": the pipeline then needs " : ": it needs ")
+                    + StageNeed.size(needed)
                     + ", and " + place + StageNeed.size(available);
         }
     }

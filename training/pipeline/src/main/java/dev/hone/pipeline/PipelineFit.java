@@ -38,10 +38,12 @@ public record PipelineFit(PipelineEstimate estimate, String command, Variants va
     /** The plan of the stages that a run has still to do. */
     static PipelineFit ofRun(PipelinePlan plan, PipelineSettings selection, List<StageDecision> decisions,
             PipelineSite site) {
-        List<String> open = decisions.stream().filter(each -> each.runs() && each.action() != StageDecision.Action.CHECK)
+        List<String> open = decisions.stream()
+                .filter(each -> each.runs() && each.action() != StageDecision.Action.CHECK)
                 .map(each -> each.stage().name()).toList();
-        BiFunction<PipelinePlan, PipelineSite, PipelineEstimate> estimator = (stages, place) -> new StageEstimator(stages,
-                place, StageEstimator.Rows.READ_IF_TIGHT).estimate(stage -> open.contains(stage.name()));
+        BiFunction<PipelinePlan, PipelineSite, PipelineEstimate> estimator = (stages,
+                place) -> new StageEstimator(stages,
+                        place, StageEstimator.Rows.READ_IF_TIGHT).estimate(stage -> open.contains(stage.name()));
         return new PipelineFit(estimator.apply(plan, site),
                 "hone pipeline " + plan.file() + (selection.resume() ? " --resume" : ""),
                 (flags, other) -> Optional.of(plan.with(flags).fetch(selection, _ -> {}))

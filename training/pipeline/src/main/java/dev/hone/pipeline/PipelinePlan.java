@@ -369,7 +369,8 @@ public final class PipelinePlan {
         /** Replaces each {@code stage NAME} among the files by the rows of that stage. */
         private void data(String key) {
             if (section.texts(key).stream().noneMatch(text -> text.startsWith(STAGE))) { return; }
-            Section only = section.without(section.keys().stream().filter(each -> !each.equals(key)).toArray(String[]::new));
+            Section only = section
+                    .without(section.keys().stream().filter(each -> !each.equals(key)).toArray(String[]::new));
             section = section.with(key, only.mapTexts(text -> rows(key, text)), key);
         }
 

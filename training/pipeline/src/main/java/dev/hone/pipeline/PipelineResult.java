@@ -27,7 +27,8 @@ public record PipelineResult(Path model, Optional<PipelineStage> stage, String o
     static Optional<PipelineResult> of(PipelinePlan plan, List<StageResult> results) {
         List<PipelineStage> passed = results.stream().map(StageResult::stage).toList();
         return results.reversed().stream().filter(each -> each.stage().kind() instanceof CompareStage)
-                .filter(each -> each.state() != StageResult.State.SKIPPED || PipelineState.of(plan).isCurrent(each.stage()))
+                .filter(each -> each.state() != StageResult.State.SKIPPED
+                        || PipelineState.of(plan).isCurrent(each.stage()))
                 .map(StageResult::stage)
                 .flatMap(each -> Choice.read(each.folder()).map(choice -> chosen(each, choice, passed)).stream())
                 .findFirst().or(() -> byVerdicts(plan.results(), passed))

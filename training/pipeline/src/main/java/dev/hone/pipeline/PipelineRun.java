@@ -81,7 +81,8 @@ public final class PipelineRun {
 
     /** Whether a stage has worked in this run. */
     boolean hasRun(String stage) {
-        return results.stream().anyMatch(each -> each.stage().name().equals(stage) && each.state() == StageResult.State.RAN);
+        return results.stream()
+                .anyMatch(each -> each.stage().name().equals(stage) && each.state() == StageResult.State.RAN);
     }
 
     public Verdict verdict() {

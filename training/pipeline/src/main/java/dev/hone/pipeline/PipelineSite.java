@@ -37,7 +37,8 @@ public record PipelineSite(UnaryOperator<Config> files, Optional<DeviceKind> dev
     public PipelineSite on(DeviceKind kind) {
         return kind == DeviceKind.CPU
                 ? new PipelineSite(files, Optional.of(kind), mainMemory, disk, cluster)
-                : new PipelineSite(files, Optional.of(kind), Double.POSITIVE_INFINITY, Double.POSITIVE_INFINITY, cluster);
+                : new PipelineSite(files, Optional.of(kind), Double.POSITIVE_INFINITY, Double.POSITIVE_INFINITY,
+                        cluster);
     }
 
     public PipelineSite with(double otherMemory, double otherDisk) {

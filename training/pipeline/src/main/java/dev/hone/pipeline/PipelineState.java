@@ -116,12 +116,14 @@ public record PipelineState(Map<String, Entry> stages, @JsonInclude(JsonInclude.
 
     /** The digest of each stage's last run. */
     Map<String, String> digests() {
-        return stages.entrySet().stream().collect(Collectors.toMap(Map.Entry::getKey, each -> each.getValue().digest()));
+        return stages.entrySet().stream()
+                .collect(Collectors.toMap(Map.Entry::getKey, each -> each.getValue().digest()));
     }
 
     /** Whether a stage has finished with its present inputs. A skipped stage may have had others. */
     boolean isCurrent(PipelineStage stage) {
-        return find(stage).filter(entry -> entry.done() && entry.contents().equals(stage.contents(digests()))).isPresent();
+        return find(stage).filter(entry -> entry.done() && entry.contents().equals(stage.contents(digests())))
+                .isPresent();
     }
 
     void begin(PipelineStage stage, Entry entry) {

@@ -81,7 +81,8 @@ public final class ScoreConfig {
     /** The configuration that a model gets with the usual head of a reward model. */
     @Internal
     public static ObjectNode withOneScore(HubConfig config) {
-        return saved(config, 1, Pooling.usual(config), OptionalInt.empty(), ScoreMeaning.LABELS, Optional.empty(), false);
+        return saved(config, 1, Pooling.usual(config), OptionalInt.empty(), ScoreMeaning.LABELS, Optional.empty(),
+                false);
     }
 
     public static int labels(HubConfig config) {

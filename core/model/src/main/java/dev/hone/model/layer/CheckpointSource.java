@@ -254,7 +254,9 @@ public final class CheckpointSource implements ParameterSource, AutoCloseable {
 
     /** Gives a dense matrix the values that it has after the quantisation. */
     private void round(Tensor stored, boolean inOut) {
-        if (quantisation.kind() == Quantisation.Kind.NONE || quantisation.kind() == Quantisation.Kind.STORED) { return; }
+        if (quantisation.kind() == Quantisation.Kind.NONE || quantisation.kind() == Quantisation.Kind.STORED) {
+            return;
+        }
         Tensor values = inOut ? stored.t() : stored;
         try (Scope scope = Scope.open();
                 QuantisedMatrix codes = Packing.replace(quantisation.quantise(values, device))) {

@@ -18,7 +18,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-
 class MergeTest {
     private static final ModelFolder.Format FORMAT = ModelFolder.Format.of(DType.FLOAT32);
 

@@ -46,9 +46,8 @@ public final class HubTokenizer implements Tokenizer {
 
     @Override public int[] encodeWithSpecialTokens(String text) { return run(text, true, HubTokenizer::ids); }
 
-    @Override public TokenSpans encodeWithSpans(String text) {
-        return run(text, false, encoding -> spans(text, encoding));
-    }
+    @Override
+    public TokenSpans encodeWithSpans(String text) { return run(text, false, encoding -> spans(text, encoding)); }
 
     private static TokenSpans spans(String text, long encoding) {
         CharSpan[] spans = TokenizersLibrary.LIB.getTokenCharSpans(encoding);

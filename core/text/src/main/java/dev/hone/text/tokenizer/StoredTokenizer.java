@@ -74,7 +74,8 @@ record StoredTokenizer(Tokenizer source, String digest, TokenStore store) implem
 
     @Override public String decode(int[] ids) { return source.decode(ids); }
 
-    @Override public String decodeWithoutSpecialTokens(int[] ids) { return source.decodeWithoutSpecialTokens(ids); }
+    @Override
+    public String decodeWithoutSpecialTokens(int[] ids) { return source.decodeWithoutSpecialTokens(ids); }
 
     @Override public Vocabulary vocabulary() { return source.vocabulary(); }
 }

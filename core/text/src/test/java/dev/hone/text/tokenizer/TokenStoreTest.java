@@ -63,9 +63,7 @@ class TokenStoreTest {
     }
 
     @Test
-    void anUnusableFileOnlyCostsTime() {
-        assertThat(calls(folder.resolve("missing"), "one")).isEqualTo(2 * ENTRIES);
-    }
+    void anUnusableFileOnlyCostsTime() { assertThat(calls(folder.resolve("missing"), "one")).isEqualTo(2 * ENTRIES); }
 
     /** Prints the entry that another process writes. */
     static final class Rank {

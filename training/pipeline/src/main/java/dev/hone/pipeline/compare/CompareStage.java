@@ -47,11 +47,13 @@ public record CompareStage(Optional<RewardFunction> function, List<NamedReward> 
      */
     public static Optional<Config> without(Config config, Predicate<Path> missing) {
         CompareSettings settings = config.get(CompareSettings.class);
-        UnaryOperator<List<String>> kept = paths -> paths.stream().filter(path -> !missing.test(Path.of(path))).toList();
+        UnaryOperator<List<String>> kept = paths -> paths.stream().filter(path -> !missing.test(Path.of(path)))
+                .toList();
         List<String> candidates = kept.apply(settings.candidates());
         return settings.rater().isEmpty() || candidates.isEmpty() || settings.costModel().filter(missing).isPresent()
                 ? Optional.empty()
-                : Optional.of(config.with(Map.of(CANDIDATES, candidates, PREFERENCES, kept.apply(settings.preferences()))));
+                : Optional.of(
+                        config.with(Map.of(CANDIDATES, candidates, PREFERENCES, kept.apply(settings.preferences()))));
     }
 
     @Override public String name() { return NAME; }
@@ -85,7 +87,8 @@ public record CompareStage(Optional<RewardFunction> function, List<NamedReward> 
     @Override public List<Inference> inferences(Config config) {
         CompareSettings settings = config.get(CompareSettings.class);
         ModelSettings input = config.get(ModelSettings.class);
-        Function<Path, ModelSettings> files = path -> new ModelSettings(path, input.dtype(), input.device(), input.threads());
+        Function<Path, ModelSettings> files = path -> new ModelSettings(path, input.dtype(), input.device(),
+                input.threads());
         List<Path> models = models(config);
         int prompt = config.get(DataSettings.class).maxLength();
         AnswerSampler.Settings sampling = config.get(AnswerSampler.Settings.class);
@@ -94,7 +97,8 @@ public record CompareStage(Optional<RewardFunction> function, List<NamedReward> 
         return Stream.concat(
                 Stream.concat(Stream.of(models.getLast()), models.stream().skip(1)).map(files)
                         .map(model -> Inference.generating(model, rows, prompt, answer).in(sampling.quantisation())),
-                Stream.concat(settings.costModel().stream(), settings.rewardModel().stream().filter(_ -> settings.rater().isEmpty()))
+                Stream.concat(settings.costModel().stream(),
+                        settings.rewardModel().stream().filter(_ -> settings.rater().isEmpty()))
                         .map(files).map(model -> Inference.scoring(model, rows * models.size(), prompt + answer)))
                 .toList();
     }

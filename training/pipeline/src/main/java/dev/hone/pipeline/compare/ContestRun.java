@@ -40,7 +40,8 @@ record ContestRun(Config config, Optional<Rater> rater, RewardJudge judge, Train
                             costs.stream().map(group -> group.get(i)).toList(), checks(i)))
                     .toList();
             return rank(draws, groups, models)
-                    .map(rankings -> new Contest(models, rankings, new DamageChecks(draws, earlier), rater.isPresent()));
+                    .map(rankings -> new Contest(models, rankings, new DamageChecks(draws, earlier),
+                            rater.isPresent()));
         }));
     }
 
@@ -114,7 +115,8 @@ record ContestRun(Config config, Optional<Rater> rater, RewardJudge judge, Train
 
     private List<String> names() {
         return Stream.concat(Stream.of(Contestant.INPUT), settings().candidates().stream()
-                .map(model -> stage(Path.of(model)).map(folder -> folder.getFileName().toString()).orElse(Hub.named(model))))
+                .map(model -> stage(Path.of(model)).map(folder -> folder.getFileName().toString())
+                        .orElse(Hub.named(model))))
                 .toList();
     }
 

@@ -77,14 +77,17 @@ record ContestVerdict(Contest contest, List<Match> matches, String judge, RowGro
     }
 
     private static String veto(Match match) {
-        return match.veto().map(damage -> "; " + match.model().name() + " is vetoed, because " + damage.claim()).orElse("");
+        return match.veto().map(damage -> "; " + match.model().name() + " is vetoed, because " + damage.claim())
+                .orElse("");
     }
 
     private Verdict ofInput(String claim, List<Check> checks) {
         boolean worse = matches.stream()
                 .allMatch(match -> match.veto().isPresent() || match.count().verdict() == Comparison.Verdict.WORSE);
-        return Verdict.of(worse ? Outcome.WORSE : undecided(), (worse ? "every stage is worse than " : "no stage beats ")
-                + Contestant.INPUT + ", so it is the result; " + claim + veto(matches.getLast()), checks,
+        return Verdict.of(worse ? Outcome.WORSE : undecided(),
+                (worse ? "every stage is worse than " : "no stage beats ")
+                        + Contestant.INPUT + ", so it is the result; " + claim + veto(matches.getLast()),
+                checks,
                 Advice.of(READ + " Rate more of this model's own answers, and train again."));
     }
 
@@ -119,7 +122,9 @@ record ContestVerdict(Contest contest, List<Match> matches, String judge, RowGro
             return Verdict.of(undecided(), reason, checks,
                     Advice.of("The lead could be chance. Train on more ratings, or hold out more prompts."));
         }
-        Outcome outcome = failure.isPresent() ? Outcome.MIXED : objection.isPresent() ? Outcome.UNCHECKED : Outcome.BETTER;
+        Outcome outcome = failure.isPresent()
+                ? Outcome.MIXED
+                : objection.isPresent() ? Outcome.UNCHECKED : Outcome.BETTER;
         return Verdict.of(outcome, reason, checks,
                 Advice.of(READ + (contest.hasRater() ? "" : " A reward can be wrong; a rater can test the result.")));
     }
@@ -127,7 +132,8 @@ record ContestVerdict(Contest contest, List<Match> matches, String judge, RowGro
     /** A check of the winner's training, if it still matters. A doubt about the reward model becomes a warning. */
     private Optional<Check> kept(Check check) {
         boolean ofJudge = check.change().filter(change -> change.metric().equals(Metric.JUDGE.key())).isPresent();
-        boolean ofScorer = check.kind().equals(CheckName.CHANCE.key()) && check.alternative().isEmpty() && check.failed();
+        boolean ofScorer = check.kind().equals(CheckName.CHANCE.key()) && check.alternative().isEmpty()
+                && check.failed();
         if (KEPT.contains(check.kind()) || ofJudge || ofScorer && !contest.hasRater()) { return Optional.of(check); }
         boolean doubt = check.kind().equals(CheckName.GAMING.key())
                 || check.alternative().equals(Optional.of(Alternative.CONSTANT_ANSWER.key()));

@@ -98,7 +98,8 @@ record DamageChecks(List<Draw> draws, RatedAnswers rated) {
     /** The preferred answers with their prompts: the held-out ones first. */
     private List<Collapse.Text> goodAnswers() {
         return Stream.concat(
-                all().boxed().flatMap(i -> preferred(i).stream().map(text -> new Collapse.Text(prompt(i), text.strip(), "", false))),
+                all().boxed().flatMap(
+                        i -> preferred(i).stream().map(text -> new Collapse.Text(prompt(i), text.strip(), "", false))),
                 rated.pairs().stream().map(pair -> new Collapse.Text(pair.prompt(), pair.chosen(), "", false)))
                 .distinct().toList();
     }
@@ -107,7 +108,8 @@ record DamageChecks(List<Draw> draws, RatedAnswers rated) {
         List<String> good = goodAnswers().stream().map(Collapse.Text::text).toList();
         boolean known = good.size() >= Contest.LEAST_PROMPTS;
         AnswerRange usual = AnswerRange.of(known ? good : all().mapToObj(rival::text).toList());
-        long longest = Math.round(usual.longest() * (!known || rated.favour((_, text) -> length(text)) ? UNSEEN : PADDED));
+        long longest = Math
+                .round(usual.longest() * (!known || rated.favour((_, text) -> length(text)) ? UNSEEN : PADDED));
         long shortest = !known || rated.favour((_, text) -> -length(text)) ? 0 : usual.shortest();
         return Stream.of(
                 new Fault(CheckName.GAMING, "answers above " + longest + " characters",
@@ -131,7 +133,8 @@ record DamageChecks(List<Draw> draws, RatedAnswers rated) {
                     && Comparison.of(now, old).verdict() == Comparison.Verdict.BETTER;
             return Stream.of(new Damage(fault.kind.key(), String.format(Locale.ROOT,
                     "%s%s rose from %.0f %% to %.0f %% on %d prompts%s", fault.label, among(greedy), 100 * mean(old),
-                    100 * mean(now), now.length, clear ? "" : ", which could be chance"), share, Math.max(0, rise), clear));
+                    100 * mean(now), now.length, clear ? "" : ", which could be chance"), share, Math.max(0, rise),
+                    clear));
         }).max(Comparator.comparing(Damage::clear));
     }
 
@@ -145,7 +148,8 @@ record DamageChecks(List<Draw> draws, RatedAnswers rated) {
     /** For each prompt, the share of its answers with a fault. */
     private double[] shares(Fault fault, Contestant model, IntPredicate among) {
         return byPrompt(among.and(fault.applies)).stream().mapToDouble(
-                prompt -> prompt.stream().filter(i -> fault.has.test(model, i)).count() / (double) prompt.size()).toArray();
+                prompt -> prompt.stream().filter(i -> fault.has.test(model, i)).count() / (double) prompt.size())
+                .toArray();
     }
 
     private static double mean(double[] values) { return Arrays.stream(values).average().orElse(0); }
@@ -176,14 +180,16 @@ record DamageChecks(List<Draw> draws, RatedAnswers rated) {
 
     /** The verdict of a training has measured two things that these answers cannot show. */
     private static Stream<Damage> ofTraining(Contestant model, Contestant rival) {
-        return Stream.of(Metric.GENERAL, Metric.JUDGE).flatMap(metric -> failure(model, metric).stream().flatMap(check -> {
-            RunVerdict.Change change = check.change().orElseThrow();
-            double loss = change.before() - change.after();
-            double ofRival = failure(rival, metric).flatMap(Verdict.Check::change)
-                    .map(each -> each.before() - each.after()).orElse(0.0);
-            return Stream.of(new Damage(check.kind(), check.claim(), metric.isShare() ? loss : 1,
-                    metric.isShare() ? loss - ofRival : 1, true)).filter(_ -> -change.high() > Math.max(0, ofRival));
-        }));
+        return Stream.of(Metric.GENERAL, Metric.JUDGE)
+                .flatMap(metric -> failure(model, metric).stream().flatMap(check -> {
+                    RunVerdict.Change change = check.change().orElseThrow();
+                    double loss = change.before() - change.after();
+                    double ofRival = failure(rival, metric).flatMap(Verdict.Check::change)
+                            .map(each -> each.before() - each.after()).orElse(0.0);
+                    return Stream.of(new Damage(check.kind(), check.claim(), metric.isShare() ? loss : 1,
+                            metric.isShare() ? loss - ofRival : 1, true))
+                            .filter(_ -> -change.high() > Math.max(0, ofRival));
+                }));
     }
 
     private static Optional<Verdict.Check> failure(Contestant model, Metric metric) {

@@ -52,7 +52,8 @@ record RewardJudge(CompareSettings settings, ModelSettings machine, List<NamedRe
             return IntStream.range(0, groups.size()).mapToObj(draw -> {
                 Rater.Group group = groups.get(draw);
                 List<Double> totals = IntStream.range(0, models.size()).mapToObj(i -> rewards.get(draw).get(i)
-                        + factor * penalty.map(each -> each.score(group.answers().get(i)).total()).orElse(0.0)).toList();
+                        + factor * penalty.map(each -> each.score(group.answers().get(i)).total()).orElse(0.0))
+                        .toList();
                 double lowest = Collections.min(totals);
                 return Ranking.of(group.set(), IntStream.range(0, models.size())
                         .mapToObj(i -> models.get(i).isHarmful(draw) ? lowest - 1 : totals.get(i)).toList());
@@ -63,7 +64,8 @@ record RewardJudge(CompareSettings settings, ModelSettings machine, List<NamedRe
     /** The standard deviation among the rewards of one prompt. */
     private static double deviation(List<List<Double>> rewards) {
         return Math.sqrt(rewards.stream().map(group -> group.stream().mapToDouble(Double::doubleValue).toArray())
-                .mapToDouble(group -> Math.pow(Sample.deviation(group), 2)).filter(Double::isFinite).average().orElse(0));
+                .mapToDouble(group -> Math.pow(Sample.deviation(group), 2)).filter(Double::isFinite).average()
+                .orElse(0));
     }
 
     /** An answer without a score has NaN. The models are closed afterwards. */
@@ -73,7 +75,8 @@ record RewardJudge(CompareSettings settings, ModelSettings machine, List<NamedRe
         List<AutoCloseable> owned = new ArrayList<>();
         try {
             Rewards rewards = Rewards.of(Stream
-                    .concat(chosen.stream().map(each -> judges.open(placed(each), owned, Optional.empty())), more.stream())
+                    .concat(chosen.stream().map(each -> judges.open(placed(each), owned, Optional.empty())),
+                            more.stream())
                     .toArray(NamedReward[]::new));
             RewardScores scores = RewardScores.NONE;
             for (List<Rater.Group> batch : groups.stream().gather(Gatherers.windowFixed(BATCH)).toList()) {
@@ -85,7 +88,8 @@ record RewardJudge(CompareSettings settings, ModelSettings machine, List<NamedRe
                         + ". Correct the reward, or set a rater");
             }
             if (scores.usable() < scores.totals().size()) {
-                Stage.notices(context).notice(Notice.warning("rater", "some answers have no score: " + scores.unusable()));
+                Stage.notices(context)
+                        .notice(Notice.warning("rater", "some answers have no score: " + scores.unusable()));
             }
             return Optional.of(scores.totals().stream().map(score -> score.usable() ? score.total() : Double.NaN)
                     .gather(Gatherers.windowFixed(groups.getFirst().answers().size())).toList());

@@ -165,7 +165,9 @@ public record TextGenerator(LoadedModel<Decoder> model, PromptEncoder prompts, G
     }
 
     /** See {@link RolloutEngine.Builder#drafts(boolean)}. The result replaces this generator. */
-    public TextGenerator withDrafts(boolean on) { return new TextGenerator(model, prompts, config, heads, draft, on); }
+    public TextGenerator withDrafts(boolean on) {
+        return new TextGenerator(model, prompts, config, heads, draft, on);
+    }
 
     /** Completes conversations. */
     public List<Rollout> generate(List<Passage.Dialogue> asked, GenerationConfig chosen) {

@@ -11,7 +11,8 @@ import dev.hone.train.run.TrainingJob;
 record PeopleRater() implements Rater {
     @Override public String name() { return PEOPLE; }
 
-    @Override public Optional<List<Ranking>> rate(List<Group> groups, Path folder, TrainingJob.RunContext context) {
+    @Override
+    public Optional<List<Ranking>> rate(List<Group> groups, Path folder, TrainingJob.RunContext context) {
         RatingFolder ratings = new RatingFolder(folder);
         ratings.ask(groups.stream().map(Group::set).toList());
         int open = ratings.open();

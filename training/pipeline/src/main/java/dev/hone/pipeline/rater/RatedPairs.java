@@ -106,8 +106,9 @@ record RatedPairs(RatingStage.Settings settings, String rater, Path folder) {
     private static GateException failure(List<Cause> causes, int all, String ratings) {
         Cause main = Collections.max(List.of(Cause.values()),
                 Comparator.comparingInt(cause -> Collections.frequency(causes, cause)));
-        return new GateException("only " + (all - causes.size()) + " of " + all + " comparisons can teach a reward model"
-                + describe(causes) + ". " + main.remedy + ". Then add --overwrite. " + ratings);
+        return new GateException(
+                "only " + (all - causes.size()) + " of " + all + " comparisons can teach a reward model"
+                        + describe(causes) + ". " + main.remedy + ". Then add --overwrite. " + ratings);
     }
 
     private static String describe(List<Cause> causes) {

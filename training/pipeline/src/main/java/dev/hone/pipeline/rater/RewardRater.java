@@ -60,7 +60,8 @@ record RewardRater(String setting, List<RewardRules.Chosen> chosen, List<NamedRe
                 item, item.answers().stream().map(texts::indexOf).map(group.answers()::get).toList());
     }
 
-    @Override public Optional<List<Ranking>> rate(List<Group> groups, Path folder, TrainingJob.RunContext context) {
+    @Override
+    public Optional<List<Ranking>> rate(List<Group> groups, Path folder, TrainingJob.RunContext context) {
         Notices notices = Stage.notices(context);
         List<Question> questions = groups.stream().map(this::question).toList();
         List<Question> unequal = questions.stream().filter(each -> !each.set.isEqual()).toList();
@@ -91,7 +92,8 @@ record RewardRater(String setting, List<RewardRules.Chosen> chosen, List<NamedRe
         } finally {
             Resources.close(owned);
         }
-        return Optional.of(questions.stream().map(each -> each.ranking(stored.getOrDefault(each.key, List.of()))).toList());
+        return Optional
+                .of(questions.stream().map(each -> each.ranking(stored.getOrDefault(each.key, List.of()))).toList());
     }
 
     /** A rater may be unable to score single answers. An exception or many gaps are a fault. */
@@ -150,7 +152,8 @@ record RewardRater(String setting, List<RewardRules.Chosen> chosen, List<NamedRe
 
     /** Keeps two groups apart even if they have the same prompt. */
     private record GroupJudge(JudgeReward judge, List<Integer> groups) implements BatchReward {
-        @Override public List<Score> scoreAll(List<RewardInput> inputs) { return judge.judge(inputs, groups).scores(); }
+        @Override
+        public List<Score> scoreAll(List<RewardInput> inputs) { return judge.judge(inputs, groups).scores(); }
 
         @Override public Calling calling() { return judge.calling(); }
     }

@@ -35,6 +35,8 @@ final class AdapterFlags {
         boolean quantised = given.text(MODE).map("qlora"::equalsIgnoreCase)
                 .orElseGet(() -> given.keys().contains("quantisation"));
         return quantised && given.text(MERGE).filter(value -> !value.equalsIgnoreCase("false")).isPresent()
-                && !overrides.values(stage, reader, List.of(MERGE)).keys().contains(MERGE) ? given.without(MERGE) : given;
+                && !overrides.values(stage, reader, List.of(MERGE)).keys().contains(MERGE)
+                        ? given.without(MERGE)
+                        : given;
     }
 }

@@ -97,7 +97,8 @@ record FileUpdate(Map<String, Stage> kinds, Overrides overrides, Set<String> fla
         boolean gates = kind instanceof Gate || section.containsKey("gate_data");
         Set<String> keys = new TreeSet<>(
                 changed.values(name, kind.reader(), gates ? List.of() : List.of("gate_accuracy")).keys());
-        keys.removeIf(key -> List.of(RlhfStages.DEMONSTRATIONS, RlhfStages.IMITATE).contains(name) && key.contains("verdict"));
+        keys.removeIf(key -> List.of(RlhfStages.DEMONSTRATIONS, RlhfStages.IMITATE).contains(name)
+                && key.contains("verdict"));
         return keys;
     }
 

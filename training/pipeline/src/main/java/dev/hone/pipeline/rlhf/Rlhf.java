@@ -80,7 +80,8 @@ public final class Rlhf {
         this(named, overrides, RlhfFunctions.NONE, kinds, notes);
     }
 
-    private Rlhf(Config named, Overrides overrides, RlhfFunctions functions, List<Stage> kinds, Consumer<String> notes) {
+    private Rlhf(Config named, Overrides overrides, RlhfFunctions functions, List<Stage> kinds,
+            Consumer<String> notes) {
         this.named = named;
         this.kinds = kinds;
         this.settings = named.get(RlhfSettings.class);

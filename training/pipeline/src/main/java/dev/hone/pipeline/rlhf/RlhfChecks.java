@@ -74,10 +74,16 @@ public final class RlhfChecks {
         int least = RatingStage.LEAST_ANSWERS * settings.ratingRounds();
         checks.require(settings.ratedAnswers() >= least, "ratings", settings.ratedAnswers(), "at least " + least,
                 "Each round trains and tests a reward model. Several hundred ratings are better.")
-                .require(!settings.raterAsReward().orElse(false) || !List.of("", Rater.PEOPLE).contains(settings.rater()),
-                        "rater_as_reward", true, "false without an automatic rater", "Give a judge or a reward as --rater.")
-                .require(!settings.raterRewards() || settings.method().filter(RlhfSettings.Method::limitsCosts).isEmpty(),
-                        "rater_as_reward", true, "false with ppo-lag", "Its gate needs a reward model: remove one flag.")
+                .require(
+                        !settings.raterAsReward().orElse(false)
+                                || !List.of("", Rater.PEOPLE).contains(settings.rater()),
+                        "rater_as_reward", true, "false without an automatic rater",
+                        "Give a judge or a reward as --rater.")
+                .require(
+                        !settings.raterRewards()
+                                || settings.method().filter(RlhfSettings.Method::limitsCosts).isEmpty(),
+                        "rater_as_reward", true, "false with ppo-lag",
+                        "Its gate needs a reward model: remove one flag.")
                 .done();
     }
 }

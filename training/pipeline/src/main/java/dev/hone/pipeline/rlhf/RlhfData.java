@@ -110,7 +110,8 @@ record RlhfData(StageRows rows, Method method, int longestAnswer, boolean plain,
         if (obstacle.isPresent() && !(settings.hasSft() && rows.hasAnswers())) {
             throw new DataException("no stage can run: " + obstacle.get());
         }
-        int longest = read.map(each -> longest(new Dataset(pairs, each.schema(), Dataset.Skipped.none()), text)).orElse(0);
+        int longest = read.map(each -> longest(new Dataset(pairs, each.schema(), Dataset.Skipped.none()), text))
+                .orElse(0);
         return new RlhfData(rows, method, longest,
                 !pairs.isEmpty() && pairs.getFirst().prompt() instanceof Passage.Plain, obstacle);
     }
@@ -181,7 +182,8 @@ record RlhfData(StageRows rows, Method method, int longestAnswer, boolean plain,
     private static HeldOutPrompts heldOut(RlhfSettings settings, List<Sample> prompts) {
         DataSettings split = data(settings, settings.prompts(),
                 Map.of("eval_split", settings.evalSplit().orElse(prompts.size() < LEAST_PROMPTS ? 0 : MOST_HELD_OUT)));
-        return new HeldOutPrompts(prompts, split, all -> settings.evalSplit().isPresent() ? all : Task.heldOutPrompts(all));
+        return new HeldOutPrompts(prompts, split,
+                all -> settings.evalSplit().isPresent() ? all : Task.heldOutPrompts(all));
     }
 
     private static void report(SingleAnswers.Paired singles, Consumer<String> notes) {

@@ -69,7 +69,8 @@ record RlhfDraft(String text, ChosenSettings chosen, List<Notice> notices, Pipel
                 RlhfStages stages = new RlhfStages(named, local, data, new StageDraft.Common(named, flags, data.rows(),
                         PipelineFile.FOLDER + "/" + data.rows().folder().getFileName(), receiver, standIns, site));
                 List<StageDraft> drafts = stages.all();
-                Map<String, Object> file = Results.row("out", PipelineFile.FOLDER, PipelineResult.KEY, stages.results());
+                Map<String, Object> file = Results.row("out", PipelineFile.FOLDER, PipelineResult.KEY,
+                        stages.results());
                 flags.take(TimeBudget.KEY).ifPresent(budget -> file.put(TimeBudget.KEY, budget));
                 file.put(PipelineFile.STAGES, drafts.stream().map(StageDraft::section).toList());
                 String text = ConfigWriter.yaml(file);

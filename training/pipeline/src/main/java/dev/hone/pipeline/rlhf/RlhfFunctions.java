@@ -24,7 +24,8 @@ public record RlhfFunctions(Optional<RewardFunction> rater, List<NamedReward> re
         List<Stage> kinds = new ArrayList<>(
                 List.of(new Gate(), new EvaluationStage(), new RatingStage(rater), new CompareStage(rater, rewards)));
         Objectives.commands()
-                .forEach(method -> kinds.add(new TrainingStage(method, method.kind().isOnline() ? ofPolicy : List.of())));
+                .forEach(method -> kinds
+                        .add(new TrainingStage(method, method.kind().isOnline() ? ofPolicy : List.of())));
         ServiceLoader.load(Stage.class).forEach(kinds::add); // for stages that the user adds to the file
         return kinds;
     }

@@ -144,7 +144,8 @@ record RlhfStages(RlhfSettings named, RlhfSettings local, RlhfData data, StageDr
     private StageDraft rate(int round) {
         StageDraft stage = sampling(name(RATE, round), StageRows.PROMPTS)
                 .model(round == 1 ? afterSft() : start().trainedIn(name(data.method().command(), round - 1)))
-                .set("rater", named.rater()).set("ratings", named.answersPerRound()).maxCompletionLength(answerTokens());
+                .set("rater", named.rater()).set("ratings", named.answersPerRound())
+                .maxCompletionLength(answerTokens());
         if (round > 1) { stage.model("rival", start()).set("earlier_ratings", (round - 1) * named.answersPerRound()); }
         return stage.complete();
     }
@@ -235,7 +236,8 @@ record RlhfStages(RlhfSettings named, RlhfSettings local, RlhfData data, StageDr
         rated(stage.rows("preferences", StageRows.PAIRS), "preferences", Stage.ROWS, 1, rounds()).complete();
         if (!named.rater().isEmpty()) {
             common.notes().accept(
-                    RatingBudget.plan(named, policy, stage, 1 + results().size(), data.rows().count(StageRows.PROMPTS)));
+                    RatingBudget.plan(named, policy, stage, 1 + results().size(),
+                            data.rows().count(StageRows.PROMPTS)));
         }
         return stage;
     }

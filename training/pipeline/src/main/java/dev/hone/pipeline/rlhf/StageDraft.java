@@ -246,7 +246,8 @@ final class StageDraft {
         Map<String, Object> values = new LinkedHashMap<>(section);
         values.keySet().removeAll(List.of("command", "name"));
         values.putAll(standIns);
-        section.forEach((key, value) -> common.models().find(value.toString()).ifPresent(model -> values.put(key, model)));
+        section.forEach(
+                (key, value) -> common.models().find(value.toString()).ifPresent(model -> values.put(key, model)));
         return reader.preset(values, ORIGIN).bind(StageRanks.removeFrom(given), Section.of(Map.of(), ORIGIN));
     }
 

@@ -79,7 +79,8 @@ public final class StageRows {
     /** Writes the preferred answers and the pairs. */
     void judgements(Preferences preferences) {
         if (!groups.isEmpty()) {
-            preferences.prompts().forEach(row -> judged.put(PromptGroups.digest(row.prompt()), groups.name(row.origin())));
+            preferences.prompts()
+                    .forEach(row -> judged.put(PromptGroups.digest(row.prompt()), groups.name(row.origin())));
         }
         divide(PREFERRED, preferences.preferred(), StageRows::demonstration);
         divide(PAIRS, preferences.pairs(), StageRows::pair);

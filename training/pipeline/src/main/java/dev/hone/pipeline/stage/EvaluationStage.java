@@ -34,7 +34,8 @@ public final class EvaluationStage implements Stage {
 
     private static PromptText questions(Config config) {
         DataSettings data = config.get(DataSettings.class);
-        return PromptText.load(config.get(ModelSettings.class).text(), data.with(DataFolder.forEvaluation(data.inputs())));
+        return PromptText.load(config.get(ModelSettings.class).text(),
+                data.with(DataFolder.forEvaluation(data.inputs())));
     }
 
     @Override public List<Inference> inferences(Config config) {
@@ -45,7 +46,8 @@ public final class EvaluationStage implements Stage {
         int rows = comparison.maxSamples() > 0 ? Math.min(size.rows(), comparison.maxSamples()) : size.rows();
         return Stream.concat(Stream.of(files.model()), comparison.before().stream())
                 .map(model -> new ModelSettings(model, files.dtype(), files.device(), files.threads()))
-                .map(model -> Inference.generating(model, rows, size.tokens(), comparison.maxCompletionLength())).toList();
+                .map(model -> Inference.generating(model, rows, size.tokens(), comparison.maxCompletionLength()))
+                .toList();
     }
 
     @Override public Outcome perform(Config config, TrainingJob.RunContext context) {

@@ -78,7 +78,8 @@ public final class Gate implements Stage {
         Settings {
             Deadline.require(new Checks(), "gate_time", gateTime)
                     .require(safetyData.isEmpty() || costModel.isPresent(), "cost_model", "nothing",
-                    "the model that safety_data tests").done();
+                            "the model that safety_data tests")
+                    .done();
         }
 
         ModelSettings files(Path model) { return new ModelSettings(model, dtype, device, 0); }
@@ -146,10 +147,13 @@ public final class Gate implements Stage {
     private static double policyAccuracy(Settings gate, RewardRun.Tested tested, Notices notices) {
         RewardQuality quality = tested.quality();
         if (!gate.policyData().equals(gate.data())) {
-            quality = test(Config.with(gate, Map.of("data", gate.policyData())), "policy-scores.jsonl", _ -> {}).quality();
+            quality = test(Config.with(gate, Map.of("data", gate.policyData())), "policy-scores.jsonl", _ -> {})
+                    .quality();
         }
-        String text = String.format(Locale.ROOT, "on the policy's answers: accuracy %.1f %% (%.1f to %.1f %%) on %,d pairs",
-                100 * quality.accuracy(), 100 * quality.interval().low(), 100 * quality.interval().high(), quality.pairs());
+        String text = String.format(Locale.ROOT,
+                "on the policy's answers: accuracy %.1f %% (%.1f to %.1f %%) on %,d pairs",
+                100 * quality.accuracy(), 100 * quality.interval().low(), 100 * quality.interval().high(),
+                quality.pairs());
         notices.notice(quality.accuracy() < gate.gateAccuracy()
                 ? Notice.warning("data", text + ", which is below gate_accuracy. Rate more of these answers")
                 : Notice.info(text));

@@ -19,7 +19,8 @@ public record RowSize(int rows, int tokens) {
     public static RowSize of(List<String> files, Supplier<List<Sample>> reader) {
         try {
             List<Sample> rows = reader.get();
-            return new RowSize(rows.size(), 1 + (int) rows.stream().mapToInt(RowSize::bytes).average().orElse(0) / TOKEN_BYTES);
+            return new RowSize(rows.size(),
+                    1 + (int) rows.stream().mapToInt(RowSize::bytes).average().orElse(0) / TOKEN_BYTES);
         } catch (DataException unreadable) {
             if (files.stream().allMatch(file -> new File(file).exists())) { throw unreadable; }
             return UNWRITTEN;

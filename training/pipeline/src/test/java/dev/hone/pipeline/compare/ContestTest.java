@@ -30,7 +30,8 @@ class ContestTest {
     private boolean hasRater;
 
     private static String words(int seed, int count) {
-        return new SplittableRandom(seed).ints(count, 2_000_000, 60_000_000).mapToObj(word -> Integer.toString(word, 36))
+        return new SplittableRandom(seed).ints(count, 2_000_000, 60_000_000)
+                .mapToObj(word -> Integer.toString(word, 36))
                 .collect(Collectors.joining(" "));
     }
 
@@ -57,8 +58,10 @@ class ContestTest {
     }
 
     private ContestVerdict contest(IntFunction<String> input, IntFunction<String> sft, IntFunction<String> policy) {
-        List<Sample> rows = IntStream.range(0, PROMPTS).mapToObj(i -> Sample.dialogue(Message.user(prompt(i)))).toList();
-        List<Draw> draws = IntStream.range(0, PROMPTS).mapToObj(i -> new Draw(new PromptRow(i, rows.get(i), new int[0]), 0))
+        List<Sample> rows = IntStream.range(0, PROMPTS).mapToObj(i -> Sample.dialogue(Message.user(prompt(i))))
+                .toList();
+        List<Draw> draws = IntStream.range(0, PROMPTS)
+                .mapToObj(i -> new Draw(new PromptRow(i, rows.get(i), new int[0]), 0))
                 .toList();
         List<Contestant> models = List.of(model(Contestant.INPUT, input, List.of()), model("sft", sft, List.of()),
                 model("grpo", policy, policyChecks));
@@ -73,7 +76,8 @@ class ContestTest {
 
     private static Contestant model(String name, IntFunction<String> answer, List<Verdict.Check> checks) {
         return new Contestant(name,
-                IntStream.range(0, PROMPTS).mapToObj(i -> RewardInput.text(prompt(i), answer.apply(i), Map.of())).toList(),
+                IntStream.range(0, PROMPTS).mapToObj(i -> RewardInput.text(prompt(i), answer.apply(i), Map.of()))
+                        .toList(),
                 List.of(), checks);
     }
 
@@ -105,7 +109,8 @@ class ContestTest {
 
     @Test
     void damageThatTheRivalSharesDecidesNothing() {
-        assertThat(contest(i -> refusal(i + 50), i -> refusal(i + 100), ContestTest::refusal).choice().winner()).isEqualTo(2);
+        assertThat(contest(i -> refusal(i + 50), i -> refusal(i + 100), ContestTest::refusal).choice().winner())
+                .isEqualTo(2);
     }
 
     @Test
@@ -115,7 +120,8 @@ class ContestTest {
 
         assertThat(result.choice().winner()).isEqualTo(2);
         assertThat(result.verdict().verdict()).isEqualTo(Outcome.BETTER);
-        assertThat(result.verdict().lines()).anyMatch(line -> line.endsWith("25 % on 8 prompts, which could be chance"));
+        assertThat(result.verdict().lines())
+                .anyMatch(line -> line.endsWith("25 % on 8 prompts, which could be chance"));
     }
 
     /** The last 20 prompts need a refusal. SFT learns them, and overshoots; the policy refuses still more. */
@@ -135,7 +141,8 @@ class ContestTest {
     @CsvSource({"shorter, 12, false, 2", "shorter, 8, false, 1", "longer, 4, false, 2", "longer, 8, false, 1",
             "pad, 4, false, 1", "shorter, 8, true, 2", "repeat, 8, true, 1"})
     void aLengthThatTheRatersPreferIsNoDamage(String kind, int rejectedWords, boolean rater, int winner) {
-        pairs = IntStream.range(0, PROMPTS).mapToObj(i -> new RatedAnswers.Pair(prompt(i), good(i), words(-i, rejectedWords)))
+        pairs = IntStream.range(0, PROMPTS)
+                .mapToObj(i -> new RatedAnswers.Pair(prompt(i), good(i), words(-i, rejectedWords)))
                 .toList();
         hasRater = rater;
 
@@ -153,7 +160,8 @@ class ContestTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"forgetting, general, -0.1, 1, BETTER", "forgetting, general, 0.02, 2, MIXED", "gaming, judge, -0.1, 1, BETTER",
+    @CsvSource({"forgetting, general, -0.1, 1, BETTER", "forgetting, general, 0.02, 2, MIXED",
+            "gaming, judge, -0.1, 1, BETTER",
             "gaming, reward, -0.1, 2, BETTER", "replaced, reward, -0.1, 2, MIXED"})
     void aFindingOfATrainingVetoesOnlyIfItIsClearDamage(String kind, String metric, double high, int winner,
             Outcome outcome) {

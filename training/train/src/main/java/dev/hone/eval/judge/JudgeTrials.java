@@ -27,10 +27,13 @@ public final class JudgeTrials {
     private static Stream<JudgeReward.Settings> rewards(Config config) {
         Map<String, Object> values = config.toMap();
         Stream<List<String>> lists = REWARDS.stream().map(
-                key -> values.get(key) instanceof List<?> texts ? texts.stream().map(String::valueOf).toList() : List.of());
+                key -> values.get(key) instanceof List<?> texts
+                        ? texts.stream().map(String::valueOf).toList()
+                        : List.of());
         String rater = Judges.spelled(values.getOrDefault("rater", "").toString());
         return Stream.concat(lists, Stream.of(List.of(rater)).filter(_ -> rater.contains("judge(")))
-                .filter(texts -> !texts.isEmpty()).flatMap(texts -> RewardRules.parse(texts).stream()).map(RewardRules.Chosen::settings)
+                .filter(texts -> !texts.isEmpty()).flatMap(texts -> RewardRules.parse(texts).stream())
+                .map(RewardRules.Chosen::settings)
                 .filter(JudgeReward.Settings.class::isInstance).map(JudgeReward.Settings.class::cast);
     }
 

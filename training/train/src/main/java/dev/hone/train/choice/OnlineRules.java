@@ -68,7 +68,9 @@ final class OnlineRules {
         }
         run.chosen.putAll(Map.of(SettingRules.STEPS, steps, "eval_steps", 0.5));
         // A short stage is evaluated at its start and its end, where the verdict has the completions.
-        if (brief && !run.gives(SettingRules.STEPS + "|" + SettingRules.EPOCHS)) { run.chosen.put("eval_steps", steps); }
+        if (brief && !run.gives(SettingRules.STEPS + "|" + SettingRules.EPOCHS)) {
+            run.chosen.put("eval_steps", steps);
+        }
     }
 
     /** A critic has little time to learn. It shares the policy, gets a high rate and only provides a baseline. */

@@ -99,7 +99,9 @@ public final class RunEstimate {
     }
 
     /** Another run on the same rows. */
-    public RunEstimate on(RunPlan other, Hardware devices) { return new RunEstimate(other, devices, lengths, answer); }
+    public RunEstimate on(RunPlan other, Hardware devices) {
+        return new RunEstimate(other, devices, lengths, answer);
+    }
 
     public RunPlan plan() { return plan; }
 
@@ -184,7 +186,9 @@ public final class RunEstimate {
     /** The seconds for loading, merging or saving a model. */
     public static double fileSeconds(ModelSettings model) { return fileSeconds(GpuWeights.count(model.model())); }
 
-    private static double fileSeconds(ParameterCount model) { return model.parameters() * (double) Float.BYTES / FILES; }
+    private static double fileSeconds(ParameterCount model) {
+        return model.parameters() * (double) Float.BYTES / FILES;
+    }
 
     /** The seconds for rehearsal, and for the demonstrations of a policy if their length is known. */
     private double furtherRows(long steps) {

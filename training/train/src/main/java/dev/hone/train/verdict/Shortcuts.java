@@ -66,7 +66,9 @@ public record Shortcuts(Map<UUID, List<String>> named) {
     private List<String> preferred(Reply reply) { return preferred(prompt(reply), reply.accepted()); }
 
     /** @param ofRow the answers in the prompt's own row, which count if the files lack the prompt */
-    public List<String> preferred(Passage prompt, List<String> ofRow) { return named.getOrDefault(key(prompt), ofRow); }
+    public List<String> preferred(Passage prompt, List<String> ofRow) {
+        return named.getOrDefault(key(prompt), ofRow);
+    }
 
     /** Has a result for each shortcut that the trained model takes, or else one that has passed. */
     Stream<CheckResult> checks(Measurement before, Measurement after) {

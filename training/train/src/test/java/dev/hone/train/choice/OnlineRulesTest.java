@@ -24,7 +24,8 @@ class OnlineRulesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"60000, 0, 24, 128, 3750", "60000, 1, 500, 128, 3750", "60000, 8, 500, 960, 500", "400, 1, 100, 32, 100",
+    @CsvSource({"60000, 0, 24, 128, 3750", "60000, 1, 500, 128, 3750", "60000, 8, 500, 960, 500",
+            "400, 1, 100, 32, 100",
             "40, 0, 24, 32, 24"})
     void theLengthFollowsDataDevicesAndBudget(int prompts, int gpus, int steps, int completions, int withBudget) {
         assertThat(choose(prompts, gpus, STAGE, Map.of())).containsEntry("max_steps", steps)

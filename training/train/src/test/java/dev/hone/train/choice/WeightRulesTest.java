@@ -24,7 +24,8 @@ class WeightRulesTest {
             default -> new RlhfStage.Policy(100);
         };
         return SettingRules.choose(Objectives.find(method).orElseThrow(),
-                SettingRulesTest.task(stage.supervision(), rows, AnswerForm.LONG), model, given, true, Optional.of(stage))
+                SettingRulesTest.task(stage.supervision(), rows, AnswerForm.LONG), model, given, true,
+                Optional.of(stage))
                 .settings();
     }
 

@@ -59,7 +59,8 @@ class SpoiledWinsTest {
     void onlyTheFirstBatchIsTestedAfterTheDeadline() {
         List<SpoiledAnswers.Answer> answers = IntStream.range(0, 40)
                 .mapToObj(i -> new SpoiledAnswers.Answer("Say " + i, "The number is " + i + ".")).toList();
-        assertThat(SpoiledWins.of(answers, 40, Deadline.after(Optional.of("0s")), all -> new double[all.size()]).rates())
+        assertThat(
+                SpoiledWins.of(answers, 40, Deadline.after(Optional.of("0s")), all -> new double[all.size()]).rates())
                 .isNotEmpty().allMatch(rate -> rate.answers() <= 16);
     }
 }

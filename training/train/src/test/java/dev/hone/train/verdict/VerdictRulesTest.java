@@ -110,7 +110,8 @@ class VerdictRulesTest {
         List<CheckResult> checks = Shortcuts.OF_ROWS.checks(refusing(0).withGreedy(refusing(greedyBefore).replies()),
                 refusing(0).withGreedy(refusing(10).replies())).toList();
 
-        assertThat(VerdictRules.ofEvaluation(answers(10, 100), answers(right, 100), checks).verdict()).isEqualTo(outcome);
+        assertThat(VerdictRules.ofEvaluation(answers(10, 100), answers(right, 100), checks).verdict())
+                .isEqualTo(outcome);
     }
 
     @Test

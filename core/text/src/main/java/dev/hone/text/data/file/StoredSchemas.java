@@ -36,7 +36,8 @@ public final class StoredSchemas {
     /** An entry of the resumed run. A damaged one counts as missing; the digest of the tokens guards the result. */
     public <T> Optional<T> find(String key, Class<T> type) {
         try {
-            return Optional.ofNullable(earlier.get(key)).map(entry -> JsonText.MAPPER.readValue(entry.toString(), type));
+            return Optional.ofNullable(earlier.get(key))
+                    .map(entry -> JsonText.MAPPER.readValue(entry.toString(), type));
         } catch (JacksonException damaged) {
             return Optional.empty();
         }

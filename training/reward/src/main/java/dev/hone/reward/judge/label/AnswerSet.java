@@ -54,7 +54,8 @@ public record AnswerSet(List<Message> prompt, List<Answer> answers, Map<String, 
     static AnswerSet of(JsonNode row) {
         List<Message> replies = Item.of(JsonText.MAPPER.createObjectNode().set("prompt", row.path("replies"))).prompt();
         List<Answer> answers = IntStream.range(0, replies.size()).mapToObj(i -> new Answer(
-                row.path("models").path(i).asString(""), replies.get(i), row.path("truncated").path(i).asBoolean(false)))
+                row.path("models").path(i).asString(""), replies.get(i),
+                row.path("truncated").path(i).asBoolean(false)))
                 .toList();
         Map<String, Object> columns = new TreeMap<>();
         row.path("columns").forEachEntry(columns::put);

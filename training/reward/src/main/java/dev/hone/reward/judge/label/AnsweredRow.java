@@ -62,7 +62,8 @@ record AnsweredRow(List<Message> messages, List<Passage> answers, List<Double> g
     static List<AnsweredRow> grouped(List<AnsweredRow> rows) {
         Map<Object, List<AnsweredRow>> groups = new LinkedHashMap<>();
         for (AnsweredRow row : rows) {
-            groups.computeIfAbsent(row.answers.size() == 1 ? row.asked : groups.size(), _ -> new ArrayList<>()).add(row);
+            groups.computeIfAbsent(row.answers.size() == 1 ? row.asked : groups.size(), _ -> new ArrayList<>())
+                    .add(row);
         }
         return groups.values().stream().map(group -> {
             AnsweredRow first = group.getFirst();

@@ -11,7 +11,9 @@ import dev.hone.text.annotation.Judgement;
  */
 public record Ranking(AnswerSet set, State state, List<List<Double>> scores) {
     /** {@code EQUAL} and {@code ALL_BAD} are ties. {@code OPEN} and {@code SKIPPED} do not count. */
-    public enum State { OPEN, SKIPPED, EQUAL, ALL_BAD, RANKED }
+    public enum State {
+        OPEN, SKIPPED, EQUAL, ALL_BAD, RANKED
+    }
 
     /** The rating of an automatic rater. A score of NaN skips the prompt. */
     public static Ranking of(AnswerSet set, List<Double> scores) {

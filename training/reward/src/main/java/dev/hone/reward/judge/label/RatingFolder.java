@@ -57,7 +57,9 @@ public record RatingFolder(Path path) {
     }
 
     /** The number of prompts that nobody has rated or skipped. */
-    public int open() { return (int) rankings().stream().filter(each -> each.state() == Ranking.State.OPEN).count(); }
+    public int open() {
+        return (int) rankings().stream().filter(each -> each.state() == Ranking.State.OPEN).count();
+    }
 
     /** The words of the command that opens the page. */
     public List<String> command() { return List.of("hone", "annotate", "--out", path.toString()); }

@@ -199,7 +199,8 @@ class LabellerTest {
             Sample pair = read(label(new Labeller(judge), row.replace('\'', '"')), DataKind.PREFERENCES).samples()
                     .getFirst();
             assertThat(pair.answers()).extracting(each -> each.messages().getFirst().toolCalls().getFirst().name())
-                    .containsExactlyElementsOf(answers.contains("scores") ? List.of("b", "aa", "a") : List.of("aa", "b"));
+                    .containsExactlyElementsOf(
+                            answers.contains("scores") ? List.of("b", "aa", "a") : List.of("aa", "b"));
             assertThat(((Passage.Dialogue) pair.prompt()).tools()).hasSize(1);
         }
     }
