@@ -343,6 +343,8 @@ class DocCommandsTest {
             Files.writeString(folder.resolve(name), settings(Map.of("model", "models/base", "data", "train.jsonl",
                     "out", "runs/configured")));
         }
+        Files.writeString(folder.resolve("pipeline.yaml"),
+                Files.readString(folder.resolve("sft.yaml")) + "stages: [{command: sft}]\n");
         for (Map.Entry<String, String> file : FOREIGN.entrySet()) {
             Files.writeString(folder.resolve(file.getKey()), file.getValue());
         }

@@ -3,6 +3,7 @@ package dev.hone.architecture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
+import dev.hone.cli.Command;
 import dev.hone.cli.main.Main;
 import dev.hone.config.ConfigReader;
 import dev.hone.model.DefaultConfigs;
@@ -24,9 +25,13 @@ class PagesTest {
     /** Settings of all commands, flags that are no settings, and flags of spark-submit, docker and the linters. */
     private static final Set<String> SETTINGS = Stream
             .concat(Stream.of("version", "help", "all", "private", "jars", "class", "rm", "network", "memory", "fix"),
-                    Main.COMMANDS.all().stream()
+                    Stream.concat(Main.COMMANDS.all().stream(), Stream.of(planOfPipelines()))
                             .flatMap(command -> ConfigReader.of(command.settings()).keys().stream()))
             .collect(Collectors.toSet());
+
+    private static Command planOfPipelines() {
+        return Main.COMMANDS.require("plan").meant(List.of("rlhf"), Main.COMMANDS, "hone", _ -> {});
+    }
 
     static Stream<Path> pages() {
         Path root = Project.root();
