@@ -113,6 +113,17 @@ public record Checkpoint(Path folder, CheckpointState state, SafetensorsFile mod
         }
     }
 
+    /**
+     * Reads {@link #RUN} without opening the tensors.
+     *
+     * @throws CheckpointException if the file does not match its digest
+     */
+    static byte[] run(Path folder) {
+        manifest(folder).files.stream().filter(file -> file.name.equals(RUN))
+                .forEach(file -> requireWhole(file, folder.resolve(RUN)));
+        return content(folder.resolve(RUN));
+    }
+
     private static Manifest manifest(Path folder) {
         Path file = folder.resolve(MANIFEST);
         Writer writer = read(file, Writer.class);

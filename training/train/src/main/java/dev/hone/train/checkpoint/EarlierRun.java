@@ -14,7 +14,7 @@ import tools.jackson.databind.node.MissingNode;
  * opens its checkpoint.
  *
  * @param checkpoints their folders, newest first
- * @param identities the readable {@code run.json} of these checkpoints
+ * @param identities the {@code run.json} of these checkpoints, if it matches its digest
  */
 public record EarlierRun(Path folder, StoredManifest manifest, List<Path> checkpoints, List<JsonNode> identities) {
     /** For a new run. */
@@ -26,7 +26,7 @@ public record EarlierRun(Path folder, StoredManifest manifest, List<Path> checkp
         return known(folder).orElseGet(() -> {
             List<Path> checkpoints = new RunFolder(folder).checkpoints();
             return new EarlierRun(folder, StoredManifest.read(folder), checkpoints, checkpoints.stream()
-                    .flatMap(each -> intact(() -> CheckpointJson.MAPPER.readTree(each.resolve(Checkpoint.RUN))))
+                    .flatMap(each -> intact(() -> CheckpointJson.MAPPER.readTree(Checkpoint.run(each))))
                     .toList());
         });
     }
@@ -57,12 +57,12 @@ public record EarlierRun(Path folder, StoredManifest manifest, List<Path> checkp
     }
 
     /**
-     * A rule among the data settings; empty if there is no checkpoint.
+     * A rule among the data settings; empty if no checkpoint describes the run, which then begins anew.
      *
      * @param first the rule of versions that did not store the key
      */
     public <R> Optional<R> rule(String key, Function<String, R> parser, R first) {
-        return checkpoints.isEmpty() ? Optional.empty() : Optional.of(stored("/data/" + key, parser).orElse(first));
+        return identities.isEmpty() ? Optional.empty() : Optional.of(stored("/data/" + key, parser).orElse(first));
     }
 
     /** How the run has read its files; without entries for a new run, and for one of an earlier version. */
@@ -86,7 +86,8 @@ public record EarlierRun(Path folder, StoredManifest manifest, List<Path> checkp
     private static <T> Stream<T> intact(Supplier<T> reader) {
         try {
             return Stream.of(reader.get());
-        } catch (JacksonException | ModelException | DateTimeException | IllegalArgumentException damaged) {
+        } catch (JacksonException | CheckpointException | ModelException | DateTimeException
+                | IllegalArgumentException damaged) {
             return Stream.empty();
         }
     }

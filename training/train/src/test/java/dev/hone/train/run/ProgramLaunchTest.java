@@ -9,6 +9,7 @@ import dev.hone.objective.registry.Objectives;
 import dev.hone.testkit.Golden;
 import dev.hone.text.TokenRules;
 import dev.hone.train.checkpoint.EarlierRun;
+import dev.hone.train.checkpoint.FileDigest;
 import dev.hone.train.choice.TrainingChoice;
 import dev.hone.train.settings.Methods;
 import org.junit.jupiter.api.Tag;
@@ -70,13 +71,29 @@ class ProgramLaunchTest {
 
     @Test
     void aLaunchReadsTheEarlierRunOnceAndSkipsDamagedFiles() throws IOException {
-        Files.writeString(Files.createDirectory(folder.resolve("checkpoint-2")).resolve("run.json"),
-                "{\"data\": {\"token_rules\": \"SECOND\"}}");
-        Files.writeString(Files.createDirectory(folder.resolve("checkpoint-4")).resolve("run.json"), "{cut");
+        Path changed = checkpoint(3);
+        Files.writeString(changed, Files.readString(changed).replace("SECOND", "FOURTH"));
+        Files.writeString(checkpoint(4), "{cut");
+        assertThat(RunRules.of(EarlierRun.in(folder)).tokens()).isEqualTo(TokenRules.LATEST);
+        checkpoint(2);
         Files.createDirectory(folder.resolve("checkpoint-6"));
         EarlierRun earlier = EarlierRun.in(folder);
         assertThat(RunRules.of(earlier).tokens()).isEqualTo(TokenRules.SECOND);
         assertThat(earlier.classifier()).isEmpty();
         assertThat(earlier.during(() -> EarlierRun.in(folder))).isSameAs(earlier);
+    }
+
+    /** Returns the run.json of a checkpoint without tensors. */
+    private Path checkpoint(int step) throws IOException {
+        Path run = Files.writeString(Files.createDirectory(folder.resolve("checkpoint-" + step)).resolve("run.json"),
+                "{\"data\": {\"token_rules\": \"SECOND\"}}");
+        FileDigest digest = FileDigest.of(run);
+        String files = Stream.of("run.json", "state.json", "model.safetensors", "optimizer.safetensors")
+                .map(name -> "{\"name\": \"%s\", \"bytes\": %d, \"sha256\": \"%s\"}".formatted(name, digest.bytes(),
+                        digest.sha256()))
+                .collect(Collectors.joining(", "));
+        Files.writeString(run.resolveSibling("manifest.json"),
+                "{\"format\": 2, \"step\": %d, \"files\": [%s]}".formatted(step, files));
+        return run;
     }
 }
