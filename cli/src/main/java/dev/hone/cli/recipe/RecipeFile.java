@@ -24,7 +24,7 @@ record RecipeFile(String name, String summary, Optional<String> time, String mem
             "instruct-gpt", Advice::writeRankings, "safe-rlhf", Advice::writeComparisons);
 
     /** Recipes that make their data from published files. */
-    private static final Map<String, PublishedData> SOURCES = Map.of("restaurants", Restaurants.DATA, "safety",
+    private static final Map<String, PublishedData> SOURCES = Map.of("rlhf", Restaurants.RATINGS_DATA, "restaurants", Restaurants.DATA, "safety",
             XsTest.DATA, "harmless", HarmlessDialogues.DATA, "commongen", CommonGen.DATA, "chinese",
             PhoneComments.DATA);
 
@@ -38,13 +38,15 @@ record RecipeFile(String name, String summary, Optional<String> time, String mem
 
     boolean hasSources() { return SOURCES.containsKey(name); }
 
+    Path dataFolder(Path parent) { return parent.resolve(name + "-data"); }
+
     /**
      * Writes the data that the laptop size makes itself into {@code parent}. An existing folder stays as it is.
      *
      * @param sources a folder with the published files; without one, they are fetched
      */
     void writeData(Path parent, Optional<Path> sources, Consumer<String> notes) {
-        Path folder = parent.resolve(name + "-data");
+        Path folder = dataFolder(parent);
         PublishedData published = SOURCES.get(name);
         if (published != null) { published.describe(notes); }
         Consumer<Path> writer = published == null

@@ -19,11 +19,9 @@ final class Restaurants {
     private static final PublishedFile RATINGS = PublishedFile.onGitHub(
             "tuetschek/e2e-eval/412dcfd59a6152161228077b351ec8eeed2b439e/human_ratings/quality.csv",
             "677bf7e1580ff83959edcef5a04364fd2266843ddf9d536946b6eeea365f4fea");
-    static final PublishedData DATA = new PublishedData(List.of(DESCRIPTIONS, RATINGS),
-            "E2E, by Novikova, Dušek and Rieser, arXiv 1706.09254; the ratings are from their arXiv 1901.07931",
-            "CC BY-SA 4.0 for the descriptions. Cite the second paper if you use the ratings", Optional.empty(),
-            Restaurants::write);
-
+    static final PublishedData DATA = data(Rows::writeForStages);
+    /** The same rows, as inputs of {@code hone rlhf}. */
+    static final PublishedData RATINGS_DATA = data(Rows::writeAsInputs);
     private static final int DEMONSTRATIONS = 600;
     private static final int PAIRS = 1000;
     private static final int HELD_OUT_PAIRS = 100;
@@ -36,8 +34,30 @@ final class Restaurants {
 
     private Restaurants() {}
 
-    /** Writes the rows of the stages, and test prompts that none of them has. */
-    private static void write(Path sources, Path folder) {
+    private record Rows(RecipeRows draws, List<Sample> pairs, List<Sample> demonstrations) {
+        void writeForStages() {
+            StageRows rows = draws.forStages(pairs, HELD_OUT_PAIRS);
+            rows.demonstrations(demonstrations, false);
+            rows.preferences(new Preferences(pairs, pairs), Optional.empty());
+        }
+
+        void writeAsInputs() {
+            draws.writeAll("preferences", pairs, pair -> Results.row("prompt", pair.prompt().text(), "chosen",
+                    pair.answers().getFirst().text(), "rejected", pair.answers().getLast().text()));
+            draws.writeAll("demonstrations", demonstrations,
+                    row -> Results.row("prompt", row.prompt().text(), "completion", row.answers().getFirst().text()));
+        }
+    }
+
+    private static PublishedData data(Consumer<Rows> writer) {
+        return new PublishedData(List.of(DESCRIPTIONS, RATINGS),
+                "E2E, by Novikova, Dušek and Rieser, arXiv 1706.09254; the ratings are from their arXiv 1901.07931",
+                "CC BY-SA 4.0 for the descriptions. Cite the second paper if you use the ratings", Optional.empty(),
+                (sources, folder) -> writer.accept(draw(sources, folder)));
+    }
+
+    /** Writes the test prompts, and returns rows with other prompts. */
+    private static Rows draw(Path sources, Path folder) {
         RecipeRows draws = new RecipeRows(folder);
         Set<Sample> rated = new LinkedHashSet<>();
         RATINGS.read(sources, row -> rated.addAll(pairs(row)));
@@ -49,10 +69,8 @@ final class Restaurants {
         List<Sample> written = new ArrayList<>();
         DESCRIPTIONS.read(sources, row -> written
                 .add(new Sample(prompt(row), List.of(Passage.assistant(row.text("ref").strip())), Map.of())));
-        List<Sample> pairs = draws.sample(without(rated, test), PAIRS);
-        StageRows rows = draws.forStages(pairs, HELD_OUT_PAIRS);
-        rows.demonstrations(draws.sample(without(written, test), DEMONSTRATIONS), false);
-        rows.preferences(new Preferences(pairs, pairs), Optional.empty());
+        return new Rows(draws, draws.sample(without(rated, test), PAIRS),
+                draws.sample(without(written, test), DEMONSTRATIONS));
     }
 
     private static List<Sample> without(Collection<Sample> rows, List<Passage> prompts) {

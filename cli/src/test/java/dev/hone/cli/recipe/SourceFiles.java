@@ -10,7 +10,7 @@ final class SourceFiles {
 
     static Path write(Path parent) throws IOException {
         Path folder = Files.createDirectories(parent.resolve("sources"));
-        restaurants(folder);
+        restaurants(folder, 40);
         requests(folder);
         dialogues(folder);
         concepts(folder);
@@ -22,11 +22,11 @@ final class SourceFiles {
         return IntStream.range(0, count).mapToObj(line).collect(Collectors.joining("\n", header, "\n"));
     }
 
-    private static void restaurants(Path folder) throws IOException {
+    static void restaurants(Path folder, int count) throws IOException {
         Files.writeString(folder.resolve("devset.csv"),
-                lines("mr,ref\n", 40, i -> "\"name[N%d], eatType[pub]\",N%d is a pub.".formatted(i, i)));
+                lines("mr,ref\n", count, i -> "\"name[N%d], eatType[pub]\",N%d is a pub.".formatted(i, i)));
         Files.writeString(folder.resolve("quality.csv"),
-                lines("_city,mr,ref1,ref2,ref3,ref4,ref5,quality1,quality2,quality3,quality4,quality5\n", 40,
+                lines("_city,mr,ref1,ref2,ref3,ref4,ref5,quality1,quality2,quality3,quality4,quality5\n", count,
                         i -> "Nowhere,\"name[N%d], eatType[pub]\",N%d is a pub.,A pub.,A bar.,Extreme.,,100,90,75,111111,"
                                 .formatted(i, i)));
     }

@@ -1,0 +1,91 @@
+package dev.hone.cli.recipe;
+
+import module java.base;
+import dev.hone.cli.Command;
+import dev.hone.cli.Terminal;
+import dev.hone.cli.pipeline.RlhfCommand;
+import dev.hone.config.Checks;
+import dev.hone.config.Config;
+import dev.hone.config.ConfigReader;
+import dev.hone.config.UrlKeys;
+import dev.hone.config.YamlFile.Section;
+import dev.hone.model.hub.Models;
+import dev.hone.pipeline.io.Results;
+import dev.hone.pipeline.rlhf.RlhfSettings;
+import dev.hone.pipeline.stage.EvaluationStage;
+import dev.hone.train.choice.TrainingChoice;
+import dev.hone.train.settings.ForecastSettings.DeviceKind;
+
+/** Runs {@code hone rlhf} with its defaults on people's ratings, and tests the models on new prompts. */
+record RlhfRecipe(RecipeCommand.Settings settings, Command.Call call, Terminal terminal) {
+    static final RecipeFile ENTRY = new RecipeFile("rlhf", "hone rlhf with its defaults, on the data of restaurants",
+            Optional.empty(), "4 GB", "");
+    private static final String MODEL = "HuggingFaceTB/SmolLM2-135M";
+    private static final int ANSWER_TOKENS = 80;
+    /** The user's flags that also apply to the test. */
+    private static final List<String> OF_TEST = List.of("device", "dtype", "threads");
+
+    /** @param flags of {@code hone rlhf} */
+    int run(List<String> flags) {
+        new Checks().require(settings.file().isEmpty(), "file", settings.file(), "no value for the recipe rlhf",
+                "Its file is pipeline.yaml in --out.").done();
+        RlhfCommand command = new RlhfCommand();
+        Section given = ConfigReader.of(List.of()).given(flags, List.of());
+        Path out = Path.of(given.text("out").orElse("runs/rlhf-recipe"));
+        Path parent = Objects.requireNonNullElse(out.getParent(), Path.of(""));
+        Path data = ENTRY.dataFolder(parent);
+        Map<String, Object> task = Results.row("model", MODEL, "chat_template", "none", "preferences",
+                data.resolve("preferences.jsonl"), "demonstrations", data.resolve("demonstrations.jsonl"), "out", out);
+        if (settings.writeOnly()) { task.put("write_only", true); }
+        if (given.keys().contains("skip")) { task.remove("demonstrations"); }
+        task.keySet().removeAll(given.keys());
+        List<String> words = Stream.concat(TrainingChoice.flags(task).stream(), flags.stream()).toList();
+        Config config = command.reader().parse(command.arguments(words));
+        ENTRY.writeData(parent, settings.sources(), terminal::note);
+        if (settings.plan().isPresent()) { return plan(words, settings.plan().get()); }
+        terminal.note("running hone rlhf " + UrlKeys.masked(String.join(" ", words)));
+        int code = run(command, words);
+        if (code == 0 && !settings.writeOnly()) { test(config.get(RlhfSettings.class), data, given); }
+        return code;
+    }
+
+    private int plan(List<String> task, DeviceKind device) {
+        List<String> words = Stream.concat(Stream.of("rlhf", "--device", device.name()), task.stream()).toList();
+        return run(call.commands().require("plan").meant(words, call.commands(), "hone", terminal::note), words);
+    }
+
+    private int run(Command command, List<String> words) {
+        return command.run(new Command.Call(command.reader().parse(command.arguments(words)),
+                Stream.concat(Stream.of(command.name()), words.stream()).toList(), call.commands()), terminal);
+    }
+
+    private void test(RlhfSettings task, Path data, Section given) {
+        Map<String, Path> models = new LinkedHashMap<>(Map.of("input", task.model()));
+        if (task.skip().isEmpty()) { models.put("sft", task.out().resolve("sft/model")); }
+        models.put("result", task.out().resolve("model"));
+        Map<String, Object> common = Results.row("data", data.resolve("test.jsonl").toString(), "prompt_field", "prompt",
+                "chat_template", task.chatTemplate(), "reward", "regex(as=good, fact=check)", "max_completion_length",
+                task.maxCompletionLength().orElse(ANSWER_TOKENS));
+        OF_TEST.forEach(key -> given.text(key).ifPresent(value -> common.put(key, value)));
+        Path folder = task.out().resolve("test");
+        List<Map<String, String>> table = new ArrayList<>();
+        models.forEach((name, model) -> {
+            terminal.note("testing the model " + name + " on new prompts");
+            Map<String, String> row = new LinkedHashMap<>(Map.of("model", name));
+            row.put("good greedy answers", goodShare(common, model, 0, folder.resolve(name + "-greedy")));
+            row.put("good samples", goodShare(common, model, 1, folder.resolve(name + "-samples")));
+            table.add(row);
+        });
+        terminal.result("");
+        terminal.table(table);
+        terminal.result("A good answer has all facts and no others, and does not repeat itself. Read them in " + folder);
+    }
+
+    private String goodShare(Map<String, Object> common, Path model, int temperature, Path out) {
+        Map<String, Object> values = new HashMap<>(common);
+        values.putAll(Map.of("model", model, "temperature", temperature, "out", out));
+        Config config = Models.names(terminal::note).resolve(new EvaluationStage().reader().bind(values, "hone recipe"));
+        return String.format(Locale.ROOT, "%.0f %%",
+                100 * Objects.requireNonNull(EvaluationStage.perform(config, _ -> {}, _ -> {}).numbers().get("reward")));
+    }
+}
