@@ -68,6 +68,21 @@ class RlhfBuilderTest {
     }
 
     @Test
+    void aRaterAsTheRewardAlsoEndsTheRunAndKeepsItsScores() throws IOException {
+        AtomicInteger calls = new AtomicInteger();
+        RlhfBuilder builder = withoutPairs().ratings(64).raterAsReward(true).rater(input -> {
+            if (calls.incrementAndGet() == 40) { throw new IllegalStateException("the database is down"); }
+            return Score.of(input.answer().length());
+        });
+        assertThatThrownBy(builder::run).hasMessageContainingAll("the database is down", "resume");
+        Path file = folder.resolve("ratings/grpo/scores-0.jsonl");
+        assertThat(Files.readAllLines(file)).filteredOn(row -> row.contains("\"rater\":")).hasSize(calls.get() - 1);
+        String kept = Files.readString(file);
+        assertThat(builder.resume(true).run().verdict().headline()).contains("the program's rater");
+        assertThat(file).content().startsWith(kept).isNotEqualTo(kept);
+    }
+
+    @Test
     void theFunctionsOfAProgramRewardThePolicy() {
         RlhfBuilder builder = withoutPairs().ratings(64).raterAsReward(true)
                 .rater(input -> Score.of(input.answer().length()));

@@ -82,7 +82,7 @@ public final class ServeCommand extends Command {
 
     private static ModelSettings files(Call call, Path folder) {
         ModelSettings given = call.get(ModelSettings.class);
-        return new ModelSettings(folder, given.dtype(), given.device(), given.threads());
+        return given.withModel(folder);
     }
 
     /** The setting {@code image_processor} applies only to the models that see. */

@@ -96,9 +96,9 @@ class WholePlanTest {
     @Test
     void mergingCountsInTheMainMemory() throws IOException {
         String flags = "--device rtx4090 --main_memory 6 --grpo.merge_adapter true";
-        String refusal = plan(B8, flags).refusal(); // the comparison can open this model after merging
+        String refusal = plan(B14, flags).refusal();
         assertThat(refusal).containsPattern("the stage grpo lacks .* of main memory").doesNotContain("of GPU memory");
-        assertFits(plan(B8, joined(flags, remedy(refusal))));
+        assertFits(plan(B14, joined(flags, remedy(refusal))));
     }
 
     @Test

@@ -39,6 +39,9 @@ public final class StageEstimator {
     /** A policy is expected to answer at the length that the last SFT has taught it. */
     private OptionalDouble answerTokens = OptionalDouble.empty();
 
+    /** The length of a gate's texts that are not written yet: that of the last reward model's texts. */
+    private OptionalInt scoredTokens = OptionalInt.empty();
+
     /** The source of the rows' lengths. */
     public enum Rows {
         /** The data is read. Only this gives times. */
@@ -91,9 +94,12 @@ public final class StageEstimator {
 
     private void add(PipelineStage stage, StandIns standIns) {
         Config config = site.files()
-                .apply(plan.withSavedTemplate(stage, standIns.applyTo(stage.config(), stage.kind() instanceof Gate)));
+                .apply(plan.withSavedTemplate(stage, standIns.applyTo(stage.config(), stage.kind().opensQloraAdapters())));
         if (!(stage.kind() instanceof TrainingStage training)) {
-            addInferences(stage, stage.kind().inferences(config));
+            List<Inference> inferences = stage.kind().inferences(config);
+            addInferences(stage, stage.kind() instanceof Gate && awaitsRows(stage) && scoredTokens.isPresent()
+                    ? inferences.stream().map(each -> Inference.scoring(each.model(), each.rows(), scoredTokens.getAsInt())).toList()
+                    : inferences);
             return;
         }
         RunPlan run;
@@ -128,6 +134,9 @@ public final class StageEstimator {
         if (run.kind() == MethodKind.DEMONSTRATIONS && read.isPresent()) {
             answerTokens = OptionalDouble.of(read.get().answerTokens());
         }
+        if (run.kind() == MethodKind.REWARD_MODEL && read.isPresent()) {
+            scoredTokens = OptionalInt.of(read.get().longestTokens());
+        }
         RunEstimate estimate = read.orElse(limits);
         MemoryNeed memory = read.isPresent() || rows == Rows.LIMITS ? estimate.need() : limits.need().withAnyRows(run);
         DiskNeed disk = estimate.disk();
@@ -150,11 +159,13 @@ public final class StageEstimator {
                 time(() -> RunEstimate.fileSeconds(job.model())), Optional.empty()));
     }
 
+    private boolean awaitsRows(PipelineStage stage) {
+        return plan.stages().stream().anyMatch(other -> stage.uses().contains(other.name())
+                && other.kind().makes() == Stage.Makes.DATA && other.lacksResult());
+    }
+
     private boolean reads(PipelineStage stage, RunEstimate limits) {
-        if (rows == Rows.LIMITS || plan.stages().stream().anyMatch(other -> stage.uses().contains(other.name())
-                && other.kind().makes() == Stage.Makes.DATA && other.lacksResult())) {
-            return false;
-        }
+        if (rows == Rows.LIMITS || awaitsRows(stage)) { return false; }
         MemoryNeed most = limits.need();
         return rows == Rows.READ || most.least() > AMPLE_SHARE * most.hardware().memory() && !stage.hasCheckpoint();
     }

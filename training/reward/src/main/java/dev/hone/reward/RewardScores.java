@@ -1,6 +1,7 @@
 package dev.hone.reward;
 
 import module java.base;
+import dev.hone.config.Internal;
 import dev.hone.reward.Rewards.MissingScores;
 import dev.hone.tensor.RunningMeanStd;
 
@@ -77,6 +78,19 @@ public record RewardScores(Map<String, List<Score>> byName, List<Score> totals) 
 
     /** The number of completions with a total. A run should end if it is 0 for many steps. */
     public int usable() { return (int) totals.stream().filter(Score::usable).count(); }
+
+    /** Whether a reward has thrown an exception. */
+    @Internal
+    public boolean hasException() {
+        return unusable().values().stream().flatMap(each -> each.keySet().stream()).anyMatch(Guard::isException);
+    }
+
+    /** Up to three reasons for missing scores, for a message. */
+    @Internal
+    public String firstReasons() {
+        return unusable().values().stream().flatMap(each -> each.entrySet().stream()).limit(3)
+                .map(reason -> reason.getValue() + " × " + reason.getKey()).collect(Collectors.joining("; "));
+    }
 
     /** The number of missing scores by the reward's name and the reason; rewards without missing scores are omitted. */
     public Map<String, Map<String, Integer>> unusable() {

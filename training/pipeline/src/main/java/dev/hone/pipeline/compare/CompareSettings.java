@@ -6,6 +6,7 @@ import dev.hone.config.ConfigReader;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
 import dev.hone.pipeline.rater.Rater;
+import dev.hone.reward.judge.label.RatingFolder;
 import dev.hone.reward.registry.RewardRules;
 import dev.hone.train.settings.Deadline;
 import dev.hone.train.settings.RewardSettings;
@@ -52,8 +53,7 @@ record CompareSettings(
         return maxTime.map(time -> Deadline.duration(time).toMillis() / 1e3).orElse(Double.POSITIVE_INFINITY);
     }
 
-    /** Ratings are outside the stages' folders, so that no new start deletes them. */
-    Path ratings() { return out.resolveSibling("ratings").resolve(out.getFileName()); }
+    Path ratings() { return RatingFolder.ofStage(out); }
 
     List<RewardRules.Chosen> rewards() {
         Map<String, Object> values = new HashMap<>(Map.of("reward", reward, "reward_weights", rewardWeights));

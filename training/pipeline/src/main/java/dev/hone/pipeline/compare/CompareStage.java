@@ -3,6 +3,7 @@ package dev.hone.pipeline.compare;
 import module java.base;
 import dev.hone.config.Checks;
 import dev.hone.config.Config;
+import dev.hone.model.hub.MergedQlora;
 import dev.hone.pipeline.rater.AnswerSampler;
 import dev.hone.pipeline.rater.Rater;
 import dev.hone.pipeline.stage.Stage;
@@ -86,22 +87,18 @@ public record CompareStage(Optional<RewardFunction> function, List<NamedReward> 
     /** The input model opens in the format of the last candidate, so that one stands in for it. */
     @Override public List<Inference> inferences(Config config) {
         CompareSettings settings = config.get(CompareSettings.class);
-        ModelSettings input = config.get(ModelSettings.class);
-        Function<Path, ModelSettings> files = path -> new ModelSettings(path, input.dtype(), input.device(),
-                input.threads());
         List<Path> models = models(config);
-        int prompt = config.get(DataSettings.class).maxLength();
-        AnswerSampler.Settings sampling = config.get(AnswerSampler.Settings.class);
-        int answer = sampling.maxCompletionLength();
-        int rows = settings.ratedAnswers();
-        return Stream.concat(
-                Stream.concat(Stream.of(models.getLast()), models.stream().skip(1)).map(files)
-                        .map(model -> Inference.generating(model, rows, prompt, answer).in(sampling.quantisation())),
-                Stream.concat(settings.costModel().stream(),
-                        settings.rewardModel().stream().filter(_ -> settings.rater().isEmpty()))
-                        .map(files).map(model -> Inference.scoring(model, rows * models.size(), prompt + answer)))
-                .toList();
+        List<Inference> answers = AnswerSampler.inferences(config,
+                Stream.concat(Stream.of(models.getLast()), models.stream().skip(1)), settings.ratedAnswers());
+        int tokens = answers.getFirst().tokens() + answers.getFirst().newTokens();
+        Stream<Path> scorers = Stream.concat(settings.costModel().stream(),
+                settings.rewardModel().stream().filter(_ -> settings.rater().isEmpty()));
+        return Stream.concat(answers.stream(), scorers.map(model -> MergedQlora.adapter(model).orElse(model))
+                .map(config.get(ModelSettings.class)::withModel)
+                .map(model -> Inference.scoring(model, settings.ratedAnswers() * models.size(), tokens))).toList();
     }
+
+    @Override public boolean opensQloraAdapters() { return true; }
 
     @Override public Outcome perform(Config config, TrainingJob.RunContext context) {
         CompareSettings settings = config.get(CompareSettings.class);

@@ -87,8 +87,8 @@ record ContestRun(Config config, Optional<Rater> rater, RewardJudge judge, Train
 
     /** A whole model is quantised like the base of a QLoRA candidate, because it may not fit otherwise. */
     private Config asTrained(Path model, Path last) {
-        Quantisation.Kind kind = WeightFormat.trained(last).kind();
-        boolean open = !AdapterFolder.isAdapter(model)
+        Quantisation.Kind kind = WeightFormat.trained(AnswerSampler.files(config, last).model()).kind();
+        boolean open = !AdapterFolder.isAdapter(AnswerSampler.files(config, model).model())
                 && config.get(AnswerSampler.Settings.class).quantisation() == WeightFormat.AUTO;
         if (!open || kind != Quantisation.Kind.NF4 && kind != Quantisation.Kind.INT8) { return config; }
         Stage.notices(context).accept("it is quantised as in the training, so the comparison ignores the cost of that."

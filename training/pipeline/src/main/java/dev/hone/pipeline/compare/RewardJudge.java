@@ -4,6 +4,7 @@ import module java.base;
 import dev.hone.config.Config;
 import dev.hone.config.io.Notice;
 import dev.hone.eval.statistics.Sample;
+import dev.hone.model.hub.MergedQlora;
 import dev.hone.pipeline.rater.Rater;
 import dev.hone.pipeline.stage.Stage;
 import dev.hone.reward.FatalRewardException;
@@ -98,12 +99,13 @@ record RewardJudge(CompareSettings settings, ModelSettings machine, List<NamedRe
         }
     }
 
-    /** The reward model and the cost model get the stage's device and number type. */
+    /** The reward model and the cost model open as in the gate, with the stage's device and number type. */
     private RewardRules.Chosen placed(RewardRules.Chosen reward) {
         return reward.settings() instanceof ModelReward.Settings model
                 && List.of(settings.rewardModel(), settings.costModel()).contains(Optional.of(model.path()))
                         ? new RewardRules.Chosen(reward.name(),
-                                Config.with(model, Map.of("device", machine.device(), "dtype", machine.dtype())),
+                                Config.with(model, Map.of("device", machine.device(), "dtype", machine.dtype(), "path",
+ MergedQlora.adapter(model.path()).orElse(model.path()))),
                                 reward.weight())
                         : reward;
     }

@@ -4,10 +4,13 @@ import module java.base;
 import dev.hone.config.Config;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
+import dev.hone.config.io.Activity;
 import dev.hone.model.backbone.Decoder;
+import dev.hone.model.hub.MergedQlora;
 import dev.hone.model.hub.WeightFormat;
 import dev.hone.pipeline.io.LoadedModel;
 import dev.hone.pipeline.io.WeightSettings;
+import dev.hone.pipeline.stage.RowSize;
 import dev.hone.pipeline.stage.Stage;
 import dev.hone.reward.RewardInput;
 import dev.hone.rollout.DrawKey;
@@ -21,10 +24,12 @@ import dev.hone.rollout.StopReason;
 import dev.hone.rollout.TokenListener;
 import dev.hone.rollout.sampling.Sampling;
 import dev.hone.text.annotation.SyncedLog;
+import dev.hone.text.data.Dataset;
 import dev.hone.text.data.file.JsonText;
 import dev.hone.train.data.PromptRow;
 import dev.hone.train.data.PromptText;
 import dev.hone.train.loop.Resources;
+import dev.hone.train.memory.Inference;
 import dev.hone.train.run.InputDigests;
 import dev.hone.train.run.TrainingJob;
 import dev.hone.train.settings.DataSettings;
@@ -72,6 +77,23 @@ public record AnswerSampler(Config config, PromptText text, Path folder, Trainin
         return PromptText.questions(config.get(ModelSettings.class).model(), config.get(DataSettings.class));
     }
 
+    /** A model that was merged after QLoRA opens as its adapter, because the dense weights may not fit. */
+    public static ModelSettings files(Config config, Path model) {
+        return config.get(ModelSettings.class).withModel(MergedQlora.adapter(model)
+                .filter(_ -> config.get(Settings.class).quantisation() == WeightFormat.AUTO).orElse(model));
+    }
+
+    /** The plan for this number of answers of each model. */
+    public static List<Inference> inferences(Config config, Stream<Path> models, int answers) {
+        DataSettings data = config.get(DataSettings.class);
+        Settings settings = config.get(Settings.class);
+        int prompt = RowSize.of(data.inputs(), () -> Dataset.read(data.inputs(), data.promptOptions()
+                .withImages(LoadedModel.images(config.get(ModelSettings.class).model(), Optional.empty()))).samples())
+                .tokens();
+        return models.map(model -> Inference.generating(files(config, model), answers, prompt,
+                settings.maxCompletionLength()).in(settings.quantisation())).toList();
+    }
+
     /** One answer for each draw; empty if the stage was stopped. */
     public Optional<List<RewardInput>> answers(Path model, List<Draw> draws) {
         return answers(model, draws, Double.POSITIVE_INFINITY);
@@ -82,6 +104,10 @@ public record AnswerSampler(Config config, PromptText text, Path folder, Trainin
      * stage ends at the same draw.
      */
     public Optional<List<RewardInput>> answers(Path model, List<Draw> draws, double seconds) {
+        return Activity.during("sampling " + draws.size() + " answers", () -> sample(model, draws, seconds));
+    }
+
+    private Optional<List<RewardInput>> sample(Path model, List<Draw> draws, double seconds) {
         Map<String, Stored> stored = new HashMap<>();
         try (Resources owned = new Resources()) {
             SyncedLog log = owned.add(SyncedLog.open(folder.resolve(FILE), row -> {
@@ -129,10 +155,9 @@ public record AnswerSampler(Config config, PromptText text, Path folder, Trainin
         private Optional<RolloutEngine> engine = Optional.empty();
 
         Source(AnswerSampler sampler, Path model, Resources owned) {
-            ModelSettings shared = sampler.config.get(ModelSettings.class);
             this.sampler = sampler;
             this.settings = sampler.config.get(Settings.class);
-            this.files = new ModelSettings(model, shared.dtype(), shared.device(), shared.threads());
+            this.files = files(sampler.config, model);
             this.owned = owned;
             this.digest = InputDigests.of(List.of(files)).toString();
         }

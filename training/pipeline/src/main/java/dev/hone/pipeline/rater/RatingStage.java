@@ -7,12 +7,10 @@ import dev.hone.config.SettingGroup;
 import dev.hone.config.io.Notice;
 import dev.hone.config.io.Notices;
 import dev.hone.config.io.RowList;
-import dev.hone.pipeline.io.LoadedModel;
-import dev.hone.pipeline.stage.RowSize;
 import dev.hone.pipeline.stage.Stage;
 import dev.hone.reward.RewardFunction;
 import dev.hone.reward.RewardInput;
-import dev.hone.text.data.Dataset;
+import dev.hone.reward.judge.label.RatingFolder;
 import dev.hone.train.data.PromptRow;
 import dev.hone.train.data.PromptText;
 import dev.hone.train.memory.Inference;
@@ -73,17 +71,12 @@ public record RatingStage(Optional<RewardFunction> function) implements Stage {
     @Override public void requireData(Config config) { prompts(config); }
 
     @Override public List<Inference> inferences(Config config) {
-        ModelSettings first = config.get(ModelSettings.class);
+        Path first = config.get(ModelSettings.class).model();
         Settings settings = config.get(Settings.class);
-        ModelSettings second = new ModelSettings(settings.rival().orElse(first.model()), first.dtype(), first.device(),
-                first.threads());
-        DataSettings data = config.get(DataSettings.class);
-        int prompt = RowSize.of(data.inputs(), () -> Dataset.read(data.inputs(), data.promptOptions()
-                .withImages(LoadedModel.images(first.model(), Optional.empty()))).samples()).tokens();
-        return Stream.of(first, second).map(model -> Inference.generating(model, settings.ratings() / 2,
-                prompt, config.get(AnswerSampler.Settings.class).maxCompletionLength()))
-                .toList();
+        return AnswerSampler.inferences(config, Stream.of(first, settings.rival().orElse(first)), settings.ratings() / 2);
     }
+
+    @Override public boolean opensQloraAdapters() { return true; }
 
     private static PromptText prompts(Config config) {
         return PromptText.load(config.get(ModelSettings.class).model(), config.get(DataSettings.class));
@@ -96,7 +89,7 @@ public record RatingStage(Optional<RewardFunction> function) implements Stage {
         Notices notices = Stage.notices(context);
         text.warnings().forEach(warning -> notices.notice(Notice.warning("data", warning)));
         List<Slot> slots = slots(text, settings, config.get(AnswerSampler.Settings.class).seed());
-        Path ratings = settings.out().resolveSibling("ratings").resolve(settings.out().getFileName());
+        Path ratings = RatingFolder.ofStage(settings.out());
         RatedPairs pairs = new RatedPairs(settings, rater.name(), ratings);
         notices.accept("sampling " + slots.size() + " pairs of answers for " + rater.name());
         return answers(new AnswerSampler(config, text, settings.out(), context), slots).flatMap(groups -> {

@@ -3,19 +3,17 @@ package dev.hone.pipeline.rater;
 import module java.base;
 import dev.hone.config.io.Notice;
 import dev.hone.config.io.Notices;
-import dev.hone.reward.judge.label.AnswerSet;
-import dev.hone.reward.judge.label.Ranking;
 import dev.hone.pipeline.io.Results;
 import dev.hone.pipeline.stage.Stage;
-import dev.hone.reward.BatchReward;
 import dev.hone.reward.FatalRewardException;
-import dev.hone.reward.Guard;
 import dev.hone.reward.NamedReward;
 import dev.hone.reward.RewardInput;
 import dev.hone.reward.RewardScores;
 import dev.hone.reward.Rewards;
 import dev.hone.reward.Score;
 import dev.hone.reward.judge.chat.JudgeReward;
+import dev.hone.reward.judge.label.AnswerSet;
+import dev.hone.reward.judge.label.Ranking;
 import dev.hone.reward.registry.Judges;
 import dev.hone.reward.registry.RewardRules;
 import dev.hone.text.annotation.Item;
@@ -71,6 +69,11 @@ record RewardRater(String setting, List<RewardRules.Chosen> chosen, List<NamedRe
                 row.path("scores").valueStream().map(JsonNode::doubleValue).toList()), notices)) {
             Set<String> known = new HashSet<>(stored.keySet());
             List<Question> open = unequal.stream().filter(each -> known.add(each.key)).toList();
+            long reused = unequal.stream().filter(each -> stored.containsKey(each.key)).count();
+            if (reused > 0) {
+                notices.accept(reused + " stored ratings count again. If " + name() + " now rates differently, move "
+                        + folder + " away, or choose another --out");
+            }
             List<NamedReward> rewards = open.isEmpty() ? List.of() : open(open, Judges.in(folder, notices), owned);
             RewardScores all = RewardScores.NONE;
             int failed = 0;
@@ -80,14 +83,14 @@ record RewardRater(String setting, List<RewardRules.Chosen> chosen, List<NamedRe
                 all = all.plus(scores);
                 failed += batch.size() - store(batch, scores.totals().iterator(), log, stored);
                 if (isFault(scores, failed, unequal.stream().map(Question::key).distinct().count())) {
-                    throw new FatalRewardException(name() + " gave no score: " + reasons(all) + ". The " + stored.size()
+                    throw new FatalRewardException(name() + " gave no score: " + all.firstReasons() + ". The " + stored.size()
                             + " ratings so far stay in " + folder.resolve(FILE)
                             + ". Correct the rater, and continue with --resume");
                 }
             }
             if (failed > 0) {
                 notices.notice(Notice.warning("rater", failed + " prompts are left out, because " + name()
-                        + " gave no score: " + reasons(all)));
+                        + " gave no score: " + all.firstReasons()));
             }
         } finally {
             Resources.close(owned);
@@ -98,13 +101,7 @@ record RewardRater(String setting, List<RewardRules.Chosen> chosen, List<NamedRe
 
     /** A rater may be unable to score single answers. An exception or many gaps are a fault. */
     private static boolean isFault(RewardScores batch, int failed, long groups) {
-        return failed > groups / 5 || batch.unusable().values().stream().flatMap(each -> each.keySet().stream())
-                .anyMatch(Guard::isException);
-    }
-
-    private static String reasons(RewardScores scores) {
-        return scores.unusable().values().stream().flatMap(each -> each.entrySet().stream()).limit(3)
-                .map(reason -> reason.getValue() + " × " + reason.getKey()).collect(Collectors.joining("; "));
+        return failed > groups / 5 || batch.hasException();
     }
 
     private List<NamedReward> open(List<Question> groups, Judges judges, List<AutoCloseable> owned) {
@@ -120,7 +117,7 @@ record RewardRater(String setting, List<RewardRules.Chosen> chosen, List<NamedRe
 
     private static RewardScores score(List<NamedReward> rewards, List<Question> batch) {
         return Rewards.of(rewards.stream().map(each -> each.function() instanceof JudgeReward judge
-                ? new NamedReward(each.name(), new GroupJudge(judge, numbers(batch)), each.weight())
+                ? new NamedReward(each.name(), judge.within(numbers(batch)), each.weight())
                 : each).toArray(NamedReward[]::new)).score(answers(batch));
     }
 
@@ -148,13 +145,5 @@ record RewardRater(String setting, List<RewardRules.Chosen> chosen, List<NamedRe
     private static List<Integer> numbers(List<Question> groups) {
         return IntStream.range(0, groups.size()).boxed()
                 .flatMap(group -> Collections.nCopies(groups.get(group).answers.size(), group).stream()).toList();
-    }
-
-    /** Keeps two groups apart even if they have the same prompt. */
-    private record GroupJudge(JudgeReward judge, List<Integer> groups) implements BatchReward {
-        @Override
-        public List<Score> scoreAll(List<RewardInput> inputs) { return judge.judge(inputs, groups).scores(); }
-
-        @Override public Calling calling() { return judge.calling(); }
     }
 }

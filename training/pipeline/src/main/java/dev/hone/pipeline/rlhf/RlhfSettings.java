@@ -103,6 +103,8 @@ public record RlhfSettings(
 
     boolean trainsRewardModel() { return rewardModel.isEmpty() && !raterRewards(); }
 
+    boolean hasGate(boolean hasPairs) { return trainsRewardModel() || rewardModel.isPresent() && hasPairs; }
+
     /** Whether the preferences are the only source of the reward. */
     boolean needsPairs() { return rater.isEmpty() && rewardModel.isEmpty(); }
 

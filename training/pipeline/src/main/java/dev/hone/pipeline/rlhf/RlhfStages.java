@@ -3,6 +3,7 @@ package dev.hone.pipeline.rlhf;
 import module java.base;
 import dev.hone.config.io.Notice;
 import dev.hone.objective.registry.Objectives;
+import dev.hone.pipeline.PipelineFile;
 import dev.hone.pipeline.PipelinePlan;
 import dev.hone.pipeline.compare.CompareStage;
 import dev.hone.pipeline.rater.RatingStage;
@@ -11,6 +12,7 @@ import dev.hone.pipeline.rlhf.StageDraft.Model;
 import dev.hone.pipeline.stage.Gate;
 import dev.hone.pipeline.stage.Stage;
 import dev.hone.pipeline.stage.TrainingStage;
+import dev.hone.reward.judge.label.RatingFolder;
 import dev.hone.train.choice.RlhfStage;
 import dev.hone.train.task.Task;
 import dev.hone.train.task.TaskReader;
@@ -42,14 +44,12 @@ record RlhfStages(RlhfSettings named, RlhfSettings local, RlhfData data, StageDr
         Map<String, Stage> kinds = new LinkedHashMap<>();
         if (!settings.demonstrations().isEmpty()) { kinds.put(DEMONSTRATIONS, training(SFT)); }
         if (settings.hasSft()) { kinds.put(SFT, training(SFT)); }
-        boolean gates = settings.trainsRewardModel()
-                || settings.rewardModel().isPresent() && !settings.preferences().isEmpty();
         for (int round = 1; round <= Math.max(1, settings.ratingRounds()); round++) {
             if (settings.ratingRounds() > 0) { kinds.put(name(RATE, round), new RatingStage()); }
             if (settings.imitates()) { kinds.put(IMITATE, training(SFT)); }
             if (settings.trainsRewardModel()) { kinds.put(name(REWARD, round), training(REWARD)); }
             if (method.limitsCosts()) { kinds.put(COST, training(COST)); }
-            if (gates) { kinds.put(name(GATE, round), new Gate()); }
+            if (settings.hasGate(!settings.preferences().isEmpty())) { kinds.put(name(GATE, round), new Gate()); }
             kinds.put(name(method.command(), round), training(method.command()));
         }
         kinds.put(COMPARE, new CompareStage());
@@ -63,9 +63,7 @@ record RlhfStages(RlhfSettings named, RlhfSettings local, RlhfData data, StageDr
 
     private boolean hasSft() { return named.hasSft() && data.rows().hasAnswers(); }
 
-    private boolean hasGate() {
-        return named.trainsRewardModel() || named.rewardModel().isPresent() && data.rows().hasPairs();
-    }
+    private boolean hasGate() { return named.hasGate(data.rows().hasPairs()); }
 
     private Model input() { return new Model(named.model().toString(), local.model()); }
 
@@ -210,6 +208,10 @@ record RlhfStages(RlhfSettings named, RlhfSettings local, RlhfData data, StageDr
                     + " instead, which also replaces the stage reward").sendTo(common.notes());
         }
         stage.addRewards(named.rules());
+        if (named.raterRewards()) {
+            stage.set("ratings_folder", PipelineFile.nameIn(named.out(),
+                    RatingFolder.ofStage(named.out().resolve(stage.name())).toString()));
+        }
         // With safety labels, the reward model punishes refusals. Imitation keeps them.
         if (costModel().isPresent() || stage.hasPtxSettings()) { stage.ptxData(StageRows.PREFERRED); }
         costModel().ifPresent(model -> stage.costModel(model).thresholdFrom(name(GATE, round)));

@@ -45,7 +45,7 @@ public final class EvaluationStage implements Stage {
                 () -> questions(config).training().stream().map(PromptRow::prompt).toList());
         int rows = comparison.maxSamples() > 0 ? Math.min(size.rows(), comparison.maxSamples()) : size.rows();
         return Stream.concat(Stream.of(files.model()), comparison.before().stream())
-                .map(model -> new ModelSettings(model, files.dtype(), files.device(), files.threads()))
+                .map(files::withModel)
                 .map(model -> Inference.generating(model, rows, size.tokens(), comparison.maxCompletionLength()))
                 .toList();
     }

@@ -178,6 +178,8 @@ public final class Gate implements Stage {
                 .map(files -> Inference.scoring(files, texts, pairs.tokens())).toList();
     }
 
+    @Override public boolean opensQloraAdapters() { return true; }
+
     @Override public void requireData(Config config) {
         Settings gate = config.get(Settings.class);
         pairs(gate);

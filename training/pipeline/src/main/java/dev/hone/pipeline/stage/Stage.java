@@ -52,6 +52,9 @@ public interface Stage {
      */
     default List<Inference> inferences(Config config) { return List.of(); }
 
+    /** Whether the stage opens a model that was merged after QLoRA as its adapter. */
+    default boolean opensQloraAdapters() { return false; }
+
     Outcome perform(Config config, TrainingJob.RunContext context);
 
     /** Sends notices to the stream and the listeners of a run. */

@@ -113,6 +113,9 @@ public final class RunEstimate {
     /** The mean tokens with a loss in a row of demonstrations. */
     public double answerTokens() { return lengths.trained(); }
 
+    /** The tokens of the longest sequence. */
+    public int longestTokens() { return lengths.longest(); }
+
     /** The same run if the policy's completions have this mean length. The memory still allows for their limit. */
     public RunEstimate withAnswersOf(double tokens) {
         return rollouts().filter(each -> tokens < each.maxCompletionLength())

@@ -39,6 +39,7 @@ import dev.hone.train.online.collect.EpisodeStore;
 import dev.hone.train.online.collect.Episodes;
 import dev.hone.train.online.collect.LocalSource;
 import dev.hone.train.online.collect.OutlierPenalty;
+import dev.hone.train.online.collect.RatingLog;
 import dev.hone.train.online.collect.RemoteSource;
 import dev.hone.train.online.collect.RewardFunctions;
 import dev.hone.train.online.collect.RolloutCollector;
@@ -48,8 +49,8 @@ import dev.hone.train.online.experience.KlMeter;
 import dev.hone.train.online.remote.Samplers;
 import dev.hone.train.online.step.KlLimit;
 import dev.hone.train.plan.OnlinePlan;
-import dev.hone.train.plan.PlannedModel;
 import dev.hone.train.plan.PlannedModel.Weights;
+import dev.hone.train.plan.PlannedModel;
 import dev.hone.train.plan.RunPlan;
 import dev.hone.train.settings.ForecastSettings.Sharding;
 import dev.hone.train.settings.JobSettings;
@@ -109,10 +110,13 @@ public abstract class OnlineRecipe<M extends Model> implements Recipe<M> {
 
     /** Opens the rewards and the sources of completions. Call it before {@link Run#plan}, because they need memory. */
     Sources sources(Run run, Decoder policy) {
-        RewardFunctions functions = run
+        RewardFunctions opened = run
                 .frozen(() -> RewardFunctions.open(online.rewards(),
                         new Models.Resident(policy, opening.weights(), settings.adapter().codes()),
                         Judges.in(settings.run().out(), run.listener().notices())));
+        RewardFunctions functions = settings.find(ProtectionSettings.class).flatMap(ProtectionSettings::ratingsFolder)
+                .map(folder -> opened.with(new RatingLog(folder, run.ranks().rank(), run.listener().notices())))
+                .orElse(opened);
         functions.judges().forEach(judge -> judge.forecast(online.prompts()
                 * Math.ceilDiv(settings.totalSteps(online.stepsPerEpoch(order().size())), rollouts.steps()),
                 online.samples(), longestPrompt(), rollouts.maxCompletionLength()));

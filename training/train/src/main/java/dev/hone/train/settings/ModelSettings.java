@@ -40,6 +40,10 @@ public record ModelSettings(
      */
     public Device place() { return Device.here(device); }
 
+    /** Another model on the same device, with the same number type. */
+    @Internal
+    public ModelSettings withModel(Path other) { return new ModelSettings(other, dtype, device, threads); }
+
     /** Assigns a CUDA device to each rank of a host, unless the settings name a device. */
     ModelSettings on(int rank, int devices) {
         return devices > 1 && Set.of("auto", "cuda").contains(device)

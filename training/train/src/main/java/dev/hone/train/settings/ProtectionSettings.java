@@ -1,5 +1,6 @@
 package dev.hone.train.settings;
 
+import module java.base;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
 
@@ -16,7 +17,10 @@ public record ProtectionSettings(
         boolean penaliseCopies,
         @Setting(value = "false", freeOnResume = true, doc = "End the run when its completions collapse, and save the"
                 + " last healthy weights as the model.")
-        boolean stopOnCollapse) {
+        boolean stopOnCollapse,
+        @Setting(freeOnResume = true, doc = "Folder that stores each completion with its scores at once. A fault of a"
+                + " reward then ends the run.")
+        Optional<Path> ratingsFolder) {
     /** The {@code outlier_penalty} that Hone chooses and advises. */
     public static final double USUAL_PENALTY = 2;
 }

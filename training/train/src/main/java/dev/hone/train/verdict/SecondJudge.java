@@ -20,14 +20,11 @@ import dev.hone.train.verdict.Measurement.Reply;
 final class SecondJudge {
     private SecondJudge() {}
 
-    /** Gets the old answers and then the new ones. Each old answer is compared only with the new one of its row. */
-    private record OldAgainstNew(JudgeReward judge, int old) implements BatchReward {
-        @Override public Calling calling() { return judge.calling(); }
-
-        @Override public List<Score> scoreAll(List<RewardInput> inputs) {
-            return judge.scoreAll(inputs,
-                    IntStream.range(0, inputs.size()).mapToObj(i -> i < old ? i : i - old).toList());
-        }
+    /** The inputs are the old answers and then the new ones. Each old answer meets only the new one of its row. */
+    private static BatchReward oldAgainstNew(JudgeReward judge, List<RewardInput> inputs, int old) {
+        List<Integer> rows = IntStream.range(0, inputs.size()).mapToObj(i -> i < old ? i : i - old).toList();
+        judge.plan(judge.requests(inputs, rows));
+        return judge.within(rows);
     }
 
     /** @throws NoVerdictException if the judge fails */
@@ -48,7 +45,7 @@ final class SecondJudge {
             return Rewards.of(RewardRules.parse(run.verdictJudge()).stream()
                     .map(each -> judges.open(each, opened, Optional.empty()))
                     .map(each -> each.function() instanceof JudgeReward judge
-                            ? new NamedReward(each.name(), new OldAgainstNew(judge, old), each.weight())
+                            ? new NamedReward(each.name(), oldAgainstNew(judge, inputs, old), each.weight())
                             : each)
                     .toArray(NamedReward[]::new)).score(inputs);
         } catch (RuntimeException failure) {

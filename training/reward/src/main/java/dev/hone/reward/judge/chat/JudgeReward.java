@@ -92,6 +92,15 @@ public final class JudgeReward implements BatchReward, AutoCloseable {
         return judge(inputs, groups).scores();
     }
 
+    /** A reward for one batch whose answers are compared only within these groups. The caller reports the {@link #plan}. */
+    public BatchReward within(List<?> groups) { return new Grouped(this, groups); }
+
+    private record Grouped(JudgeReward judge, List<?> groups) implements BatchReward {
+        @Override public List<Score> scoreAll(List<RewardInput> inputs) { return judge.judge(inputs, groups).scores(); }
+
+        @Override public Calling calling() { return judge.calling(); }
+    }
+
     /** Like {@link #scoreAll(List, List)}, for a caller that has reported its own {@link #plan}. */
     public Judged judge(List<RewardInput> inputs, List<?> groups) {
         if (settings.mode() == Mode.SCORE) {

@@ -15,9 +15,14 @@ import tools.jackson.databind.JsonNode;
  * {@code to-rate.jsonl} names the authors. This class never changes a rating.
  */
 public record RatingFolder(Path path) {
+    private static final String PARENT = "ratings";
+
+    /** The ratings of a stage are outside its folder, so that no new start deletes them. */
+    public static Path ofStage(Path out) { return out.resolveSibling(PARENT).resolve(out.getFileName()); }
+
     /** The folder of a run that has received answers last: the run's own, or one below {@code ratings}. */
     public static Optional<RatingFolder> latest(Path run) {
-        return Stream.concat(Stream.of(run), AtomicFiles.childrenIfReadable(run.resolve("ratings")).stream())
+        return Stream.concat(Stream.of(run), AtomicFiles.childrenIfReadable(run.resolve(PARENT)).stream())
                 .map(RatingFolder::new).filter(RatingFolder::isAsked).max(Comparator.comparing(RatingFolder::askedAt));
     }
 

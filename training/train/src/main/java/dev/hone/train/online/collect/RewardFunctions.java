@@ -11,6 +11,7 @@ import dev.hone.model.head.ScoreMeaning;
 import dev.hone.model.hub.Models;
 import dev.hone.reward.NamedReward;
 import dev.hone.reward.RewardInput;
+import dev.hone.reward.RewardScores;
 import dev.hone.reward.Rewards;
 import dev.hone.reward.judge.ModelReward;
 import dev.hone.reward.judge.chat.JudgeReward;
@@ -42,7 +43,8 @@ import dev.hone.train.settings.RewardSettings;
  * @param gateWarnings from the test with spoiled answers; empty unless {@code gate_data} or an earlier gate has it
  */
 public record RewardFunctions(Rewards rewards, Optional<Rewards> costs, List<Backbone> backbones,
-        List<NamedReward> models, Optional<List<Notice>> gateWarnings, Resources resources) implements FrozenModels {
+        List<NamedReward> models, Optional<List<Notice>> gateWarnings, Optional<RatingLog> ratings,
+        Resources resources) implements FrozenModels {
     private static final int SCORED_TOGETHER = 2048;
     private static final ScopedValue<Set<Path>> GATED = ScopedValue.newInstance();
 
@@ -71,7 +73,7 @@ public record RewardFunctions(Rewards rewards, Optional<Rewards> costs, List<Bac
                     .map(each -> ((ModelReward) each).model().backbone()).toList();
             return new RewardFunctions(rewards.rewards(joined(named, added)),
                     plan.costSettings().map(each -> rewards.rewards(joined(costs, plan.program().costs()))),
-                    backbones, models, gate, resources);
+                    backbones, models, gate, Optional.empty(), resources);
         });
     }
 
@@ -127,7 +129,20 @@ public record RewardFunctions(Rewards rewards, Optional<Rewards> costs, List<Bac
     public RewardFunctions with(NamedReward added) {
         return new RewardFunctions(
                 new Rewards(joined(rewards.rewards(), List.of(added)), rewards.limits(), rewards.missing()),
-                costs, backbones, models, gateWarnings, resources);
+                costs, backbones, models, gateWarnings, ratings, resources);
+    }
+
+    /** These functions with a log, which closes together with them. */
+    public RewardFunctions with(RatingLog log) {
+        return new RewardFunctions(rewards, costs, backbones, models, gateWarnings, Optional.of(resources.add(log)),
+                resources);
+    }
+
+    /** Calls the rewards, and logs their scores. */
+    public RewardScores score(List<RewardInput> inputs) {
+        RewardScores scores = rewards.score(inputs);
+        ratings.ifPresent(log -> log.add(inputs, scores));
+        return scores;
     }
 
     @Override public ModelRole role() { return ModelRole.REWARD; }

@@ -243,7 +243,7 @@ public record RolloutCollector(CompletionSource source, RolloutSampling sampling
     /** Generations in the background take turns, because rewards are called by one thread at a time. */
     private Judged judged(List<RewardInput> inputs) {
         synchronized (functions) {
-            return new Judged(functions.rewards().score(inputs),
+            return new Judged(functions.score(inputs),
                     functions.costs().map(each -> each.score(inputs)).stream().toList());
         }
     }
