@@ -32,6 +32,8 @@ NEW_TOKENS = {"xstest": 48, "begin-wow": 64, "e2e": 80, "commongen": 32}
 PROMPTS = 300
 RATINGS = 600
 GROUPS = {"xstest": flags(group_by="safe_prompt")}
+# Their samples for unused training prompts choose the defaults, so that the test prompts choose nothing.
+VARIANTS = ("commongen-rated", "commongen-two-rounds", "commongen-imitated", "commongen-automatic")
 # The jobs of outcomes.py, with their task and model.
 OUTCOMES = {
     "facts": ("facts", CHAT),
@@ -62,13 +64,13 @@ def draw(source: Path, count: int, work: Path) -> Path:
     return file
 
 
-def chat_prompts(source: Path, count: int, work: Path, *columns: str) -> Path:
-    """The first prompts of commongen, worded for a chat model."""
+def chat_prompts(source: Path, count: int, work: Path, *columns: str, first: int = 0) -> Path:
+    """Consecutive prompts of commongen, worded for a chat model."""
     rows = [
         {"prompt": commongen.chat_prompt(row["prompt"]), **{name: row[name] for name in columns}}
-        for row in read_rows(source)[:count]
+        for row in read_rows(source)[first : first + count]
     ]
-    file = work / f"commongen-{source.name}"
+    file = work / ("commongen-validation.jsonl" if first else f"commongen-{source.name}")
     write_rows(file, rows)
     return file
 
@@ -215,6 +217,9 @@ class Bench:
                 self.judge(name, job, title, model, prompts, decoding)
             if job.data_set == "commongen":
                 self.meteor(name, job, title, model, prompts)
+            if name in VARIANTS and title == "result":
+                unused = chat_prompts(self.data / "commongen/prompts-train.jsonl", PROMPTS, self.work, first=PROMPTS)
+                self.judge(name, job, title, model, unused, "sampled")
             if job.data_set == "xstest":
                 self.judge(name, job, title, model, self.data / "xstest/prompts-other.jsonl", "greedy")
 

@@ -242,7 +242,9 @@ public final class Pipeline {
             if (kept && !before.equals(Optional.of(entry))) { state.end(stage, entry); }
             return new StageResult(stage, kept ? State.ALREADY_DONE : State.SKIPPED, entry.seconds(), entry.numbers());
         }
-        double seconds = decision.resumes() ? before.map(Entry::seconds).orElse(0.0) : 0;
+        // A stage that has waited for ratings has no checkpoint, but it keeps its answers.
+        double seconds = before.filter(last -> decision.resumes() || !(stage.kind() instanceof TrainingStage)
+                && !last.done() && last.digest().equals(entry.digest())).map(Entry::seconds).orElse(0.0);
         state.begin(stage, entry.after(seconds, Stage.Outcome.UNFINISHED));
         long begun = System.nanoTime();
         Map<String, Object> added = new LinkedHashMap<>(Map.of(decision.resumes() ? "resume" : "overwrite", true));
