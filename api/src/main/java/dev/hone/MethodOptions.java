@@ -384,6 +384,9 @@ public final class MethodOptions {
         /** End the run when its completions collapse, and save the last healthy weights as the model. Default:
             false. Key: {@code stop_on_collapse}. */
         default B stopOnCollapse(boolean value) { return with("stop_on_collapse", value); }
+        /** Folder that stores each completion with its scores at once. A fault of a reward then ends the run.
+            Optional. Key: {@code ratings_folder}. */
+        default B ratingsFolder(Path value) { return with("ratings_folder", value); }
     }
 
     /** The settings of {@link dev.hone.train.settings.SamplerSettings}. */

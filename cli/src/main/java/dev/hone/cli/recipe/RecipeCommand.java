@@ -46,7 +46,9 @@ public final class RecipeCommand extends Command {
 
     public RecipeCommand() { super("recipe", List.of(Settings.class)); }
 
-    private static Stream<RecipeFile> recipes() { return Stream.concat(Stream.of(RlhfRecipe.ENTRY), RecipeFile.ALL.stream()); }
+    private static Stream<RecipeFile> recipes() {
+        return Stream.concat(Stream.of(RlhfRecipe.ENTRY), RecipeFile.ALL.stream());
+    }
 
     @Override public List<String> bare(List<String> words) { return List.of("name"); }
 

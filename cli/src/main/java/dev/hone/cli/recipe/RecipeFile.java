@@ -24,7 +24,8 @@ record RecipeFile(String name, String summary, Optional<String> time, String mem
             "instruct-gpt", Advice::writeRankings, "safe-rlhf", Advice::writeComparisons);
 
     /** Recipes that make their data from published files. */
-    private static final Map<String, PublishedData> SOURCES = Map.of("rlhf", Restaurants.RATINGS_DATA, "restaurants", Restaurants.DATA, "safety",
+    private static final Map<String, PublishedData> SOURCES = Map.of("rlhf", Restaurants.RATINGS_DATA, "restaurants",
+            Restaurants.DATA, "safety",
             XsTest.DATA, "harmless", HarmlessDialogues.DATA, "commongen", CommonGen.DATA, "chinese",
             PhoneComments.DATA);
 

@@ -63,7 +63,8 @@ record RlhfRecipe(RecipeCommand.Settings settings, Command.Call call, Terminal t
         Map<String, Path> models = new LinkedHashMap<>(Map.of("input", task.model()));
         if (task.skip().isEmpty()) { models.put("sft", task.out().resolve("sft/model")); }
         models.put("result", task.out().resolve("model"));
-        Map<String, Object> common = Results.row("data", data.resolve("test.jsonl").toString(), "prompt_field", "prompt",
+        Map<String, Object> common = Results.row("data", data.resolve("test.jsonl").toString(), "prompt_field",
+                "prompt",
                 "chat_template", task.chatTemplate(), "reward", "regex(as=good, fact=check)", "max_completion_length",
                 task.maxCompletionLength().orElse(ANSWER_TOKENS));
         OF_TEST.forEach(key -> given.text(key).ifPresent(value -> common.put(key, value)));
@@ -78,14 +79,17 @@ record RlhfRecipe(RecipeCommand.Settings settings, Command.Call call, Terminal t
         });
         terminal.result("");
         terminal.table(table);
-        terminal.result("A good answer has all facts and no others, and does not repeat itself. Read them in " + folder);
+        terminal.result(
+                "A good answer has all facts and no others, and does not repeat itself. Read them in " + folder);
     }
 
     private String goodShare(Map<String, Object> common, Path model, int temperature, Path out) {
         Map<String, Object> values = new HashMap<>(common);
         values.putAll(Map.of("model", model, "temperature", temperature, "out", out));
-        Config config = Models.names(terminal::note).resolve(new EvaluationStage().reader().bind(values, "hone recipe"));
+        Config config = Models.names(terminal::note)
+                .resolve(new EvaluationStage().reader().bind(values, "hone recipe"));
         return String.format(Locale.ROOT, "%.0f %%",
-                100 * Objects.requireNonNull(EvaluationStage.perform(config, _ -> {}, _ -> {}).numbers().get("reward")));
+                100 * Objects
+                        .requireNonNull(EvaluationStage.perform(config, _ -> {}, _ -> {}).numbers().get("reward")));
     }
 }

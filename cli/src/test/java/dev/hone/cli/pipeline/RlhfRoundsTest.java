@@ -7,11 +7,13 @@ import dev.hone.cli.main.Cli;
 import dev.hone.cli.main.Main;
 import dev.hone.pipeline.PipelinePlan;
 import dev.hone.pipeline.io.Results;
+import dev.hone.reward.judge.label.AnswerSet;
 import dev.hone.reward.judge.label.Ranking;
 import dev.hone.reward.judge.label.RatingFolder;
 import dev.hone.text.annotation.Item;
 import dev.hone.text.annotation.Judgement;
 import dev.hone.text.data.RowImages;
+import dev.hone.text.data.file.JsonText;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -140,6 +142,25 @@ class RlhfRoundsTest {
         String stored = Files.readString(log);
         rateAfter(flags + " --ratings 40 --seed 5 --overwrite", "rate");
         assertThat(log).content().startsWith(stored);
+    }
+
+    @Test
+    void answersThatAreCutOffAreSampledAgainBeforeAnybodyRates() throws IOException {
+        Path model = Files.createDirectory(common.resolve("ending"));
+        try (Stream<Path> files = Files.list(Cli.MODEL)) {
+            for (Path file : files.toList()) { Files.copy(file, model.resolve(file.getFileName())); }
+        }
+        int tokens = JsonText.MAPPER.readTree(model.resolve("config.json")).path("vocab_size").asInt();
+        Results.replace(model.resolve("generation_config.json"), // about half of the answers then end
+                Map.of("eos_token_id", IntStream.range(0, tokens / 6).map(i -> 6 * i).boxed().toList()));
+        List<Long> truncated = Stream.of(true, false).map(keep -> {
+            Cli waiting = Cli.run(("rlhf --model " + model + " --out " + out + SHORT + prompts
+                    + " --rater people --ratings 200 --overwrite --keep_truncated " + keep).split(" "));
+            assertThat(waiting.code()).as(waiting.err()).isNotEqualTo(2);
+            return RatingFolder.waiting(out).orElseThrow().asked().stream().flatMap(set -> set.answers().stream())
+                    .filter(AnswerSet.Answer::truncated).count();
+        }).toList();
+        assertThat(truncated.getLast()).isLessThan(truncated.getFirst() / 2);
     }
 
     @Test

@@ -94,11 +94,13 @@ public final class StageEstimator {
 
     private void add(PipelineStage stage, StandIns standIns) {
         Config config = site.files()
-                .apply(plan.withSavedTemplate(stage, standIns.applyTo(stage.config(), stage.kind().opensQloraAdapters())));
+                .apply(plan.withSavedTemplate(stage,
+                        standIns.applyTo(stage.config(), stage.kind().opensQloraAdapters())));
         if (!(stage.kind() instanceof TrainingStage training)) {
             List<Inference> inferences = stage.kind().inferences(config);
             addInferences(stage, stage.kind() instanceof Gate && awaitsRows(stage) && scoredTokens.isPresent()
-                    ? inferences.stream().map(each -> Inference.scoring(each.model(), each.rows(), scoredTokens.getAsInt())).toList()
+                    ? inferences.stream()
+                            .map(each -> Inference.scoring(each.model(), each.rows(), scoredTokens.getAsInt())).toList()
                     : inferences);
             return;
         }

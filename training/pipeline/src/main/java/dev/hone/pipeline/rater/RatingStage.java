@@ -11,6 +11,7 @@ import dev.hone.pipeline.stage.Stage;
 import dev.hone.reward.RewardFunction;
 import dev.hone.reward.RewardInput;
 import dev.hone.reward.judge.label.RatingFolder;
+import dev.hone.rollout.StopReason;
 import dev.hone.train.data.PromptRow;
 import dev.hone.train.data.PromptText;
 import dev.hone.train.memory.Inference;
@@ -31,8 +32,8 @@ public record RatingStage(Optional<RewardFunction> function) implements Stage {
     public static final String PREFERRED = "preferred.jsonl";
     public static final int HELD_OUT_EVERY = 5;
     public static final int LEAST_ANSWERS = 2 * HELD_OUT_EVERY;
-    /** A second answer that equals the first one is sampled again, up to this many answers for a pair. */
-    private static final int DRAWS = 4;
+    /** The most samples for one answer of a pair. */
+    private static final int TRIES = 3;
 
     @SettingGroup("Ratings")
     record Settings(
@@ -44,14 +45,17 @@ public record RatingStage(Optional<RewardFunction> function) implements Stage {
             int earlierRatings,
             @Setting(names = Setting.Names.MODEL, doc = "Model that writes the second answer of each pair. Default: model.")
             Optional<Path> rival,
-            @Setting(value = "false", doc = "Also use pairs whose better answer was cut off, as in tasks that continue a text.")
+            @Setting(value = "false", doc = "Keep answers that were cut off, as in tasks that continue a text.")
             boolean keepTruncated,
             @Setting(required = true, doc = "Folder for the pairs. The ratings are in the folder ratings next to it.")
             Path out) {}
 
     /** @param lap the number of earlier pairs with this prompt */
     private record Slot(PromptRow prompt, int lap, boolean heldOut) {
-        AnswerSampler.Draw draw(int number) { return new AnswerSampler.Draw(prompt, DRAWS * lap + number); }
+        /** @param side 0 for the first answer of the pair, and 1 for the second */
+        AnswerSampler.Draw draw(int side, int attempt) {
+            return new AnswerSampler.Draw(prompt, 2 * (TRIES * lap + attempt) + side);
+        }
     }
 
     public RatingStage() { this(Optional.empty()); }
@@ -73,7 +77,8 @@ public record RatingStage(Optional<RewardFunction> function) implements Stage {
     @Override public List<Inference> inferences(Config config) {
         Path first = config.get(ModelSettings.class).model();
         Settings settings = config.get(Settings.class);
-        return AnswerSampler.inferences(config, Stream.of(first, settings.rival().orElse(first)), settings.ratings() / 2);
+        return AnswerSampler.inferences(config, Stream.of(first, settings.rival().orElse(first)),
+                settings.ratings() / 2);
     }
 
     @Override public boolean opensQloraAdapters() { return true; }
@@ -123,22 +128,37 @@ public record RatingStage(Optional<RewardFunction> function) implements Stage {
         Path model = sampler.config().get(ModelSettings.class).model();
         Optional<Path> rival = sampler.config().get(Settings.class).rival();
         List<String> authors = List.of("model", rival.isPresent() ? "rival" : "model");
-        Optional<List<RewardInput>> firsts = sampler.answers(model, slots.stream().map(slot -> slot.draw(0)).toList());
-        if (firsts.isEmpty()) { return Optional.empty(); }
-        Rater.Group[] groups = new Rater.Group[slots.size()];
+        return answers(sampler, model, slots, 0, (_, _) -> false).flatMap(firsts -> {
+            BiFunction<Integer, RewardInput, Rater.Group> pair = (i, second) -> new Rater.Group(
+                    slots.get(i).prompt().prompt(), authors, List.of(firsts.get(i), second));
+            return answers(sampler, rival.orElse(model), slots, 1, (i, second) -> pair.apply(i, second).set().isEqual())
+                    .map(seconds -> IntStream.range(0, slots.size()).mapToObj(i -> pair.apply(i, seconds.get(i)))
+                            .toList());
+        });
+    }
+
+    /**
+     * One answer of each pair. An answer that is cut off is sampled again, because it would waste a rating. Its pair would
+     * teach the reward model only that short answers win.
+     *
+     * @param repeats tests for an answer that its pair already has
+     */
+    private static Optional<List<RewardInput>> answers(AnswerSampler sampler, Path model, List<Slot> slots, int side,
+            BiPredicate<Integer, RewardInput> repeats) {
+        boolean mustEnd = !sampler.config().get(Settings.class).keepTruncated();
+        RewardInput[] answers = new RewardInput[slots.size()];
         List<Integer> open = IntStream.range(0, slots.size()).boxed().toList();
-        for (int draw = 1; draw < DRAWS && !open.isEmpty(); draw++) {
-            int number = draw;
-            Optional<List<RewardInput>> seconds = sampler.answers(rival.orElse(model),
-                    open.stream().map(i -> slots.get(i).draw(number)).toList());
-            if (seconds.isEmpty()) { return Optional.empty(); }
-            Iterator<RewardInput> second = seconds.get().iterator();
-            for (int i : open) {
-                groups[i] = new Rater.Group(slots.get(i).prompt().prompt(), authors,
-                        List.of(firsts.get().get(i), second.next()));
-            }
-            open = open.stream().filter(i -> groups[i].set().isEqual()).toList();
+        for (int attempt = 0; attempt < TRIES && !open.isEmpty(); attempt++) {
+            int number = attempt;
+            Optional<List<RewardInput>> sampled = sampler.answers(model,
+                    open.stream().map(i -> slots.get(i).draw(side, number)).toList());
+            if (sampled.isEmpty()) { return Optional.empty(); }
+            Iterator<RewardInput> next = sampled.get().iterator();
+            open.forEach(i -> answers[i] = next.next());
+            open = open.stream()
+                    .filter(i -> mustEnd && answers[i].stop() == StopReason.LENGTH || repeats.test(i, answers[i]))
+                    .toList();
         }
-        return Optional.of(List.of(groups));
+        return Optional.of(List.of(answers));
     }
 }

@@ -83,9 +83,10 @@ record RewardRater(String setting, List<RewardRules.Chosen> chosen, List<NamedRe
                 all = all.plus(scores);
                 failed += batch.size() - store(batch, scores.totals().iterator(), log, stored);
                 if (isFault(scores, failed, unequal.stream().map(Question::key).distinct().count())) {
-                    throw new FatalRewardException(name() + " gave no score: " + all.firstReasons() + ". The " + stored.size()
-                            + " ratings so far stay in " + folder.resolve(FILE)
-                            + ". Correct the rater, and continue with --resume");
+                    throw new FatalRewardException(
+                            name() + " gave no score: " + all.firstReasons() + ". The " + stored.size()
+                                    + " ratings so far stay in " + folder.resolve(FILE)
+                                    + ". Correct the rater, and continue with --resume");
                 }
             }
             if (failed > 0) {

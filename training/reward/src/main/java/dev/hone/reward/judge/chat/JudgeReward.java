@@ -96,7 +96,8 @@ public final class JudgeReward implements BatchReward, AutoCloseable {
     public BatchReward within(List<?> groups) { return new Grouped(this, groups); }
 
     private record Grouped(JudgeReward judge, List<?> groups) implements BatchReward {
-        @Override public List<Score> scoreAll(List<RewardInput> inputs) { return judge.judge(inputs, groups).scores(); }
+        @Override
+        public List<Score> scoreAll(List<RewardInput> inputs) { return judge.judge(inputs, groups).scores(); }
 
         @Override public Calling calling() { return judge.calling(); }
     }
