@@ -1,7 +1,6 @@
 package dev.hone.train.online.collect;
 
 import module java.base;
-import dev.hone.pipeline.io.Results;
 import dev.hone.reward.FatalRewardException;
 import dev.hone.reward.RewardInput;
 import dev.hone.reward.RewardScores;
@@ -12,6 +11,8 @@ import dev.hone.text.annotation.SyncedLog;
 public final class RatingLog implements AutoCloseable {
     private final Path file;
     private final SyncedLog log;
+
+    private record Row(String prompt, String completion, Map<String, Double> scores) {}
 
     /** Each rank appends to its own file. */
     public RatingLog(Path folder, int rank, Consumer<String> notes) {
@@ -27,8 +28,7 @@ public final class RatingLog implements AutoCloseable {
                 Score score = reward.getValue().get(i);
                 if (score.usable()) { values.put(reward.getKey(), score.total()); }
             }
-            log.appendWithoutSync(Results.row("prompt", inputs.get(i).prompt(), "completion",
-                    inputs.get(i).completion(), "scores", values));
+            log.appendWithoutSync(new Row(inputs.get(i).prompt(), inputs.get(i).completion(), values));
         }
         log.sync();
         // A rater may be unable to score the answers to a single prompt.
