@@ -9,6 +9,7 @@ import dev.hone.runtime.LocalClassifier;
 import dev.hone.runtime.ModelLoader;
 import dev.hone.runtime.ModelVersion;
 import dev.hone.runtime.Recorder;
+import dev.hone.testkit.CheckpointFiles;
 import dev.hone.text.Message;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Dataset;
@@ -81,8 +82,8 @@ class FeedbackTest {
 
         // Another detector would have stored another column and another direction.
         Path stored = folder.resolve("run/checkpoint-1/run.json");
-        Files.writeString(stored, Files.readString(stored).replace("\"response\"", "\"draft\"")
-                .replaceAll("(\"descending\"\\s*:\\s*)true", "$1false"));
+        CheckpointFiles.writeRun(stored, Files.readString(stored).replace("\"response\"", "\"draft\"")
+                .replaceAll("(\"descending\"\\s*:\\s*)true", "$1false").getBytes(StandardCharsets.UTF_8));
         TrainingChoice resumed = Launcher.choose(List.of("--model", Cli.MODEL.toString(), "--chat_template", "chatml",
                 "--out", folder.resolve("run").toString(), "--data", moved.toString(), scale, "--resume"), List.of(),
                 TrainingChoice.Site.local(1, _ -> {}));

@@ -71,8 +71,8 @@ record RewardRater(String setting, List<RewardRules.Chosen> chosen, List<NamedRe
             List<Question> open = unequal.stream().filter(each -> known.add(each.key)).toList();
             long reused = unequal.stream().filter(each -> stored.containsKey(each.key)).count();
             if (reused > 0) {
-                notices.accept(reused + " stored ratings count again. If " + name() + " now rates differently, move "
-                        + folder + " away, or choose another --out");
+                notices.accept(reused + " stored ratings count again. If " + name() + " now rates differently,"
+                        + " choose another --out");
             }
             List<NamedReward> rewards = open.isEmpty() ? List.of() : open(open, Judges.in(folder, notices), owned);
             RewardScores all = RewardScores.NONE;

@@ -3,6 +3,7 @@ package dev.hone.train.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
+import dev.hone.testkit.CheckpointFiles;
 import dev.hone.testkit.Golden;
 import dev.hone.text.TokenRules;
 import dev.hone.train.checkpoint.CheckpointFolder;
@@ -61,13 +62,13 @@ class HeldOutRuleTest {
         RunIdentity identity = RunIdentity.of(settings, Map.of(), 2, 64);
         RunRules fresh = RunRules.of(settings.run().earlier());
         Path stored = Files.createDirectories(new CheckpointFolder(folder, _ -> {}).path(1)).resolve(RunIdentity.FILE);
-        Files.write(stored,
+        CheckpointFiles.writeRun(stored,
                 identity.at(new RunRules(fresh.began(), LastRows.PROMPT, fresh.tokens(), fresh.schemas())).json());
         assertThat(heldOut(settings)).isEqualTo("cc");
         assertThat(RunRules.of(settings.run().earlier()).during(TokenRules::current)).isEqualTo(TokenRules.LATEST);
-        Files.write(stored, identity.json()); // names no rule
+        CheckpointFiles.writeRun(stored, identity.json()); // names no rule
         assertThat(heldOut(settings)).isEqualTo("bc");
-        Files.write(stored, identity.at(RunRules.of(settings.run().earlier())).json());
+        CheckpointFiles.writeRun(stored, identity.at(RunRules.of(settings.run().earlier())).json());
         assertThat(heldOut(settings)).isEqualTo("bc");
         assertThat(RunRules.of(settings.run().earlier()).during(TokenRules::current)).isEqualTo(TokenRules.FIRST);
     }

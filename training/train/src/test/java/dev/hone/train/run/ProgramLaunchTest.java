@@ -6,10 +6,10 @@ import module java.base;
 import dev.hone.config.Config;
 import dev.hone.model.StoredManifest;
 import dev.hone.objective.registry.Objectives;
+import dev.hone.testkit.CheckpointFiles;
 import dev.hone.testkit.Golden;
 import dev.hone.text.TokenRules;
 import dev.hone.train.checkpoint.EarlierRun;
-import dev.hone.train.checkpoint.FileDigest;
 import dev.hone.train.choice.TrainingChoice;
 import dev.hone.train.settings.Methods;
 import org.junit.jupiter.api.Tag;
@@ -85,15 +85,7 @@ class ProgramLaunchTest {
 
     /** Returns the run.json of a checkpoint without tensors. */
     private Path checkpoint(int step) throws IOException {
-        Path run = Files.writeString(Files.createDirectory(folder.resolve("checkpoint-" + step)).resolve("run.json"),
-                "{\"data\": {\"token_rules\": \"SECOND\"}}");
-        FileDigest digest = FileDigest.of(run);
-        String files = Stream.of("run.json", "state.json", "model.safetensors", "optimizer.safetensors")
-                .map(name -> "{\"name\": \"%s\", \"bytes\": %d, \"sha256\": \"%s\"}".formatted(name, digest.bytes(),
-                        digest.sha256()))
-                .collect(Collectors.joining(", "));
-        Files.writeString(run.resolveSibling("manifest.json"),
-                "{\"format\": 2, \"step\": %d, \"files\": [%s]}".formatted(step, files));
-        return run;
+        return CheckpointFiles.writeRun(Files.createDirectory(folder.resolve("checkpoint-" + step)).resolve("run.json"),
+                "{\"data\": {\"token_rules\": \"SECOND\"}}".getBytes(StandardCharsets.UTF_8));
     }
 }
