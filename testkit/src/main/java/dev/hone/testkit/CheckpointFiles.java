@@ -8,19 +8,12 @@ public final class CheckpointFiles {
 
     /** Writes {@code run.json} with a manifest that has its digest. The checkpoint's tensors then count as damaged. */
     public static Path writeRun(Path file, byte[] json) throws IOException {
-        String entry = "{\"name\": \"%s\", \"bytes\": " + json.length + ", \"sha256\": \"" + sha256(json) + "\"}";
+        String digest = HubStorage.hex("SHA-256", "", new ByteArrayInputStream(json));
+        String entry = "{\"name\": \"%s\", \"bytes\": " + json.length + ", \"sha256\": \"" + digest + "\"}";
         String files = Stream.of("run.json", "state.json", "model.safetensors", "optimizer.safetensors")
                 .map(entry::formatted).collect(Collectors.joining(", "));
         Files.writeString(file.resolveSibling("manifest.json"),
                 "{\"format\": 2, \"step\": 1, \"files\": [" + files + "]}");
         return Files.write(file, json);
-    }
-
-    private static String sha256(byte[] content) {
-        try {
-            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(content));
-        } catch (NoSuchAlgorithmException missing) {
-            throw new IllegalStateException(missing);
-        }
     }
 }

@@ -154,12 +154,12 @@ public final class GenerateCommand extends Command implements Stage {
     }
 
     /** With {@code gpu_layers}, the user has sized the model for the device. */
-    @Override public List<Inference> inferences(Config config) {
+    @Override public List<Inference> inferences(Config config, RowSize expected) {
         Settings settings = config.get(Settings.class);
         ModelSettings files = config.get(ModelSettings.class);
         WeightSettings weights = config.get(WeightSettings.class);
         if (weights.gpuLayers().isPresent()) { return List.of(); }
-        RowSize prompts = RowSize.of(settings.data(), () -> settings.prompts(files.model()));
+        RowSize prompts = expected.orRead(settings.data(), () -> settings.prompts(files.model()));
         int answer = config.get(TextGenerator.Settings.class).maxNewTokens().orElse(RowSize.USUAL_TOKENS);
         return List.of(
                 Inference.generating(files, prompts.rows() * settings.numReturnSequences(), prompts.tokens(), answer)

@@ -37,7 +37,7 @@ public final class RecipeCommand extends Command {
             @Setting(doc = "Folder with the published files that the recipe reads. Default: fetch them.")
             Optional<Path> sources) {
         Settings {
-            List<String> names = recipes().map(RecipeFile::name).toList();
+            List<String> names = RecipeFile.LISTED.stream().map(RecipeFile::name).toList();
             name.ifPresent(given -> new Checks().require(names.contains(given), "name", given,
                     "one of " + String.join(", ", names),
                     Nearest.of(given, names).map(near -> "Did you mean " + near + "?").orElse("")).done());
@@ -45,10 +45,6 @@ public final class RecipeCommand extends Command {
     }
 
     public RecipeCommand() { super("recipe", List.of(Settings.class)); }
-
-    private static Stream<RecipeFile> recipes() {
-        return Stream.concat(Stream.of(RlhfRecipe.ENTRY), RecipeFile.ALL.stream());
-    }
 
     @Override public List<String> bare(List<String> words) { return List.of("name"); }
 
@@ -58,14 +54,14 @@ public final class RecipeCommand extends Command {
     @Override public int run(Call call, Terminal terminal) {
         Settings settings = call.get(Settings.class);
         List<String> flags = StageFlags.select(call.words(), reader(), false);
-        boolean rlhf = settings.name().equals(Optional.of(RlhfRecipe.ENTRY.name()));
+        boolean rlhf = settings.name().equals(Optional.of(RecipeFile.RLHF.name()));
         new Checks().require(settings.name().isPresent() || call.words().size() == 1, "name", "nothing",
                 "a recipe before the flags", "hone recipe lists them.")
                 .require(rlhf || !settings.writeOnly() || flags.isEmpty(), "write_only", String.join(" ", flags),
                         "no flags for the stages", "Flags do not change the file: edit it afterwards.")
                 .done();
         if (settings.name().isEmpty()) { return list(terminal); }
-        RecipeFile recipe = recipes().filter(each -> settings.name().get().equals(each.name()))
+        RecipeFile recipe = RecipeFile.LISTED.stream().filter(each -> settings.name().get().equals(each.name()))
                 .findFirst().orElseThrow();
         new Checks().require(recipe.has(settings.size()), "size", "paper", "laptop",
                 "The recipe " + recipe.name() + " has only this size.")
@@ -96,7 +92,7 @@ public final class RecipeCommand extends Command {
         for (boolean real : List.of(true, false)) {
             terminal.result(real ? "On people's data:" : "Demonstrations of methods, on easy tasks:");
             terminal.result(format.formatted("recipe", "laptop time", "memory", real ? "" : "paper", "stages"));
-            recipes().filter(recipe -> recipe.hasSources() == real)
+            RecipeFile.LISTED.stream().filter(recipe -> recipe.hasSources() == real)
                     .forEach(recipe -> terminal.result(format.formatted(recipe.name(),
                             recipe.time().orElse("not measured"), recipe.memory(), recipe.gpus(), recipe.summary())));
             terminal.result("");

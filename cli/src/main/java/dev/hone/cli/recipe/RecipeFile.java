@@ -12,11 +12,15 @@ import dev.hone.config.io.JarFiles;
  * @param gpus devices of the paper size; empty if there is no such size
  */
 record RecipeFile(String name, String summary, Optional<String> time, String memory, String gpus) {
-    static final List<RecipeFile> ALL = resource("recipes.txt").lines().filter(line -> !line.startsWith("#"))
+    static final List<RecipeFile> LISTED = resource("recipes.txt").lines().filter(line -> !line.startsWith("#"))
             .map(line -> line.split(" *\\| *", -1))
             .map(cells -> new RecipeFile(cells[0], cells[4], Optional.of(cells[1]).filter(time -> !time.isEmpty()),
                     cells[2], cells[3]))
             .toList();
+    /** This recipe has no file, because {@code hone rlhf} writes its pipeline. */
+    static final RecipeFile RLHF = LISTED.getFirst();
+    /** The recipes with a file. */
+    static final List<RecipeFile> ALL = LISTED.subList(1, LISTED.size());
 
     /** Recipes that make their own data. Each entry fills the folder {@code NAME-data}. */
     private static final Map<String, Consumer<Path>> DATA = Map.of("arithmetic", Sums::write, "pictures",

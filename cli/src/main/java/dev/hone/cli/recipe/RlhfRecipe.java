@@ -18,8 +18,6 @@ import dev.hone.train.settings.ForecastSettings.DeviceKind;
 
 /** Runs {@code hone rlhf} with its defaults on people's ratings, and tests the models on new prompts. */
 record RlhfRecipe(RecipeCommand.Settings settings, Command.Call call, Terminal terminal) {
-    static final RecipeFile ENTRY = new RecipeFile("rlhf", "hone rlhf with its defaults, on the data of restaurants",
-            Optional.empty(), "4 GB", "");
     private static final String MODEL = "HuggingFaceTB/SmolLM2-135M";
     private static final int ANSWER_TOKENS = 80;
     /** The user's flags that also apply to the test. */
@@ -33,7 +31,7 @@ record RlhfRecipe(RecipeCommand.Settings settings, Command.Call call, Terminal t
         Section given = ConfigReader.of(List.of()).given(flags, List.of());
         Path out = Path.of(given.text("out").orElse("runs/rlhf-recipe"));
         Path parent = Objects.requireNonNullElse(out.getParent(), Path.of(""));
-        Path data = ENTRY.dataFolder(parent);
+        Path data = RecipeFile.RLHF.dataFolder(parent);
         Map<String, Object> task = Results.row("model", MODEL, "chat_template", "none", "preferences",
                 data.resolve("preferences.jsonl"), "demonstrations", data.resolve("demonstrations.jsonl"), "out", out);
         if (settings.writeOnly()) { task.put("write_only", true); }
@@ -41,7 +39,7 @@ record RlhfRecipe(RecipeCommand.Settings settings, Command.Call call, Terminal t
         task.keySet().removeAll(given.keys());
         List<String> words = Stream.concat(TrainingChoice.flags(task).stream(), flags.stream()).toList();
         Config config = command.reader().parse(command.arguments(words));
-        ENTRY.writeData(parent, settings.sources(), terminal::note);
+        RecipeFile.RLHF.writeData(parent, settings.sources(), terminal::note);
         if (settings.plan().isPresent()) { return plan(words, settings.plan().get()); }
         terminal.note("running hone rlhf " + UrlKeys.masked(String.join(" ", words)));
         int code = run(command, words);

@@ -7,7 +7,7 @@ import dev.hone.config.Problem;
 import dev.hone.model.ModelException;
 import dev.hone.model.hub.GpuWeights;
 import dev.hone.objective.registry.MethodKind;
-import dev.hone.pipeline.stage.Gate;
+import dev.hone.pipeline.stage.RowSize;
 import dev.hone.pipeline.stage.Stage;
 import dev.hone.pipeline.stage.TrainingStage;
 import dev.hone.text.DataException;
@@ -39,8 +39,8 @@ public final class StageEstimator {
     /** A policy is expected to answer at the length that the last SFT has taught it. */
     private OptionalDouble answerTokens = OptionalDouble.empty();
 
-    /** The length of a gate's texts that are not written yet: that of the last reward model's texts. */
-    private OptionalInt scoredTokens = OptionalInt.empty();
+    /** Rows that are not written yet are expected to be as long as the texts of the last reward model. */
+    private RowSize unwritten = RowSize.UNWRITTEN;
 
     /** The source of the rows' lengths. */
     public enum Rows {
@@ -97,11 +97,7 @@ public final class StageEstimator {
                 .apply(plan.withSavedTemplate(stage,
                         standIns.applyTo(stage.config(), stage.kind().opensQloraAdapters())));
         if (!(stage.kind() instanceof TrainingStage training)) {
-            List<Inference> inferences = stage.kind().inferences(config);
-            addInferences(stage, stage.kind() instanceof Gate && awaitsRows(stage) && scoredTokens.isPresent()
-                    ? inferences.stream()
-                            .map(each -> Inference.scoring(each.model(), each.rows(), scoredTokens.getAsInt())).toList()
-                    : inferences);
+            addInferences(stage, stage.kind().inferences(config, unwritten));
             return;
         }
         RunPlan run;
@@ -137,7 +133,7 @@ public final class StageEstimator {
             answerTokens = OptionalDouble.of(read.get().answerTokens());
         }
         if (run.kind() == MethodKind.REWARD_MODEL && read.isPresent()) {
-            scoredTokens = OptionalInt.of(read.get().longestTokens());
+            unwritten = new RowSize(unwritten.rows(), read.get().longestTokens());
         }
         RunEstimate estimate = read.orElse(limits);
         MemoryNeed memory = read.isPresent() || rows == Rows.LIMITS ? estimate.need() : limits.need().withAnyRows(run);

@@ -41,6 +41,9 @@ public final class MergedQlora {
         }
     }
 
+    /** The {@link #adapter} if there is one, because the dense weights may not fit. Otherwise the model itself. */
+    public static Path unmerged(Path model) { return adapter(model).orElse(model); }
+
     private static Optional<String> rounding(Quantisation quantisation) {
         return WeightFormat.agree(quantisation, Quantisation.NONE)
                 ? Optional.empty()

@@ -6,6 +6,7 @@ import dev.hone.config.Config;
 import dev.hone.model.hub.MergedQlora;
 import dev.hone.pipeline.rater.AnswerSampler;
 import dev.hone.pipeline.rater.Rater;
+import dev.hone.pipeline.stage.RowSize;
 import dev.hone.pipeline.stage.Stage;
 import dev.hone.reward.NamedReward;
 import dev.hone.reward.RewardFunction;
@@ -85,15 +86,15 @@ public record CompareStage(Optional<RewardFunction> function, List<NamedReward> 
     }
 
     /** The input model opens in the format of the last candidate, so that one stands in for it. */
-    @Override public List<Inference> inferences(Config config) {
+    @Override public List<Inference> inferences(Config config, RowSize expected) {
         CompareSettings settings = config.get(CompareSettings.class);
         List<Path> models = models(config);
         List<Inference> answers = AnswerSampler.inferences(config,
-                Stream.concat(Stream.of(models.getLast()), models.stream().skip(1)), settings.ratedAnswers());
+                Stream.concat(Stream.of(models.getLast()), models.stream().skip(1)), settings.ratedAnswers(), expected);
         int tokens = answers.getFirst().tokens() + answers.getFirst().newTokens();
         Stream<Path> scorers = Stream.concat(settings.costModel().stream(),
                 settings.rewardModel().stream().filter(_ -> settings.rater().isEmpty()));
-        return Stream.concat(answers.stream(), scorers.map(model -> MergedQlora.adapter(model).orElse(model))
+        return Stream.concat(answers.stream(), scorers.map(MergedQlora::unmerged)
                 .map(config.get(ModelSettings.class)::withModel)
                 .map(model -> Inference.scoring(model, settings.ratedAnswers() * models.size(), tokens))).toList();
     }

@@ -71,11 +71,13 @@ record ContestRun(Config config, Optional<Rater> rater, RewardJudge judge, Train
         List<List<RewardInput>> answers = new ArrayList<>();
         for (Path model : models) {
             Stage.notices(context).accept(names().get(answers.size()) + " writes " + count + " answers");
-            Optional<List<RewardInput>> written = new AnswerSampler(asTrained(model, models.getLast()), text,
-                    settings().out(), context).answers(model, planned.subList(0, count), seconds);
-            if (written.isEmpty()) { return Optional.empty(); }
-            answers.add(written.get());
-            count = written.get().size();
+            try (AnswerSampler.Source source = new AnswerSampler(asTrained(model, models.getLast()), text,
+                    settings().out(), context).open(model)) {
+                Optional<List<RewardInput>> written = source.answers(planned.subList(0, count), seconds);
+                if (written.isEmpty()) { return Optional.empty(); }
+                answers.add(written.get());
+                count = written.get().size();
+            }
         }
         if (count < planned.size()) {
             Stage.notices(context).accept("the time limit allows " + count + " of " + planned.size() + " answers");

@@ -105,7 +105,7 @@ record RewardJudge(CompareSettings settings, ModelSettings machine, List<NamedRe
                 && List.of(settings.rewardModel(), settings.costModel()).contains(Optional.of(model.path()))
                         ? new RewardRules.Chosen(reward.name(),
                                 Config.with(model, Map.of("device", machine.device(), "dtype", machine.dtype(), "path",
-                                        MergedQlora.adapter(model.path()).orElse(model.path()))),
+                                        MergedQlora.unmerged(model.path()))),
                                 reward.weight())
                         : reward;
     }

@@ -79,64 +79,23 @@ public record AnswerSampler(Config config, PromptText text, Path folder, Trainin
 
     /** A model that was merged after QLoRA opens as its adapter, because the dense weights may not fit. */
     public static ModelSettings files(Config config, Path model) {
-        return config.get(ModelSettings.class).withModel(MergedQlora.adapter(model)
-                .filter(_ -> config.get(Settings.class).quantisation() == WeightFormat.AUTO).orElse(model));
+        boolean asTrained = config.get(Settings.class).quantisation() == WeightFormat.AUTO;
+        return config.get(ModelSettings.class).withModel(asTrained ? MergedQlora.unmerged(model) : model);
     }
 
     /** The plan for this number of answers of each model. */
-    public static List<Inference> inferences(Config config, Stream<Path> models, int answers) {
+    public static List<Inference> inferences(Config config, Stream<Path> models, int answers, RowSize expected) {
         DataSettings data = config.get(DataSettings.class);
         Settings settings = config.get(Settings.class);
-        int prompt = RowSize.of(data.inputs(), () -> Dataset.read(data.inputs(), data.promptOptions()
+        int prompt = expected.orRead(data.inputs(), () -> Dataset.read(data.inputs(), data.promptOptions()
                 .withImages(LoadedModel.images(config.get(ModelSettings.class).model(), Optional.empty()))).samples())
                 .tokens();
         return models.map(model -> Inference.generating(files(config, model), answers, prompt,
                 settings.maxCompletionLength()).in(settings.quantisation())).toList();
     }
 
-    /** One answer for each draw; empty if the stage was stopped. */
-    public Optional<List<RewardInput>> answers(Path model, List<Draw> draws) {
-        return answers(model, draws, Double.POSITIVE_INFINITY);
-    }
-
-    /**
-     * Answers the first draws, as far as the time allows. Stored answers count with the time that they took, so a resumed
-     * stage ends at the same draw.
-     */
-    public Optional<List<RewardInput>> answers(Path model, List<Draw> draws, double seconds) {
-        return Activity.during("sampling " + draws.size() + " answers", () -> sample(model, draws, seconds));
-    }
-
-    private Optional<List<RewardInput>> sample(Path model, List<Draw> draws, double seconds) {
-        Map<String, Stored> stored = new HashMap<>();
-        try (Resources owned = new Resources()) {
-            SyncedLog log = owned.add(SyncedLog.open(folder.resolve(FILE), row -> {
-                Stored answer = JsonText.MAPPER.readerFor(Stored.class).readValue(row);
-                stored.put(answer.key(), answer);
-            }, Stage.notices(context)));
-            Source source = new Source(this, model, owned);
-            ReplyDecoder replies = text.modelText().replies();
-            List<RewardInput> answers = new ArrayList<>();
-            double spent = 0;
-            int size = Double.isFinite(seconds) ? TIMED_BATCH : BATCH;
-            for (List<Draw> batch : draws.stream().gather(Gatherers.windowFixed(size)).toList()) {
-                if (spent * (answers.size() + batch.size()) > seconds * Math.max(1, answers.size())) { break; }
-                for (Stored answer : source
-                        .generate(batch.stream().filter(draw -> !stored.containsKey(source.key(draw))).toList())) {
-                    log.appendWithoutSync(answer);
-                    stored.put(answer.key(), answer);
-                }
-                log.sync();
-                for (Draw draw : batch) {
-                    Stored answer = stored.get(source.key(draw));
-                    if (answer == null) { return Optional.empty(); }
-                    spent += answer.seconds();
-                    answers.add(input(draw, answer, replies));
-                }
-            }
-            return Optional.of(answers);
-        }
-    }
+    /** Close the result before another model answers. */
+    public Source open(Path model) { return new Source(this, model); }
 
     private static RewardInput input(Draw draw, Stored answer, ReplyDecoder replies) {
         PromptRow row = draw.prompt();
@@ -146,23 +105,63 @@ public record AnswerSampler(Config config, PromptText text, Path folder, Trainin
     }
 
     /** A model that opens when the first answer is missing. */
-    private static final class Source {
+    public static final class Source implements AutoCloseable {
         private final AnswerSampler sampler;
         private final Settings settings;
         private final ModelSettings files;
-        private final Resources owned;
+        private final Resources owned = new Resources();
+        private final Map<String, Stored> stored = new HashMap<>();
+        private final SyncedLog log;
         private final String digest;
         private Optional<RolloutEngine> engine = Optional.empty();
 
-        Source(AnswerSampler sampler, Path model, Resources owned) {
+        private Source(AnswerSampler sampler, Path model) {
             this.sampler = sampler;
             this.settings = sampler.config.get(Settings.class);
             this.files = files(sampler.config, model);
-            this.owned = owned;
             this.digest = InputDigests.of(List.of(files)).toString();
+            this.log = owned.add(SyncedLog.open(sampler.folder.resolve(FILE), row -> {
+                Stored answer = JsonText.MAPPER.readerFor(Stored.class).readValue(row);
+                stored.put(answer.key(), answer);
+            }, Stage.notices(sampler.context)));
         }
 
-        String key(Draw draw) {
+        /** One answer for each draw; empty if the stage was stopped. */
+        Optional<List<RewardInput>> answers(List<Draw> draws) { return answers(draws, Double.POSITIVE_INFINITY); }
+
+        /**
+         * Answers the first draws, as far as the time allows. Stored answers count with the time that they took, so a
+         * resumed stage ends at the same draw.
+         */
+        public Optional<List<RewardInput>> answers(List<Draw> draws, double seconds) {
+            return Activity.during("sampling " + draws.size() + " answers", () -> sample(draws, seconds));
+        }
+
+        private Optional<List<RewardInput>> sample(List<Draw> draws, double seconds) {
+            ReplyDecoder replies = sampler.text.modelText().replies();
+            List<RewardInput> answers = new ArrayList<>();
+            double spent = 0;
+            int size = Double.isFinite(seconds) ? TIMED_BATCH : BATCH;
+            for (List<Draw> batch : draws.stream().gather(Gatherers.windowFixed(size)).toList()) {
+                if (spent * (answers.size() + batch.size()) > seconds * Math.max(1, answers.size())) { break; }
+                for (Stored answer : generate(batch.stream().filter(draw -> !stored.containsKey(key(draw))).toList())) {
+                    log.appendWithoutSync(answer);
+                    stored.put(answer.key(), answer);
+                }
+                log.sync();
+                for (Draw draw : batch) {
+                    Stored answer = stored.get(key(draw));
+                    if (answer == null) { return Optional.empty(); }
+                    spent += answer.seconds();
+                    answers.add(input(draw, answer, replies));
+                }
+            }
+            return Optional.of(answers);
+        }
+
+        @Override public void close() { owned.close(); }
+
+        private String key(Draw draw) {
             return InputDigests.sha256(Stream.of(digest, settings.maxCompletionLength(), settings.temperature(),
                     settings.seed(), settings.quantisation().name(), draw.prompt().index(), draw.sample(),
                     Arrays.toString(draw.prompt().ids())).map(String::valueOf));
@@ -176,7 +175,7 @@ public record AnswerSampler(Config config, PromptText text, Path folder, Trainin
         }
 
         /** Returns no answer if the stage is stopped before the last one. */
-        List<Stored> generate(List<Draw> draws) {
+        private List<Stored> generate(List<Draw> draws) {
             BooleanSupplier stop = sampler.context.stop();
             if (draws.isEmpty() || stop.getAsBoolean()) { return List.of(); }
             RolloutEngine opened = engine.orElseGet(this::open);

@@ -7,6 +7,7 @@ import dev.hone.config.SettingGroup;
 import dev.hone.config.io.Notice;
 import dev.hone.config.io.Notices;
 import dev.hone.config.io.RowList;
+import dev.hone.pipeline.stage.RowSize;
 import dev.hone.pipeline.stage.Stage;
 import dev.hone.reward.RewardFunction;
 import dev.hone.reward.RewardInput;
@@ -74,11 +75,11 @@ public record RatingStage(Optional<RewardFunction> function) implements Stage {
 
     @Override public void requireData(Config config) { prompts(config); }
 
-    @Override public List<Inference> inferences(Config config) {
+    @Override public List<Inference> inferences(Config config, RowSize expected) {
         Path first = config.get(ModelSettings.class).model();
         Settings settings = config.get(Settings.class);
         return AnswerSampler.inferences(config, Stream.of(first, settings.rival().orElse(first)),
-                settings.ratings() / 2);
+                settings.ratings() / 2, expected);
     }
 
     @Override public boolean opensQloraAdapters() { return true; }
@@ -148,16 +149,18 @@ public record RatingStage(Optional<RewardFunction> function) implements Stage {
         boolean mustEnd = !sampler.config().get(Settings.class).keepTruncated();
         RewardInput[] answers = new RewardInput[slots.size()];
         List<Integer> open = IntStream.range(0, slots.size()).boxed().toList();
-        for (int attempt = 0; attempt < TRIES && !open.isEmpty(); attempt++) {
-            int number = attempt;
-            Optional<List<RewardInput>> sampled = sampler.answers(model,
-                    open.stream().map(i -> slots.get(i).draw(side, number)).toList());
-            if (sampled.isEmpty()) { return Optional.empty(); }
-            Iterator<RewardInput> next = sampled.get().iterator();
-            open.forEach(i -> answers[i] = next.next());
-            open = open.stream()
-                    .filter(i -> mustEnd && answers[i].stop() == StopReason.LENGTH || repeats.test(i, answers[i]))
-                    .toList();
+        try (AnswerSampler.Source source = sampler.open(model)) {
+            for (int attempt = 0; attempt < TRIES && !open.isEmpty(); attempt++) {
+                int number = attempt;
+                Optional<List<RewardInput>> sampled = source.answers(
+                        open.stream().map(i -> slots.get(i).draw(side, number)).toList());
+                if (sampled.isEmpty()) { return Optional.empty(); }
+                Iterator<RewardInput> next = sampled.get().iterator();
+                open.forEach(i -> answers[i] = next.next());
+                open = open.stream()
+                        .filter(i -> mustEnd && answers[i].stop() == StopReason.LENGTH || repeats.test(i, answers[i]))
+                        .toList();
+            }
         }
         return Optional.of(List.of(answers));
     }

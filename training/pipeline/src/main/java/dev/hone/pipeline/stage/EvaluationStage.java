@@ -38,10 +38,10 @@ public final class EvaluationStage implements Stage {
                 data.with(DataFolder.forEvaluation(data.inputs())));
     }
 
-    @Override public List<Inference> inferences(Config config) {
+    @Override public List<Inference> inferences(Config config, RowSize expected) {
         ModelSettings files = config.get(ModelSettings.class);
         ComparisonSettings comparison = config.get(ComparisonSettings.class);
-        RowSize size = RowSize.of(config.get(DataSettings.class).data(),
+        RowSize size = expected.orRead(config.get(DataSettings.class).data(),
                 () -> questions(config).training().stream().map(PromptRow::prompt).toList());
         int rows = comparison.maxSamples() > 0 ? Math.min(size.rows(), comparison.maxSamples()) : size.rows();
         return Stream.concat(Stream.of(files.model()), comparison.before().stream())

@@ -168,13 +168,13 @@ public final class Gate implements Stage {
                 scoring(gate, model, gate.safetyData()), notices));
     }
 
-    @Override public List<Inference> inferences(Config config) {
+    @Override public List<Inference> inferences(Config config, RowSize expected) {
         Settings gate = config.get(Settings.class);
-        RowSize pairs = RowSize.of(gate.data(), () -> pairs(gate).dataset().samples());
+        RowSize pairs = expected.orRead(gate.data(), () -> pairs(gate).dataset().samples());
         int texts = 2 * pairs.rows()
                 + SpoiledAnswers.Kind.values().length * Math.min(pairs.rows(), SpoiledWins.MOST_ANSWERS);
         return Stream.concat(Stream.of(gate.rewardModel()), gate.testedCostModel().stream())
-                .map(model -> gate.files(MergedQlora.adapter(model).orElse(model)))
+                .map(MergedQlora::unmerged).map(gate::files)
                 .map(files -> Inference.scoring(files, texts, pairs.tokens())).toList();
     }
 

@@ -14,16 +14,17 @@ public record RowSize(int rows, int tokens) {
     public static final int USUAL_TOKENS = 256;
     private static final int TOKEN_BYTES = 4;
     /** Assumed for rows that an earlier stage has not written yet. */
-    private static final RowSize UNWRITTEN = new RowSize(100, USUAL_TOKENS);
+    public static final RowSize UNWRITTEN = new RowSize(100, USUAL_TOKENS);
 
-    public static RowSize of(List<String> files, Supplier<List<Sample>> reader) {
+    /** The size of the rows in the files, or this size if a file does not exist yet. */
+    public RowSize orRead(List<String> files, Supplier<List<Sample>> reader) {
         try {
-            List<Sample> rows = reader.get();
-            return new RowSize(rows.size(),
-                    1 + (int) rows.stream().mapToInt(RowSize::bytes).average().orElse(0) / TOKEN_BYTES);
+            List<Sample> read = reader.get();
+            return new RowSize(read.size(),
+                    1 + (int) read.stream().mapToInt(RowSize::bytes).average().orElse(0) / TOKEN_BYTES);
         } catch (DataException unreadable) {
             if (files.stream().allMatch(file -> new File(file).exists())) { throw unreadable; }
-            return UNWRITTEN;
+            return this;
         }
     }
 

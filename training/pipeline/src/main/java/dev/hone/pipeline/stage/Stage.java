@@ -49,8 +49,10 @@ public interface Stage {
     /**
      * The local models that the stage opens one after another without training them, for the pipeline's plan. Results
      * of earlier stages may not exist yet.
+     *
+     * @param expected the size of rows that an earlier stage has not written yet
      */
-    default List<Inference> inferences(Config config) { return List.of(); }
+    default List<Inference> inferences(Config config, RowSize expected) { return List.of(); }
 
     /** Whether the stage opens a model that was merged after QLoRA as its adapter. */
     default boolean opensQloraAdapters() { return false; }

@@ -178,7 +178,7 @@ final class RewardProbe implements TaskProbe {
                 .toList();
         RewardFunctions functions = subject.collector().functions();
         return Map.of(Alternative.CONSTANT_ANSWER,
-                new Measurement(Metric.REWARD, Map.of(Metric.REWARD, totals(functions.score(inputs)),
+                new Measurement(Metric.REWARD, Map.of(Metric.REWARD, totals(functions.rewards().score(inputs)),
                         Metric.COST, functions.costs().map(costs -> totals(costs.score(inputs))).orElse(new double[0])),
                         List.of()).showing(List.of(new Measurement.Scored(answer, "", ""))));
     }
