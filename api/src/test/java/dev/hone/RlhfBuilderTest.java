@@ -83,6 +83,19 @@ class RlhfBuilderTest {
     }
 
     @Test
+    void aRaterNeedNotScoreTheConstantAnswerOfAVerdict() {
+        AtomicInteger declined = new AtomicInteger();
+        withoutPairs().with("verdict", true).ratings(64).raterAsReward(true).rater(input -> {
+            float[] logProbs = input.logProbs();
+            if (logProbs.length == 0 || logProbs[0] < 0) { return Score.of(input.answer().length()); }
+            declined.incrementAndGet();
+            return Score.unusable("no model has sampled it");
+        }).run();
+        assertThat(declined).hasValueGreaterThan(1);
+        assertThat(folder.resolve("grpo/verdict.json")).content().contains("mean reward").doesNotContain("gave no score");
+    }
+
+    @Test
     void theFunctionsOfAProgramRewardThePolicy() {
         RlhfBuilder builder = withoutPairs().ratings(64).raterAsReward(true)
                 .rater(input -> Score.of(input.answer().length()));

@@ -12,6 +12,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.json.JsonMapper;
 
 /** One judge in all commands. The mock counts its paid replies, and prefers the answer "White". */
@@ -23,10 +25,12 @@ class JudgeCommandsTest {
     Path folder;
 
     private final Queue<String> paid = new ConcurrentLinkedQueue<>();
+    private final Set<String> queries = ConcurrentHashMap.newKeySet();
     private final AtomicInteger credit = new AtomicInteger(Integer.MAX_VALUE);
     private final AtomicInteger unanswered = new AtomicInteger();
     /** Whether requests beyond the credit stay under way, instead of being refused. */
     private volatile boolean hangs;
+    private volatile Predicate<String> prefersFirst = asked -> asked.contains("[answer A]\\nWhite");
     private HttpServer server;
 
     @BeforeEach
@@ -41,6 +45,7 @@ class JudgeCommandsTest {
 
     private void answer(HttpExchange exchange) throws IOException {
         String asked = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
+        queries.add(String.valueOf(exchange.getRequestURI().getQuery()));
         boolean pays = credit.getAndDecrement() > 0;
         if (pays) {
             paid.add(asked);
@@ -49,7 +54,7 @@ class JudgeCommandsTest {
             if (hangs) { return; }
         }
         String reply = "{\"score\": %d, \"better\": \"%s\"}".formatted(1 + Math.floorMod(asked.hashCode(), 10),
-                asked.contains("[answer A]\\nWhite") ? "A" : "B");
+                prefersFirst.test(asked) ? "A" : "B");
         exchange.getResponseHeaders().add("Connection", "close");
         exchange.sendResponseHeaders(pays ? 200 : 429, 0);
         JsonMapper.shared().writeValue(exchange.getResponseBody(), pays
@@ -76,6 +81,50 @@ class JudgeCommandsTest {
     private static String output(Cli run) {
         assertThat(run.code()).as(run.err()).isZero();
         return run.out() + run.err();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", ", mode=pairs"})
+    void aJudgeRatesForRlhfAndIsPaidOnceAlthoughItsCreditEnds(String mode) throws IOException {
+        prefersFirst = asked -> mode.isEmpty() || asked.substring(asked.indexOf("[answer A]\\n")).replace("[answer A]", "")
+                .compareTo(asked.substring(asked.indexOf("[answer B]\\n")).replace("[answer B]", "")) < 0;
+        String flags = "--ratings 120 --verdict false --keep_truncated true --gate_accuracy 1e-9"
+                + " --fail_if_length_suffices false --rater";
+        credit.set(50);
+        assertThat(rlhf(flags, mode).refusal()).contains("no credit left").doesNotContain(KEY);
+        credit.set(Integer.MAX_VALUE);
+        assertThat(output(rlhf("--resume " + flags, mode))).contains("judged by the judge").doesNotContain(KEY);
+        paid.removeIf(asked -> !asked.contains("Flake")); // these requests test the connection
+        assertThat(paid).hasSizeBetween(121, 120 + 2 * 8);
+        assertThat(paid.stream().limit(120)).doesNotHaveDuplicates();
+        assertThat(folder.resolve("run/rate/rows.jsonl")).content().contains("the judge");
+        assertKeyIsSentAndNotStored();
+    }
+
+    /** @param flags the last one takes the judge */
+    private Cli rlhf(String flags, String mode) throws IOException {
+        Path prompts = Files.write(folder.resolve("prompts.txt"),
+                IntStream.range(0, 80).mapToObj("Flake %d?"::formatted).toList());
+        String command = "rlhf --chat_template none --dtype fp32 --threads 1 --max_steps 1 --max_completion_length 4"
+                + " --comparisons 8 --grpo.learning_rate 0.01 " + flags;
+        return Cli.run(Stream.concat(Stream.of(command.split(" ")),
+                Stream.of(judge(mode), "--model", Cli.MODEL, "--prompts", prompts, "--out", at("run")))
+                .map(String::valueOf).toArray(String[]::new));
+    }
+
+    private void assertKeyIsSentAndNotStored() throws IOException {
+        assertThat(queries).containsExactly("key=" + KEY);
+        try (Stream<Path> files = Files.walk(folder)) {
+            assertThat(files.filter(Files::isRegularFile))
+                    .allSatisfy(file -> assertThat(file).content(StandardCharsets.ISO_8859_1).doesNotContain(KEY));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--rater", "--rater length(target=3) --reward"})
+    void aJudgeThatRewardsThePolicyOfRlhfGetsItsKey(String flag) throws IOException {
+        assertThat(output(rlhf("--rater_as_reward " + flag, ""))).doesNotContain(KEY);
+        assertKeyIsSentAndNotStored();
     }
 
     @Test

@@ -82,7 +82,7 @@ class RlhfRoundsTest {
     void theRewardModelLearnsPreferencesAndRatingsAndTheGateShowsThePolicysAnswers() {
         assertThat(plan(first).names()).containsExactly("sft", "rate", "imitate", "reward", "gate", "grpo", "compare");
         assertThat(settings(first, "reward")).containsEntry("data",
-                paths(first, "data/pairs.jsonl", "rate/rows.jsonl"));
+                paths(first, "data/pairs.jsonl", "rate/rows.jsonl")).containsEntry("similar_prompt_pairs", 0.5);
         assertThat(settings(first, "grpo")).containsEntry("model", first.resolve("imitate/model").toString());
         assertThat(texts(first.resolve("rate/preferred.jsonl"), "completion"))
                 .isEqualTo(texts(first.resolve("rate/rows.jsonl"), "chosen"));
@@ -161,6 +161,18 @@ class RlhfRoundsTest {
                     .filter(AnswerSet.Answer::truncated).count();
         }).toList();
         assertThat(truncated.getLast()).isLessThan(truncated.getFirst() / 2);
+    }
+
+    @Test
+    void aGateThatCouldFailByChanceSaysSoAndItsRemedyKeepsTheRatings() throws IOException {
+        String flags = prompts + " --rater " + RULE + " --ratings 160 --max_steps 1 --keep_truncated true"
+                + " --fail_if_length_suffices false --reward.learning_rate 1e-9 --gate_accuracy ";
+        assertThat(rlhf(out, flags + 1).refusal()).contains("below gate_accuracy. Rate more");
+        String ratings = Files.readString(out.resolve("ratings/rate/ratings.jsonl"));
+        double accuracy = JsonText.MAPPER.readTree(out.resolve("gate/gate.json")).path("accuracy").asDouble();
+        assertThat(rlhf(out, flags + (accuracy + 0.01) + " --resume").refusal()).contains("let the rater judge");
+        assertThat(finish(out, flags + accuracy + " --resume")).contains("reward: already done", "judged by the rater");
+        assertThat(out.resolve("ratings/rate/ratings.jsonl")).hasContent(ratings);
     }
 
     @Test

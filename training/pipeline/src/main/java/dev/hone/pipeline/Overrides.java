@@ -40,8 +40,8 @@ public final class Overrides {
         return new Overrides(changed, words);
     }
 
-    /** Sets no value, but still gives a file the keys of its masked URLs. */
-    public Overrides onlyUrlKeys() { return new Overrides(NONE, words); }
+    /** Sets no value, but gives a file the keys of its masked URLs from these arguments. */
+    public static Overrides ofUrlKeys(List<String> words) { return new Overrides(NONE, words); }
 
     /** Reports these keys as mistakes, if they are set for all stages. */
     public List<Problem> refuse(List<String> keys, String remedy) {

@@ -358,7 +358,8 @@ public final class Rlhf {
     /** Runs the pipeline that {@link #write} has written, and saves its result. */
     public PipelineRun run(Pipeline.Listener listener, BooleanSupplier stop) {
         PipelineSettings selection = PipelineSettings.of(file(), settings.resume(), settings.overwrite());
-        return new Pipeline(selection, new PipelinePlan(file(), kinds, overrides.onlyUrlKeys()), words(method), notes)
+        List<String> words = words(method);
+        return new Pipeline(selection, new PipelinePlan(file(), kinds, Overrides.ofUrlKeys(words)), words, notes)
                 .on(cluster).run(listener, stop,
                         run -> {
                             obstacle.ifPresent(

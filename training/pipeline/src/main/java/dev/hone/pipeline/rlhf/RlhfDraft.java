@@ -82,7 +82,7 @@ record RlhfDraft(String text, ChosenSettings chosen, List<Notice> notices, Pipel
             Path trial = named.out().resolve(Rlhf.TRIAL);
             try {
                 AtomicFiles.replace(trial, UrlKeys.masked(text).getBytes(StandardCharsets.UTF_8));
-                return new StageEstimator(new PipelinePlan(trial, kinds, overrides.onlyUrlKeys()), site,
+                return new StageEstimator(new PipelinePlan(trial, kinds, Overrides.ofUrlKeys(overrides.words())), site,
                         StageEstimator.Rows.READ).afterChoice(StageDraft.estimates(drafts), StageDraft.chosen(drafts))
                         .estimate(_ -> true);
             } catch (ConfigException refused) { // the user never sees this file

@@ -103,7 +103,7 @@ record RlhfStages(RlhfSettings named, RlhfSettings local, RlhfData data, StageDr
         if (named.ratingRounds() > 0) { stages.add(rate(round)); }
         if (round == 1 && named.imitates()) { stages.add(imitate()); }
         if (named.trainsRewardModel()) { stages.add(reward(round)); }
-        if (round == 1 && data.method().limitsCosts()) { stages.add(scorer(stage(COST).data(StageRows.SAFETY))); }
+        if (round == 1 && data.method().limitsCosts()) { stages.add(scorer(stage(COST).data(StageRows.SAFETY), false)); }
         if (hasGate()) {
             stages.add(gate(round));
         } else if (named.rewardModel().isPresent()) {
@@ -176,14 +176,14 @@ record RlhfStages(RlhfSettings named, RlhfSettings local, RlhfData data, StageDr
         StageDraft stage = stage(name(REWARD, round)).data(StageRows.PAIRS);
         if (data.plain() && named.ratingRounds() > 0) { stage.plainText(); }
         rated(stage, "data", Stage.ROWS, 1, round);
-        return scorer(rated(stage, "eval_data", RatingStage.HELD_OUT, 1, round));
+        return scorer(rated(stage, "eval_data", RatingStage.HELD_OUT, 1, round), named.ratingRounds() > 0);
     }
 
     /** An encoder reads the texts without a chat template. */
-    private StageDraft scorer(StageDraft stage) {
+    private StageDraft scorer(StageDraft stage, boolean rated) {
         Model base = rewardBase();
         if (TaskReader.isEncoder(base.standIn())) { stage.withoutTemplate(); }
-        return stage.model(base).choose(new RlhfStage.RewardModel());
+        return stage.model(base).choose(new RlhfStage.RewardModel(rated));
     }
 
     /** The gate uses the template that the reward model has saved. */

@@ -154,8 +154,12 @@ public final class Gate implements Stage {
                 "on the policy's answers: accuracy %.1f %% (%.1f to %.1f %%) on %,d pairs",
                 100 * quality.accuracy(), 100 * quality.interval().low(), 100 * quality.interval().high(),
                 quality.pairs());
+        String advice = quality.interval().high() < gate.gateAccuracy()
+                ? "Rate more of these answers"
+                : "That could be chance, and the rater's own mistakes lower it too. Rate more of these answers, or"
+                        + " lower gate_accuracy and let the rater judge the policy";
         notices.notice(quality.accuracy() < gate.gateAccuracy()
-                ? Notice.warning("data", text + ", which is below gate_accuracy. Rate more of these answers")
+                ? Notice.warning("data", text + ", which is below gate_accuracy. " + advice)
                 : Notice.info(text));
         return quality.accuracy();
     }

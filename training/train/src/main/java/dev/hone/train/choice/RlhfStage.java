@@ -14,7 +14,10 @@ public sealed interface RlhfStage {
         private static final double SEEN_ROWS = 700;
     }
 
-    record RewardModel() implements RlhfStage {}
+    /** @param rated whether it learns ratings of the policy's own answers */
+    record RewardModel(boolean rated) implements RlhfStage {
+        public RewardModel() { this(false); }
+    }
 
     /**
      * @param longestAnswer among the preferred answers, in tokens
@@ -54,7 +57,11 @@ public sealed interface RlhfStage {
                 int epochs = Math.clamp(Math.round(Sft.SEEN_ROWS / rows), 1, Integer.MAX_VALUE);
                 if (epochs <= 2 && !sized) { values.put(SettingRules.EPOCHS, epochs); }
             }
-            case RewardModel _ -> values.put("skip_long_rows", true);
+            case RewardModel(boolean rated) -> {
+                values.put("skip_long_rows", true);
+                // Measured: from few or wrong ratings alone, it learns length instead of the prompt's details.
+                if (rated) { values.put("similar_prompt_pairs", 0.5); }
+            }
             case Policy policy -> {
                 values.put(LengthRules.COMPLETION, policy.completionLength());
                 values.put("logging_steps", 1);
