@@ -92,7 +92,8 @@ class RlhfBuilderTest {
             return Score.unusable("no model has sampled it");
         }).run();
         assertThat(declined).hasValueGreaterThan(1);
-        assertThat(folder.resolve("grpo/verdict.json")).content().contains("mean reward").doesNotContain("gave no score");
+        assertThat(folder.resolve("grpo/verdict.json")).content().contains("mean reward")
+                .doesNotContain("gave no score");
     }
 
     @Test

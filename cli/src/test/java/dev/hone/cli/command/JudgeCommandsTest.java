@@ -86,8 +86,9 @@ class JudgeCommandsTest {
     @ParameterizedTest
     @ValueSource(strings = {"", ", mode=pairs"})
     void aJudgeRatesForRlhfAndIsPaidOnceAlthoughItsCreditEnds(String mode) throws IOException {
-        prefersFirst = asked -> mode.isEmpty() || asked.substring(asked.indexOf("[answer A]\\n")).replace("[answer A]", "")
-                .compareTo(asked.substring(asked.indexOf("[answer B]\\n")).replace("[answer B]", "")) < 0;
+        prefersFirst = asked -> mode.isEmpty()
+                || asked.substring(asked.indexOf("[answer A]\\n")).replace("[answer A]", "")
+                        .compareTo(asked.substring(asked.indexOf("[answer B]\\n")).replace("[answer B]", "")) < 0;
         String flags = "--ratings 120 --verdict false --keep_truncated true --gate_accuracy 1e-9"
                 + " --fail_if_length_suffices false --rater";
         credit.set(50);

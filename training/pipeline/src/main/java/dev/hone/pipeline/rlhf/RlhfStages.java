@@ -103,7 +103,9 @@ record RlhfStages(RlhfSettings named, RlhfSettings local, RlhfData data, StageDr
         if (named.ratingRounds() > 0) { stages.add(rate(round)); }
         if (round == 1 && named.imitates()) { stages.add(imitate()); }
         if (named.trainsRewardModel()) { stages.add(reward(round)); }
-        if (round == 1 && data.method().limitsCosts()) { stages.add(scorer(stage(COST).data(StageRows.SAFETY), false)); }
+        if (round == 1 && data.method().limitsCosts()) {
+            stages.add(scorer(stage(COST).data(StageRows.SAFETY), false));
+        }
         if (hasGate()) {
             stages.add(gate(round));
         } else if (named.rewardModel().isPresent()) {
