@@ -39,10 +39,12 @@ record ContestVerdict(Contest contest, List<Match> matches, String judge, RowGro
         List<Map<String, String>> table = matches.stream().map(match -> ReportPage.row("model", match.model().name(),
                 "against", match.rival().name(), "judged by " + judge, match.count().toString(), "veto",
                 match.veto().map(Damage::claim).orElse("none"))).toList();
-        return new Choice(contest.models().indexOf(won().map(Match::model).orElse(contest.input())), table,
+        Contestant winner = won().map(Match::model).orElse(contest.input());
+        return new Choice(contest.models().indexOf(winner), table,
                 shown().map(i -> {
-                    Map<String, String> given = new LinkedHashMap<>();
+                    SequencedMap<String, String> given = new LinkedHashMap<>();
                     contest.models().forEach(model -> given.put(model.name(), model.text(i)));
+                    given.putLast(winner.name(), winner.text(i)); // the page highlights the last answer
                     return new ReportPage.Answers(prompt(i), given);
                 }).toList());
     }

@@ -102,6 +102,7 @@ class ContestTest {
             ContestVerdict result = withPolicy(planted(kind));
 
             assertThat(result.choice().winner()).isEqualTo(1);
+            assertThat(result.choice().answers().getFirst().given().keySet()).endsWith("grpo", "sft");
             assertThat(result.verdict().verdict()).isEqualTo(Outcome.BETTER);
             assertThat(result.verdict().lines()).anyMatch(line -> line.contains("grpo is vetoed, because"));
         }
