@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Makes the pictures of a pipeline's report, the board and the annotation page, with a Chromium.
-# usage: pages.sh RUN      RUN is the folder of the job xstest of bench/rlhf.py
+# usage: pages.sh RUN      RUN is the folder of the job xstest-granite-rated of bench/rlhf.py
 set -euo pipefail
 root=$(cd "$(dirname "$0")/../.." && pwd)
 run=$(cd "$1" && pwd)
