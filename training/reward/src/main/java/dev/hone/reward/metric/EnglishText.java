@@ -23,13 +23,14 @@ public final class EnglishText {
             "who",
             "why", "how", "where", "some", "many", "most", "all", "no", "not", "now", "here", "by", "with", "from",
             "to");
-    private static final Pattern END = Pattern.compile("(\\S*)[.?!]+[)\\]}\"'”’»]*(?=\\s+(\\S+))");
+    /** Each word is tried once, so a collapsed model's "!!!…" takes linear time. */
+    private static final Pattern END = Pattern.compile("(?<!\\S)(\\S*)[.?!][)\\]}\"'”’»]*+(?=\\s++(\\S+))");
     private static final Pattern INITIAL = Pattern.compile("\\p{Alpha}|\\d+");
     private static final Pattern CONTRACTION = Pattern
             .compile("(?i)\\b(?:(can)(not)|(gim|lem)(me)|(gon|wan)(na)(?=\\s)|(got)(ta)|(d)('ye)|(more)('n))\\b");
     private static final List<Map.Entry<Pattern, String>> WORDS = Stream.of("([«“‘„]|`+)", " $1 ", "^\"", "``", "(``)",
             " $1 ", "([ (\\[{<])(\"|'{2})", "$1 `` ", "(?i)'(?!re|ve|ll|m|t|s|d|n)(\\w)\\b", "' $1",
-            "([^.])(\\.)([\\])}>\"'»”’ ]*)\\s*$", "$1 $2 $3 ", "([:,])([^\\d])", " $1 $2", "([:,])$", " $1 ",
+            "([^.])(\\.)([\\])}>\"'»”’ ]*+)\\s*$", "$1 $2 $3 ", "([:,])([^\\d])", " $1 $2", "([:,])$", " $1 ",
             "(\\.{2,}|[;@#$%&?!*])", " $1 ", "([^'])' ", "$1 ' ", "([\\]\\[(){}<>]|--)", " $1 ", "$", " ", "([»”’])",
             " $1 ", "''|\"", " '' ", "\\s+", " ", "([^' ])('[sSmMdD]|') ", "$1 $2 ",
             "([^' ])('ll|'LL|'re|'RE|'ve|'VE|n't|N'T) ", "$1 $2 ").gather(Gatherers.windowFixed(2))
@@ -64,7 +65,7 @@ public final class EnglishText {
         int first = next.codePointAt(0);
         if (dots) { return !Character.isLowerCase(first); }
         boolean starts = Character.isUpperCase(first)
-                && STARTERS.contains(next.toLowerCase(Locale.ROOT).replaceFirst("\\W+$", ""));
+                && STARTERS.contains(next.toLowerCase(Locale.ROOT).replaceFirst("(?<!\\W)\\W++$", ""));
         if (ABBREVIATIONS.contains(known)) { return starts; }
         return !INITIAL.matcher(known).matches() || starts || known.length() > 1 && !Character.isLowerCase(first);
     }

@@ -205,6 +205,14 @@ class EvaluationTextsTest {
     }
 
     @Test
+    void theLongRunsOfACollapsedModelAreSplit() {
+        String marks = "!".repeat(50_000);
+        assertThat(EnglishText.words(marks)).hasSize(marks.length());
+        assertThat(EnglishText.sentences(marks + " Yes. A" + marks + "a")).containsExactly(marks, "Yes.",
+                "A" + marks + "a");
+    }
+
+    @Test
     void meteorWithAndWithoutSynonyms() {
         Map<Meteor.Words, String> forms = Map.of(Meteor.Words.BLANKS, "split", Meteor.Words.TREEBANK, "word_tokenize");
         forms.forEach((words, form) -> {
