@@ -23,6 +23,8 @@ import dev.hone.tensor.Machine;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
+import dev.hone.tensor.kernel.AttentionShape;
+import dev.hone.tensor.kernel.KvCache;
 import dev.hone.testkit.Clone;
 import dev.hone.text.tokenizer.TokenSet;
 import org.junit.jupiter.api.Test;
@@ -105,6 +107,22 @@ class CommonCardsTest {
         Map<String, String> configured = new HashMap<>(wsl);
         configured.put("PYTORCH_ALLOC_CONF", "per_process_memory_fraction:1.0");
         assertThat(child(Growing.class, List.of(), configured)).contains("peak 22 GiB");
+    }
+
+    /** Enlarges a cache of 32 layers from 8 to 12 GiB, and prints the peak. */
+    static final class GrowingCache {
+        public static void main(String[] arguments) {
+            AttentionShape shape = new AttentionShape(32, 32, 128, Collections.nCopies(32, 0));
+            try (KvCache cache = KvCache.plain(shape, 16, 1024, 0, DType.BFLOAT16, NullDevice.GPU)) {
+                cache.resize(24, 1024);
+            }
+            System.out.println("peak " + Counter.PEAK_BYTES.value() / GIB + " GiB");
+        }
+    }
+
+    @Test
+    void aGrowingCacheReturnsTheOldBlocksOfEachLayer() throws Exception {
+        assertThat(child(GrowingCache.class, List.of(), Map.of())).contains("peak 12 GiB");
     }
 
     /** The scores are those of 512 rows of Qwen3. Sorting them would take 4.8 GiB. */

@@ -145,8 +145,8 @@ public final class KvCache extends DecodeCache {
         for (int layer = 0; layer < keys.size(); layer++) {
             replace(keys, layer, this::emptyKeys, slots, kept, tile);
             replace(values, layer, this::emptyValues, slots, kept, 1);
+            Gpu.releaseMemory(device); // the larger blocks of the next layer cannot reuse these
         }
-        Gpu.releaseMemory(device);
     }
 
     /**
