@@ -16,6 +16,7 @@
 #include "null.h"
 
 #define MAX_ALLOCATIONS 200000
+#define MAX_SAMPLED_ROWS 512
 #define NAN_BYTES (16L << 20)
 
 static struct allocation {
@@ -149,6 +150,24 @@ int cudaMemGetInfo(size_t *free_bytes, size_t *total_bytes) {
     return cudaSuccess;
 }
 
+// With NULL_TOKENS=N, the sampler draws among the first N tokens. Otherwise all completions are equal, and a training
+// computes them only once. The sampler uploads a random share for each row, and then reads three numbers for each.
+static _Thread_local double shares[MAX_SAMPLED_ROWS];
+static _Thread_local size_t share_bytes;
+
+static void note_shares(const void *from, size_t bytes) {
+    share_bytes = bytes <= sizeof shares ? bytes : 0;
+    memcpy(shares, from, share_bytes);
+}
+
+static void draw_tokens(double *to, size_t bytes) {
+    int tokens = bytes == 3 * share_bytes ? null_setting("NULL_TOKENS", 0) : 0;
+    for (size_t row = 0; tokens && row < share_bytes / sizeof *shares; row++) {
+        to[3 * row] = shares[row] > 0 && shares[row] < 1 ? (int)(shares[row] * tokens) : 0;
+    }
+    share_bytes = 0;
+}
+
 int cudaMemcpyAsync(void *to, const void *from, size_t bytes, enum cudaMemcpyKind kind, void *stream) {
     if (null_computes() && !null_inside_op) {
         null_await_stream(stream);
@@ -157,8 +176,12 @@ int cudaMemcpyAsync(void *to, const void *from, size_t bytes, enum cudaMemcpyKin
     } else if (kind == cudaMemcpyDeviceToHost) {
         null_counters[NULL_DOWNLOADED_BYTES] += bytes;
         memset(to, 0, bytes);
+        draw_tokens(to, bytes);
+    } else if (kind == cudaMemcpyHostToDevice) {
+        null_counters[NULL_UPLOADS]++;
+        note_shares(from, bytes);
     } else {
-        null_counters[kind == cudaMemcpyHostToDevice ? NULL_UPLOADS : NULL_LAUNCHES]++;
+        null_counters[NULL_LAUNCHES]++;
     }
     return cudaSuccess;
 }

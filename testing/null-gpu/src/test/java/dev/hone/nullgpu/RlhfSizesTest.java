@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * All stages and verdicts of {@code hone rlhf} end with two steps each, and the allocator's peak is within 15 % of the
  * plan. The null device gives equal scores, which fail every gate. So the pipeline skips its gate, which then runs alone.
+ * No stage can win the comparison either. So the pipeline first runs without it, and merges a stage's adapter.
  */
 @ExtendWith(NullDevice.class)
 class RlhfSizesTest {
@@ -24,8 +25,10 @@ class RlhfSizesTest {
     private static final SparseModel SCALED = new SparseModel("llama", 32_000, 4096, 14_336, 4, 32, 8);
     /** A word that is one token. */
     private static final String WORD = " the";
+    /** The first tokens are single characters. Samples of them differ, so a training must compute each one. */
+    private static final String LETTERS = "90";
     private static final int REFUSED = 3;
-    private static final Pattern PLANNED = Pattern.compile("uses up to ([\\d.]+) GB of GPU memory");
+    private static final double MOST_DISK_OF_7B = 45;
 
     @TempDir
     Path folder;
@@ -79,10 +82,21 @@ class RlhfSizesTest {
     private void compare(Job job, String flags) throws Exception {
         NullDevice.Ran ran = run(job, flags);
         assertEnded(job, ran);
-        double planned = Double.parseDouble(PLANNED.matcher(ran.text()).results().findFirst().orElseThrow().group(1));
+        double planned = gigabytes(ran, "GPU memory");
         double peak = NullDevice.peak(folder.resolve("peaks")) / 1e9;
         System.out.printf(Locale.ROOT, "%s: peak %.2f GB, plan %.1f GB%n", job.name, peak, planned);
         assertThat(peak).isCloseTo(planned, withinPercentage(15));
+        assertThat(gigabytes(ran, "resident memory")).isLessThanOrEqualTo(gigabytes(ran, "main memory"));
+        if (job.model.equals(SparseModel.LLAMA_7B)) {
+            assertThat(gigabytes(ran, "files")).isLessThanOrEqualTo(MOST_DISK_OF_7B)
+                    .isCloseTo(gigabytes(ran, "disk space"), withinPercentage(15));
+        }
+    }
+
+    /** A figure from the totals of the plan, or from {@link Commands}. */
+    private static double gigabytes(NullDevice.Ran ran, String resource) {
+        return Double.parseDouble(Pattern.compile("(?:uses up to|measured:).* ([\\d.]+) GB of " + resource)
+                .matcher(ran.text()).results().findFirst().orElseThrow().group(1));
     }
 
     private void assertEnded(Job job, NullDevice.Ran ran) {
@@ -92,6 +106,7 @@ class RlhfSizesTest {
             assertThat(folder.resolve("run/" + stage + "/checkpoint-2")).exists();
             assertThat(folder.resolve("run/" + stage + "/verdict.json")).exists();
         }
+        assertThat(folder.resolve("run/compare/verdict.json")).exists();
         assertThat(folder.resolve("run/model")).isNotEmptyDirectory();
     }
 
@@ -106,8 +121,8 @@ class RlhfSizesTest {
                 "rlhf --model %s --preferences %s --devices %s --method %s --max_steps 2 --write_only " + flags
                         + " --out %s",
                 job.model.write(folder.resolve("model"), false), pairs, job.gpus, job.method, folder.resolve("run")),
-                Map.of("NULL_GIB", "" + job.gibibytes, "NULL_DEVICES", "" + job.gpus, "NULL_PEAKS",
-                        Files.createDirectory(folder.resolve("peaks")).toString()),
+                Map.of("NULL_GIB", "" + job.gibibytes, "NULL_DEVICES", "" + job.gpus, "NULL_TOKENS", LETTERS,
+                        "NULL_PEAKS", Files.createDirectory(folder.resolve("peaks")).toString()),
                 false, log);
         try {
             NullDevice.Ran ran = new NullDevice.Ran(process.waitFor(), Files.readString(log));
@@ -123,13 +138,22 @@ class RlhfSizesTest {
         static void main(String[] words) {
             Path out = Path.of(words[words.length - 1]);
             int code = hone(List.of(words));
-            if (code == 0) { code = hone(NullDevice.words("pipeline %s --skip gate", out.resolve("pipeline.yaml"))); }
+            Path file = out.resolve("pipeline.yaml");
+            if (code == 0) { code = hone(NullDevice.words("pipeline %s --skip gate,compare", file)); }
+            long bytes = size(out.toFile());
+            if (code == 0) { code = hone(NullDevice.words("pipeline %s --skip gate", file)); }
             if (code == 0) {
                 hone(NullDevice.words("gate --reward_model %s --data %s", out.resolve("reward/model"),
                         out.resolve("data/pairs-held-out.jsonl")));
             }
-            System.out.printf(Locale.ROOT, "peak of main memory: %.1f GB%n", Machine.peakResident() / 1e9);
+            System.out.printf(Locale.ROOT, "measured: %.1f GB of resident memory, %.1f GB of files%n",
+                    Machine.peakResident() / 1e9, bytes / 1e9);
             System.exit(Files.exists(out.resolve("sft")) ? code : REFUSED);
+        }
+
+        private static long size(File file) {
+            File[] parts = file.listFiles();
+            return parts == null ? file.length() : Stream.of(parts).mapToLong(Commands::size).sum();
         }
 
         private static int hone(List<String> words) {
