@@ -36,7 +36,7 @@ class PipelineBudgetTest {
     @Test
     void aBudgetThatCannotHoldIsReported() throws IOException {
         assertThat(TinyRlhf.in(folder).finish(folder.resolve("run"), "--time_budget 0.001s --max_steps 100000"))
-                .contains("although its time_budget is 0.001s");
+                .contains("the pipeline will take about", "the pipeline took", "although its time_budget is 0.001s");
         assertThat(TinyRlhf.TRAININGS).map(this::share).containsOnly(Duration.ofSeconds(1));
         assertThat(StoredManifest.read(folder.resolve("run/sft")).number("verdict_time")).isEqualTo(1);
     }

@@ -86,6 +86,19 @@ class WholePlanTest {
     }
 
     @Test
+    void thePlanWarnsIfSamplingForTheRaterExceedsTheBudget() throws IOException {
+        Path model = B7.write(folder);
+        Path pairs = TinyRlhf.in(folder).pairs();
+        Function<String, Cli> plan = budget -> run("--device a100-40 --rater people --time_budget " + budget, "plan",
+                "rlhf", "--model", model, "--preferences", pairs);
+        assertThat(plan.apply("1m").out()).contains("the pipeline will take about", "does not shorten rate.");
+        Cli ample = plan.apply("1d");
+        assertFits(ample);
+        assertThat(ample.out()).doesNotContain("although its time_budget");
+        assertThat(ample.err()).containsOnlyOnce("learning_rate assumes");
+    }
+
+    @Test
     void theFirstStageQuantisesIfTheLastOneNeedsIt() throws IOException {
         Cli plan = plan(B8, "--device rtx4090 --main_memory 24 --max_completion_length 1504");
         assertFits(plan);

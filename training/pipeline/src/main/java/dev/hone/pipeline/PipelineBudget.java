@@ -58,11 +58,19 @@ public final class PipelineBudget {
         return stored.isEmpty() ? share : Map.of(TimeBudget.KEY, stored);
     }
 
-    Optional<Notice> overrun() {
+    Optional<Notice> overrun() { return overrun("took "); }
+
+    /** As {@link #overrun()}, after a plan has spent its estimates. */
+    Optional<Notice> expectedOverrun() { return overrun("will take about "); }
+
+    private Optional<Notice> overrun(String verb) {
+        String unlimited = running.stream().filter(stage -> key(stage).isEmpty()).map(PipelineStage::name)
+                .reduce((first, next) -> first + ", " + next).map(" The budget does not shorten %s."::formatted)
+                .orElse("");
         return whole.filter(budget -> !running.isEmpty() && spent > OVERRUN * seconds(budget))
-                .map(budget -> Notice.warning(TimeBudget.KEY, "the pipeline took " + Deadline.text(spent)
+                .map(budget -> Notice.warning(TimeBudget.KEY, "the pipeline " + verb + Deadline.text(spent)
                         + ", although its time_budget is " + budget + ". Each stage must load its models and do a"
-                        + " minimum of work. Raise the budget, or use a smaller model."));
+                        + " minimum of work." + unlimited + " Raise the budget, or use a smaller model."));
     }
 
     /** A training on rewards gets the most time, because it also generates its rows. */

@@ -10,8 +10,10 @@ import dev.hone.train.memory.MemoryNeed;
  * The time, the memory and the disk space of a whole pipeline.
  *
  * @param faults the messages of stages without an estimate; in a run, these stages report them
+ * @param overrun the warning for a {@code time_budget} that is too short
  */
-public record PipelineEstimate(PipelineSite site, List<StageNeed> stages, List<String> faults) {
+public record PipelineEstimate(PipelineSite site, List<StageNeed> stages, List<String> faults,
+        Optional<Notice> overrun) {
     public enum Resource {
         GPU_MEMORY("GPU memory"), MAIN_MEMORY("main memory"), DISK("disk space");
 
@@ -87,6 +89,7 @@ public record PipelineEstimate(PipelineSite site, List<StageNeed> stages, List<S
                         .collect(Collectors.joining(", ", " (", ")"))));
         lines.add(Notice.info(used().map(resource -> StageNeed.size(bytes(resource)) + " of " + resource.label)
                 .collect(Collectors.joining(", ", "plan: the whole pipeline uses up to ", ""))));
+        overrun.ifPresent(lines::add);
         return lines;
     }
 

@@ -29,6 +29,7 @@ public final class PipelineRun {
     private final List<StageResult> results = new ArrayList<>();
     private Optional<PipelineStage> stopped = Optional.empty();
     private Optional<String> obstacle = Optional.empty();
+    private double saving;
 
     /** @param planning seconds before the first stage */
     PipelineRun(PipelinePlan plan, double planning) {
@@ -67,7 +68,7 @@ public final class PipelineRun {
 
     public List<Map<String, String>> table() { return results.stream().map(StageResult::row).toList(); }
 
-    private PipelineTime time() { return PipelineTime.of(planning, results); }
+    private PipelineTime time() { return PipelineTime.of(planning, results, saving); }
 
     /** The whole time by part; empty if it is short. */
     public Optional<String> timeLine() { return TimeAccount.line(time().total()); }
@@ -103,7 +104,9 @@ public final class PipelineRun {
     /** Saves the model, the verdict and the report, unless the run was stopped. */
     public PipelineRun save() {
         if (stopped.isPresent()) { return this; }
+        long begun = System.nanoTime();
         result().ifPresent(each -> each.save(out()));
+        saving = (System.nanoTime() - begun) / 1e9;
         Verdict verdict = verdict();
         verdict.write(out());
         Results.replace(out().resolve(PipelineTime.FILE), time());

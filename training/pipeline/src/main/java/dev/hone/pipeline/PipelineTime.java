@@ -12,11 +12,15 @@ record PipelineTime(Map<String, Map<String, Double>> stages, Map<String, Double>
     /** The time of a stage that no part explains, such as the start of its ranks. */
     private static final String OTHER = "other";
 
-    /** @param planning seconds before the first stage */
-    static PipelineTime of(double planning, List<StageResult> results) {
+    /**
+     * @param planning seconds before the first stage
+     * @param saving seconds for the result's model
+     */
+    static PipelineTime of(double planning, List<StageResult> results, double saving) {
         Map<String, Map<String, Double>> stages = new LinkedHashMap<>();
         Map<String, Double> total = none();
         total.put(Part.PLANNING.key(), planning);
+        total.put(Part.SAVING.key(), saving);
         for (StageResult result : results) {
             Map<String, Double> parts = parts(result);
             stages.put(result.stage().name(), parts);

@@ -1,6 +1,7 @@
 package dev.hone.pipeline;
 
 import module java.base;
+import dev.hone.config.io.Activity;
 import dev.hone.config.io.AtomicFiles;
 import dev.hone.config.io.Log;
 import dev.hone.model.AdapterFolder;
@@ -44,8 +45,11 @@ public final class ResultModel {
         if (GpuWeights.isWhole(out.resolve(MODEL))) { return; }
         RunSettings run = stage.config().get(RunSettings.class);
         ModelFolder.Format format = new ModelFolder.Format(run.saveDtype().dtype(), (long) (run.maxShardSize() * 1e9));
-        new RunFolder(out).put(MODEL,
-                place -> Models.merge(stage.model(), AdapterFolder.baseFolder(stage.model()), place, format));
+        Activity.during("merging the result", () -> {
+            new RunFolder(out).put(MODEL,
+                    place -> Models.merge(stage.model(), AdapterFolder.baseFolder(stage.model()), place, format));
+            return out;
+        });
     }
 
     private static boolean hasSameWeights(Path adapter, Path other) {

@@ -39,7 +39,7 @@ public final class StageEstimator {
     /** A policy is expected to answer at the length that the last SFT has taught it. */
     private OptionalDouble answerTokens = OptionalDouble.empty();
 
-    /** Rows that are not written yet are expected to be as long as the texts of the last reward model. */
+    /** Rows that are not written yet are expected to be like the held-out rows of the last reward model. */
     private RowSize unwritten = RowSize.UNWRITTEN;
 
     /** The source of the rows' lengths. */
@@ -85,8 +85,8 @@ public final class StageEstimator {
                 }
             }
         }
-        PipelineEstimate estimate = new PipelineEstimate(site, Stream.concat(needs.stream(), merging.stream()).toList(),
-                faults);
+        merging.ifPresent(this::spend);
+        PipelineEstimate estimate = new PipelineEstimate(site, List.copyOf(needs), faults, budget.expectedOverrun());
         if (problems.isEmpty()) { return estimate; }
         estimate.requireComplete(); // a fault of an earlier stage can be the cause
         throw new ConfigException(problems);
@@ -133,7 +133,9 @@ public final class StageEstimator {
             answerTokens = OptionalDouble.of(read.get().answerTokens());
         }
         if (run.kind() == MethodKind.REWARD_MODEL && read.isPresent()) {
-            unwritten = new RowSize(unwritten.rows(), read.get().longestTokens());
+            int answer = (int) Math.ceil(read.get().answerTokens());
+            unwritten = new RowSize(read.get().heldOutRows() > 0 ? read.get().heldOutRows() : unwritten.rows(),
+                    (int) Math.ceil(read.get().promptTokens()) + answer, answer);
         }
         RunEstimate estimate = read.orElse(limits);
         MemoryNeed memory = read.isPresent() || rows == Rows.LIMITS ? estimate.need() : limits.need().withAnyRows(run);

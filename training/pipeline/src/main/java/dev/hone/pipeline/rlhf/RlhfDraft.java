@@ -64,7 +64,9 @@ record RlhfDraft(String text, ChosenSettings chosen, List<Notice> notices, Pipel
 
         private RlhfDraft attempt(Overrides flags, PipelineSite site) {
             List<Notice> notices = new ArrayList<>();
-            Notices receiver = notices::add;
+            Notices receiver = notice -> {
+                if (!notices.contains(notice)) { notices.add(notice); } // many hold for several stages
+            };
             try (StandIns standIns = new StandIns()) {
                 RlhfStages stages = new RlhfStages(named, local, data, new StageDraft.Common(named, flags, data.rows(),
                         PipelineFile.FOLDER + "/" + data.rows().folder().getFileName(), receiver, standIns, site));

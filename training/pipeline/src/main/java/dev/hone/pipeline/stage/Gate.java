@@ -175,8 +175,9 @@ public final class Gate implements Stage {
     @Override public List<Inference> inferences(Config config, RowSize expected) {
         Settings gate = config.get(Settings.class);
         RowSize pairs = expected.orRead(gate.data(), () -> pairs(gate).dataset().samples());
-        int texts = 2 * pairs.rows()
-                + SpoiledAnswers.Kind.values().length * Math.min(pairs.rows(), SpoiledWins.MOST_ANSWERS);
+        int spoiled = Math.min(pairs.rows(), SpoiledWins.MOST_ANSWERS);
+        int texts = pairs.asWholeRows(pairs.rows() + spoiled,
+                2 * pairs.rows() + SpoiledAnswers.Kind.values().length * spoiled);
         return Stream.concat(Stream.of(gate.rewardModel()), gate.testedCostModel().stream())
                 .map(MergedQlora::unmerged).map(gate::files)
                 .map(files -> Inference.scoring(files, texts, pairs.tokens())).toList();

@@ -9,6 +9,7 @@ import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Sample;
 import dev.hone.text.encode.Example;
 import dev.hone.text.encode.Packed;
+import dev.hone.text.encode.PrefixTree;
 import dev.hone.text.template.ChatTemplate;
 import dev.hone.text.template.ThinkingSwitch;
 import dev.hone.train.data.Mixture;
@@ -30,7 +31,7 @@ import dev.hone.train.task.DataSample;
  *
  * @param rows of an epoch. With packing, all rows here are packed sequences.
  * @param tokens the mean of a row with all its completions. A row of an online method is only a prompt.
- * @param shared the mean beginning that a row has in common with another one
+ * @param shared the mean tokens that a row has in common with the other rows of a step
  * @param trained the mean tokens of a row that have a loss
  * @param longest the longest prompt with one completion
  * @param completion the longest completion or expected answer
@@ -68,7 +69,9 @@ record RowLengths(int rows, int heldOut, double tokens, double shared, double tr
                 : held.size()).orElse(0);
         return new RowLengths(sample.training(rows), sample.heldOut(heldOut),
                 packed.stream().mapToInt(Packed::tokens).average().orElse(1),
-                job.data().packing() ? 0 : shared(packed.stream().map(Packed::ids).toList()),
+                job.data().packing()
+                        ? 0
+                        : shared(units, job.find(ScoreSettings.class).map(ScoreSettings::rowsPerPrompt).orElse(1)),
                 packed.stream().mapToInt(Packed::trained).average().orElse(1),
                 job.data().packing() ? job.data().maxLength() : most(packed, Packed::length),
                 most(packed, Packed::trained), reasons(data.template(), job.data()),
@@ -104,6 +107,20 @@ record RowLengths(int rows, int heldOut, double tokens, double shared, double tr
                 Stream.concat(rows.stream(), text.evaluation().stream()).mapToInt(row -> row.ids().length).max()
                         .orElse(1),
                 answer, reasons(text.template(), job.data()), List.of());
+    }
+
+    /** The rows in a group of {@code rows_per_prompt} also share their prompt and their equal answers. */
+    private static double shared(List<Example> rows, int rowsPerPrompt) {
+        double beginning = shared(rows.stream().map(row -> row.packed().ids()).toList());
+        if (rowsPerPrompt == 1 || rows.isEmpty()) { return beginning; }
+        return rows.stream()
+                .collect(Collectors.groupingBy(row -> IntBuffer.wrap(row.packed().ids(), 0, row.promptLength())))
+                .values().stream().flatMap(same -> same.stream().gather(Gatherers.windowFixed(rowsPerPrompt)))
+                .mapToDouble(group -> {
+                    PrefixTree tree = new PrefixTree();
+                    group.forEach(row -> tree.add(row.packed()));
+                    return beginning + tree.saved();
+                }).sum() / rows.size();
     }
 
     /** Compares distant rows, because neighbours in a sorted file have more in common than the rows of a step. */

@@ -69,9 +69,9 @@ public final class RunEstimate {
         this.lengths = lengths;
         this.longest = Forecast.of(plan, hardware, longestStep());
         int others = plan.online().isPresent() ? 0 : plan.completionsPerRow() - 1;
-        double completion = lengths.trained() / (others + 1);
         double rowsTogether = Math.max(1, job.training().rowsPerStep() / (double) plan.samples() / hardware.devices());
         double computed = lengths.tokens() - lengths.shared() * (1 - 1 / rowsTogether);
+        double completion = Math.min(lengths.trained(), computed) / (others + 1);
         StepShape step = StepShape.of(plan, (int) Math.ceil(computed - others * completion),
                 (int) Math.ceil(completion), Math.min(1, lengths.trained() / computed));
         this.usual = longest.with(answer == 0
@@ -110,11 +110,13 @@ public final class RunEstimate {
         return new RunEstimate(plan.with(changes), hardware, lengths, answer);
     }
 
-    /** The mean tokens with a loss in a row of demonstrations. */
-    public double answerTokens() { return lengths.trained(); }
+    /** The mean tokens of one answer in the data. */
+    public double answerTokens() { return lengths.trained() / plan.completionsPerRow(); }
 
-    /** The tokens of the longest sequence. */
-    public int longestTokens() { return lengths.longest(); }
+    /** The mean tokens of a prompt. */
+    public double promptTokens() { return lengths.tokens() - lengths.trained(); }
+
+    public int heldOutRows() { return lengths.heldOut(); }
 
     /** The same run if the policy's completions have this mean length. The memory still allows for their limit. */
     public RunEstimate withAnswersOf(double tokens) {
@@ -130,9 +132,10 @@ public final class RunEstimate {
     /** The memory for the steps, the verdict and merging. */
     public MemoryNeed need() {
         StepShape step = longestStep();
+        int answers = plan.online().isPresent() ? CheckBudget.samplesTogether(lengths.heldOut()) : lengths.heldOut();
         Inference verdict = plan.kind() == MethodKind.REWARD_MODEL
                 ? Inference.scoring(job.model(), 2 * lengths.heldOut(), step.length())
-                : Inference.generating(job.model(), lengths.heldOut(), Math.max(1, step.length() - step.completion()),
+                : Inference.generating(job.model(), answers, Math.max(1, step.length() - step.completion()),
                         step.completion());
         return MemoryNeed.of(plan, hardware, step, Optional.of(verdict).filter(_ -> job.run().hasVerdict()),
                 job.adapter().mergeAdapter() ? mergingBytes() : 0);
@@ -264,9 +267,9 @@ public final class RunEstimate {
                     .toList();
         }
         List<Notice> notices = new ArrayList<>();
-        notices.add(line("%,d %s to train and %,d held out; %,.0f tokens on average, the longest sequence has %,d",
+        notices.add(line("%,d %s to train and %,d held out; %,.0f tokens on average%s, the longest sequence has %,d",
                 lengths.rows(), plan.online().isPresent() ? "prompts" : "rows", lengths.heldOut(), lengths.tokens(),
-                lengths.longest()));
+                plan.online().isEmpty() && plan.completionsPerRow() > 1 ? " with all answers" : "", lengths.longest()));
         notices.addAll(lengths.feedback());
         notices.add(steps() == 0
                 ? line("no steps: only the head is fitted, on the frozen encoder")

@@ -74,8 +74,11 @@ public record Inference(ModelSettings model, int rows, int tokens, int newTokens
                 .frozenBytes(codes.equals(Quantisation.NONE) ? dense : ModelMemory.codeBytes(codes, hardware.device()));
     }
 
+    /** An engine fills a GPU with its cache, but it also works with less. */
     private static EngineLimits limits(Hardware hardware, double used) {
-        return EngineLimits.of(hardware.device(), Math.max(0, (long) (hardware.memory() - used)));
+        long free = Math.max(0, (long) (hardware.memory() - used));
+        EngineLimits least = EngineLimits.of(hardware.device(), free);
+        return hardware.onHost() || hardware.stepMemory() == 0 ? least : least.filling(free, 0);
     }
 
     private double cacheBytes(ModelSize size, Hardware hardware) {

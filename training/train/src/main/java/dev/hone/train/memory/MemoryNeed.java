@@ -6,7 +6,7 @@ import dev.hone.train.plan.RunPlan;
 /**
  * The memory of one rank, in bytes.
  *
- * @param expected the peak on its device, which a training fills with larger micro-batches
+ * @param expected the peak on its device, which it fills with larger micro-batches and more answers at a time
  * @param least the peak with the smallest micro-batches
  * @param offloaded main memory for the optimizer of a GPU
  * @param merging main memory in which the first rank merges an adapter
@@ -16,8 +16,8 @@ public record MemoryNeed(Hardware hardware, double expected, double least, doubl
     private static final double GPU_PROCESS = 3e9;
 
     public static MemoryNeed of(Inference inference, Hardware hardware) {
-        double bytes = inference.memory(hardware).total();
-        return new MemoryNeed(hardware, bytes, bytes, 0, 0);
+        return new MemoryNeed(hardware, inference.memory(hardware).total(),
+                inference.memory(hardware.thrifty()).total(), 0, 0);
     }
 
     /**
@@ -29,13 +29,14 @@ public record MemoryNeed(Hardware hardware, double expected, double least, doubl
     public static MemoryNeed of(RunPlan plan, Hardware hardware, StepShape shape, Optional<Inference> verdict,
             double merging) {
         Forecast filled = Forecast.of(plan, hardware, shape);
-        double checking = verdict.map(each -> each.beside(filled.resident(), hardware).total()).orElse(0.0);
+        ToDoubleFunction<Hardware> checking = device -> verdict
+                .map(each -> each.beside(filled.resident(), device).total()).orElse(0.0);
         GpuFit.Need start = GpuFit.Need.of(plan, hardware);
         double step = Forecast.of(plan, hardware.thrifty(), shape).peak().total();
-        double least = Math.max(start.device(), Math.max(checking, step));
+        double least = Math.max(start.device(), Math.max(checking.applyAsDouble(hardware.thrifty()), step));
+        double expected = Math.max(checking.applyAsDouble(hardware), filled.peak().total());
         double freed = hardware.onHost() ? least - start.device() : 0; // the activations are gone before the merge
-        return new MemoryNeed(hardware, Math.max(least, filled.peak().total()), least, start.host(),
-                Math.max(0, merging - freed));
+        return new MemoryNeed(hardware, Math.max(least, expected), least, start.host(), Math.max(0, merging - freed));
     }
 
     /** The need of a process that only merges. */

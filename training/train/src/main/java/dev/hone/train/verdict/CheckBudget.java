@@ -40,6 +40,11 @@ public record CheckBudget(double floor, double runRows, double passes, double ru
         return Machine.memory(device) < LARGE_GPU ? 1.5e13 : 6e13;
     }
 
+    /** The most completions for this number of prompts that the verdict of a run on rewards samples at a time. */
+    public static int samplesTogether(int prompts) {
+        return (int) Math.min(RewardProbe.TOGETHER_LATER, (long) RewardProbe.MOST_PER_PROMPT * prompts);
+    }
+
     public CheckBudget times(double factor) {
         return new CheckBudget(floor, runRows, passes, runShare, share * factor);
     }

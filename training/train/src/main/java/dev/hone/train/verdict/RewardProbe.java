@@ -43,8 +43,8 @@ import java.util.stream.IntStream;
 final class RewardProbe implements TaskProbe {
     private static final int TOGETHER = 64;
     /** Later measurements ask more prompts in one call, because each call waits for its longest completion. */
-    private static final int TOGETHER_LATER = 2 * TOGETHER;
-    private static final int MOST_PER_PROMPT = 8;
+    static final int TOGETHER_LATER = 2 * TOGETHER;
+    static final int MOST_PER_PROMPT = 8;
     /** The rows among which the commonest expected answer is sought. */
     private static final int MOST_COUNTED = 20_000;
 

@@ -7,9 +7,12 @@ import dev.hone.tensor.DType;
 import dev.hone.train.loop.RecipeRuns;
 import dev.hone.train.memory.ForecastSpeed;
 import dev.hone.train.memory.Hardware;
+import dev.hone.train.memory.Inference;
+import dev.hone.train.memory.MemoryNeed;
 import dev.hone.train.plan.RunPlan;
 import dev.hone.train.settings.Methods;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class RunEstimateTest {
     private static final Hardware SLOW = new Hardware("the device", false, 16e9, 16e9, DType.BFLOAT16, 1, 1e9,
@@ -34,6 +37,26 @@ class RunEstimateTest {
         RunEstimate upper = estimate("reward", 12, "--train_mode", "lora", "--lora_layers_to_transform", "1");
         assertThat(upper.time().training() / all.time().training()).isBetween(0.5, 0.8);
         assertThat(upper.memory().total()).isLessThan(all.memory().total());
+    }
+
+    @Test
+    void pairsInAGroupComputeTheirPromptOnce(@TempDir Path folder) throws IOException {
+        Path pairs = Files.write(folder.resolve("pairs.jsonl"), IntStream.range(0, 32)
+                .mapToObj(i -> "{\"prompt\": \"%d%s\", \"chosen\": \" red\", \"rejected\": \" %d\"}".formatted(i / 4,
+                        " the".repeat(40), i))
+                .toList());
+        IntToDoubleFunction seconds = group -> RunEstimate.of(RunPlan.of(Methods.settings("reward",
+                Map.of("model", RecipeRuns.POLICY, "data", pairs.toString(), "out", folder.resolve("run"),
+                        "chat_template", "none", "rows_per_prompt", group))),
+                SLOW).time().training();
+        assertThat(seconds.applyAsDouble(4) / seconds.applyAsDouble(1)).isBetween(0.25, 0.5);
+    }
+
+    @Test
+    void answersFillAGpuButNeedLess() {
+        Hardware small = new Hardware("the GPU", false, 4e7, 4e7, DType.BFLOAT16, 1, 1e9, SLOW.speed());
+        MemoryNeed need = MemoryNeed.of(Inference.generating(policy(8).plan().settings().model(), 64, 1, 4000), small);
+        assertThat((need.expected() - need.least()) / small.memory()).isBetween(0.4, 0.6);
     }
 
     @Test
