@@ -45,10 +45,10 @@ public final class TimeBudget {
                 .map(seconds -> plan.with(Map.of(VERDICT_TIME, seconds), ORIGIN)).orElse(plan);
     }
 
-    /** Assumes completions of half their limit, because the clock can remove steps but cannot add any. */
+    /** Assumes completions of a quarter of their limit, because the clock can remove steps but cannot add any. */
     private static RunEstimate estimate(RunPlan plan, Collective ranks) {
         RunEstimate longest = RunEstimate.of(plan, Hardware.local(plan.settings().model(), ranks.size()));
-        return plan.online().map(each -> longest.withAnswersOf(each.rollouts().maxCompletionLength() / 2.0))
+        return plan.online().map(each -> longest.withAnswersOf(each.rollouts().maxCompletionLength() / 4.0))
                 .orElse(longest);
     }
 

@@ -21,6 +21,12 @@ public record Advice(String action, Map<String, Object> changes) {
         return new Advice(action, all);
     }
 
+    /** The same advice for a run whose {@code time_budget} would cut further steps. */
+    public Advice withinBudget(Optional<String> budget) {
+        if (budget.isEmpty() || !text().contains("max_steps")) { return this; }
+        return new Advice(action + (changes.isEmpty() ? " Raise time_budget too." : ", and raise time_budget"), changes);
+    }
+
     public boolean isEmpty() { return action.isEmpty(); }
 
     /** The sentence for a terminal, with the changes as flags. */

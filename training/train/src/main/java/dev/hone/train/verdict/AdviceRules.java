@@ -26,7 +26,7 @@ record AdviceRules(Findings result, Evidence evidence, JobSettings settings, Run
     private static final double MOST_SPOILED_PAIRS = 4;
 
     Advice advice() {
-        Advice advice = remedy();
+        Advice advice = remedy().withinBudget(settings.run().timeBudget());
         // hone train reads a rate without a setting of an adapter as a rate for all weights.
         boolean newAdapter = settings.adapter().trainMode().ranked() && settings.formerAdapter().isEmpty();
         return newAdapter && advice.changes().containsKey(RATE)
