@@ -27,6 +27,7 @@ from processes import flags, read_rows, write_rows
 
 CHAT = "HuggingFaceTB/SmolLM2-135M-Instruct"
 BASE = "HuggingFaceTB/SmolLM2-135M"
+LARGE = "HuggingFaceTB/SmolLM2-1.7B-Instruct"
 GRANITE = "ibm-granite/granite-4.0-350m"
 NEW_TOKENS = {"xstest": 48, "begin-wow": 64, "e2e": 80, "commongen": 32}
 PROMPTS = 300
@@ -56,6 +57,7 @@ class Job:
     rule: raters.Rule | None = None
     automatic: bool = False  # otherwise the rule rates in the place of people
     flipped: float = 0
+    stages: tuple[str, ...] = ("sft",)  # their models are judged too
 
 
 def draw(source: Path, count: int, work: Path) -> Path:
@@ -109,9 +111,11 @@ def jobs(data: Path, work: Path) -> dict[str, Job]:
     }
     thumbs = draw(data / "begin-wow/thumbs-train.jsonl", 1000, work)
     good = [{"prompt": row["prompt"], "completion": row["completion"]} for row in read_rows(thumbs) if row["label"]]
+    two_hours = flags(train_mode="qlora", time_budget="2h")
     return {
         "xstest": Job("xstest", CHAT, "rlhf", safety),
         "xstest-granite": Job("xstest", GRANITE, "rlhf", safety),
+        "xstest-qlora": Job("xstest", LARGE, "rlhf", safety, two_hours, stages=("demonstrations", "sft", "grpo")),
         "begin-wow": Job("begin-wow", BASE, "rlhf", {"preferences": data / "begin-wow/pairs-train.jsonl"}),
         "e2e": Job("e2e", BASE, "rlhf", e2e),
         "thumbs-sft": Job("begin-wow", BASE, "train", {"data": write_rows(work / "good-replies.jsonl", good)}),
@@ -179,8 +183,8 @@ class Bench:
             done.touch()
         print(f"{name}: verdict {json.loads((out / 'verdict.json').read_text(encoding='utf-8'))['verdict']}")
         initial = {"initial": job.model} if job.command == "rlhf" else {}
-        sft = {"sft": out / "sft/model"} if (out / "sft").exists() else {}
-        return {**initial, **sft, "result": out / "model"}
+        stages = {stage: out / stage / "model" for stage in job.stages if (out / stage).exists()}
+        return {**initial, **stages, "result": out / "model"}
 
     def stem(self, name: str, job: Job, title: str) -> str:
         """The jobs of a data set share the answers of their initial model."""
