@@ -70,7 +70,7 @@ public final class RunEstimate {
         this.longest = Forecast.of(plan, hardware, longestStep());
         int others = plan.online().isPresent() ? 0 : plan.completionsPerRow() - 1;
         double rowsTogether = Math.max(1, job.training().rowsPerStep() / (double) plan.samples() / hardware.devices());
-        double computed = lengths.tokens() - lengths.shared() * (1 - 1 / rowsTogether);
+        double computed = Math.max(1, lengths.tokens() - lengths.shared() * (1 - 1 / rowsTogether));
         double completion = Math.min(lengths.trained(), computed) / (others + 1);
         StepShape step = StepShape.of(plan, (int) Math.ceil(computed - others * completion),
                 (int) Math.ceil(completion), Math.min(1, lengths.trained() / computed));
