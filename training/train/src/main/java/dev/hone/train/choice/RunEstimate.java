@@ -132,12 +132,12 @@ public final class RunEstimate {
     /** The memory for the steps, the verdict and merging. */
     public MemoryNeed need() {
         StepShape step = longestStep();
-        int answers = plan.online().isPresent() ? CheckBudget.samplesTogether(lengths.heldOut()) : lengths.heldOut();
+        int answers = plan.online().isPresent() ? CheckBudget.samplesTogether(lengths.heldOut()) : 0;
         Inference verdict = plan.kind() == MethodKind.REWARD_MODEL
                 ? Inference.scoring(job.model(), 2 * lengths.heldOut(), step.length())
-                : Inference.generating(job.model(), answers, Math.max(1, step.length() - step.completion()),
+                : Inference.generating(job.model(), lengths.heldOut(), Math.max(1, step.length() - step.completion()),
                         step.completion());
-        return MemoryNeed.of(plan, hardware, step, Optional.of(verdict).filter(_ -> job.run().hasVerdict()),
+        return MemoryNeed.of(plan, hardware, step, Optional.of(verdict).filter(_ -> job.run().hasVerdict()), answers,
                 job.adapter().mergeAdapter() ? mergingBytes() : 0);
     }
 

@@ -31,6 +31,10 @@ public record Inference(ModelSettings model, int rows, int tokens, int newTokens
     /** The same work with the weights in another format than that of their training. */
     public Inference in(WeightFormat other) { return new Inference(model, rows, tokens, newTokens, other); }
 
+    Inference withLeastRows(int least) {
+        return new Inference(model, Math.max(rows, least), tokens, newTokens, format);
+    }
+
     /** The memory of a device on which no other model is open. */
     public Moment memory(Hardware hardware) {
         return beside(List.of(new Part("weights", weights(size(), hardware))), hardware);

@@ -25,16 +25,18 @@ public record MemoryNeed(Hardware hardware, double expected, double least, doubl
      *
      * @param shape a step of the longest rows
      * @param verdict the work of the trained model in its verdict
+     * @param samples the answers that the verdict samples at a time if it has room for more than its rows
      */
     public static MemoryNeed of(RunPlan plan, Hardware hardware, StepShape shape, Optional<Inference> verdict,
-            double merging) {
+            int samples, double merging) {
         Forecast filled = Forecast.of(plan, hardware, shape);
-        ToDoubleFunction<Hardware> checking = device -> verdict
-                .map(each -> each.beside(filled.resident(), device).total()).orElse(0.0);
+        double checking = verdict.map(each -> each.beside(filled.resident(), hardware.thrifty()).total()).orElse(0.0);
+        double sampling = verdict.map(each -> each.withLeastRows(samples).beside(filled.resident(), hardware).total())
+                .orElse(0.0);
         GpuFit.Need start = GpuFit.Need.of(plan, hardware);
         double step = Forecast.of(plan, hardware.thrifty(), shape).peak().total();
-        double least = Math.max(start.device(), Math.max(checking.applyAsDouble(hardware.thrifty()), step));
-        double expected = Math.max(checking.applyAsDouble(hardware), filled.peak().total());
+        double least = Math.max(start.device(), Math.max(checking, step));
+        double expected = Math.max(sampling, filled.peak().total());
         double freed = hardware.onHost() ? least - start.device() : 0; // the activations are gone before the merge
         return new MemoryNeed(hardware, Math.max(least, expected), least, start.host(), Math.max(0, merging - freed));
     }
