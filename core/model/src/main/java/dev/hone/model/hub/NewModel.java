@@ -155,7 +155,7 @@ public final class NewModel {
                 return HubFolder.entry(info.name(), info.dtype().floating() ? format.dtype() : info.dtype(), shape,
                         () -> grown(file.read(info.name()), shape[0]));
             }).toList();
-            SafetensorsWriter.writeModel(out, ExpertTensors.stacked(entries, names.stored().experts()),
+            SafetensorsWriter.writeModelWithoutDigests(out, ExpertTensors.stacked(entries, names.stored().experts()),
                     format.shardBytes());
         }
         ObjectNode changed = config.json();

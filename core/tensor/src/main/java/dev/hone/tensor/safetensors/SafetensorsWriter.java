@@ -10,6 +10,7 @@ import static dev.hone.tensor.safetensors.SafetensorsFile.METADATA;
 import static dev.hone.tensor.safetensors.SafetensorsFile.SINGLE;
 
 import module java.base;
+import dev.hone.config.Internal;
 import dev.hone.config.io.AtomicFiles;
 import dev.hone.config.io.Sha256;
 import tools.jackson.core.JsonGenerator;
@@ -55,7 +56,7 @@ public final class SafetensorsWriter {
      *     full or read-only; an existing file is then unchanged and the temporary file is deleted
      */
     public static Written write(Path file, List<SafetensorsEntry> entries, Map<String, String> metadata) {
-        try (Staged staged = stage(file, entries, metadata)) {
+        try (Staged staged = stage(file, entries, metadata, true)) {
             staged.commit();
             return staged.written();
         }
@@ -79,6 +80,17 @@ public final class SafetensorsWriter {
      *     layout, which readers could load instead of the new one
      */
     public static List<Written> writeModel(Path folder, List<SafetensorsEntry> entries, long shardBytes) {
+        return writeShards(folder, entries, shardBytes, true).stream().map(Staged::written).toList();
+    }
+
+    /** Like {@link #writeModel}, but faster: SHA-256 can take longer than the writing. */
+    @Internal
+    public static void writeModelWithoutDigests(Path folder, List<SafetensorsEntry> entries, long shardBytes) {
+        writeShards(folder, entries, shardBytes, false);
+    }
+
+    private static List<Staged> writeShards(Path folder, List<SafetensorsEntry> entries, long shardBytes,
+            boolean hashes) {
         if (shardBytes <= 0) {
             throw found("a shard size of " + shardBytes, "a positive number of bytes", folder,
                     "The usual size is " + DEFAULT_SHARD_BYTES + ".");
@@ -94,22 +106,27 @@ public final class SafetensorsWriter {
                     folder, "Choose another folder, or remove the older model's weights.");
         }
         Staged.requireRoom(folder, total);
-        if (shards.size() == 1) { return List.of(write(folder.resolve(SINGLE), entries)); }
+        if (shards.size() == 1) {
+            try (Staged single = stage(folder.resolve(SINGLE), entries, PYTORCH, hashes)) {
+                single.commit();
+                return List.of(single);
+            }
+        }
         List<Staged> staged = new ArrayList<>();
         try {
             Map<String, String> places = new LinkedHashMap<>();
             for (List<SafetensorsEntry> shard : shards) {
                 String name = String.format(Locale.ROOT, "model-%05d-of-%05d.safetensors", staged.size() + 1,
                         shards.size());
-                staged.add(stage(folder.resolve(name), shard, PYTORCH));
+                staged.add(stage(folder.resolve(name), shard, PYTORCH, hashes));
                 shard.forEach(entry -> places.put(entry.name(), name));
             }
             byte[] index = index(places, total);
             Path file = folder.resolve(INDEX);
-            staged.add(new Staged(file, index.length, out -> out.append(index)));
+            staged.add(new Staged(file, index.length, false, out -> out.append(index)));
             removeOlder(file);
             staged.forEach(Staged::commit);
-            return staged.stream().limit(shards.size()).map(Staged::written).toList();
+            return staged.subList(0, shards.size());
         } finally {
             staged.forEach(Staged::close);
         }
@@ -148,10 +165,11 @@ public final class SafetensorsWriter {
     }
 
     /** Writes a complete temporary file that still has to be renamed. */
-    private static Staged stage(Path file, List<SafetensorsEntry> entries, Map<String, String> metadata) {
+    private static Staged stage(Path file, List<SafetensorsEntry> entries, Map<String, String> metadata,
+            boolean hashes) {
         long bytes = checkedBytes(file, entries);
         byte[] first = header(file, entries, metadata);
-        return new Staged(file, first.length + bytes, staged -> {
+        return new Staged(file, first.length + bytes, hashes, staged -> {
             staged.append(first);
             entries.forEach(entry -> lend(entry, staged));
         });
@@ -237,16 +255,17 @@ public final class SafetensorsWriter {
         private final Path temporary;
         private final long bytes;
         private final FileChannel channel;
-        private final MessageDigest digest = Sha256.newDigest();
+        private final Optional<MessageDigest> digest;
         private final byte[] chunk;
-        private final String sha256;
+        private final Optional<String> sha256;
         private long position;
         private boolean committed;
 
         /** @param body appends exactly {@code bytes} bytes */
-        Staged(Path file, long bytes, Consumer<Staged> body) {
+        Staged(Path file, long bytes, boolean hashes, Consumer<Staged> body) {
             this.file = file;
             this.bytes = bytes;
+            digest = hashes ? Optional.of(Sha256.newDigest()) : Optional.empty();
             chunk = new byte[(int) Math.min(CHUNK, bytes)];
             Path folder = folder(file);
             requireRoom(folder, bytes);
@@ -264,7 +283,7 @@ public final class SafetensorsWriter {
             }
             try {
                 body.accept(this);
-                sha256 = HexFormat.of().formatHex(digest.digest());
+                sha256 = digest.map(MessageDigest::digest).map(HexFormat.of()::formatHex);
                 sync();
             } catch (RuntimeException | Error e) {
                 close();
@@ -329,7 +348,7 @@ public final class SafetensorsWriter {
             for (long offset = 0; offset < more.byteSize(); offset += chunk.length) {
                 int length = (int) Math.min(chunk.length, more.byteSize() - offset);
                 MemorySegment.copy(more, offset, MemorySegment.ofArray(chunk), 0, length);
-                digest.update(chunk, 0, length);
+                digest.ifPresent(each -> each.update(chunk, 0, length));
                 ByteBuffer buffer = ByteBuffer.wrap(chunk, 0, length);
                 try {
                     while (buffer.hasRemaining()) { position += channel.write(buffer); }
@@ -360,7 +379,7 @@ public final class SafetensorsWriter {
             AtomicFiles.syncFolder(folder(file));
         }
 
-        Written written() { return new Written(file, bytes, sha256); }
+        Written written() { return new Written(file, bytes, sha256.orElseThrow()); }
 
         @Override public void close() {
             if (committed) { return; }

@@ -312,4 +312,16 @@ class SafetensorsWriterTest {
                 .isInstanceOf(SafetensorsException.class).hasMessageContaining("bytes free");
         assertThat(listing()).isEmpty();
     }
+
+    @Test
+    void aModelWithoutDigestsHasTheSameFiles() {
+        List<SafetensorsEntry> entries = List.of(entry("a", 6, 1), entry("b", 6, 2));
+        for (int shardBytes : List.of(10, 12)) {
+            Path plain = folder.resolve("plain" + shardBytes);
+            SafetensorsWriter.writeModelWithoutDigests(plain, entries, shardBytes);
+            assertThat(SafetensorsWriter.writeModel(folder.resolve("hashed" + shardBytes), entries, shardBytes))
+                    .hasSize(shardBytes == 10 ? 2 : 1).extracting(SafetensorsWriter.Written::file)
+                    .allSatisfy(file -> assertThat(plain.resolve(file.getFileName())).hasSameBinaryContentAs(file));
+        }
+    }
 }
