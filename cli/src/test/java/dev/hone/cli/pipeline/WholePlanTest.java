@@ -172,6 +172,7 @@ class WholePlanTest {
         assertThat(folder.resolve("run/dpo")).doesNotExist();
     }
 
+    /** {@code -Dhone.plans=40} draws more jobs. */
     static LongStream seeds() { return LongStream.range(0, Long.getLong("hone.plans", 4)); }
 
     private static <T> T draw(SplittableRandom random, List<T> values) {

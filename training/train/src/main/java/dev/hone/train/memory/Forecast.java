@@ -401,11 +401,21 @@ public final class Forecast {
         return Math.min(batch(cut).kept(), (long) generation().stream().mapToDouble(Part::bytes).sum());
     }
 
-    /** The limits of an engine. They follow from the memory that the models leave. */
+    /** The limits of an engine. They follow from the memory that the models leave. In the background, it fills no GPU. */
     private EngineLimits limits() {
-        double free = run.hardware().memory()
-                - resident().stream().mapToDouble(Part::bytes).sum();
-        return EngineLimits.of(models.getFirst().device(), Math.max(0, (long) free));
+        double used = resident().stream().mapToDouble(Part::bytes).sum();
+        EngineLimits least = run.hardware().thrifty().engineLimits(used, 0);
+        if (run.staleness() > 0 || decoders() > 1) { return least; }
+        return run.hardware().engineLimits(used, StepMemory.PROCESS + shardedWeights() + arrangedWeights(least));
+    }
+
+    private double shardedWeights() {
+        return run.parallel() == 1 ? remoteBytes(models.getFirst()) : layerShare() * policy.projected() * bytes;
+    }
+
+    private double arrangedWeights(EngineLimits limits) {
+        double layout = models.getFirst().layoutBytes(layerShare());
+        return layout <= limits.layoutBytes() ? layout : 0;
     }
 
     /** Completions that an engine decodes together. */
@@ -427,10 +437,10 @@ public final class Forecast {
         return copies == 0 ? List.of() : generation(copies, limits().sharedBy(2 * copies));
     }
 
-    private List<Part> generation() {
-        boolean second = plan.model(Use.MASK).isPresent() || rivals() > 1; // it reads the same tokens
-        return generation(second ? 2 : 1, limits());
-    }
+    /** A second model reads the same tokens. */
+    private int decoders() { return plan.model(Use.MASK).isPresent() || rivals() > 1 ? 2 : 1; }
+
+    private List<Part> generation() { return generation(decoders(), limits()); }
 
     /**
      * Memory for generating completions.
@@ -441,12 +451,10 @@ public final class Forecast {
         List<Part> parts = new ArrayList<>();
         long slots = slots(limits);
         parts.add(new Part("KV cache of " + slots + " completions", decoders * slots * cacheBytes()));
-        parts.add(run.parallel() == 1
-                ? new Part("weights gathered from other devices", decoders * remoteBytes(models.getFirst()))
-                : new Part("this device's shard of every layer", decoders * layerShare() * policy.projected() * bytes));
-        double layout = models.getFirst().layoutBytes(layerShare());
-        parts.add(new Part("copy of weights arranged for fast generation",
-                decoders * (layout <= limits.layoutBytes() ? layout : 0)));
+        parts.add(new Part(
+                run.parallel() == 1 ? "weights gathered from other devices" : "this device's shard of every layer",
+                decoders * shardedWeights()));
+        parts.add(new Part("copy of weights arranged for fast generation", decoders * arrangedWeights(limits)));
         long prompt = shape.length() - shape.completion();
         long read = Math.min(Math.ceilDiv(slots, plan.samples()) * prompt, Math.max(prompt, limits.readTokens()));
         parts.add(new Part("work space for prefill and logits", models.getFirst().step().reading(read)

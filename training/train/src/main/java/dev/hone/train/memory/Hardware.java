@@ -1,12 +1,13 @@
 package dev.hone.train.memory;
 
 import module java.base;
+import dev.hone.rollout.RolloutEngine.EngineLimits;
 import dev.hone.tensor.ComputeDType;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.Machine;
-import dev.hone.train.settings.ForecastSettings;
 import dev.hone.train.settings.ForecastSettings.DeviceKind;
+import dev.hone.train.settings.ForecastSettings;
 import dev.hone.train.settings.ModelSettings;
 
 /**
@@ -73,6 +74,18 @@ public record Hardware(String name, boolean onHost, double memory, double stepMe
     public Hardware withMainMemory(double bytes) {
         double factor = onHost ? bytes / mainMemory : 1;
         return new Hardware(name, onHost, factor * memory, factor * stepMemory, computed, devices, link, speed, bytes);
+    }
+
+    /**
+     * An engine fills a GPU with its cache, but it also works with less.
+     *
+     * @param used the bytes of the models
+     * @param copies further bytes that the cache must leave free, such as copies of the weights
+     */
+    EngineLimits engineLimits(double used, double copies) {
+        long free = Math.max(0, (long) (memory - used));
+        EngineLimits least = EngineLimits.of(device(), free);
+        return onHost || stepMemory == 0 ? least : least.filling(free, (long) copies);
     }
 
     Device device() { return onHost ? Device.CPU : Device.parse("cuda"); }

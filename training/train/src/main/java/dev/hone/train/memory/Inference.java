@@ -44,7 +44,7 @@ public record Inference(ModelSettings model, int rows, int tokens, int newTokens
     Moment beside(List<Part> resident, Hardware hardware) {
         ModelSize size = size();
         int bytes = hardware.computed().bytes();
-        EngineLimits limits = limits(hardware, resident.stream().mapToDouble(Part::bytes).sum());
+        EngineLimits limits = hardware.engineLimits(resident.stream().mapToDouble(Part::bytes).sum(), 0);
         StepMemory pass = new StepMemory(size.count().load(), StepMemory.Adapting.NONE, bytes,
                 StepMemory.Sequences.on(hardware.device(), size.spec(), size.relative(), tokens, true, 0), 0);
         long together = newTokens == 0 ? rows : slots(size, hardware, limits);
@@ -62,7 +62,7 @@ public record Inference(ModelSettings model, int rows, int tokens, int newTokens
         ForecastSpeed speed = hardware.speed().get();
         double weights = weights(size, hardware);
         double token = 2.0 * rows * size.count().worked() / speed.reached();
-        long batches = Math.ceilDiv(rows, slots(size, hardware, limits(hardware, weights)));
+        long batches = Math.ceilDiv(rows, slots(size, hardware, hardware.engineLimits(weights, 0)));
         return tokens * token + newTokens * Math.max(token, batches * weights / speed.reading());
     }
 
@@ -76,13 +76,6 @@ public record Inference(ModelSettings model, int rows, int tokens, int newTokens
         Quantisation codes = format.of(model.model(), hardware.device());
         return (count.parameters() - count.projected()) * dense + count.projected() * count
                 .frozenBytes(codes.equals(Quantisation.NONE) ? dense : ModelMemory.codeBytes(codes, hardware.device()));
-    }
-
-    /** An engine fills a GPU with its cache, but it also works with less. */
-    private static EngineLimits limits(Hardware hardware, double used) {
-        long free = Math.max(0, (long) (hardware.memory() - used));
-        EngineLimits least = EngineLimits.of(hardware.device(), free);
-        return hardware.onHost() || hardware.stepMemory() == 0 ? least : least.filling(free, 0);
     }
 
     private double cacheBytes(ModelSize size, Hardware hardware) {
