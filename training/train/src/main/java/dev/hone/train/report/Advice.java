@@ -23,9 +23,9 @@ public record Advice(String action, Map<String, Object> changes) {
 
     /** The same advice for a run whose {@code time_budget} would cut further steps. */
     public Advice withinBudget(Optional<String> budget) {
-        if (budget.isEmpty() || !text().contains("max_steps")) { return this; }
-        return new Advice(action + (changes.isEmpty() ? " Raise time_budget too." : ", and raise time_budget"),
-                changes);
+        return budget.isPresent() && changes.containsKey("max_steps")
+                ? new Advice(action + ", and raise time_budget", changes)
+                : this;
     }
 
     public boolean isEmpty() { return action.isEmpty(); }

@@ -111,13 +111,23 @@ public record KeyMetrics(List<Figure> watched, List<String> secondary) {
     /** @param rate empty if the advice must keep the learning rate */
     @Internal
     public static Optional<String> stagnation(RunHistory history, StepNoise noise, long step, OptionalDouble rate) {
+        return stagnationAdvice(history, noise, step, rate).map(KeyMetrics::sentence);
+    }
+
+    /** The warning of {@link #stagnation}, with the settings that it changes. */
+    @Internal
+    public static Optional<Advice> stagnationAdvice(RunHistory history, StepNoise noise, long step,
+            OptionalDouble rate) {
+        Advice remedy = remedy(history, step, rate);
         String metric = history.names().contains("reward") ? "reward" : "loss";
         return MetricChange.of(history, noise, metric, step, Duration.ZERO)
                 .filter(change -> step >= ENOUGH_STEPS && (change.isNoise()
                         || Math.abs(change.last() - change.first()) < SMALL_CHANGE * Math.abs(change.first())))
-                .map(change -> "the " + change.heldOut(metric) + " has hardly moved. "
-                        + advice(history, step, rate));
+                .map(change -> new Advice("the " + change.heldOut(metric) + " has hardly moved. " + remedy.action(),
+                        remedy.changes()));
     }
+
+    private static String sentence(Advice advice) { return advice.text((key, value) -> key + " " + value + ".", " "); }
 
     /** Whether an online run has rewards to learn from, but its policy is known to have stayed near the initial one. */
     @Internal
@@ -126,25 +136,27 @@ public record KeyMetrics(List<Figure> watched, List<String> secondary) {
                 && Math.abs(history.last("objective/kl").orElse(Double.NaN)) < SMALL_KL;
     }
 
-    /** The first setting to try after a run without a gain. A policy that has moved needs more completions. */
+    /** The text of {@link #remedy}. */
     @Internal
     public static String advice(RunHistory history, long step, double rate) {
-        return advice(history, step, OptionalDouble.of(rate));
+        return sentence(remedy(history, step, OptionalDouble.of(rate)));
     }
 
-    private static String advice(RunHistory history, long step, OptionalDouble rate) {
+    /** The first setting to try after a run without a gain. A policy that has moved needs more completions. */
+    @Internal
+    public static Advice remedy(RunHistory history, long step, OptionalDouble rate) {
         if (history.curve("frac_reward_zero_std").mean(0, step) > MOST) {
-            return "Nearly all completions of a prompt have the same reward, so they teach nothing. First try a higher "
+            return Advice.of("Nearly all completions of a prompt have the same reward, so they teach nothing."
+                    + " First try a higher "
                     + (history.curve("completions/clipped_ratio").mean(0, step) > MOST
                             ? "max_completion_length: nearly all completions are truncated."
-                            : "num_generations, or a graded reward.");
+                            : "num_generations, or a graded reward."));
         }
         boolean online = history.names().contains("reward");
         double highest = online ? HIGH_ONLINE_RATE : HIGH_RATE;
         return rate.isPresent() && rate.getAsDouble() < highest && (!online || needsHigherRate(history, step))
-                ? "First try learning_rate " + Numbers.scientific(Math.min(highest, 10 * rate.getAsDouble()))
-                        + " instead of "
-                        + Numbers.scientific(rate.getAsDouble()) + "."
-                : "First try more steps: max_steps " + 4 * step + ".";
+                ? Advice.of("First try learning_rate " + Numbers.scientific(Math.min(highest, 10 * rate.getAsDouble()))
+                        + " instead of " + Numbers.scientific(rate.getAsDouble()) + ".")
+                : Advice.of("First try more steps").with("max_steps", 4 * step);
     }
 }

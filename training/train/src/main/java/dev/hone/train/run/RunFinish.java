@@ -9,7 +9,6 @@ import dev.hone.train.choice.TrainingChoice;
 import dev.hone.train.loop.Recipe;
 import dev.hone.train.loop.RunLoop;
 import dev.hone.train.loop.Training;
-import dev.hone.train.report.Advice;
 import dev.hone.train.report.BeforeAfter;
 import dev.hone.train.report.KeyMetrics;
 import dev.hone.train.report.Phases;
@@ -109,9 +108,9 @@ record RunFinish(PreparedRun run, TrainedRun trained, RunHost host) {
             changed = KeyMetrics.sentence(history, host.noise(), trained.kept(), trained.time());
             host.listener().message(changed);
             Optional<String> stagnation = KeyMetrics
-                    .stagnation(history, host.noise(), trained.kept(), TrainingChoice.unmeasuredRate(settings))
+                    .stagnationAdvice(history, host.noise(), trained.kept(), TrainingChoice.unmeasuredRate(settings))
                     .filter(_ -> trained.end().isComplete() && verdict.findings().isEmpty())
-                    .map(warning -> Advice.of(warning).withinBudget(settings.run().timeBudget()).text());
+                    .map(advice -> advice.withinBudget(settings.run().timeBudget()).text());
             stagnation.ifPresent(warnings::add);
             stagnation.ifPresent(warning -> host.warn("no_progress", warning));
         }

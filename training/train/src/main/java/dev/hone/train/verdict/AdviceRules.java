@@ -178,7 +178,7 @@ record AdviceRules(Findings result, Evidence evidence, JobSettings settings, Run
         }
         long steps = history.lastStep();
         if (task == Metric.REWARD && !KeyMetrics.needsHigherRate(history, steps)) {
-            return Advice.of(KeyMetrics.advice(history, steps, rate()));
+            return KeyMetrics.remedy(history, steps, OptionalDouble.of(rate()));
         }
         boolean fewRows = task != Metric.REWARD && evidence.rows() == RowKind.HELD_OUT;
         return asChosen().orElseGet(() -> fewRows ? Advice.of("Train on more rows.") : moreSteps());

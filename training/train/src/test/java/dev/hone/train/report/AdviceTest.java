@@ -12,7 +12,6 @@ class AdviceTest {
         Advice steps = Advice.of("Train longer").with("max_steps", 8);
         assertThat(steps.withinBudget(budget).text()).isEqualTo("Train longer, and raise time_budget: --max_steps 8");
         assertThat(steps.withinBudget(Optional.empty())).isEqualTo(steps);
-        assertThat(Advice.of("Try max_steps 8.").withinBudget(budget).text()).endsWith("8. Raise time_budget too.");
         assertThat(Advice.of("Add rows.").withinBudget(budget).text()).isEqualTo("Add rows.");
     }
 }

@@ -79,6 +79,8 @@ class KeyMetricsTest {
                 .contains("the held-out reward has hardly moved. First try learning_rate 3e-5 instead of 3e-6.");
         assertThat(KeyMetrics.stagnation(history, noise, 10, OptionalDouble.empty()).orElseThrow())
                 .endsWith("First try more steps: max_steps 40.");
+        assertThat(KeyMetrics.stagnationAdvice(history, noise, 10, OptionalDouble.empty()).orElseThrow()
+                .withinBudget(Optional.of("2h")).text()).endsWith("more steps, and raise time_budget: --max_steps 40");
         assertThat(KeyMetrics.stagnation(history, noise, 20, 3e-6)).isEmpty();
         assertThat(KeyMetrics.advice(history, 20, 1e-4)).contains("more steps");
         row(30, Map.of("objective/kl", 2.4));
