@@ -45,7 +45,7 @@ public final class ResultModel {
         if (GpuWeights.isWhole(out.resolve(MODEL))) { return; }
         RunSettings run = stage.config().get(RunSettings.class);
         ModelFolder.Format format = new ModelFolder.Format(run.saveDtype().dtype(), (long) (run.maxShardSize() * 1e9));
-        Activity.during("merging the result", () -> {
+        Activity.during(StageNeed.MERGING, () -> {
             new RunFolder(out).put(MODEL,
                     place -> Models.merge(stage.model(), AdapterFolder.baseFolder(stage.model()), place, format));
             return out;

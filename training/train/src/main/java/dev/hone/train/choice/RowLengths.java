@@ -12,6 +12,7 @@ import dev.hone.text.encode.Packed;
 import dev.hone.text.encode.PrefixTree;
 import dev.hone.text.template.ChatTemplate;
 import dev.hone.text.template.ThinkingSwitch;
+import dev.hone.train.data.EpochBatches;
 import dev.hone.train.data.Mixture;
 import dev.hone.train.data.NamedClasses;
 import dev.hone.train.data.PromptRow;
@@ -113,12 +114,10 @@ record RowLengths(int rows, int heldOut, double tokens, double shared, double tr
     private static double shared(List<Example> rows, int rowsPerPrompt) {
         double beginning = shared(rows.stream().map(row -> row.packed().ids()).toList());
         if (rowsPerPrompt == 1 || rows.isEmpty()) { return beginning; }
-        return rows.stream()
-                .collect(Collectors.groupingBy(row -> IntBuffer.wrap(row.packed().ids(), 0, row.promptLength())))
-                .values().stream().flatMap(same -> same.stream().gather(Gatherers.windowFixed(rowsPerPrompt)))
+        return EpochBatches.promptGroups(rows, IntStream.range(0, rows.size()).toArray(), rowsPerPrompt).stream()
                 .mapToDouble(group -> {
                     PrefixTree tree = new PrefixTree();
-                    group.forEach(row -> tree.add(row.packed()));
+                    group.forEach(row -> tree.add(rows.get(row).packed()));
                     return beginning + tree.saved();
                 }).sum() / rows.size();
     }

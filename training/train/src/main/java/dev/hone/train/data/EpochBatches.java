@@ -1,6 +1,7 @@
 package dev.hone.train.data;
 
 import module java.base;
+import dev.hone.config.Internal;
 import dev.hone.config.io.RowList;
 import dev.hone.model.head.PrefixSharing;
 import dev.hone.tensor.collective.Collective;
@@ -77,6 +78,14 @@ public final class EpochBatches implements BatchSource {
     /** The groups are shuffled again. Otherwise the prompts with many rows would come early. */
     private int[] grouped(int[] drawn, long epoch) {
         if (rowsPerPrompt == 1) { return drawn; }
+        List<List<Integer>> groups = promptGroups(rows, drawn, rowsPerPrompt);
+        return IntStream.of(SampleOrder.order(groups.size(), plan.shuffle(), ~plan.seed(), epoch))
+                .flatMap(group -> groups.get(group).stream().mapToInt(Integer::intValue)).toArray();
+    }
+
+    /** Divides the indices of rows into groups with the same prompt. A row without a prompt stays alone. */
+    @Internal
+    public static List<List<Integer>> promptGroups(List<Example> rows, int[] drawn, int rowsPerPrompt) {
         List<List<Integer>> groups = new ArrayList<>();
         Map<Integer, List<Integer>> open = new HashMap<>(); // a collision only joins two groups
         for (int index : drawn) {
@@ -90,8 +99,7 @@ public final class EpochBatches implements BatchSource {
             }
             group.add(index);
         }
-        return IntStream.of(SampleOrder.order(groups.size(), plan.shuffle(), ~plan.seed(), epoch))
-                .flatMap(group -> groups.get(group).stream().mapToInt(Integer::intValue)).toArray();
+        return groups;
     }
 
     public EpochSteps steps() { return new EpochSteps(samples.size(), plan.rowsPerStep(), plan.leastRows()); }
