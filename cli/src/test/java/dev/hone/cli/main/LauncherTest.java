@@ -312,6 +312,16 @@ class LauncherTest {
         assertThat(ran.err()).isEqualTo("words of Hone\n");
     }
 
+    /** The JVM prints each compile command before "quiet" to standard output, and follows the last value of an option. */
+    @Test
+    void theOptimisingCompilerStartsLateUnlessTheUserOrAServerNeedsIt() throws Exception {
+        environment.put("JAVA_HOME", jdk("good", "25").toString());
+        assertThat(hone("serve").out()).doesNotContain("Tier4");
+        environment.put("HONE_JAVA_OPTS", "-XX:Tier4CompileThreshold=7");
+        assertThat(hone("sft").out()).containsSubsequence("<-XX:CompileCommand=quiet>",
+                "<-XX:Tier4CompileThreshold=150000>", "tensor.kernel.*::*,0.1>", "<-XX:Tier4CompileThreshold=7>");
+    }
+
     @Test
     void whatIsMissingOrOlderThanItsSourcesIsBuilt() throws Exception {
         environment.put("JAVA_HOME", jdk("good", "25").toString());
