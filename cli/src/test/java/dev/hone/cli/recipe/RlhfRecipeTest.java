@@ -5,26 +5,69 @@ import static org.assertj.core.api.Assertions.assertThat;
 import module java.base;
 import dev.hone.cli.main.Cli;
 import dev.hone.pipeline.io.Results;
+import dev.hone.reward.judge.label.RatingFolder;
+import dev.hone.testkit.Clone;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Runs the three RLHF commands of the READMEs on a tiny model. */
 @Tag("slow")
 class RlhfRecipeTest {
+    private static final String SHORT = "--dtype fp32 --max_steps 2 --verdict false --max_completion_length 4"
+            + " --reward.max_steps 12 --reward.learning_rate 3e-3 --gate_accuracy 1e-9 --fail_if_length_suffices false"
+            + " --comparisons 12";
+
     @TempDir
     Path folder;
 
-    private Cli recipe(String flags) {
-        return Cli.run(Stream.concat(Stream.of("recipe", "rlhf", "--model", Cli.MODEL.toString(), "--sources",
-                folder.toString(), "--out", folder.resolve("runs/rlhf").toString()), Stream.of(flags.split(" ", -1)))
-                .toArray(String[]::new));
+    /** The first match in the README. The Chinese README must have it too. */
+    private static String shown(String regex) throws IOException {
+        String text = Pattern.compile(regex).matcher(Files.readString(Clone.path("README.md"))).results().findFirst()
+                .orElseThrow().group();
+        assertThat(Files.readString(Clone.path("README.zh-CN.md"))).contains(text);
+        return text;
+    }
+
+    private Cli run(String command) {
+        return Cli.run(Stream.of(command.split(" ", -1)).skip(1).map(word -> switch (word) {
+            case "MODEL" -> Cli.MODEL.toString();
+            case "FILE" -> folder.resolve("rows.jsonl").toString();
+            case "DIR" -> folder.toString();
+            default -> word.startsWith("runs/") ? folder.resolve(word).toString() : word;
+        }).toArray(String[]::new));
+    }
+
+    private Cli recipe(String flags) throws IOException {
+        return run(shown("hone recipe( [\\w-]+)+") + " --model MODEL --sources DIR --out runs/rlhf " + flags);
+    }
+
+    private void writeRows(String row) throws IOException {
+        Files.write(folder.resolve("rows.jsonl"),
+                IntStream.range(0, 60).mapToObj(i -> row.replace("?", " " + i + "?")).toList());
+    }
+
+    @Test
+    void rowsLikeTheShownOneGiveAModel() throws IOException {
+        writeRows(shown("\\{\"prompt.*"));
+        Cli run = run(shown("hone rlhf [^`]*--preferences[^`]*") + " --chat_template none " + SHORT);
+        assertThat(run.code()).as(run.err()).isZero();
+        assertThat(folder.resolve("runs/rlhf/model/model.safetensors")).isNotEmptyFile();
+    }
+
+    @Test
+    void withoutRatingsTheCommandAsksPeople() throws IOException {
+        writeRows("{\"prompt\": \"Where is my parcel?\"}");
+        Cli run = run(shown("hone rlhf [^`]*--rater[^`]*")
+                + " --chat_template none --keep_truncated true --ratings 120 " + SHORT);
+        assertThat(run.code()).as(run.err()).isOne(); // without a terminal, it ends before the ratings
+        assertThat(RatingFolder.waiting(folder.resolve("runs/rated")).orElseThrow().asked()).isNotEmpty();
     }
 
     @Test
     void itRunsAllStagesAndPrintsTheShareOfGoodAnswers() throws IOException {
         SourceFiles.restaurants(folder, 80);
-        Cli run = recipe("--dtype fp32 --max_steps 2 --reward.max_steps 12 --reward.learning_rate 3e-3 --verdict false"
-                + " --max_completion_length 4 --gate_accuracy 1e-9 --fail_if_length_suffices false --comparisons 12");
+        Cli run = recipe(SHORT);
         assertThat(run.code()).as(run.err()).isZero();
         assertThat(run.out()).containsSubsequence("demonstrations", "sft", "reward", "gate", "grpo", "compare")
                 .containsPattern("good greedy answers +good samples\\s+input +0 % +0 %\\s+sft .*\\s+result ");
