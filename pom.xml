@@ -142,7 +142,9 @@
          because tiny models only lose by waiting for a second one. -->
     <hone.jvm>-Dorg.bytedeco.javacpp.nopointergc=true -DOPT_OUT_TRACKING=true --enable-native-access=ALL-UNNAMED
       --add-modules=jdk.incubator.vector -Dhone.threads=1 -Djava.awt.headless=true -XX:+UseSerialGC -Xmx${hone.heap}
-      -Dsun.net.httpserver.nodelay=true -Dhone.jvm.warning=false ${hone.compiler}</hone.jvm>
+      -Dsun.net.httpserver.nodelay=true -Dhone.jvm.warning=false -XX:MetaspaceSize=256m ${hone.pages} ${hone.compiler}</hone.jvm>
+    <!-- Only Linux has the option for huge pages. -->
+    <hone.pages/>
     <!-- Tests call much code a few thousand times, for which the optimising compiler took 40 % of their processor time. So it
          begins ten times later, but for kernels in Java, which are very slow without it. Classes that javac has just written
          need no verification. -->
@@ -619,6 +621,7 @@
         <natives.platform>linux-x86_64</natives.platform>
         <natives.duckdb>linux_amd64</natives.duckdb>
         <natives.zstd>linux_amd64</natives.zstd>
+        <hone.pages>-XX:+UseTransparentHugePages -Xlog:pagesize=off</hone.pages>
       </properties>
     </profile>
     <profile>

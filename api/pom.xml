@@ -13,7 +13,10 @@
   <name>hone</name>
   <description>Hone as one dependency: the library, the command and the natives.</description>
 
-  <properties><hone.module>dev.hone</hone.module></properties>
+  <properties>
+    <hone.module>dev.hone</hone.module>
+    <hone.forks>1</hone.forks>
+  </properties>
 
   <dependencies>
     <dependency><groupId>dev.hone</groupId><artifactId>hone-pipeline</artifactId></dependency>

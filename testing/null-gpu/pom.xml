@@ -71,7 +71,8 @@
         <executions>
           <execution>
             <id>default-test</id>
-            <configuration><excludedGroups>computing</excludedGroups></configuration>
+            <!-- The profile slow must not narrow these tests. -->
+            <configuration><groups>!computing</groups><excludedGroups>computing</excludedGroups></configuration>
           </execution>
           <execution>
             <!-- One JVM, so that its tests share the self-check. -->

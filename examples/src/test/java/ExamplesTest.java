@@ -45,8 +45,8 @@ class ExamplesTest {
             Files.createSymbolicLink(folder.resolve(name), Clone.path(name).toAbsolutePath());
         }
         Path log = folder.resolve("log");
-        Process process = new ProcessBuilder(ChildJvm.command(Reader.class, "--add-modules=jdk.incubator.vector",
-                "-XX:TieredStopAtLevel=4", "-Dhone.threads=1")).directory(folder.toFile()).redirectErrorStream(true)
+        Process process = new ProcessBuilder(ChildJvm.optimised(Reader.class, "--add-modules=jdk.incubator.vector",
+                "-Dhone.threads=1")).directory(folder.toFile()).redirectErrorStream(true)
                 .redirectOutput(log.toFile()).start();
         try {
             assertThat(process.waitFor()).as(Files.readString(log)).isZero();

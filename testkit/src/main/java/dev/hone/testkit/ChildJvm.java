@@ -1,6 +1,7 @@
 package dev.hone.testkit;
 
 import module java.base;
+import java.lang.management.ManagementFactory;
 
 /** Starts a program in a new JVM with the class path of the tests. */
 public final class ChildJvm {
@@ -23,6 +24,14 @@ public final class ChildJvm {
         command.addAll(List.of(jvmOptions));
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), program.getName()));
         return command;
+    }
+
+    /** The command line of a program that computes much. It has the optimising compiler, with this JVM's thresholds. */
+    public static List<String> optimised(Class<?> program, String... jvmOptions) {
+        Stream<String> thresholds = ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+                .filter(option -> option.matches("-XX:(Tier4|CompileCommand).*"));
+        return command(program, Stream.of(thresholds, Stream.of("-XX:TieredStopAtLevel=4"), Stream.of(jvmOptions))
+                .flatMap(options -> options).toArray(String[]::new));
     }
 
     /** Runs a program to its end. The test's time limit ends a program that hangs. */

@@ -42,7 +42,7 @@ class DoctorReportTest {
     @EnabledOnOs(OS.LINUX)
     void theNotebookPrintsAReportAlthoughOnePartIsKilled(@TempDir Path folder) throws Exception {
         String java = ClassArchive
-                .addTo(ChildJvm.command(Main.class, "--add-modules=jdk.incubator.vector", "-Dhone.threads=1")).stream()
+                .addTo(ChildJvm.command(Main.class, "-Dhone.threads=1")).stream()
                 .map(word -> "'" + word + "'").collect(Collectors.joining(" "));
         Path launcher = Files.writeString(Files.createDirectory(folder.resolve("hone")).resolve("hone"),
                 "#!/bin/sh\nexec " + java + " \"$@\" --model '" + MODEL + "'\n");

@@ -86,11 +86,13 @@ final class NullDevice implements BeforeAllCallback {
 
     static Process start(Class<?> main, List<String> words, Map<String, String> environment, boolean compares, Path log)
             throws IOException {
-        List<String> command = ClassArchive.addTo(ChildJvm.command(main, "--add-modules=jdk.incubator.vector", "-Xmx1g",
-                "-Dhone.threads=1", "-Dhone.gpu.compare=" + compares, "-XX:ErrorFile=" + log + ".crash",
-                "-Dorg.bytedeco.javacpp.cachedir=" + FOLDER.resolve("cache")));
+        String[] options = {"--add-modules=jdk.incubator.vector", "-Xmx1g", "-Dhone.threads=1",
+                "-Dhone.gpu.compare=" + compares, "-XX:ErrorFile=" + log + ".crash",
+                "-Dorg.bytedeco.javacpp.cachedir=" + FOLDER.resolve("cache")};
         // quantising and hashing gigabytes need the optimising compiler
-        if (environment.containsKey("NULL_PEAKS")) { command.remove("-XX:TieredStopAtLevel=1"); }
+        List<String> command = ClassArchive.addTo(environment.containsKey("NULL_PEAKS")
+                ? ChildJvm.optimised(main, options)
+                : ChildJvm.command(main, options));
         command.addAll(words);
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile());
         builder.environment().putAll(environment);
