@@ -85,7 +85,7 @@ record RlhfRecipe(RecipeCommand.Settings settings, Command.Call call, Terminal t
         Map<String, Object> values = new HashMap<>(common);
         values.putAll(Map.of("model", model, "temperature", temperature, "out", out));
         Config config = Models.names(terminal::note)
-                .resolve(new EvaluationStage().reader().bind(values, "hone recipe"));
+                .resolve(new EvaluationStage().reader().parse(TrainingChoice.flags(values)));
         return String.format(Locale.ROOT, "%.0f %%",
                 100 * Objects
                         .requireNonNull(EvaluationStage.perform(config, _ -> {}, _ -> {}).numbers().get("reward")));

@@ -67,7 +67,7 @@ class RlhfRecipeTest {
     @Test
     void itRunsAllStagesAndPrintsTheShareOfGoodAnswers() throws IOException {
         SourceFiles.restaurants(folder, 80);
-        Cli run = recipe(SHORT);
+        Cli run = recipe(SHORT + " --device cpu --threads 1");
         assertThat(run.code()).as(run.err()).isZero();
         assertThat(run.out()).containsSubsequence("demonstrations", "sft", "reward", "gate", "grpo", "compare")
                 .containsPattern("good greedy answers +good samples\\s+input +0 % +0 %\\s+sft .*\\s+result ");
