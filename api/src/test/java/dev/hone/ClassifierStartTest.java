@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
 import dev.hone.testkit.ChildJvm;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A JSON mapper would add a tenth to the processor time before the first answer. */
+@Tag("slow")
 class ClassifierStartTest {
     @Test
     void theFirstAnswerNeedsNoJsonMapper(@TempDir Path folder) throws Exception {

@@ -11,9 +11,11 @@ import dev.hone.reward.judge.label.RatingFolder;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class ComparisonBuilderTest {
     @TempDir
     private Path folder;

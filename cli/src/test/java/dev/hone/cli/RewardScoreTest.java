@@ -21,12 +21,14 @@ import dev.hone.text.encode.ExampleEncoder;
 import dev.hone.text.encode.Example;
 import dev.hone.text.tokenizer.HubTokenizer;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** {@code hone score --reward}. */
+@Tag("slow")
 class RewardScoreTest {
     private static final String PAIRS = """
             {"prompt": "One?", "chosen": "Two.", "rejected": "Three, I think."}

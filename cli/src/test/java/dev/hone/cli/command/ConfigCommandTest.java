@@ -7,6 +7,7 @@ import dev.hone.cli.Command;
 import dev.hone.cli.main.Cli;
 import dev.hone.cli.main.Main;
 import dev.hone.config.ConfigReader;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
@@ -16,6 +17,7 @@ class ConfigCommandTest {
     @TempDir
     Path folder;
 
+    @Tag("slow")
     @Test
     void theSchemaOfEveryCommandNamesItsKeys() {
         for (Command command : Main.COMMANDS.all()) {

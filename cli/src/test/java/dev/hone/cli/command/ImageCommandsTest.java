@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import module java.base;
 import dev.hone.cli.main.Cli;
 import dev.hone.testkit.Golden;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Commands with a model that sees. */
+@Tag("slow")
 class ImageCommandsTest {
     private static final Path MODEL = Golden.path("vision", "smolvlm");
     private static final JsonNode DIALOGUE = Golden.json(MODEL.resolve("golden.json")).at("/dialogues/one");

@@ -6,6 +6,7 @@ import module java.base;
 import dev.hone.cli.Command;
 import dev.hone.config.ConfigReader;
 import dev.hone.objective.registry.Objectives;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -45,6 +46,7 @@ class MainTest {
         }
     }
 
+    @Tag("slow")
     @ParameterizedTest
     @MethodSource("commands")
     void helpOfACommandTellsPurposeExamplesAndEverySetting(Command command) {

@@ -15,12 +15,14 @@ import dev.hone.text.Message;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Dataset;
 import dev.hone.text.data.ReadOptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import module java.net.http;
 
 /** The commands with pages, from the printed link to their end. */
+@Tag("slow")
 class PageCommandsTest {
     @TempDir
     private Path folder;

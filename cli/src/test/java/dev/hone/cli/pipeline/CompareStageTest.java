@@ -19,10 +19,12 @@ import dev.hone.text.annotation.AnnotationFolder;
 import dev.hone.text.annotation.Item;
 import dev.hone.text.data.RowImages;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Pipelines whose trainings plant a word in the answers, and whose last stage chooses the result. */
+@Tag("slow")
 class CompareStageTest {
     @TempDir
     Path folder;

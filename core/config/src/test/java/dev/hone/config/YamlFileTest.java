@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import module java.base;
 import dev.hone.config.Samples.Smoothing;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -141,6 +142,7 @@ class YamlFileTest {
     }
 
     /** Whatever is written, the answer is records or a ConfigException. */
+    @Tag("slow")
     @Test
     void randomTextNeverGivesAnotherException() throws Exception {
         String[] parts = {"label_smoothing", ": ", "0.5", "\n", "  ", "- ", "[", "]", "{", "}", "\"", "'", "&a ", "*a",

@@ -7,6 +7,7 @@ import module java.base;
 import dev.hone.tensor.safetensors.SafetensorsEntry;
 import dev.hone.tensor.safetensors.SafetensorsFile;
 import dev.hone.tensor.safetensors.SafetensorsWriter;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -15,6 +16,7 @@ class PagesTest {
     @TempDir
     Path folder;
 
+    @Tag("slow")
     @Test
     void whatWasReadIsGivenBackAndCanBeReadAgain() {
         assumeTrue(Files.exists(Path.of("/proc/self/status")), "the system does not tell a process's memory");

@@ -15,6 +15,7 @@ import dev.hone.tensor.DType;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -25,6 +26,7 @@ class ObjectivesTest {
 
     static List<Variant> variants() { return InputTable.variants(); }
 
+    @Tag("slow")
     @ParameterizedTest
     @MethodSource("variants")
     void gradientsAgreeWithFiniteDifferences(Variant variant) {

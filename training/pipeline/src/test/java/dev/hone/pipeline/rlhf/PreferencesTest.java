@@ -13,6 +13,7 @@ import dev.hone.text.data.PairOptions;
 import dev.hone.text.data.ReadOptions;
 import dev.hone.text.data.file.JsonText;
 import dev.hone.text.data.rating.Rating;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -87,6 +88,7 @@ class PreferencesTest {
     }
 
     /** The cells go from the worst to the best. Without a middle, the mean level divides them. */
+    @Tag("slow")
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             score | rating             | 1 2 3 4 5                 | 2   |             | false

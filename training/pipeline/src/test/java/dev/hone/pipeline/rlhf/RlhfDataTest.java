@@ -6,6 +6,7 @@ import module java.base;
 import dev.hone.config.ConfigReader;
 import dev.hone.testkit.Golden;
 import dev.hone.text.TokenRules;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -47,6 +48,7 @@ class RlhfDataTest {
         assertThat(heldOut(pairs(200, i -> i < 60 ? i : drawn, Map.of()))).containsExactly(12, 12);
     }
 
+    @Tag("slow")
     @Test
     void largeDataGivesTheGateTwoPercent() throws IOException {
         assertThat(heldOut(pairs(26_000, i -> i, Map.of()))).containsExactly(500, 520);

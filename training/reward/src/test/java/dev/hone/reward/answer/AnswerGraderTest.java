@@ -6,6 +6,7 @@ import module java.base;
 import dev.hone.reward.answer.AnswerGrader.Grade;
 import dev.hone.testkit.Shared;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -73,6 +74,7 @@ class AnswerGraderTest {
                 "word 1 -\n".repeat(many));
     }
 
+    @Tag("slow")
     @ParameterizedTest(name = "[{index}]")
     @MethodSource("hostile")
     @Timeout(60)
