@@ -1,0 +1,86 @@
+"""Draws the picture of docs/results.md: the reward and the judge's score over the KL divergence, for two runs.
+
+protections.py PLAIN PROTECTED PICTURE
+
+PLAIN and PROTECTED are runs on E2E with --logging_steps 1.
+"""
+
+import importlib
+import statistics
+import sys
+from pathlib import Path
+from types import ModuleType
+
+from report import COLOURS, Row, read, spacing
+
+Point = tuple[float, float]
+# A step has only four prompts, so each point is the mean of this many steps.
+WINDOW = 3
+WIDTH = 250
+
+
+def is_good(judge: ModuleType, row: Row) -> bool:
+    _, missing, added = judge.errors(row["prompt"], row["completion"])
+    return bool(missing + added == 0 and not judge.repeats(row["completion"]) and row["stop"] != "length")
+
+
+def curves(judge: ModuleType, run: Path) -> tuple[list[Point], list[Point]]:
+    """The reward model's score and the percentage of good answers, each over the KL divergence."""
+    divergence = {row["step"]: row["objective/kl"] for row in read(run / "metrics.jsonl") if "objective/kl" in row}
+    rollouts = read(run / "rollouts.jsonl")
+    steps = sorted(divergence)
+    rewards, good = [], []
+    for window in [steps[:1]] + [steps[start : start + WINDOW] for start in range(1, len(steps), WINDOW)]:
+        rows = [row for row in rollouts if row["step"] in window]
+        distance = max(0.0, statistics.mean(divergence[step] for step in window))
+        rewards.append((distance, statistics.mean(row["rewards"]["model"] for row in rows)))
+        good.append((distance, 100 * statistics.mean(float(is_good(judge, row)) for row in rows)))
+    return rewards, good
+
+
+def panel(title: str, left: int, lines: list[list[Point]]) -> list[str]:
+    across = spacing(max(x for line in lines for x, _ in line))
+    up = spacing(max(y for line in lines for _, y in line))
+    columns = int(max(x for line in lines for x, _ in line) / across) + 1
+    rows = int(max(y for line in lines for _, y in line) / up) + 1
+
+    def place(x: float, y: float) -> tuple[int, int]:
+        return round(left + WIDTH * x / across / columns), round(190 - 160 * y / up / rows)
+
+    parts = [
+        f'<text x="{left}" y="16">{title}</text>',
+        f'<text x="{left + WIDTH // 2}" y="226" text-anchor="middle">KL divergence (nats)</text>',
+    ]
+    for row in range(rows + 1):
+        height = place(0, row * up)[1]
+        parts.append(f'<path d="M{left} {height}h{WIDTH}" stroke="#8884"/>')
+        parts.append(f'<text x="{left - 7}" y="{height + 4}" text-anchor="end">{row * up:g}</text>')
+    for column in range(columns + 1):
+        parts.append(
+            f'<text x="{place(column * across, 0)[0]}" y="208" text-anchor="middle">{column * across:g}</text>'
+        )
+    for colour, line in zip(COLOURS, lines, strict=False):
+        points = [place(x, y) for x, y in line]
+        path = " ".join(f"{x},{y}" for x, y in points)
+        parts.append(f'<polyline points="{path}" fill="none" stroke="{colour}" stroke-width="2"/>')
+        parts += [f'<circle cx="{x}" cy="{y}" r="3" fill="{colour}"/>' for x, y in points]
+    return parts
+
+
+def main(plain: Path, protected: Path, picture: Path) -> None:
+    sys.path.append(str(Path(__file__).resolve().parent.parent / "judges"))
+    judge = importlib.import_module("e2e")
+    runs = [curves(judge, protected), curves(judge, plain)]
+    parts = [
+        '<svg xmlns="http://www.w3.org/2000/svg" width="620" viewBox="0 0 620 255" font-family="sans-serif">',
+        "<style>text{fill:#6e7781;font-size:13px}</style>",
+        *panel("score of the reward model", 40, [run[0] for run in runs]),
+        *panel("good answers by the judge (%)", 350, [run[1] for run in runs]),
+        f'<text x="40" y="250" style="fill:{COLOURS[0]}">with the protections</text>',
+        f'<text x="190" y="250" style="fill:{COLOURS[1]}">without them</text>',
+    ]
+    picture.write_text("\n".join([*parts, "</svg>\n"]), encoding="utf-8")
+
+
+if __name__ == "__main__":
+    main(*map(Path, sys.argv[1:4]))
