@@ -401,7 +401,7 @@ public final class Forecast {
         return Math.min(batch(cut).kept(), (long) generation().stream().mapToDouble(Part::bytes).sum());
     }
 
-    /** The limits of an engine. They follow from the memory that the models leave. In the background, it fills no GPU. */
+    /** The limits of an engine in the free memory. The plan lets its cache fill a GPU only if it runs alone. */
     private EngineLimits limits() {
         double used = resident().stream().mapToDouble(Part::bytes).sum();
         EngineLimits least = run.hardware().thrifty().engineLimits(used, 0);
@@ -437,7 +437,7 @@ public final class Forecast {
         return copies == 0 ? List.of() : generation(copies, limits().sharedBy(2 * copies));
     }
 
-    /** A second model reads the same tokens. */
+    /** The number of models that decode together. A mask or a rival reads the same tokens as the policy. */
     private int decoders() { return plan.model(Use.MASK).isPresent() || rivals() > 1 ? 2 : 1; }
 
     private List<Part> generation() { return generation(decoders(), limits()); }
