@@ -28,6 +28,7 @@ export class StartForm {
     this.dialog = dialog;
     this.started = started;
     this.values = {};
+    this.schema = { properties: {} }; // the user can type before the method's settings arrive
   }
 
   /** Opens the form; about is a run whose settings are filled in. Without it, the last entries stay. */
@@ -84,7 +85,6 @@ export class StartForm {
   async fields() {
     const method = this.method.value;
     const schema = await ask('/board/methods/' + encodeURIComponent(method));
-    this.schema ??= schema;
     if (method !== this.method.value) { return; } // the answer for an earlier choice can arrive last
     this.schema = schema;
     const properties = this.schema.properties;

@@ -79,6 +79,24 @@ class BoardPageTest {
     }
 
     @Test
+    void theFormTakesInputBeforeItsSettingsArrive() {
+        RunStarter starter = new RunStarter(folder, "dev.hone.serve.board.FakeHone", words -> String.join(" ", words));
+        try (WebServer server = serve(Pages.board(), new Board(folder, Optional.of(starter)))) {
+            Page page = browser.page(server, 1200, ColorScheme.LIGHT);
+            List<Runnable> delayed = new ArrayList<>();
+            page.route("**/board/methods/*", request -> delayed.add(request::resume));
+            button(page, "Start a run").click();
+            page.getByLabel("Name").fill("early");
+            page.getByLabel("Add a setting").dispatchEvent("change");
+            page.waitForCondition(() -> !delayed.isEmpty());
+            delayed.getFirst().run();
+            assertThat(page.locator("#form")).containsText("Still needed: model and data");
+            assertThat(page.getByLabel("Name")).hasValue("early");
+            browser.requireFaultless(page);
+        }
+    }
+
+    @Test
     void startsARunFromThePhone() throws IOException {
         RunStarter starter = new RunStarter(folder, "dev.hone.serve.board.FakeHone", words -> String.join(" ", words));
         try (WebServer server = serve(Pages.board(), new Board(folder, Optional.of(starter)))) {
