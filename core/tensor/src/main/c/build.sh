@@ -30,7 +30,7 @@ compile() {
     if [ -f "$library" ] && [ -z "$(find "$here" -type f -newer "$library")" ]; then return; fi
     # shellcheck disable=SC2086
     if $compiler -O2 -std=gnu11 -Wall -Wextra -fwrapv -ffp-contract=off -fno-stack-protector -fPIC -shared \
-        $flags $2 -o "$library.part" "$here/kernels.c" "$here/products.c"; then
+        $flags $2 -o "$library.part" "$here"/*.c; then
         mv "$library.part" "$library"
     else
         rm -f "$library" "$library.part"

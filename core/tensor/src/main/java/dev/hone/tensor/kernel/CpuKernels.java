@@ -47,9 +47,10 @@ final class CpuKernels extends ReferenceKernels {
     }
 
     @Override public Attention attention(Attention.Plan plan) {
-        return plan.isStrictlyCausal() && reads(plan.dtype()) && plan.shape().scores().linear()
-                ? new CpuAttention(plan)
-                : super.attention(plan);
+        if (!plan.isStrictlyCausal() || !reads(plan.dtype()) || !plan.shape().scores().linear()) {
+            return super.attention(plan);
+        }
+        return NativeAttention.supports(plan) ? new NativeAttention(plan) : new CpuAttention(plan);
     }
 
     @Override public Attention inferenceAttention(Attention.Plan plan) {

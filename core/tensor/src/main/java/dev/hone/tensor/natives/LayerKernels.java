@@ -10,7 +10,7 @@ public final class LayerKernels {
     /** The queries whose scores {@link #attend} holds at once. */
     private static final int QUERIES = 8;
     /** All functions take up to 9 integers and a float. The calling convention lets them ignore further ones. */
-    private static final MethodHandle CALL = Linker.nativeLinker().downcallHandle(FunctionDescriptor
+    static final MethodHandle CALL = Linker.nativeLinker().downcallHandle(FunctionDescriptor
             .ofVoid(Collections.nCopies(9, ValueLayout.JAVA_LONG).toArray(MemoryLayout[]::new))
             .appendArgumentLayouts(ValueLayout.JAVA_FLOAT));
     private static final MemorySegment SWIGLU = find("swiglu");
@@ -22,7 +22,7 @@ public final class LayerKernels {
 
     private LayerKernels() {}
 
-    private static MemorySegment find(String name) {
+    static MemorySegment find(String name) {
         return NativeKernels.choice().library().orElseThrow().findOrThrow("hone_" + name);
     }
 

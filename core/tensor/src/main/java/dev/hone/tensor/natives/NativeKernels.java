@@ -123,7 +123,7 @@ public final class NativeKernels {
         try {
             Files.write(file, bytes.readAllBytes());
             SymbolLookup library = SymbolLookup.libraryLookup(file, Arena.global());
-            Stream.of("score", "mix", "exp", "attend")
+            Stream.of("score", "mix", "exp", "attend", "causal_forward")
                     .forEach(function -> library.findOrThrow("hone_" + function));
             return library;
         } finally {

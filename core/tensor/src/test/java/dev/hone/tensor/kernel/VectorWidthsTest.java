@@ -24,7 +24,7 @@ import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 class VectorWidthsTest {
     private static final String VECTORS = "--add-modules=jdk.incubator.vector ";
     private static final List<String> TESTS = List.of("kernel.LinesTest", "kernel.VectorsTest",
-            "kernel.NativeKernelsTest",
+            "kernel.NativeKernelsTest", "kernel.NativeAttentionTest",
             "kernel.AttentionTest", "kernel.LogitRowsTest", "recurrent.RecurrenceTest", "quantised.PackedMatrixTest");
 
     @TempDir
@@ -42,7 +42,7 @@ class VectorWidthsTest {
     @ParameterizedTest
     @MethodSource("options")
     void theKernelsPassTheirTests(String options) throws Exception {
-        List<String> command = ChildJvm.command(Child.class,
+        List<String> command = ChildJvm.optimised(Child.class,
                 (options + " -Dhone.threads=1 -Dhone.shapes=6").split(" "));
         StringJoiner path = new StringJoiner(File.pathSeparator).add(System.getProperty("java.class.path"));
         path.add(Path.of(LauncherFactory.class.getProtectionDomain().getCodeSource().getLocation().toURI()).toString());

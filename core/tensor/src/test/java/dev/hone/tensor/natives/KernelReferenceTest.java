@@ -14,6 +14,7 @@ class KernelReferenceTest {
     void eachKernelGivesTheResultsOfTheReference() throws IOException {
         assumeTrue(NativeKernels.isLoaded(), NativeKernels.choice().text());
         String source = Files.readString(Clone.path("core/tensor/src/main/c/kernels.c"))
+                + Files.readString(Clone.path("core/tensor/src/main/c/causal.c"))
                 + Files.readString(Clone.path("core/tensor/src/main/c/products.c"));
         assertThat(String.join(" ", compare().keySet())).contains(
                 Pattern.compile("void hone_(\\w+)").matcher(source).results().map(name -> name.group(1)).toList());

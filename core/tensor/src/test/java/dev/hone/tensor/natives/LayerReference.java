@@ -4,7 +4,7 @@ import static dev.hone.tensor.natives.KernelBuffers.sum;
 
 import module java.base;
 
-/** Compares the functions of {@code kernels.c} with their formulas in float64. */
+/** Compares the functions of {@code kernels.c} and {@code causal.c} with their formulas in float64. */
 record LayerReference(KernelBuffers buffers, int rows, int width) {
     private static final double TOLERANCE = 3e-6;
     private static final float EPSILON = 1e-5f;
@@ -13,6 +13,7 @@ record LayerReference(KernelBuffers buffers, int rows, int width) {
     void check() {
         rowFunctions();
         attend();
+        causal();
         for (int group : new int[]{1, 5}) { tile(group); }
     }
 
@@ -74,6 +75,44 @@ record LayerReference(KernelBuffers buffers, int rows, int width) {
         compare("attend", y -> LayerKernels.attend(head, scale, y, width, scratch),
                 i -> sum(rows, t -> weights[i / width * rows + t] * v[t * width + i % width])
                         / sum(rows, t -> weights[i / width * rows + t]));
+    }
+
+    /** One head of one sequence. */
+    private void causal() {
+        int stride = 3 * width;
+        float[] qkv = buffers.numbers(rows * stride);
+        float[] by = buffers.numbers(rows * width);
+        double scale = 0.03;
+        double[][] weights = new double[rows][rows];
+        double[][] byScores = new double[rows][rows];
+        IntStream.range(0, rows).forEach(q -> {
+            double[] powers = new double[rows];
+            double[] byWeights = new double[rows];
+            Arrays.setAll(powers,
+                    t -> Math.exp(scale * sum(width, i -> qkv[q * stride + i] * qkv[t * stride + width + i])));
+            Arrays.setAll(weights[q], t -> t > q ? 0 : powers[t] / sum(q + 1, n -> powers[n]));
+            Arrays.setAll(byWeights, t -> sum(width, i -> by[q * width + i] * qkv[t * stride + 2 * width + i]));
+            double mean = sum(rows, t -> weights[q][t] * byWeights[t]);
+            Arrays.setAll(byScores[q], t -> scale * weights[q][t] * (byWeights[t] - mean));
+        });
+        try (Arena arena = Arena.ofConfined()) {
+            int[] starts = {0, rows};
+            var kernels = new CausalKernels(arena, buffers.address(qkv),
+                    new CausalKernels.Heads(1, 1, width, false, 0, scale), CausalKernels.Angles.NONE,
+                    new CausalKernels.Sequences(starts, starts, IntStream.range(0, rows).toArray()));
+            compare("causal_forward", y -> kernels.forward(0, 1, y, 0),
+                    i -> sum(rows, t -> weights[i / width][t] * qkv[t * stride + 2 * width + i % width]));
+            long bySeen = buffers.allocate(8L * rows * width).address();
+            MemorySegment byQkv = buffers.allocate(4L * rows * stride).fill((byte) 0);
+            kernels.backward(0, 1, buffers.address(by), bySeen, byQkv.address());
+            for (int matrix = 0; matrix < 2; matrix++) { kernels.sum(matrix, bySeen, byQkv.address()); }
+            IntToDoubleFunction gradient = i -> switch (i % stride / width) {
+                case 0 -> sum(rows, t -> byScores[i / stride][t] * qkv[t * stride + width + i % width]);
+                case 1 -> sum(rows, q -> byScores[q][i / stride] * qkv[q * stride + i % width]);
+                default -> sum(rows, q -> weights[q][i / stride] * by[q * width + i % width]);
+            };
+            buffers.compare("causal_backward and causal_sum", byQkv, TOLERANCE, gradient);
+        }
     }
 
     /** One tile of a cache with {@link #rows} tokens. Its numbers serve as keys and as values. */

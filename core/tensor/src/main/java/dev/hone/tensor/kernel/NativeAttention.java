@@ -1,0 +1,126 @@
+package dev.hone.tensor.kernel;
+
+import module java.base;
+import dev.hone.tensor.DType;
+import dev.hone.tensor.ParallelFor;
+import dev.hone.tensor.Scope;
+import dev.hone.tensor.Tensor;
+import dev.hone.tensor.Tensors;
+import dev.hone.tensor.natives.CausalKernels;
+import dev.hone.tensor.natives.NativeKernels;
+
+/**
+ * Causal {@link Attention} in {@link CausalKernels}. {@link CpuAttention} calls dozens of ops for each sequence, which
+ * takes longer than the arithmetic of a short one. Backward needs only qkv.
+ */
+final class NativeAttention implements Attention {
+    /** With more keys, a head no longer fits into the processor's cache, and libtorch's products catch up. */
+    static final int MOST_KEYS = 512;
+    /** One thread computes a key head of a sequence. With more threads for each, libtorch's products use them better. */
+    private static final int MOST_THREADS = 4;
+    /** Sequences differ in length, so each thread gets several pieces of the work. */
+    private static final int PIECES = 16;
+
+    private final Plan plan;
+    private final AttentionShape shape;
+    private final CausalKernels.Sequences sequences;
+
+    NativeAttention(Plan plan) {
+        this.plan = plan;
+        this.shape = plan.shape();
+        int[] keyStarts = new int[plan.sequences() + 1];
+        for (int n = 0; n < plan.sequences(); n++) {
+            Objects.checkFromToIndex(plan.starts()[n], plan.starts()[n + 1], plan.tokens());
+            keyStarts[n + 1] = keyStarts[n] + plan.ahead(n) + plan.length(n);
+        }
+        int[] keyRows = IntStream.range(0, plan.sequences()).flatMap(plan::keys).toArray();
+        for (int row : keyRows) { Objects.checkIndex(row, plan.tokens()); }
+        this.sequences = new CausalKernels.Sequences(plan.starts(), keyStarts, keyRows);
+    }
+
+    /** Whether the kernels can replace {@link CpuAttention} for a plan. */
+    static boolean supports(Plan plan) {
+        return NativeKernels.isLoaded() && plan.dtype() == DType.FLOAT32 && plan.dropout() == 0 && plan.learned() == 0
+                && plan.tokens() > 0
+                && ParallelFor.threads() <= MOST_THREADS * plan.sequences() * plan.shape().keyHeads()
+                && IntStream.range(0, plan.sequences()).allMatch(n -> plan.ahead(n) + plan.length(n) <= MOST_KEYS)
+                && plan.rotation().stream().allMatch(rotation -> 2 * rotation.pairs() <= plan.shape().size()
+                        && isMatrix(rotation.cosines(), plan.tokens(), rotation.pairs())
+                        && isMatrix(rotation.sines(), plan.tokens(), rotation.pairs()));
+    }
+
+    private static boolean isMatrix(Tensor tensor, long rows, long columns) {
+        return tensor.dtype() == DType.FLOAT32 && Lines.supports(tensor) && tensor.rank() == 2 && tensor.size(0) >= rows
+                && tensor.size(1) == columns;
+    }
+
+    /** A new handle of a matrix with a row for each token, so the caller may close its own. */
+    private Tensor checked(Tensor rows, long columns) {
+        Tensor matrix = rows.narrow(0, 0, plan.tokens()).contiguous();
+        if (!isMatrix(matrix, plan.tokens(), columns)) {
+            throw new IllegalArgumentException(
+                    "attention of " + rows.describe() + ": expected " + columns + " columns in float32 on the CPU");
+        }
+        return matrix;
+    }
+
+    @Override public Kernels.Result attend(Tensor rows, Call call) {
+        Tensor qkv = checked(rows, shape.width());
+        Optional<Rotation> rotation = plan.rotation().map(all -> all.rows(0, plan.tokens()));
+        Function<Arena, CausalKernels> layer = arena -> kernels(arena, qkv, rotation, call.layer());
+        Tensor out = Tensors.empty(DType.FLOAT32, qkv.device(), plan.tokens(), shape.attended().count());
+        try (Scope scope = Scope.open(); Arena arena = Arena.ofConfined()) {
+            CausalKernels kernels = layer.apply(arena);
+            Optional<Tensor> seen = plan.slots().map(_ -> keysAndValues(qkv));
+            long outAddress = address(out);
+            long seenAddress = seen.map(NativeAttention::address).orElse(0L);
+            int pieces = pieces();
+            ParallelFor.each(pieces, piece -> kernels.forward(piece, pieces, outAddress, seenAddress));
+            plan.slots().ifPresent(slots -> fill(slots, call.layer(), seen.orElseThrow()));
+        }
+        return new Kernels.Result(out, gradient -> List.of(backward(layer, gradient)));
+    }
+
+    private Tensor backward(Function<Arena, CausalKernels> layer, Tensor gradient) {
+        Tensor result = Tensors.zeros(DType.FLOAT32, gradient.device(), plan.tokens(), shape.width());
+        try (Scope scope = Scope.open(); Arena arena = Arena.ofConfined()) {
+            CausalKernels kernels = layer.apply(arena);
+            long byOut = address(checked(gradient, shape.attended().count()));
+            long bySeen = address(keysAndValues(gradient));
+            long byQkv = address(result);
+            int pieces = pieces();
+            ParallelFor.each(pieces, piece -> kernels.backward(piece, pieces, byOut, bySeen, byQkv));
+            ParallelFor.each(2 * shape.keyHeads(), matrix -> kernels.sum(matrix, bySeen, byQkv));
+        }
+        return result;
+    }
+
+    private void fill(Slots slots, int layer, Tensor seen) {
+        KeysValues all = new KeysValues(seen.select(0, 0), seen.select(0, 1));
+        ParallelFor.each(Math.min(slots.count(), sequences.count()), n -> {
+            try (Scope scope = Scope.open()) {
+                slots.cache().fill(layer, slots.first() + n, all.part(sequences.keyStarts()[n], sequences.keys(n)));
+            }
+        });
+    }
+
+    private CausalKernels kernels(Arena arena, Tensor qkv, Optional<Rotation> rotation, int layer) {
+        var heads = new CausalKernels.Heads(shape.keyHeads(), shape.group(), shape.size(), shape.interleaved(),
+                shape.windows().get(layer), shape.scale());
+        CausalKernels.Angles angles = rotation.map(given -> new CausalKernels.Angles(address(given.cosines()),
+                address(given.sines()), given.pairs(), given.adjacent())).orElse(CausalKernels.Angles.NONE);
+        return new CausalKernels(arena, address(qkv), heads, angles, sequences);
+    }
+
+    private Tensor keysAndValues(Tensor like) {
+        return Tensors.empty(DType.FLOAT32, like.device(), 2, shape.keyHeads(), sequences.keyRows().length,
+                shape.size());
+    }
+
+    private int pieces() {
+        int threads = ParallelFor.threads();
+        return threads == 1 ? 1 : Math.min(sequences.count() * shape.keyHeads(), PIECES * threads);
+    }
+
+    private static long address(Tensor tensor) { return tensor.memory().address(); }
+}
