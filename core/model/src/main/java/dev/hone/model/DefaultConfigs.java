@@ -37,7 +37,7 @@ public final class DefaultConfigs {
     }
 
     private static JsonNode all() {
-        return new JsonMapper().readTree(JarFiles.text(DefaultConfigs.class, "families.json"));
+        return JsonMapper.shared().readTree(JarFiles.text(DefaultConfigs.class, "families.json"));
     }
 
     /**

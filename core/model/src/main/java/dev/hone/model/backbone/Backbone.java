@@ -26,6 +26,9 @@ import dev.hone.tensor.autograd.Tape;
  * described by its {@link ModelSpec}.
  */
 public abstract sealed class Backbone implements AutoCloseable permits Decoder, Encoder {
+    /** The most weights in the embedding and one square matrix of a tiny model. */
+    private static final int TINY = 1 << 17;
+
     final HubConfig config;
     final ModelSpec spec;
     final DType dtype;
@@ -286,6 +289,11 @@ public abstract sealed class Backbone implements AutoCloseable permits Decoder, 
     @Override public void close() {
         parameters().forEach(Parameter::close);
         quantised().forEach(QuantisedWeight::close);
-        CLibrary.returnFreed();
+        returnFreedMemory();
+    }
+
+    /** The C library searches the whole heap for this. A tiny model frees too little to be worth that time. */
+    final void returnFreedMemory() {
+        if ((long) width() * (vocabulary() + width()) > TINY) { CLibrary.returnFreed(); }
     }
 }

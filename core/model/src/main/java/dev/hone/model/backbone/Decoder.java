@@ -16,7 +16,6 @@ import dev.hone.model.layer.ParameterSource;
 import dev.hone.model.layer.Quantisation;
 import dev.hone.model.layer.TensorParallel;
 import dev.hone.model.layer.WeightOwner;
-import dev.hone.tensor.CLibrary;
 import dev.hone.tensor.DType;
 import dev.hone.tensor.Device;
 import dev.hone.tensor.Tensor;
@@ -482,6 +481,6 @@ public sealed class Decoder extends Backbone implements Model permits CriticBran
     final void closeText() {
         weights.close();
         stack.close();
-        CLibrary.returnFreed();
+        returnFreedMemory();
     }
 }

@@ -21,6 +21,9 @@ final class PatternCheck {
     private static final int FLAGS = Pattern.UNICODE_CHARACTER_CLASS | Pattern.DOTALL | Pattern.CASE_INSENSITIVE;
     private static final Part EMPTY = new Part(true, new BitSet(), new BitSet());
 
+    /** A run loads its tokenizer many times, so the last accepted pattern is not checked again. */
+    private static volatile String accepted = "";
+
     private final String pattern;
     private final String[] samples;
     private final Map<String, BitSet> known = new HashMap<>();
@@ -42,6 +45,7 @@ final class PatternCheck {
 
     /** @throws DataException with the problem, but without the place of the pattern */
     static void require(String pattern) {
+        if (pattern.equals(accepted)) { return; }
         PatternCheck check = new PatternCheck(pattern);
         while (check.more()) {
             check.alternatives();
@@ -50,6 +54,7 @@ final class PatternCheck {
         for (int position = 0; position < check.follow.size(); position++) {
             if (check.readsInTwoWays(position)) { throw new DataException(ENDLESS); }
         }
+        accepted = pattern;
     }
 
     private boolean more() { return at < pattern.length(); }
