@@ -382,7 +382,8 @@
   <profiles>
     <profile>
       <!-- Maven on an older JDK starts the javac of JDK 25 for each module. On JDK 25 it compiles in its own, warm JVM,
-           with the options of .mvn/jvm.config for Error Prone. That takes about half the processor time. -->
+           with the options of .mvn/jvm.config for Error Prone. That takes about half the processor time.
+           That file keeps the optimising compiler for ciphers and checksums: without it, downloads take five times as long. -->
       <id>toolchain</id>
       <activation><jdk>(,25)</jdk></activation>
       <build>

@@ -17,6 +17,8 @@
     <hone.module>dev.hone.nullgpu</hone.module>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
+    <!-- CI runs the other slow tests beside these, and a second JVM would compile the same code again. -->
+    <hone.forks>1</hone.forks>
     <!-- 3.5 GB that all clones share -->
     <null-gpu.folder>${env.HOME}/.cache/hone/null-gpu</null-gpu.folder>
   </properties>

@@ -28,7 +28,8 @@ public final class ClassArchive {
         List<String> changed = new ArrayList<>(command);
         // The class path must begin with the jars of the archive.
         changed.set(classPath, joined(Stream.concat(jars.stream(), entries.stream()).distinct()));
-        changed.addAll(1, List.of("-XX:SharedArchiveFile=" + archive, "-Xlog:disable"));
+        changed.addAll(1, List.of("-XX:SharedArchiveFile=" + archive, "-Xlog:disable", "-XX:+UnlockDiagnosticVMOptions",
+                "-XX:ArchiveRelocationMode=0"));
         return changed;
     }
 

@@ -3,6 +3,7 @@ package dev.hone.installed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
+import dev.hone.testkit.Clone;
 
 /** Copies projects and runs their commands. */
 final class Projects {
@@ -19,7 +20,8 @@ final class Projects {
         ProcessBuilder builder = new ProcessBuilder(command).directory(folder.toFile()).redirectErrorStream(true);
         builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
         builder.environment().put("JBANG_DIR", Path.of("target", "jbang").toAbsolutePath().toString());
-        builder.environment().merge("MAVEN_OPTS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC", (given, _) -> given);
+        builder.environment().putIfAbsent("MAVEN_OPTS", Files.readAllLines(Clone.path(".mvn/jvm.config")).stream()
+                .filter(option -> option.startsWith("-X")).collect(Collectors.joining(" ")));
         Process process = builder.start();
         process.getOutputStream().close();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
