@@ -463,8 +463,12 @@ public final class Annotation implements AutoCloseable {
                 interrupted = true;
             }
         }
-        save();
-        logs.forEach(SyncedLog::close);
-        if (interrupted) { Thread.currentThread().interrupt(); }
+        interrupted |= Thread.interrupted(); // join leaves the flag set if the worker has already ended
+        try {
+            save();
+        } finally {
+            logs.forEach(SyncedLog::close);
+            if (interrupted) { Thread.currentThread().interrupt(); }
+        }
     }
 }

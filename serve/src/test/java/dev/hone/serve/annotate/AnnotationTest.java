@@ -83,6 +83,27 @@ class AnnotationTest {
     }
 
     @Test
+    void aFailedSaveReleasesTheFolderAndAnInterruptDoesNotFailIt() throws IOException {
+        Path obstacle = Files.createDirectories(out().resolve("pairs.jsonl.tmp/obstacle"));
+        AnnotationServer server = start(ROWS, Map.of());
+        JsonNode first = server.post("/annotate/next", Map.of("annotator", "Ada"));
+        server.post("/annotate/judge", judgement(first, "Ada", "groups", ranked(first, "good", "<b>worst</b>=bad")));
+        assertThatThrownBy(server::close).isInstanceOf(UncheckedIOException.class);
+        Files.delete(obstacle);
+        Files.delete(obstacle.getParent());
+        start(ROWS, Map.of()).close();
+
+        Files.delete(out().resolve("pairs.jsonl"));
+        Thread.currentThread().interrupt();
+        try {
+            server.annotation().close();
+        } finally {
+            assertThat(Thread.interrupted()).isTrue();
+        }
+        assertThat(out().resolve("pairs.jsonl")).isNotEmptyFile();
+    }
+
+    @Test
     void ranksBecomeTheRowsThatTrainingReads() throws IOException {
         try (AnnotationServer server = start(ROWS, Map.of())) {
             JsonNode first = server.post("/annotate/next", Map.of("annotator", "Ada"));
