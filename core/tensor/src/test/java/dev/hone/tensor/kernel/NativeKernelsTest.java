@@ -55,7 +55,8 @@ class NativeKernelsTest {
     void aLibraryWithAWrongProductIsNotUsed(@TempDir Path folder) throws Exception {
         assumeTrue(NativeKernels.isLoaded() && Files.isExecutable(Path.of("/usr/bin/cc")));
         Files.write(folder.resolve("idle.c"),
-                Stream.of("pack rows arrange panels direct round integers score mix exp attend".split(" "))
+                Stream.of("pack rows arrange panels direct round integers score mix exp attend causal_forward"
+                        .split(" "))
                         .map(name -> "void hone_" + name + "(void) {}").toList());
         assertThat(new ProcessBuilder("/usr/bin/cc", "-shared", "-o", "idle", "idle.c").directory(folder.toFile())
                 .start().waitFor()).isZero();
