@@ -756,7 +756,6 @@ methods:
       hone grpo or hone rloo.
   ppo-lag:
     data: questions
-    result: results.md#xstest
     optimum: true
     flags: ' --cost_model runs/cost/model'
     use: |-
