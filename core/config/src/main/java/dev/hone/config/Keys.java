@@ -27,7 +27,7 @@ final class Keys {
     /** The same keys with other defaults; unknown names are ignored. */
     Keys with(Map<String, String> defaults) {
         if (defaults.isEmpty()) { return this; }
-        Map<KeySpec, String> texts = new HashMap<>();
+        Map<KeySpec, String> texts = new IdentityHashMap<>();
         defaults.forEach((name, text) -> find(name).ifPresent(key -> texts.put(key, text)));
         return new Keys(groups.stream().map(group -> new Group(group.type(), group.keys().stream()
                 .map(key -> texts.containsKey(key) ? key.withDefault(texts.get(key)) : key).toList())));
@@ -43,7 +43,7 @@ final class Keys {
         Record create(Object... values) {
             try {
                 Constructor<? extends Record> constructor = type.getDeclaredConstructor(
-                        Arrays.stream(type.getRecordComponents()).map(RecordComponent::getType).toArray(Class[]::new));
+                        keys.stream().map(key -> key.component().getType()).toArray(Class[]::new));
                 constructor.setAccessible(true);
                 return constructor.newInstance(values);
             } catch (InvocationTargetException thrown) {

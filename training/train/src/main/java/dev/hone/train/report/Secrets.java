@@ -24,6 +24,8 @@ final class Secrets {
             + "|(api|access|private|secret|signing|encryption|auth|account|license|ssh)_key)(_.*)?|_*key"
             + "|(.*_)?(?<!(^|_)(pad|eos|bos|unk|sep|cls|mask|stop|start|end|special|image|per|last|first|eot|eom"
             + "|additional|added|new|decoder|prefix|by)_)token");
+    private static final Pattern CAMEL_CASE = Pattern.compile("([a-z0-9])([A-Z])");
+    private static final Pattern SEPARATORS = Pattern.compile("[^a-z0-9]+");
     private static final Pattern KNOWN_SHAPES = Pattern
             .compile("\\b(hf_[A-Za-z0-9]{16,}|sk-[A-Za-z0-9_-]{16,}|gh[pousr]_[A-Za-z0-9]{16,}|AKIA[A-Z0-9]{16})\\b");
     private static final Pattern URL_PASSWORD = Pattern.compile("(://[^/\\s:@]*:)[^/\\s@]+(@)");
@@ -35,8 +37,8 @@ final class Secrets {
      * {@code db.password}, but not {@code pad_token}.
      */
     static boolean named(String name) {
-        return NAME.matcher(name.replaceAll("([a-z0-9])([A-Z])", "$1_$2").toLowerCase(Locale.ROOT)
-                .replaceAll("[^a-z0-9]+", "_")).matches();
+        String words = CAMEL_CASE.matcher(name).replaceAll("$1_$2").toLowerCase(Locale.ROOT);
+        return NAME.matcher(SEPARATORS.matcher(words).replaceAll("_")).matches();
     }
 
     /** Masks known key formats, and keys and passwords in URLs. */
