@@ -756,6 +756,7 @@ methods:
       hone grpo or hone rloo.
   ppo-lag:
     data: questions
+    result: results.md#demonstrations
     optimum: true
     flags: ' --cost_model runs/cost/model'
     use: |-

@@ -241,7 +241,7 @@ class VisionRunsTest {
     /** Dead objects, soft caches and the threads' allocation buffers would count as used heap. The options remove them. */
     @Test
     void tenTimesTheImagesNeedNoMoreHeap() throws Exception {
-        List<String> command = ChildJvm.optimised(ManyImages.class, "-Xmx48m",
+        List<String> command = ChildJvm.command(ManyImages.class, "-Xmx48m", "-XX:TieredStopAtLevel=4",
                 "-XX:MarkSweepAlwaysCompactCount=1", "-XX:SoftRefLRUPolicyMSPerMB=0", "-XX:TLABSize=8k",
                 "-XX:-ResizeTLAB", "--add-modules=jdk.incubator.vector");
         command.add("10000");
