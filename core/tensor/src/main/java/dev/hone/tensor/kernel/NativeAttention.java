@@ -105,11 +105,16 @@ final class NativeAttention implements Attention {
     }
 
     private CausalKernels kernels(Arena arena, Tensor qkv, Optional<Rotation> rotation, int layer) {
-        var heads = new CausalKernels.Heads(shape.keyHeads(), shape.group(), shape.size(), shape.interleaved(),
-                shape.windows().get(layer), shape.scale());
+        var heads = new CausalKernels.Heads(shape.keyHeads(), shape.group(), shape.size(), place(shape.queries()),
+                place(shape.keys()), place(shape.values()), shape.windows().get(layer), shape.scale());
         CausalKernels.Angles angles = rotation.map(given -> new CausalKernels.Angles(address(given.cosines()),
                 address(given.sines()), given.pairs(), given.adjacent())).orElse(CausalKernels.Angles.NONE);
         return new CausalKernels(arena, address(qkv), heads, angles, sequences);
+    }
+
+    private CausalKernels.Place place(AttentionShape.Columns columns) {
+        return new CausalKernels.Place(columns.first(),
+                columns.runs() > 1 ? columns.step() : columns.width() / shape.keyHeads());
     }
 
     private Tensor keysAndValues(Tensor like) {

@@ -22,13 +22,21 @@ public final class CausalKernels {
     private final long scratchBytes;
 
     /**
+     * The place of the queries, the keys or the values in a row.
+     *
+     * @param first the first column of the first key head
+     * @param step the columns from one key head to the next
+     */
+    public record Place(int first, int step) {}
+
+    /**
      * The heads in a row of queries, keys and values.
      *
      * @param group query heads for each key head
-     * @param interleaved whether the queries, the key and the value of a key head are adjacent
      * @param window tokens that a token attends to; 0 = all
      */
-    public record Heads(int keyHeads, int group, int size, boolean interleaved, int window, double scale) {}
+    public record Heads(int keyHeads, int group, int size, Place queries, Place keys, Place values, int window,
+            double scale) {}
 
     /** The rotary embedding. Both tables are [T, pairs]. */
     public record Angles(long cosines, long sines, int pairs, boolean adjacent) {
@@ -49,11 +57,9 @@ public final class CausalKernels {
     /** Describes one layer to the kernels. The description is valid until the arena is closed. */
     public CausalKernels(Arena arena, long qkv, Heads heads, Angles angles, Sequences sequences) {
         long size = heads.size;
-        long unit = heads.interleaved ? size : heads.keyHeads * size;
-        long keyStep = heads.interleaved ? (heads.group + 2) * size : size;
-        long queryStep = heads.interleaved ? keyStep : heads.group * size;
         layer = arena.allocateFrom(ValueLayout.JAVA_LONG, qkv, heads.keyHeads, heads.group, size, heads.window,
-                0, queryStep, heads.group * unit, keyStep, (heads.group + 1) * unit, keyStep,
+                heads.queries.first, heads.queries.step, heads.keys.first, heads.keys.step,
+                heads.values.first, heads.values.step,
                 angles.cosines, angles.sines, angles.pairs, angles.adjacent ? 1 : 0,
                 sequences.count(), copy(arena, sequences.starts), copy(arena, sequences.keyStarts),
                 copy(arena, sequences.keyRows), Double.doubleToLongBits(heads.scale)).address();
@@ -84,21 +90,13 @@ public final class CausalKernels {
 
     /** Adds one of the 2·Hkv matrices of {@code bySeen} to its rows and columns of {@code byQkv}. */
     public void sum(int matrix, long bySeen, long byQkv) {
-        try {
-            LayerKernels.CALL.invokeExact(SUM, layer, (long) matrix, bySeen, byQkv, 0L, 0L, 0L, 0L, 0L, 0f);
-        } catch (Throwable failure) {
-            throw NativeKernels.failed(failure);
-        }
+        LayerKernels.call(SUM, layer, matrix, bySeen, byQkv, 0, 0, 0, 0, 0, 0);
     }
 
     private void run(MemorySegment function, long first, long step, long out, long seen, long byQkv) {
         try (Arena arena = Arena.ofConfined()) {
             long scratch = arena.allocate(scratchBytes, CACHE_LINE).address();
-            try {
-                LayerKernels.CALL.invokeExact(function, layer, first, step, scratch, out, seen, byQkv, 0L, 0L, 0f);
-            } catch (Throwable failure) {
-                throw NativeKernels.failed(failure);
-            }
+            LayerKernels.call(function, layer, first, step, scratch, out, seen, byQkv, 0, 0, 0);
         }
     }
 }

@@ -10,7 +10,7 @@ public final class LayerKernels {
     /** The queries whose scores {@link #attend} holds at once. */
     private static final int QUERIES = 8;
     /** All functions take up to 9 integers and a float. The calling convention lets them ignore further ones. */
-    static final MethodHandle CALL = Linker.nativeLinker().downcallHandle(FunctionDescriptor
+    private static final MethodHandle CALL = Linker.nativeLinker().downcallHandle(FunctionDescriptor
             .ofVoid(Collections.nCopies(9, ValueLayout.JAVA_LONG).toArray(MemoryLayout[]::new))
             .appendArgumentLayouts(ValueLayout.JAVA_FLOAT));
     private static final MemorySegment SWIGLU = find("swiglu");
@@ -49,8 +49,14 @@ public final class LayerKernels {
 
     private static void call(MemorySegment function, long x, long y, long rows, long width, long first, long second,
             float number) {
+        call(function, x, y, rows, width, first, second, 0, 0, 0, number);
+    }
+
+    /** Calls a kernel. It ignores the arguments that it does not declare. */
+    static void call(MemorySegment function, long a, long b, long c, long d, long e, long f, long g, long h, long i,
+            float number) {
         try {
-            CALL.invokeExact(function, x, y, rows, width, first, second, 0L, 0L, 0L, number);
+            CALL.invokeExact(function, a, b, c, d, e, f, g, h, i, number);
         } catch (Throwable failure) {
             throw NativeKernels.failed(failure);
         }
@@ -70,11 +76,7 @@ public final class LayerKernels {
 
     /** Attention in which each token attends to its whole sequence. The rows of out are {@code stride} numbers apart. */
     public static void attend(Head head, float scale, long out, long stride, long scratch) {
-        try {
-            CALL.invokeExact(ATTEND, head.queries, head.keys, head.values, head.stride, head.tokens, head.size, out,
-                    stride, scratch, scale);
-        } catch (Throwable failure) {
-            throw NativeKernels.failed(failure);
-        }
+        call(ATTEND, head.queries, head.keys, head.values, head.stride, head.tokens, head.size, out, stride, scratch,
+                scale);
     }
 }

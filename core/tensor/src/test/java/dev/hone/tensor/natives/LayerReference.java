@@ -97,8 +97,9 @@ record LayerReference(KernelBuffers buffers, int rows, int width) {
         });
         try (Arena arena = Arena.ofConfined()) {
             int[] starts = {0, rows};
-            var kernels = new CausalKernels(arena, buffers.address(qkv),
-                    new CausalKernels.Heads(1, 1, width, false, 0, scale), CausalKernels.Angles.NONE,
+            var heads = new CausalKernels.Heads(1, 1, width, new CausalKernels.Place(0, width),
+                    new CausalKernels.Place(width, width), new CausalKernels.Place(2 * width, width), 0, scale);
+            var kernels = new CausalKernels(arena, buffers.address(qkv), heads, CausalKernels.Angles.NONE,
                     new CausalKernels.Sequences(starts, starts, IntStream.range(0, rows).toArray()));
             compare("causal_forward", y -> kernels.forward(0, 1, y, 0),
                     i -> sum(rows, t -> weights[i / width][t] * qkv[t * stride + 2 * width + i % width]));
