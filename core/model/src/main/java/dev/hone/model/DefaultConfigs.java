@@ -24,20 +24,21 @@ public final class DefaultConfigs {
             "num_key_value_heads", Set.of("llama", "granite", "olmo2", "olmoe", "phi", "phi3", "cohere2", "falcon",
                     "cohere", "olmo3", "granitemoehybrid"));
 
+    /** Holds the defaults, so that they are read once and only if needed. Change only copies of them. */
+    private static final class Families {
+        static final JsonNode ALL = JsonMapper.shared().readTree(JarFiles.text(DefaultConfigs.class, "families.json"));
+    }
+
     private DefaultConfigs() {}
 
     /** The default configuration of a family, without a vocabulary. */
     public static ObjectNode of(String family) {
-        JsonNode all = all();
+        JsonNode all = Families.ALL;
         if (!(all.get(family) instanceof ObjectNode config)) {
             throw new ModelException("found the family " + family + ", expected one of "
                     + String.join(", ", all.propertyNames()));
         }
-        return config.without("vocab_size");
-    }
-
-    private static JsonNode all() {
-        return JsonMapper.shared().readTree(JarFiles.text(DefaultConfigs.class, "families.json"));
+        return config.deepCopy().without("vocab_size");
     }
 
     /**
@@ -49,7 +50,7 @@ public final class DefaultConfigs {
         ObjectNode text;
         if (whole.get("text_config") instanceof ObjectNode section) {
             text = section.deepCopy();
-            boolean named = text.has("model_type") || all().has(type + "_text") || QWEN_VL.containsKey(type);
+            boolean named = text.has("model_type") || Families.ALL.has(type + "_text") || QWEN_VL.containsKey(type);
             if (!named) { return Optional.empty(); }
         } else if (QWEN_VL.containsKey(type)) { // older files have the keys of the text side at the top
             text = whole.deepCopy().remove(List.of("model_type", "architectures", "vision_config"));
@@ -60,8 +61,8 @@ public final class DefaultConfigs {
             text.put("model_type", QWEN_VL.get(type)).remove("architectures");
             Stream.of("rope_parameters", "rope_scaling").forEach(key -> withoutAxes(text.path(key)));
         } else if (!text.has("model_type")) { text.put("model_type", type + "_text"); }
-        ObjectNode config = all().get(text.path("model_type").asString("")) instanceof ObjectNode defaults
-                ? defaults
+        ObjectNode config = Families.ALL.get(text.path("model_type").asString("")) instanceof ObjectNode defaults
+                ? defaults.deepCopy()
                 : text.objectNode();
         COMPUTED.forEach((key, families) -> {
             if (families.contains(text.path("model_type").asString(""))) { config.remove(key); }
