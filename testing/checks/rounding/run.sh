@@ -1,21 +1,21 @@
 #!/usr/bin/env bash
 # Runs the tests with the tag "rounding" as on other x86-64 processors: at each vector width of the JVM that this one has,
 # and with libtorch limited to AVX2 or not. It leaves out this processor's default, which Maven's tests use.
-# usage: testing/checks/rounding/run.sh [CLASS PATH]      after ./mvnw verify
+# usage: testing/checks/rounding/run.sh      after ./mvnw verify
 set -euo pipefail
 cd "$(dirname "$0")/../../suite"
 if ! grep -qsw avx2 /proc/cpuinfo; then
     echo 'rounding: skipped, because it needs Linux and a processor with AVX2.'
     exit 0
 fi
-if [ $# -eq 0 ] && ! [ -s target/test-classpath ]; then
+if ! [ -s target/test-classpath ]; then
     echo 'rounding: testing/suite/target/test-classpath is missing: run ./mvnw verify first.' >&2
     exit 2
 fi
 jdk=$(../../hone --print-jdk)
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
-classes=$work:${1:-$PWD/target/test-classes:$(cat target/test-classpath)}
+classes=$work:$PWD/target/test-classes:$(cat target/test-classpath)
 "$jdk/bin/javac" -J-XX:TieredStopAtLevel=1 -proc:none -d "$work" -cp "$classes" ../checks/rounding/RoundingTests.java
 mapfile -t tests < <(git grep -lF '@Tag("rounding")' -- '../../*Test.java' | sed 's:.*/src/test/java/::; s:\.java$::; s:/:.:g')
 
