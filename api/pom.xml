@@ -15,6 +15,7 @@
 
   <properties>
     <hone.module>dev.hone</hone.module>
+    <skipTests>${hone.inSuite}</skipTests>
     <hone.forks>1</hone.forks>
   </properties>
 

@@ -44,7 +44,6 @@
         <!-- A cluster on this machine looks for Spark's jars in its home; they are on the class path. -->
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <systemPropertyVariables><hone.kernels>reference</hone.kernels></systemPropertyVariables>
           <environmentVariables>
             <SPARK_HOME>${project.build.directory}</SPARK_HOME>
             <SPARK_SCALA_VERSION>2.13</SPARK_SCALA_VERSION>

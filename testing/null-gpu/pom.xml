@@ -19,6 +19,7 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <!-- CI runs the other slow tests beside these, and a second JVM would compile the same code again. -->
     <hone.forks>1</hone.forks>
+    <hone.tier>1</hone.tier>
     <!-- 3.5 GB that all clones share -->
     <null-gpu.folder>${env.HOME}/.cache/hone/null-gpu</null-gpu.folder>
   </properties>
@@ -68,7 +69,8 @@
             <cuda.version>${cuda.version}</cuda.version>
           </systemPropertyVariables>
           <!-- Ranks inherit these options. -->
-          <argLine>${hone.jvm} -Dhone.gpu.compare=false "-Dorg.bytedeco.javacpp.cachedir=${null-gpu.folder}/cache"</argLine>
+          <argLine>${hone.jvm} -XX:TieredStopAtLevel=${hone.tier} -Dhone.gpu.compare=false
+            "-Dorg.bytedeco.javacpp.cachedir=${null-gpu.folder}/cache"</argLine>
         </configuration>
         <executions>
           <execution>

@@ -7,6 +7,7 @@ import dev.hone.cli.Terminal;
 import dev.hone.cli.main.Main;
 import dev.hone.hub.Hub;
 import dev.hone.testkit.ChildJvm;
+import dev.hone.testkit.ClassArchive;
 import dev.hone.testkit.Clone;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -59,7 +60,7 @@ class ReadmeTest {
 
     @Test
     void theExamplesPrintTheShownOutput() throws Exception {
-        ProcessBuilder fetch = new ProcessBuilder(ChildJvm.command(Fetch.class));
+        ProcessBuilder fetch = new ProcessBuilder(ChildJvm.optimised(Fetch.class)); // for the ciphers
         fetch.environment().remove("HF_HUB_OFFLINE"); // the other tests are offline
         assumeTrue(Hub.cached(MODEL).isPresent() || ChildJvm.run(fetch).exitCode() == 0, MODEL + " cannot be fetched");
         Files.createSymbolicLink(folder.resolve("examples"), Clone.path("examples").toAbsolutePath());
@@ -93,7 +94,8 @@ class ReadmeTest {
 
     /** The results of a program, or its messages if it prints no results. */
     private String run(Class<?> program, String... arguments) throws IOException {
-        ProcessBuilder builder = new ProcessBuilder(ChildJvm.command(program)).directory(folder.toFile());
+        ProcessBuilder builder = new ProcessBuilder(ClassArchive.addTo(ChildJvm.command(program)))
+                .directory(folder.toFile());
         builder.environment().put("HF_HUB_OFFLINE", "1");
         ChildJvm.Result result = ChildJvm.run(builder, arguments);
         assertThat(result.exitCode()).as(result.errors()).isZero();

@@ -7,16 +7,13 @@ import module java.base;
 import dev.hone.cli.main.Cli;
 import dev.hone.cli.main.HoneProcess;
 import dev.hone.pipeline.rank.RankProcesses;
-import dev.hone.tensor.WithReferenceKernels;
 import dev.hone.train.report.RunHistory;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Ranks as processes: what they learn, and that none is left behind. */
-@ExtendWith(WithReferenceKernels.class)
 @Tag("slow")
 class LaunchCommandTest {
     @TempDir
@@ -43,7 +40,7 @@ class LaunchCommandTest {
         List<String> words = new ArrayList<>(List.of("launch", "--devices", "2"));
         words.addAll(List.of(flags));
         words.addAll(training);
-        return HoneProcess.start(List.of(), folder.resolve("log"), words);
+        return HoneProcess.withoutVectors(List.of(), folder.resolve("log"), words);
     }
 
     @Test

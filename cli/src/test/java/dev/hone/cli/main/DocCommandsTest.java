@@ -8,7 +8,6 @@ import dev.hone.cli.Command;
 import dev.hone.config.ConfigReader;
 import dev.hone.pipeline.stage.Stage;
 import dev.hone.runtime.Recorder;
-import dev.hone.tensor.WithReferenceKernels;
 import dev.hone.testkit.Clone;
 import dev.hone.testkit.Golden;
 import dev.hone.testkit.HubServer;
@@ -240,7 +239,7 @@ class DocCommandsTest {
 
     private String served(List<String> words) {
         words.addAll(List.of("--port", "0"));
-        try (HoneProcess hone = HoneProcess.start(List.of(), folder.resolve("serve.log"), words)) {
+        try (HoneProcess hone = HoneProcess.withoutVectors(List.of(), folder.resolve("serve.log"), words)) {
             await().atMost(Duration.ofMinutes(2)).until(() -> !hone.isAlive() || hone.log().contains("serving "));
             return hone.isAlive() ? "" : hone.log();
         } catch (IOException | InterruptedException failure) {
@@ -250,13 +249,10 @@ class DocCommandsTest {
 
     /** Ranks inherit the options of their launcher, and those of a {@link HoneProcess} suit short runs. */
     private String launched(List<String> words) {
-        WithReferenceKernels.select();
-        try (HoneProcess hone = HoneProcess.start(List.of(), folder.resolve("launch.log"), words)) {
+        try (HoneProcess hone = HoneProcess.withoutVectors(List.of(), folder.resolve("launch.log"), words)) {
             return hone.exitCode() == 0 ? "" : hone.log();
         } catch (Exception failure) {
             return failure.toString();
-        } finally {
-            WithReferenceKernels.reset();
         }
     }
 

@@ -23,7 +23,7 @@ public final class HoneProcess implements AutoCloseable {
     }
 
     /**
-     * Starts it.
+     * Starts it with the kernels of this JVM, so that both compute the same bits.
      *
      * @param before words of a command that runs the words that follow
      * @param log takes what it prints
@@ -35,12 +35,23 @@ public final class HoneProcess implements AutoCloseable {
     /** Starts another program of these tests. */
     public static HoneProcess start(List<String> before, Class<?> program, Path log, List<String> args)
             throws IOException {
-        List<String> command = new ArrayList<>(before);
         String kernels = WithReferenceKernels.PROPERTY;
-        String same = System.getProperty(kernels, NativeKernels.isLoaded() ? "native" : "java"); // kernels round differently
-        command.addAll(ClassArchive.addTo(ChildJvm.command(program, "-D" + kernels + "=" + same,
-                "--sun-misc-unsafe-memory-access=allow", "--add-modules=jdk.incubator.vector",
-                "-Djava.awt.headless=true", "-Dhone.threads=1")));
+        String same = System.getProperty(kernels, NativeKernels.isLoaded() ? "native" : "java");
+        return launch(before, program, log, args, "-D" + kernels + "=" + same, "--add-modules=jdk.incubator.vector");
+    }
+
+    /** Starts it without the Vector API, which is slow in a short process. Its kernels round differently. */
+    public static HoneProcess withoutVectors(List<String> before, Path log, List<String> args) throws IOException {
+        return launch(before, Main.class, log, args);
+    }
+
+    private static HoneProcess launch(List<String> before, Class<?> program, Path log, List<String> args,
+            String... options) throws IOException {
+        List<String> java = ChildJvm.command(program, "--sun-misc-unsafe-memory-access=allow",
+                "-Djava.awt.headless=true", "-Dhone.threads=1");
+        java.addAll(1, List.of(options));
+        List<String> command = new ArrayList<>(before);
+        command.addAll(ClassArchive.addTo(java));
         command.addAll(args);
         return new HoneProcess(new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile())
                 .start(), log);

@@ -116,6 +116,7 @@ class BoardToChatTest {
             page.getByLabel("Choose model").selectOption(base.toString());
             page.getByLabel("Upload preferences").setInputFiles(pairs);
             set(page, "chat_template", "chatml");
+            set(page, "max_completion_length", "6");
             assertThat(page.getByLabel("Command line")).containsText("hone rlhf ");
             button(page, "Start").click();
 

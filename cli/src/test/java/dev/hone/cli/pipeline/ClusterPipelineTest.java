@@ -27,7 +27,7 @@ class ClusterPipelineTest {
             int port = RankProcesses.freePort();
             List<HoneProcess> hosts = new ArrayList<>();
             for (Path directory : directories) {
-                hosts.add(HoneProcess.start(
+                hosts.add(HoneProcess.withoutVectors(
                         List.of("sh", "-c", "cd \"$0\" && exec env \"$@\"", directory.toString(),
                                 "RANK=" + hosts.size(),
                                 "WORLD_SIZE=2", "MASTER_ADDR=127.0.0.1", "MASTER_PORT=" + port),

@@ -44,8 +44,7 @@ class SparkClusterTest {
                 .config("spark.worker.timeout", 3600).config("spark.network.timeout", "3600s")
                 .config("spark.executor.extraJavaOptions", SHORT_LIVED)
                 .config("spark.executorEnv.HONE_HEAP", "512m")
-                // the kernels in Java are slow without the optimising compiler
-                .config("spark.executorEnv.HONE_JAVA_OPTS", SHORT_LIVED + " -Dhone.kernels=reference")
+                .config("spark.executorEnv.HONE_JAVA_OPTS", SHORT_LIVED)
                 // tasks take the executor that is free, and ranks start as soon as both are there
                 .config("spark.locality.wait", "0s")
                 .config("spark.scheduler.barrier.maxConcurrentTasksCheck.interval", "1s")

@@ -86,13 +86,13 @@ final class NullDevice implements BeforeAllCallback {
 
     static Process start(Class<?> main, List<String> words, Map<String, String> environment, boolean compares, Path log)
             throws IOException {
-        String[] options = {"--add-modules=jdk.incubator.vector", "-Xmx1g", "-Dhone.threads=1",
-                "-Dhone.gpu.compare=" + compares, "-XX:ErrorFile=" + log + ".crash",
-                "-Dorg.bytedeco.javacpp.cachedir=" + FOLDER.resolve("cache")};
-        // quantising and hashing gigabytes need the optimising compiler
-        List<String> command = ClassArchive.addTo(environment.containsKey("NULL_PEAKS")
-                ? ChildJvm.optimised(main, options)
-                : ChildJvm.command(main, options));
+        // quantising and hashing gigabytes need the optimising compiler, and the Vector API is slow without it
+        List<String> java = environment.containsKey("NULL_PEAKS")
+                ? ChildJvm.optimised(main, "--add-modules=jdk.incubator.vector")
+                : ChildJvm.command(main);
+        java.addAll(1, List.of("-Xmx1g", "-Dhone.threads=1", "-Dhone.gpu.compare=" + compares,
+                "-XX:ErrorFile=" + log + ".crash", "-Dorg.bytedeco.javacpp.cachedir=" + FOLDER.resolve("cache")));
+        List<String> command = ClassArchive.addTo(java);
         command.addAll(words);
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile());
         builder.environment().putAll(environment);

@@ -241,9 +241,9 @@ class VisionRunsTest {
     /** Dead objects, soft caches and the threads' allocation buffers would count as used heap. The options remove them. */
     @Test
     void tenTimesTheImagesNeedNoMoreHeap() throws Exception {
-        List<String> command = ChildJvm.command(ManyImages.class, "-Xmx48m", "-XX:TieredStopAtLevel=4",
+        List<String> command = ChildJvm.optimised(ManyImages.class, "-Xmx48m",
                 "-XX:MarkSweepAlwaysCompactCount=1", "-XX:SoftRefLRUPolicyMSPerMB=0", "-XX:TLABSize=8k",
-                "-XX:-ResizeTLAB", "--add-modules=jdk.incubator.vector");
+                "-XX:-ResizeTLAB", "-Dhone.threads=1", "--add-modules=jdk.incubator.vector");
         command.add("10000");
         Process process = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
         List<Long> heaps = process.inputReader().lines().map(Long::valueOf).toList();
