@@ -15,7 +15,6 @@
 
   <properties>
     <hone.module>dev.hone</hone.module>
-    <skipTests>${hone.inSuite}</skipTests>
     <hone.forks>1</hone.forks>
   </properties>
 

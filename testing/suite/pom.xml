@@ -59,7 +59,6 @@
       <testResource><directory>../../serve/target/test-classes</directory></testResource>
       <testResource><directory>../../integrations/junit/target/test-classes</directory></testResource>
       <testResource><directory>../../cli/target/test-classes</directory></testResource>
-      <testResource><directory>../../api/target/test-classes</directory></testResource>
       <testResource><directory>../../examples/target/test-classes</directory></testResource>
     </testResources>
     <plugins>

@@ -119,8 +119,7 @@ class SftOutputTest {
         assumeTrue(Files.isExecutable(Path.of("/bin/mount")), "needs mount");
         Path disk = disk("2m");
         Path out = disk.resolve("run");
-        try (HoneProcess hone = HoneProcess.withoutVectors(List.of(), folder.resolve("log"),
-                Runs.in(folder).words(out, 120))) {
+        try (HoneProcess hone = HoneProcess.start(List.of(), folder.resolve("log"), Runs.in(folder).words(out, 120))) {
             hone.await(() -> Files.exists(out.resolve("metrics.jsonl")));
             Path filler = Files.write(disk.resolve("filler"),
                     new byte[(int) Files.getFileStore(disk).getUsableSpace() - 60_000]);
