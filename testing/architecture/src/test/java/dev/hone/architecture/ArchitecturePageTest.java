@@ -6,10 +6,12 @@ import module java.base;
 import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaClass;
 import dev.hone.testkit.Clone;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The code agrees with docs/architecture.md. */
+@Tag("slow")
 class ArchitecturePageTest {
     private static final String PAGE = Project.read(Clone.path("docs/architecture.md"));
 

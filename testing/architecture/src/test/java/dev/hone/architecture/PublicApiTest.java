@@ -9,9 +9,11 @@ import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.domain.properties.HasModifiers;
 import dev.hone.config.Internal;
 import dev.hone.testkit.Clone;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A type is public only if a list names it. So a public signature may contain only listed types. */
+@Tag("slow")
 class PublicApiTest {
     @Test
     void publicSignaturesHaveNoNewInternalTypes() {
