@@ -146,9 +146,10 @@
     <!-- Only Linux has the option for huge pages. -->
     <hone.pages/>
     <!-- Tests call much code a few thousand times, for which the optimising compiler took 40 % of their processor time. So it
-         begins ten times later, but for kernels in Java, which are very slow without it. Classes that javac has just written
-         need no verification. -->
+         inlines less and begins ten times later. Kernels in Java do not wait, because they are very slow without it.
+         Classes that javac has just written need no verification. -->
     <hone.compiler>-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote
+      -XX:MaxInlineSize=20 -XX:FreqInlineSize=50 -XX:InlineSmallCode=500 -XX:MaxInlineLevel=6
       -XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000 -XX:Tier4CompileThreshold=150000
       -XX:Tier4BackEdgeThreshold=400000 -XX:CompileCommand=quiet
       -XX:CompileCommand=CompileThresholdScaling,dev.hone.tensor.*::*,0.1</hone.compiler>
@@ -293,7 +294,8 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>${surefire.version}</version>
         <configuration>
-          <argLine>@{argLine} ${hone.jvm} -XX:TieredStopAtLevel=${hone.tier}</argLine>
+          <!-- The first argLine is that of the command line, and the second that of JaCoCo. -->
+          <argLine>${argLine} @{argLine} ${hone.jvm} -XX:TieredStopAtLevel=${hone.tier}</argLine>
           <forkCount>${hone.forks}</forkCount>
           <failIfNoTests>false</failIfNoTests>
           <properties>

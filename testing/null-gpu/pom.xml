@@ -69,7 +69,7 @@
             <cuda.version>${cuda.version}</cuda.version>
           </systemPropertyVariables>
           <!-- Ranks inherit these options. -->
-          <argLine>${hone.jvm} -XX:TieredStopAtLevel=${hone.tier} -Dhone.gpu.compare=false
+          <argLine>${argLine} ${hone.jvm} -XX:TieredStopAtLevel=${hone.tier} -Dhone.gpu.compare=false
             "-Dorg.bytedeco.javacpp.cachedir=${null-gpu.folder}/cache"</argLine>
         </configuration>
         <executions>
@@ -90,7 +90,7 @@
                 <NULL_COMPUTE>1</NULL_COMPUTE>
                 <NULL_GIB>4</NULL_GIB>
               </environmentVariables>
-              <argLine>${hone.jvm} "-Dorg.bytedeco.javacpp.cachedir=${null-gpu.folder}/cache"</argLine>
+              <argLine>${argLine} ${hone.jvm} "-Dorg.bytedeco.javacpp.cachedir=${null-gpu.folder}/cache"</argLine>
             </configuration>
           </execution>
         </executions>

@@ -26,11 +26,11 @@ public final class ChildJvm {
         return command;
     }
 
-    /** The command line of a program that computes much. It has the optimising compiler, with this JVM's thresholds. */
+    /** The command line of a program that computes much. It has the optimising compiler, with this JVM's limits. */
     public static List<String> optimised(Class<?> program, String... jvmOptions) {
-        Stream<String> thresholds = ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-                .filter(option -> option.matches("-XX:(Tier4|CompileCommand).*"));
-        return command(program, Stream.of(thresholds, Stream.of("-XX:TieredStopAtLevel=4"), Stream.of(jvmOptions))
+        Stream<String> limits = ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+                .filter(option -> option.matches("-XX:(Tier4|CompileCommand|\\w*Inline).*"));
+        return command(program, Stream.of(limits, Stream.of("-XX:TieredStopAtLevel=4"), Stream.of(jvmOptions))
                 .flatMap(options -> options).toArray(String[]::new));
     }
 
