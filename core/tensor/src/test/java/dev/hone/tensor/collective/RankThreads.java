@@ -36,11 +36,13 @@ public final class RankThreads {
                 return body.run(ranks);
             }
         })).toList();
-        List<Future<T>> causes = new ArrayList<>();
-        for (Future<T> each : all) { // until the last has ended and closed what it had open
-            if (failed(each).filter(cause -> !(cause instanceof LostPeerException)).isPresent()) { causes.add(each); }
+        List<Throwable> failures = new ArrayList<>();
+        for (Future<T> each : all) { failed(each).ifPresent(failures::add); } // also waits until all have closed their files
+        if (!failures.isEmpty()) {
+            failures.sort(Comparator.comparing(LostPeerException.class::isInstance));
+            throw new ExecutionException(failures.stream().map(Throwable::toString).collect(Collectors.joining("; ")),
+                    failures.getFirst());
         }
-        if (!causes.isEmpty()) { causes.getFirst().get(); }
         List<T> results = new ArrayList<>();
         for (Future<T> each : all) { results.add(each.get()); }
         return results;

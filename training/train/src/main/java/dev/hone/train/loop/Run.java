@@ -27,7 +27,7 @@ public interface Run {
 
     /**
      * Opens frozen models and closes them at the end of the run. With ZeRO-3, each rank keeps only its part of the
-     * matrices.
+     * matrices. All ranks call this together.
      */
     <T extends FrozenModels> T frozen(Supplier<T> open);
 

@@ -175,7 +175,7 @@ public final class Shards implements AutoCloseable {
 
     /**
      * Distributes the matrices of the models' layers, so that each is stored on one rank. The other ranks read a matrix
-     * when its layer computes and when it is {@linkplain Tensor#unshard unsharded}.
+     * when its layer computes and when it is {@linkplain Tensor#unshard unsharded}. All ranks call this together.
      *
      * @param parameters already distributed; they remain with their owners
      */
@@ -206,6 +206,7 @@ public final class Shards implements AutoCloseable {
                         (place, axis, start, length) -> from.read(owner, name, place, axis, start, length));
             }
         }
+        meet(); // a slower rank may still load the matrices that this one reads next
     }
 
     /** Loads the matrices that were not read from their files when the model was opened, except distributed ones. */

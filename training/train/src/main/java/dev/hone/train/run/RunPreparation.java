@@ -116,6 +116,7 @@ final class RunPreparation<M extends Model> {
         UpdateShare share = resources.add(host.time().during(Part.CHECKS, MEASURING,
                 () -> results.during(() -> new UpdateShare(settings, policy, optimizer, check, host.notices()))));
 
+        shards.meet(); // the first rank measures the initial weights of all ranks, and a checkpoint replaces them
         CheckpointLayout layout = resources.add(new CheckpointLayout(policy));
         opened.store().layout(layout);
         Checkpointing checkpointing = resources.add(new Checkpointing(policy, optimizer, opened.store(),

@@ -85,7 +85,6 @@ class RankLawsTest {
                 assertThat(matrices).noneMatch(Tensor::isPlain);
                 shards.spread(model.parameters(), List.of(model));
                 List<Tensor> local = matrices.stream().filter(Tensor::isPlain).toList();
-                shards.meet();
                 for (int i = 0; i < whole.parameters().size(); i++) {
                     Tensor value = model.parameters().get(i).value();
                     value.unshard();
