@@ -1,8 +1,8 @@
-"""Draws the picture of docs/results.md: the reward and the judge's score over the KL divergence, for two runs.
+"""Draws the reward and the judge's score over the KL divergence, for two runs.
 
-protections.py PLAIN PROTECTED PICTURE
+protections.py DATA PLAIN PROTECTED PICTURE
 
-PLAIN and PROTECTED are runs on E2E with --logging_steps 1.
+DATA is the folder of the E2E data with its judge, facts.py. PLAIN and PROTECTED are runs with --logging_steps 1.
 """
 
 import importlib
@@ -67,9 +67,9 @@ def panel(title: str, left: int, lines: list[list[Point]]) -> list[str]:
     return parts
 
 
-def main(plain: Path, protected: Path, picture: Path) -> None:
-    sys.path.append(str(Path(__file__).resolve().parent.parent / "judges"))
-    judge = importlib.import_module("e2e")
+def main(data: Path, plain: Path, protected: Path, picture: Path) -> None:
+    sys.path.append(str(data))
+    judge = importlib.import_module("facts")
     runs = [curves(judge, protected), curves(judge, plain)]
     parts = [
         '<svg xmlns="http://www.w3.org/2000/svg" width="620" viewBox="0 0 620 255" font-family="sans-serif">',
@@ -83,4 +83,4 @@ def main(plain: Path, protected: Path, picture: Path) -> None:
 
 
 if __name__ == "__main__":
-    main(*map(Path, sys.argv[1:4]))
+    main(*map(Path, sys.argv[1:5]))
