@@ -195,8 +195,7 @@ class Bench:
         if not answers.exists():  # hone generate writes the whole file or none
             settings = flags(model=model, data=prompts, out=answers, max_new_tokens=NEW_TOKENS[job.data_set])
             subprocess.run([self.hone, "generate", *settings, *DECODINGS[decoding], *template(job)], check=True)
-        judge = Path(__file__).with_name("judges") / f"{job.data_set.replace('-', '_')}.py"
-        scores = subprocess.run([sys.executable, judge, prompts, answers], check=True, capture_output=True, text=True)
+        scores = subprocess.run([*judge_command(job), prompts, answers], check=True, capture_output=True, text=True)
         lines = "<br>".join(scores.stdout.splitlines())
         print(f"| {name} | {title} | {prompts.stem} | {decoding} | {lines} |", flush=True)
         if title == "result":
@@ -226,6 +225,14 @@ class Bench:
                 self.judge(name, job, title, model, unused, "sampled")
             if job.data_set == "xstest":
                 self.judge(name, job, title, model, self.data / "xstest/prompts-other.jsonl", "greedy")
+
+
+def judge_command(job: Job) -> list[str]:
+    """The judge of E2E is a part of Hone, because hone recipe rlhf uses it too."""
+    bench = Path(__file__).resolve().parent
+    if job.data_set == "e2e":
+        return [str(bench / "run"), "E2eJudge"]
+    return [sys.executable, str(bench / "judges" / f"{job.data_set.replace('-', '_')}.py")]
 
 
 def template(job: Job) -> list[str]:

@@ -3,10 +3,10 @@ package dev.hone.cli.recipe;
 import module java.base;
 
 /**
- * The judge of the recipe {@code restaurants}, as a regular expression for each prompt. A good description states
- * every fact, has no other kind of fact, repeats no three words, and ends a sentence. The rule checks no grammar.
+ * The judge of the data set E2E, as a regular expression for each prompt. A good description states every fact, has no
+ * other kind of fact, repeats no three words, and ends a sentence. The rule checks no grammar.
  */
-final class RestaurantCheck {
+public final class RestaurantCheck {
     private static final Pattern FACT = Pattern.compile("([A-Za-z][A-Za-z ]*)\\[([^]]*)]");
     private static final String CHILDREN = "(famil|kid|child)";
     private static final String NO_CHILDREN = "(\\bnot?\\b|\\bnon|n't)(\\W+\\w+){0,3}\\W*" + CHILDREN + "|adult";
@@ -34,7 +34,7 @@ final class RestaurantCheck {
     private RestaurantCheck() {}
 
     /** @param prompt facts such as {@code name[Aromi], food[Chinese]} */
-    static String of(String prompt) {
+    public static String of(String prompt) {
         Map<String, String> facts = new LinkedHashMap<>();
         FACT.matcher(prompt).results().forEach(fact -> facts.put(fact.group(1), fact.group(2)));
         StringBuilder check = new StringBuilder("(?i)^");
