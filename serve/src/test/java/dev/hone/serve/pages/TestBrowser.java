@@ -15,8 +15,8 @@ import dev.hone.serve.WebServer;
 
 /** A Chromium of this machine without a window. If the PATH has none, tests are skipped, or fail with CI=true. */
 public final class TestBrowser implements AutoCloseable {
-    /** In milliseconds; a busy machine needs that long. */
-    private static final double TIMEOUT = 90_000;
+    /** In milliseconds. It ends a test that hangs. One wait can span a whole pipeline on a busy machine. */
+    private static final double TIMEOUT = 240_000;
     private static final List<String> NAMES = List.of("chromium", "chromium-browser", "google-chrome");
     private static final List<String> QUIET = List.of("--disable-gpu", "--disable-quic", "--no-first-run",
             "--disable-background-networking", "--disable-component-update", "--disable-sync");

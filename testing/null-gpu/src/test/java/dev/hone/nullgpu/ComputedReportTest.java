@@ -8,6 +8,7 @@ import module java.base;
 import dev.hone.nullgpu.NullDevice.Ran;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ComputedReportTest {
     /** The device has another identifier, so that the other tests do not read the result of its self-check. */
     @Test
+    @Timeout(value = 10, unit = TimeUnit.MINUTES)
     void aWrongKernelIsShownAndTheRunsAvoidIt(@TempDir Path folder) throws Exception {
         Path page = folder.resolve("report.md");
         Ran ran = NullDevice.child(words("doctor --report --model %s --out %s", NullDevice.MODEL, page),
