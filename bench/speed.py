@@ -218,14 +218,14 @@ def cells(ours: list[Row], theirs: list[Row]) -> list[str]:
     def medians(key: str) -> list[float]:
         return [median(row[key] for row in side) for side in (ours, theirs)]
 
-    memory = "{:.1f} and {:.1f} GB".format(*medians("gigabytes")) if "gigabytes" in ours[0] else ""
+    memory = [f"{each:.1f} GB" for each in medians("gigabytes")] if "gigabytes" in ours[0] else ["", ""]
     for key, form in ("seconds", "{:.1f} s"), ("milliseconds", "{:,.0f} ms"):
         if key in ours[0]:
             hone, peer = medians(key)
-            return [form.format(hone), form.format(peer), f"{peer / hone:.2f}×", memory]
+            return [form.format(hone), form.format(peer), f"{peer / hone:.2f}×", *memory]
     unit = "texts" if "texts_per_s" in ours[0] else "tokens"
     hone, peer = medians(f"{unit}_per_s")
-    return [f"{hone:.1f} {unit}/s", f"{peer:.1f}", f"{hone / peer:.2f}×", memory]
+    return [f"{hone:.1f} {unit}/s", f"{peer:.1f}", f"{hone / peer:.2f}×", *memory]
 
 
 def section(job: Job) -> tuple[str, str]:
@@ -250,8 +250,8 @@ def table(measurements: list[Row], model: str, against: str) -> str:
             ]
             if all(sides):
                 lines.append([title, peer if against == "peer" else against, *cells(*sides), str(len(sides[0]))])
-    head = [["job", "against", "Hone", "peer", "speed", "peak memory", "rounds"], ["---"] * 7]
-    shown = [line[:5] + line[6:] if model == TRAINED else line for line in head + lines]  # these jobs measure no memory
+    head = [["job", "against", "Hone", "peer", "speed", "Hone's memory", "peer's memory", "rounds"], ["---"] * 8]
+    shown = [line[:5] + line[7:] if model == TRAINED else line for line in head + lines]  # these jobs measure no memory
     return "".join(f"| {' | '.join(line)} |\n" for line in shown) if lines else ""
 
 
