@@ -124,16 +124,24 @@ final class TrainingRows {
             case WRITE, TREE, REVIEW -> {
                 /* written answers follow */ }
         }
-        done.stream().map(Judgement::text).filter(text -> !text.isEmpty() && mayTeach(item, text)).distinct()
+        written(item, done).map(Judgement::text).distinct()
                 .forEach(text -> row("demonstrations", "messages",
                         Stream.concat(prompt.stream(), reply(text).stream()).toList()));
         files.computeIfAbsent("trees", _ -> new ArrayList<>()).add(tree(item, done, values));
+    }
+
+    /** The judgements with a written answer. An unchanged copy of a bad answer is none. */
+    private Stream<Judgement> written(Item item, List<Judgement> done) {
+        List<String> answers = item.answers().stream().map(String::strip).toList();
+        return done.stream().filter(each -> !each.text().isEmpty() && mayTeach(item, each.text())
+                && !((each.allBad() || Judgements.allBad(done)) && answers.contains(each.text())));
     }
 
     /** Mean label, or mean place for ranks, of each answer; empty if nobody labelled them. */
     private List<Double> values(Item item, List<Judgement> done) {
         int answers = item.answers().size();
         if (task == Task.RANK) {
+            if (Judgements.allBad(done)) { return List.of(); }
             return Judgements.means(
                     done.stream().map(each -> each.places(answers).stream().map(Integer::doubleValue).toList()),
                     answers);
@@ -157,7 +165,7 @@ final class TrainingRows {
 
     private Map<String, Object> tree(Item item, List<Judgement> done, List<Double> values) {
         List<Map<String, Object>> replies = new ArrayList<>();
-        for (int i : usable(item)) {
+        for (int i : Judgements.allBad(done) ? List.<Integer>of() : usable(item)) {
             Map<String, Object> reply = node(item.id() + "-" + i, Role.ASSISTANT, item.answers().get(i));
             reply.put("synthetic", !item.model().isEmpty());
             if (!item.model().isEmpty()) { reply.put("model_name", item.model()); }
@@ -170,7 +178,7 @@ final class TrainingRows {
             }
             replies.add(reply);
         }
-        done.stream().filter(each -> !each.text().isEmpty() && mayTeach(item, each.text())).forEach(
+        written(item, done).forEach(
                 each -> replies.add(node(item.id() + "-" + each.id(), Role.ASSISTANT, each.text())));
         List<Message> turns = item.prompt().stream().filter(turn -> turn.role() != Role.SYSTEM).toList();
         List<Map<String, Object>> below = replies;

@@ -14,6 +14,8 @@ public record AnnotationFolder(Path path) {
     public static final String CLASS = "class";
     /** The key of a recorded reply or correction that is true if the redactor has changed its text. */
     public static final String REDACTED = "redacted";
+    /** The folder of a run that has a subfolder for each round of ratings. */
+    public static final String ROUNDS = "ratings";
 
     private static final Pattern PART = Pattern.compile("(?s)(.+)(#(?:classes|replies))");
     /** The folders of recorders are searched down to this depth. */
@@ -70,6 +72,13 @@ public record AnnotationFolder(Path path) {
 
     /** The answers that a run or a blind comparison has handed to people, with their authors. */
     public Path toRate() { return path.resolve("to-rate.jsonl"); }
+
+    /** The pipeline that has this folder among its {@link #ROUNDS}. */
+    public Optional<Path> run() {
+        return Optional.ofNullable(path.toAbsolutePath().normalize().getParent())
+                .filter(parent -> parent.endsWith(ROUNDS)).map(Path::getParent)
+                .filter(run -> Files.exists(run.resolve("pipeline.json")));
+    }
 
     /** Whether this is a folder of {@code hone annotate}, and no recorder's. */
     public boolean isAnnotated() {

@@ -74,10 +74,18 @@ public record Item(String id, List<Message> prompt, List<String> answers, String
         return json;
     }
 
-    /** The order in which an annotator sees the answers. It is the same after a reload, and different for others. */
+    /** The order in which an annotator sees the answers. It is the same after a reload, and independent of others. */
     public List<Integer> order(String annotator) {
+        return shuffled(ByteBuffer.wrap(
+                Sha256.newDigest().digest((id + "\n" + annotator).getBytes(StandardCharsets.UTF_8))).getLong());
+    }
+
+    /** The order of earlier versions, for the records that they have left open in a browser. */
+    public List<Integer> legacyOrder(String annotator) { return shuffled(31L * id.hashCode() + annotator.hashCode()); }
+
+    private List<Integer> shuffled(long seed) {
         List<Integer> order = new ArrayList<>(IntStream.range(0, answers.size()).boxed().toList());
-        Collections.shuffle(order, new Random(31L * id.hashCode() + annotator.hashCode()));
+        Collections.shuffle(order, new Random(seed));
         return order;
     }
 }

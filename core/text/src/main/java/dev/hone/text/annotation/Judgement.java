@@ -63,9 +63,12 @@ public record Judgement(String id, String item, String annotator, Instant time, 
         return json;
     }
 
-    public Judgement undone(Instant now) {
-        return new Judgement(UUID.randomUUID().toString(), item, annotator, now, State.UNDONE, groups, allBad, text,
-                scores, seconds);
+    public Judgement undone(Instant now) { return repeated(State.UNDONE, now); }
+
+    /** A new judgement with the same content. */
+    public Judgement repeated(State other, Instant now) {
+        return new Judgement(UUID.randomUUID().toString(), item, annotator, now, other, groups, allBad, text, scores,
+                seconds);
     }
 
     public Judgement withText(String other) {

@@ -34,6 +34,11 @@ public final class Judgements {
         return all.stream().filter(judgement -> judgement.state() == Judgement.State.DONE).toList();
     }
 
+    /** Whether more than half of a record's finished judgements call all answers bad. */
+    public static boolean allBad(List<Judgement> done) {
+        return 2 * done.stream().filter(Judgement::allBad).count() > done.size();
+    }
+
     /** The finished judgements that count for a recorded reply: its corrections, or else its ratings. */
     public static List<Judgement> deciding(List<Judgement> all) {
         List<Judgement> done = done(all);

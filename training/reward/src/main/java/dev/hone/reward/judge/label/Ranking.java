@@ -3,16 +3,28 @@ package dev.hone.reward.judge.label;
 import module java.base;
 import dev.hone.text.annotation.Item;
 import dev.hone.text.annotation.Judgement;
+import dev.hone.text.annotation.Judgements;
 
 /**
  * The ratings of a prompt's answers. Of several raters, the majority decides.
  *
  * @param scores for each rater, a score for each answer; higher is better. Empty unless the state is {@code RANKED}
+ * @param written the better answers that raters have written. They do not count in a {@link #lead}
  */
-public record Ranking(AnswerSet set, State state, List<List<Double>> scores) {
+public record Ranking(AnswerSet set, State state, List<List<Double>> scores, List<String> written) {
     /** {@code EQUAL} and {@code ALL_BAD} are ties. {@code OPEN} and {@code SKIPPED} do not count. */
     public enum State {
         OPEN, SKIPPED, EQUAL, ALL_BAD, RANKED
+    }
+
+    public Ranking(AnswerSet set, State state, List<List<Double>> scores) { this(set, state, scores, List.of()); }
+
+    /** @param other has the same texts */
+    public Ranking withSet(AnswerSet other) { return new Ranking(other, state, scores, written); }
+
+    /** Whether enough people have rated or skipped a record. */
+    public static boolean isSettled(List<Judgement> judgements, int wanted) {
+        return judgements.stream().filter(each -> each.state() != Judgement.State.DRAFT).count() >= wanted;
     }
 
     /** The rating of an automatic rater. A score of NaN skips the prompt. */
@@ -32,11 +44,14 @@ public record Ranking(AnswerSet set, State state, List<List<Double>> scores) {
             return new Ranking(set, skipped ? State.SKIPPED : State.OPEN, List.of());
         }
         List<String> texts = record.answers().stream().map(String::strip).toList();
+        List<String> written = done.stream().map(each -> each.text().strip())
+                .filter(text -> !text.isEmpty() && !texts.contains(text)).distinct().toList();
+        if (Judgements.allBad(done)) { return new Ranking(set, State.ALL_BAD, List.of(), written); }
         List<List<Double>> scores = done.stream().map(each -> each.places(texts.size()))
                 .filter(places -> !places.isEmpty()).map(places -> set.answers().stream()
                         .map(answer -> (double) -places.get(texts.indexOf(answer.text()))).toList())
                 .toList();
-        return new Ranking(set, scores.isEmpty() ? State.ALL_BAD : State.RANKED, scores);
+        return new Ranking(set, scores.isEmpty() ? State.ALL_BAD : State.RANKED, scores, written);
     }
 
     /** Like {@link #lead(int, int)} for the answers of two models; NaN if one of them has no answer here. */
@@ -59,11 +74,24 @@ public record Ranking(AnswerSet set, State state, List<List<Double>> scores) {
 
     public List<Map<String, Object>> pairs(boolean keepTruncated) {
         List<AnswerSet.Answer> answers = set.answers();
-        List<Integer> written = IntStream.range(0, answers.size()).filter(i -> !answers.get(i).text().isEmpty()).boxed()
-                .toList();
-        return written.stream().filter(chosen -> keepTruncated || !answers.get(chosen).truncated())
-                .flatMap(chosen -> written.stream().filter(rejected -> lead(chosen, rejected) > 0)
-                        .map(rejected -> set.pair(chosen, rejected)))
+        return Stream.concat(filled().filter(chosen -> keepTruncated || !answers.get(chosen).truncated())
+                .flatMap(chosen -> filled().filter(rejected -> lead(chosen, rejected) > 0)
+                        .map(rejected -> set.pair(chosen, rejected))),
+                writtenPairs().stream())
                 .distinct().toList();
+    }
+
+    /** The part of the {@link #pairs} in which a written answer wins against the best answers of the set. */
+    public List<Map<String, Object>> writtenPairs() {
+        List<AnswerSet.Answer> best = filled().filter(i -> filled().noneMatch(other -> lead(other, i) > 0))
+                .map(set.answers()::get).toList();
+        List<AnswerSet.Answer> losers = best.isEmpty() ? filled().map(set.answers()::get).toList() : best; // a cycle
+        return written.stream().flatMap(text -> losers.stream().map(loser -> new AnswerSet(set.prompt(),
+                List.of(new AnswerSet.Answer("", text, false), loser), set.columns()).pair(0, 1))).distinct().toList();
+    }
+
+    /** The indices of the answers that are not empty. */
+    private Stream<Integer> filled() {
+        return IntStream.range(0, set.answers().size()).filter(i -> !set.answers().get(i).text().isEmpty()).boxed();
     }
 }

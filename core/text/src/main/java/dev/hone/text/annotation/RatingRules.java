@@ -1,0 +1,57 @@
+package dev.hone.text.annotation;
+
+import module java.base;
+import dev.hone.config.Checks;
+import dev.hone.config.io.AtomicFiles;
+import dev.hone.config.io.TryParse;
+import dev.hone.text.DataException;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * The settings that a folder of ratings stores. The rounds of a run share those of their parent {@code ratings}.
+ *
+ * @param guidelines the text; empty if there are none
+ */
+public record RatingRules(int annotatorsPerRecord, String guidelines) {
+    private static final String FILE = "rules.json";
+    private static final int MOST_BYTES = 1 << 20;
+
+    /** A folder without stored rules has one annotator for each record, and no guidelines. */
+    public static RatingRules read(Path folder) {
+        Path file = file(folder);
+        if (!Files.exists(file)) { return new RatingRules(1, ""); }
+        JsonNode json = TryParse.json(SyncedLog.JSON, file)
+                .filter(each -> each.path("annotators_per_record").asInt(0) > 0)
+                .orElseThrow(() -> new DataException(file + " is damaged: delete it, and set annotators_per_record"
+                        + " and guidelines again"));
+        return new RatingRules(json.path("annotators_per_record").asInt(1), json.path("guidelines").asString(""));
+    }
+
+    /** Stores these rules if the folder has others. */
+    public void write(Path folder) {
+        if (equals(read(folder))) { return; }
+        AtomicFiles.replace(file(folder), SyncedLog.JSON.writeValueAsBytes(
+                new TreeMap<>(Map.of("annotators_per_record", annotatorsPerRecord, "guidelines", guidelines))));
+    }
+
+    private static Path file(Path folder) {
+        return new AnnotationFolder(folder).run().map(run -> run.resolve(AnnotationFolder.ROUNDS)).orElse(folder)
+                .resolve(FILE);
+    }
+
+    /**
+     * Reads a file with guidelines, in UTF-8 or with a byte-order mark.
+     *
+     * @throws dev.hone.config.ConfigException if it is missing or no text
+     */
+    public static String guidelines(Path file) {
+        new Checks().require(Files.isRegularFile(file) && file.toFile().length() <= MOST_BYTES, "guidelines", file,
+                "a text file of at most 1 MiB").done();
+        byte[] bytes = AtomicFiles.read(file);
+        boolean wide = HexFormat.of().formatHex(bytes, 0, Math.min(2, bytes.length)).matches("fffe|feff");
+        String text = new String(bytes, wide ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8);
+        new Checks().require(wide || Arrays.equals(bytes, text.getBytes(StandardCharsets.UTF_8)), "guidelines", file,
+                "a text file", "Save it as plain text in UTF-8.").done();
+        return text.startsWith("\uFEFF") ? text.substring(1) : text;
+    }
+}
