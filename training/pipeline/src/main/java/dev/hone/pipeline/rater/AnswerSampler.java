@@ -5,6 +5,7 @@ import dev.hone.config.Config;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
 import dev.hone.config.io.Activity;
+import dev.hone.config.io.RowList;
 import dev.hone.model.backbone.Decoder;
 import dev.hone.model.hub.MergedQlora;
 import dev.hone.model.hub.WeightFormat;
@@ -15,12 +16,12 @@ import dev.hone.pipeline.stage.Stage;
 import dev.hone.reward.RewardInput;
 import dev.hone.rollout.DrawKey;
 import dev.hone.rollout.GenerationConfig;
-import dev.hone.rollout.ModelText;
 import dev.hone.rollout.ReplyDecoder;
 import dev.hone.rollout.Request;
 import dev.hone.rollout.Rollout;
 import dev.hone.rollout.RolloutEngine;
 import dev.hone.rollout.StopReason;
+import dev.hone.rollout.StoppingCriteria;
 import dev.hone.rollout.TokenListener;
 import dev.hone.rollout.sampling.Sampling;
 import dev.hone.text.annotation.SyncedLog;
@@ -49,22 +50,41 @@ public record AnswerSampler(Config config, PromptText text, Path folder, Trainin
     private static final int BATCH = RolloutEngine.EngineLimits.SLOTS;
     /** With a time limit, the clock is read after this many answers. */
     private static final int TIMED_BATCH = 16;
+    /** With a temperature or a top_p up to this value, a model gives nearly always the same answer. */
+    private static final double NEARLY_GREEDY = 0.05;
 
     @SettingGroup("Answers")
     public record Settings(
             @Setting(value = "256", min = 1, aliases = "max_new_tokens", doc = "Maximum length of an answer in tokens.")
             int maxCompletionLength,
-            @Setting(value = "1", above = 0, doc = "Temperature of the samples.")
+            @Setting(value = "1", above = 0, doc = "Temperature of the samples. If it is not set, a model that samples"
+                    + " by default keeps its own. That also holds for top_k, top_p and min_p.")
             double temperature,
+            @Setting(min = 0, doc = "Sample from the k most probable tokens; 0 = all.")
+            Optional<Integer> topK,
+            @Setting(above = 0, max = 1, doc = "Sample from the smallest set of tokens with this total probability.")
+            Optional<Double> topP,
+            @Setting(min = 0, max = 1, doc = "Sample from tokens with at least this share of the highest probability.")
+            Optional<Double> minP,
             @Setting(value = "42", doc = "Seed of the samples.")
             long seed,
             @Setting(value = "auto", doc = "Format of the layers' weights: none, nf4, int8 or stored; auto = as in"
                     + " training.")
             WeightFormat quantisation) {}
 
-    /** @param sample selects the random numbers, which are the same for all models */
-    public record Draw(PromptRow prompt, int sample) {
+    /**
+     * @param sample selects the random numbers, which are the same for all models
+     * @param isDelivered whether the model answers with the decoding that its users get
+     */
+    public record Draw(PromptRow prompt, int sample, boolean isDelivered) {
+        public Draw(PromptRow prompt, int sample) { this(prompt, sample, false); }
+
         public static Draw greedy(PromptRow prompt) { return new Draw(prompt, -1); }
+
+        public static Draw delivered(PromptRow prompt, int sample) { return new Draw(prompt, sample, true); }
+
+        /** The same draw with the prompt in the template of another model. */
+        public Draw with(PromptRow encoded) { return new Draw(encoded, sample, isDelivered); }
 
         public boolean isGreedy() { return sample < 0; }
     }
@@ -74,7 +94,37 @@ public record AnswerSampler(Config config, PromptText text, Path folder, Trainin
 
     /** Reads the prompts as a policy's training does. They are in {@link PromptText#training}. */
     public static PromptText prompts(Config config) {
-        return PromptText.questions(config.get(ModelSettings.class).model(), config.get(DataSettings.class));
+        return prompts(config, config.get(ModelSettings.class).model());
+    }
+
+    /** Like {@link #prompts(Config)}, with the template and the system prompt that this model has saved. */
+    public static PromptText prompts(Config config, Path model) {
+        return PromptText.questions(model, config.get(DataSettings.class));
+    }
+
+    /** The decoding of a model's {@code generation_config.json}. */
+    public static Sampling decoding(PromptText text) { return text.modelText().defaults().sampling(); }
+
+    /** The different prompts in a random order. It depends on their content, so other rows do not change it. */
+    public static List<PromptRow> shuffled(List<PromptRow> rows, long seed) {
+        Map<String, Integer> places = new TreeMap<>();
+        for (int i = 0; i < rows.size(); i++) {
+            PromptRow row = rows.get(i);
+            places.putIfAbsent(InputDigests.sha256(Stream.of(Long.toString(seed), row.prompt().prompt().text()))
+                    + Arrays.hashCode(row.ids()), i);
+        }
+        return RowList.part(rows, places.values().stream().mapToInt(Integer::intValue).toArray());
+    }
+
+    /** A model that samples keeps its settings. Others sample like a policy, without filters. */
+    Sampling sampling() {
+        Settings settings = config.get(Settings.class);
+        Sampling own = decoding(text);
+        boolean varies = own.temperature() > NEARLY_GREEDY && own.topP() > NEARLY_GREEDY && own.topK() != 1;
+        Sampling base = varies ? own : Sampling.of(1, 0);
+        return new Sampling(config.origins().containsKey("temperature") ? settings.temperature() : base.temperature(),
+                settings.topK().orElse(base.topK()), settings.topP().orElse(base.topP()),
+                settings.minP().orElse(base.minP()), base.repetitionPenalty(), settings.seed());
     }
 
     /** A model that was merged after QLoRA opens as its adapter, because the dense weights may not fit. */
@@ -95,7 +145,10 @@ public record AnswerSampler(Config config, PromptText text, Path folder, Trainin
     }
 
     /** Close the result before another model answers. */
-    public Source open(Path model) { return new Source(this, model); }
+    public Source open(Path model) { return open(model, decoding(text)); }
+
+    /** @param delivered the decoding of {@link Draw#delivered} */
+    public Source open(Path model, Sampling delivered) { return new Source(this, model, delivered); }
 
     private static RewardInput input(Draw draw, Stored answer, ReplyDecoder replies) {
         PromptRow row = draw.prompt();
@@ -113,11 +166,15 @@ public record AnswerSampler(Config config, PromptText text, Path folder, Trainin
         private final Map<String, Stored> stored = new HashMap<>();
         private final SyncedLog log;
         private final String digest;
+        private final Sampling sampled;
+        private final Sampling delivered;
         private Optional<RolloutEngine> engine = Optional.empty();
 
-        private Source(AnswerSampler sampler, Path model) {
+        private Source(AnswerSampler sampler, Path model, Sampling delivered) {
             this.sampler = sampler;
             this.settings = sampler.config.get(Settings.class);
+            this.sampled = sampler.sampling();
+            this.delivered = delivered.withSeed(settings.seed());
             this.files = files(sampler.config, model);
             this.digest = InputDigests.of(List.of(files)).toString();
             this.log = owned.add(SyncedLog.open(sampler.folder.resolve(FILE), row -> {
@@ -144,13 +201,13 @@ public record AnswerSampler(Config config, PromptText text, Path folder, Trainin
             int size = Double.isFinite(seconds) ? TIMED_BATCH : BATCH;
             for (List<Draw> batch : draws.stream().gather(Gatherers.windowFixed(size)).toList()) {
                 if (spent * (answers.size() + batch.size()) > seconds * Math.max(1, answers.size())) { break; }
-                for (Stored answer : generate(batch.stream().filter(draw -> !stored.containsKey(key(draw))).toList())) {
+                for (Stored answer : generate(batch.stream().filter(draw -> !has(draw)).toList())) {
                     log.appendWithoutSync(answer);
                     stored.put(answer.key(), answer);
                 }
                 log.sync();
                 for (Draw draw : batch) {
-                    Stored answer = stored.get(key(draw));
+                    Stored answer = find(draw).orElse(null);
                     if (answer == null) { return Optional.empty(); }
                     spent += answer.seconds();
                     answers.add(input(draw, answer, replies));
@@ -161,7 +218,34 @@ public record AnswerSampler(Config config, PromptText text, Path folder, Trainin
 
         @Override public void close() { owned.close(); }
 
+        /** Whether this model has already answered a draw with these settings. */
+        boolean has(Draw draw) { return !stored.isEmpty() && find(draw).isPresent(); }
+
+        private Optional<Stored> find(Draw draw) {
+            boolean asFormerly = !draw.isDelivered()
+                    && Stream.of(settings.topK(), settings.topP(), settings.minP()).allMatch(Optional::isEmpty);
+            return Optional.ofNullable(stored.get(key(draw)))
+                    .or(() -> Optional.of(draw).filter(_ -> asFormerly).map(this::formerKey).map(stored::get));
+        }
+
+        private Sampling sampling(Draw draw) {
+            if (draw.isDelivered()) { return delivered; }
+            return draw.isGreedy() ? Sampling.GREEDY : sampled;
+        }
+
         private String key(Draw draw) {
+            Sampling sampling = sampling(draw);
+            Stream<Object> random = sampling.greedy()
+                    ? Stream.empty()
+                    : Stream.of(sampling.temperature(), sampling.topK(), sampling.topP(), sampling.minP(),
+                            sampling.seed(), draw.sample());
+            return InputDigests.sha256(Stream.concat(Stream.of(digest, settings.maxCompletionLength(),
+                    settings.quantisation().name(), sampling.repetitionPenalty(), Arrays.toString(draw.prompt().ids())),
+                    random).map(String::valueOf));
+        }
+
+        /** Earlier versions identified a prompt by its position. */
+        private String formerKey(Draw draw) {
             return InputDigests.sha256(Stream.of(digest, settings.maxCompletionLength(), settings.temperature(),
                     settings.seed(), settings.quantisation().name(), draw.prompt().index(), draw.sample(),
                     Arrays.toString(draw.prompt().ids())).map(String::valueOf));
@@ -181,15 +265,13 @@ public record AnswerSampler(Config config, PromptText text, Path folder, Trainin
             RolloutEngine opened = engine.orElseGet(this::open);
             engine = Optional.of(opened);
             long begun = System.nanoTime();
-            ModelText text = sampler.text.modelText();
-            GenerationConfig sampled = new GenerationConfig(settings.maxCompletionLength(), 1,
-                    text.defaults().sampling().withTemperature(settings.temperature()).withSeed(settings.seed()),
-                    text.stop(List.of()));
-            List<CompletableFuture<Rollout>> results = draws.stream()
-                    .map(draw -> opened.submit(new Request(draw.prompt().ids(),
-                            draw.isGreedy() ? sampled.withSampling(Sampling.GREEDY) : sampled,
-                            new DrawKey(draw.prompt().index(), Math.max(0, draw.sample()), 0)), TokenListener.NONE))
-                    .toList();
+            StoppingCriteria ends = sampler.text.modelText().stop(List.of());
+            List<CompletableFuture<Rollout>> results = draws.stream().map(draw -> {
+                int content = draw.prompt().prompt().prompt().text().hashCode() & Integer.MAX_VALUE;
+                return opened.submit(new Request(draw.prompt().ids(),
+                        new GenerationConfig(settings.maxCompletionLength(), 1, sampling(draw), ends),
+                        new DrawKey(content, Math.max(0, draw.sample()), 0)), TokenListener.NONE);
+            }).toList();
             BooleanSupplier done = () -> results.stream().allMatch(CompletableFuture::isDone);
             opened.drive(() -> stop.getAsBoolean() || done.getAsBoolean());
             if (stop.getAsBoolean() || !done.getAsBoolean()) { return List.of(); }

@@ -74,7 +74,11 @@ public record RlhfSettings(
         @Setting(value = "false", doc = "Continue the interrupted stage from its last checkpoint.")
         boolean resume,
         @Setting(value = "false", doc = "Replace the pipeline in --out. Only stages whose settings or data have changed run again.")
-        boolean overwrite) {
+        boolean overwrite,
+        @Setting(value = "false", doc = "Print the whole log, which is also in pipeline.log.")
+        boolean verbose) {
+    /** The keys that do not determine the pipeline, so each call may change them. */
+    static final List<String> OF_CALL = List.of("resume", "overwrite", "write_only", "verbose");
     /** The defaults for a rater. The settings are optional, so that a pipeline's first line has only given values. */
     static final int RATINGS = 600;
     static final int ROUNDS = 1;
