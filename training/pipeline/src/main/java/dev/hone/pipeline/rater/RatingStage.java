@@ -6,15 +6,17 @@ import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
 import dev.hone.config.io.Notice;
 import dev.hone.config.io.Notices;
-import dev.hone.config.io.RowList;
 import dev.hone.pipeline.stage.RowSize;
 import dev.hone.pipeline.stage.Stage;
 import dev.hone.reward.RewardFunction;
 import dev.hone.reward.RewardInput;
+import dev.hone.reward.judge.label.AnswerSet;
+import dev.hone.reward.judge.label.Ranking;
 import dev.hone.reward.judge.label.RatingFolder;
 import dev.hone.rollout.StopReason;
 import dev.hone.train.data.PromptRow;
 import dev.hone.train.data.PromptText;
+import dev.hone.train.data.RowGroups;
 import dev.hone.train.memory.Inference;
 import dev.hone.train.run.TrainingJob;
 import dev.hone.train.settings.DataSettings;
@@ -22,7 +24,7 @@ import dev.hone.train.settings.ModelSettings;
 
 /**
  * Samples two answers to random prompts, has them rated, and writes pairs. Every fifth pair has a held-out prompt. A
- * larger number of ratings begins with the same pairs, so their stored ratings count again.
+ * pair stays as long as its prompt does, so its stored rating counts again.
  *
  * @param function the rater of a Java program
  */
@@ -31,6 +33,11 @@ public record RatingStage(Optional<RewardFunction> function) implements Stage {
     public static final String HELD_OUT = "held-out.jsonl";
     /** The better answers of the pairs, as demonstrations. */
     public static final String PREFERRED = "preferred.jsonl";
+    /** This folder has the same files for the plan, with the sampled answers in the place of rated ones. */
+    public static final String UNRATED = ".unrated";
+    /** The columns of a pair. A training could take others for parts of the prompt, which already has them. */
+    public static final Set<String> COLUMNS = Set.of("prompt", "chosen", "rejected", "tools", "chat_template_kwargs",
+            RowGroups.COLUMN);
     public static final int HELD_OUT_EVERY = 5;
     public static final int LEAST_ANSWERS = 2 * HELD_OUT_EVERY;
     /** The most samples for one answer of a pair. */
@@ -48,11 +55,16 @@ public record RatingStage(Optional<RewardFunction> function) implements Stage {
             Optional<Path> rival,
             @Setting(value = "false", doc = "Keep answers that were cut off, as in tasks that continue a text.")
             boolean keepTruncated,
+            @Setting(value = "false", doc = "Let the answer that users get, usually the greedy one, be one side of each"
+                    + " pair.")
+            boolean deliveredAnswer,
             @Setting(required = true, doc = "Folder for the pairs. The ratings are in the folder ratings next to it.")
             Path out) {}
 
     /** @param lap the number of earlier pairs with this prompt */
     private record Slot(PromptRow prompt, int lap, boolean heldOut) {
+        List<Object> id() { return List.of(prompt.index(), lap, heldOut); }
+
         /** @param side 0 for the first answer of the pair, and 1 for the second */
         AnswerSampler.Draw draw(int side, int attempt) {
             return new AnswerSampler.Draw(prompt, 2 * (TRIES * lap + attempt) + side);
@@ -94,20 +106,57 @@ public record RatingStage(Optional<RewardFunction> function) implements Stage {
         PromptText text = prompts(config);
         Notices notices = Stage.notices(context);
         text.warnings().forEach(warning -> notices.notice(Notice.warning("data", warning)));
-        List<Slot> slots = slots(text, settings, config.get(AnswerSampler.Settings.class).seed());
-        Path ratings = RatingFolder.ofStage(settings.out());
-        RatedPairs pairs = new RatedPairs(settings, rater.name(), ratings);
+        AnswerSampler sampler = new AnswerSampler(config, text, settings.out(), context);
+        List<Slot> slots = slots(sampler, settings).stream()
+                .limit(rater.isPeople() ? Long.MAX_VALUE : settings.ratings() / 2).toList();
+        RatingFolder folder = new RatingFolder(RatingFolder.ofStage(settings.out()));
+        RatedPairs rows = new RatedPairs(settings, rater.name(), folder.path());
         notices.accept("sampling " + slots.size() + " pairs of answers for " + rater.name());
-        return answers(new AnswerSampler(config, text, settings.out(), context), slots).flatMap(groups -> {
-            pairs.requireComparable(groups.stream().map(Rater.Group::set).toList());
-            return rater.rate(groups, ratings, context);
-        }).map(rankings -> new Outcome(true, pairs.write(rankings, i -> slots.get(i).heldOut(), notices)))
-                .orElse(Outcome.UNFINISHED);
+        Optional<List<Rater.Group>> groups = answers(sampler, slots);
+        if (groups.isEmpty()) { return Outcome.UNFINISHED; }
+        List<RoundPair> sampled = IntStream.range(0, slots.size())
+                .mapToObj(i -> new RoundPair(groups.get().get(i).set(), slots.get(i).heldOut())).toList();
+        List<RoundPair> pairs = rater.isPeople() ? RoundPair.forPeople(sampled, text, folder, settings) : sampled;
+        List<AnswerSet> sets = pairs.stream().map(RoundPair::set).toList();
+        IntPredicate heldOut = i -> pairs.get(i).heldOut();
+        rows.requireComparable(sets, notices);
+        Optional<List<Ranking>> rankings;
+        if (rater.isPeople()) {
+            rows.writeUnrated(pairs);
+            folder.ask(sets, heldOut);
+            rankings = PeopleRater.collect(folder, notices);
+        } else {
+            rankings = rater.rate(groups.get(), folder.path(), context);
+        }
+        return rankings.map(all -> new Outcome(true, rows.write(all, heldOut, notices))).orElse(Outcome.UNFINISHED);
     }
 
-    private static List<Slot> slots(PromptText text, Settings settings, long seed) {
-        List<PromptRow> training = shuffled(text.training(), seed);
-        List<PromptRow> heldOut = shuffled(text.evaluation(), seed);
+    /** All slots that have their answers already, and further ones up to the budget. */
+    private static List<Slot> slots(AnswerSampler sampler, Settings settings) {
+        long seed = sampler.config().get(AnswerSampler.Settings.class).seed();
+        List<PromptRow> training = AnswerSampler.shuffled(sampler.text().training(), seed);
+        List<PromptRow> heldOut = AnswerSampler.shuffled(sampler.text().evaluation(), seed);
+        List<Slot> planned = planned(training, heldOut, settings);
+        int lastLap = planned.stream().mapToInt(Slot::lap).max().orElse(0);
+        Map<List<Object>, Slot> answered = new LinkedHashMap<>();
+        Path second = settings.rival().orElse(sampler.config().get(ModelSettings.class).model());
+        try (AnswerSampler.Source source = sampler.open(second)) {
+            for (boolean held : List.of(true, false)) {
+                for (PromptRow prompt : held ? heldOut : training) {
+                    Stream.iterate(new Slot(prompt, 0, held), slot -> new Slot(prompt, slot.lap + 1, held))
+                            .takeWhile(slot -> slot.lap <= lastLap || source.has(slot.draw(1, 0)))
+                            .filter(slot -> source.has(slot.draw(1, 0))).forEach(slot -> answered.put(slot.id(), slot));
+                }
+            }
+        }
+        int room = planned.size() - answered.size();
+        List<Slot> slots = new ArrayList<>();
+        for (Slot slot : planned) { if (answered.remove(slot.id()) != null || room-- > 0) { slots.add(slot); } }
+        slots.addAll(answered.values());
+        return slots;
+    }
+
+    private static List<Slot> planned(List<PromptRow> training, List<PromptRow> heldOut, Settings settings) {
         int first = settings.earlierRatings() / 2;
         return IntStream.range(first, first + settings.ratings() / 2).mapToObj(pair -> {
             int tests = heldOut.isEmpty() ? 0 : pair / HELD_OUT_EVERY;
@@ -118,17 +167,11 @@ public record RatingStage(Optional<RewardFunction> function) implements Stage {
         }).toList();
     }
 
-    private static List<PromptRow> shuffled(List<PromptRow> rows, long seed) {
-        List<Integer> order = new ArrayList<>(IntStream.range(0, rows.size()).boxed().toList());
-        Collections.shuffle(order, new Random(seed));
-        return RowList.part(rows, order.stream().mapToInt(Integer::intValue).toArray());
-    }
-
     /** Empty if the stage was stopped. */
     private static Optional<List<Rater.Group>> answers(AnswerSampler sampler, List<Slot> slots) {
         Path model = sampler.config().get(ModelSettings.class).model();
         Optional<Path> rival = sampler.config().get(Settings.class).rival();
-        List<String> authors = List.of("model", rival.isPresent() ? "rival" : "model");
+        List<String> authors = List.of(RatingFolder.MODEL, rival.isPresent() ? RatingFolder.RIVAL : RatingFolder.MODEL);
         return answers(sampler, model, slots, 0, (_, _) -> false).flatMap(firsts -> {
             BiFunction<Integer, RewardInput, Rater.Group> pair = (i, second) -> new Rater.Group(
                     slots.get(i).prompt().prompt(), authors, List.of(firsts.get(i), second));
@@ -152,8 +195,10 @@ public record RatingStage(Optional<RewardFunction> function) implements Stage {
         try (AnswerSampler.Source source = sampler.open(model)) {
             for (int attempt = 0; attempt < TRIES && !open.isEmpty(); attempt++) {
                 int number = attempt;
-                Optional<List<RewardInput>> sampled = source.answers(
-                        open.stream().map(i -> slots.get(i).draw(side, number)).toList());
+                boolean delivered = side == 0 && attempt == 0 && sampler.config().get(Settings.class).deliveredAnswer();
+                Optional<List<RewardInput>> sampled = source.answers(open.stream()
+                        .map(i -> slots.get(i).draw(side, number))
+                        .map(draw -> new AnswerSampler.Draw(draw.prompt(), draw.sample(), delivered)).toList());
                 if (sampled.isEmpty()) { return Optional.empty(); }
                 Iterator<RewardInput> next = sampled.get().iterator();
                 open.forEach(i -> answers[i] = next.next());
