@@ -12,8 +12,7 @@ import dev.hone.reward.judge.label.RatingFolder;
 import dev.hone.serve.ServerSettings;
 import dev.hone.serve.annotate.Annotation;
 import dev.hone.serve.annotate.AnnotationSettings;
-import dev.hone.serve.pages.PageServer;
-import dev.hone.serve.pages.Pages;
+import dev.hone.serve.pages.RunPage;
 import dev.hone.train.settings.ColumnSettings;
 import dev.hone.train.task.DataCheck;
 
@@ -50,9 +49,9 @@ public final class ComparisonBuilder implements Configurable<ComparisonBuilder> 
     public ComparisonBuilder out(Path folder) { return with("out", folder); }
 
     /**
-     * Lets both models answer, serves the annotation page, and waits until people have rated all answers.
+     * Lets both models answer, serves the annotation page, and waits until people have finished.
      *
-     * @param link receives the address of the page, which logs one browser in
+     * @param link receives the address of the page, which logs all raters in
      * @return the wins, ties and losses of the first model
      * @throws CancellationException if this thread is interrupted. The ratings so far are stored.
      */
@@ -65,12 +64,15 @@ public final class ComparisonBuilder implements Configurable<ComparisonBuilder> 
             AnnotationSettings annotated = page.get(AnnotationSettings.class).forComparison();
             Worker<RatingFolder> writer = new Worker<>("hone-comparison", () -> write(annotated.out())).start();
             RatingFolder folder = writer.await(writer::interrupt);
-            try (Annotation annotation = new Annotation(annotated, ColumnSettings.defaults(), Optional.empty(),
-                    Log.NOTICES)) {
-                PageServer server = new PageServer(page.get(ServerSettings.class), Pages.annotation(annotation));
-                if (!annotation.isComplete() && !server.serve(link, Log.NOTICES, annotation::isComplete)) {
-                    throw new CancellationException("interrupted while waiting for ratings; " + folder.path()
-                            + " keeps the ratings so far");
+            annotated.rules().write(folder.path());
+            if (folder.open() > 0) {
+                try (RunPage server = RunPage.open(folder, page.get(ServerSettings.class), Log.NOTICES)) {
+                    if (!server.collect(() -> new Annotation(annotated, ColumnSettings.defaults(), Optional.empty(),
+                            Log.NOTICES), link, () -> false)) {
+                        throw new CancellationException("interrupted while waiting for ratings; " + folder.path()
+                                + " keeps the ratings so far");
+                    }
+                    server.end(folder);
                 }
             }
             RatingSummary summary = RatingSummary.of(folder);

@@ -51,6 +51,10 @@ class ComparisonBuilderTest {
                     .header("Content-Type", "application/json").POST(HttpRequest.BodyPublishers.ofString(body)).build();
             assertThat(client.sendAsync(rating, HttpResponse.BodyHandlers.ofString()).join().body())
                     .contains("\"complete\":true");
+            HttpRequest finish = HttpRequest.newBuilder(rating, (_, _) -> true).uri(link.resolve("/annotate/finish"))
+                    .build();
+            assertThat(client.sendAsync(finish, HttpResponse.BodyHandlers.ofString()).join().statusCode())
+                    .isEqualTo(200);
         }
     }
 }

@@ -9,7 +9,7 @@ import javax.crypto.spec.SecretKeySpec;
 /**
  * Authenticates requests before routing. The requested host must belong to this server; otherwise a page of another
  * site could reach a local server through its own domain. An {@code Origin} must be the server's own. If a key is set,
- * the request needs the key or the cookie of a login. A browser logs in with a single-use link or with the key. Other
+ * the request needs the key or the cookie of a login. A browser logs in with a link or with the key. Other
  * keys open only the paths that {@link PathKeys} allows.
  */
 final class Access {
@@ -23,17 +23,21 @@ final class Access {
     private final Optional<byte[]> key;
     private final PathKeys others;
     private final Set<String> links = ConcurrentHashMap.newKeySet();
+    /** The hash of the code of a link that any number of browsers can use. */
+    private final Optional<String> shared;
     /** Signs the cookies, so that logins outlast a restart with the same key. */
     private final byte[] secret;
     /** Differs between servers with different keys: browsers send the cookies of all ports of a host. */
     private final String cookie;
 
     /** @param hosts further names of the server; {@code localhost} and numeric addresses are always allowed */
-    Access(Collection<String> hosts, Optional<String> key, PathKeys others) {
+    Access(Collection<String> hosts, Optional<String> key, PathKeys others, Optional<String> sharedCode) {
         this.hosts = hosts.stream().map(host -> host.toLowerCase(Locale.ROOT)).collect(Collectors.toSet());
         this.key = key.map(Access::digest);
         this.others = others;
-        this.secret = this.key.orElseGet(() -> digest(token()));
+        this.shared = sharedCode.map(Access::hash);
+        // With the code in the secret, a shared link opens no other server that has the same key.
+        this.secret = digest(key.orElseGet(Access::token) + sharedCode.orElse(""));
         this.cookie = "hone-" + sign("name").substring(0, NAME_DIGITS);
     }
 
@@ -115,11 +119,14 @@ final class Access {
      * @return the cookie, if the code or the key is correct
      */
     Optional<String> login(Optional<String> code, Optional<String> given) {
-        if (!code.map(Access::hash).filter(links::remove).isPresent() && !given.filter(this::isKey).isPresent()) {
+        if (code.map(Access::hash).filter(each -> shared.equals(Optional.of(each)) || links.remove(each)).isEmpty()
+                && given.filter(this::isKey).isEmpty()) {
             return Optional.empty();
         }
         String token = token();
-        return Optional.of(cookie + "=" + token + "." + sign("login " + token) + "; Path=/; HttpOnly; SameSite=Strict");
+        // People click a shared link on other sites, such as a chat. The redirect would then lack a strict cookie.
+        return Optional.of(cookie + "=" + token + "." + sign("login " + token) + "; Path=/; HttpOnly; SameSite="
+                + (shared.isPresent() ? "Lax" : "Strict"));
     }
 
     private static String token() {

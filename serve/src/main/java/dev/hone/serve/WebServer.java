@@ -27,13 +27,14 @@ public final class WebServer implements AutoCloseable {
     private volatile boolean closing;
 
     private WebServer(ServerSettings settings, Optional<String> key, List<Route> routes, Consumer<String> log,
-            HttpServer server, PathKeys others) {
+            HttpServer server, PathKeys others, Optional<String> sharedCode) {
         this.settings = settings;
         this.routes = List.copyOf(routes);
         this.log = log;
         this.server = server;
         this.access = new Access(
-                Stream.concat(Stream.of(settings.host()), settings.allowedHosts().stream()).toList(), key, others);
+                Stream.concat(Stream.of(settings.host()), settings.allowedHosts().stream()).toList(), key, others,
+                sharedCode);
     }
 
     /**
@@ -51,6 +52,17 @@ public final class WebServer implements AutoCloseable {
     /** Like {@link #start(ServerSettings, Optional, List, Consumer)}, with keys that open only some paths. */
     public static WebServer start(ServerSettings settings, Optional<String> key, List<Route> routes,
             Consumer<String> log, PathKeys others) {
+        return start(settings, key, routes, log, others, Optional.empty());
+    }
+
+    /** Starts a server at which any number of browsers log in with {@code /login?code=} and this code. */
+    public static WebServer startShared(ServerSettings settings, String key, String code, List<Route> routes,
+            Consumer<String> log) {
+        return start(settings, Optional.of(key), routes, log, PathKeys.NONE, Optional.of(code));
+    }
+
+    private static WebServer start(ServerSettings settings, Optional<String> key, List<Route> routes,
+            Consumer<String> log, PathKeys others, Optional<String> sharedCode) {
         InetSocketAddress address = new InetSocketAddress(settings.host(), settings.port());
         new Checks()
                 .require(!address.isUnresolved(), "host", settings.host(), "an address of this machine")
@@ -69,7 +81,7 @@ public final class WebServer implements AutoCloseable {
                     "Choose another one, or 0 for any.").done();
             throw new UncheckedIOException(taken);
         }
-        WebServer server = new WebServer(settings, key, routes, log, http, others);
+        WebServer server = new WebServer(settings, key, routes, log, http, others, sharedCode);
         http.setExecutor(server.threads);
         http.createContext("/", server::serve);
         http.start();
@@ -80,8 +92,10 @@ public final class WebServer implements AutoCloseable {
     public String url() {
         InetAddress address = server.getAddress().getAddress();
         String host = address.isAnyLocalAddress() ? "127.0.0.1" : address.getHostAddress();
-        return "http://" + (host.contains(":") ? "[" + host + "]" : host) + ":" + server.getAddress().getPort();
+        return "http://" + (host.contains(":") ? "[" + host + "]" : host) + ":" + port();
     }
+
+    public int port() { return server.getAddress().getPort(); }
 
     /** Creates a single-use login link for a browser. */
     public String loginUrl() { return url() + access.loginPath(); }

@@ -4,7 +4,7 @@ import module java.base;
 import dev.hone.text.annotation.Judgement;
 
 /**
- * Agreement between annotators. Ranks are compared by pairs of answers: better, equal or worse.
+ * Agreement between annotators. Ranks are compared by pairs of answers: better, equal, worse or both bad.
  *
  * @param compared number of compared judgements
  * @param share of them that are equal
@@ -12,6 +12,8 @@ import dev.hone.text.annotation.Judgement;
  *         difference between two labels is nominal, and squared on a scale
  */
 record Agreement(long compared, double share, double alpha) {
+    private static final double BOTH_BAD = 2;
+
     /** Two labels of the same thing by different people. */
     private record Labels(double one, double other, int people) {}
 
@@ -62,6 +64,7 @@ record Agreement(long compared, double share, double alpha) {
 
     private static List<Double> labels(Task task, Judgement judgement, int answers) {
         if (task != Task.RANK) { return task == Task.WRITE ? List.of() : judgement.scores(); }
+        if (judgement.allBad()) { return Collections.nCopies(answers * (answers - 1), BOTH_BAD); }
         List<Integer> places = judgement.places(answers);
         List<Double> labels = new ArrayList<>();
         for (int i = 0; i < places.size(); i++) {

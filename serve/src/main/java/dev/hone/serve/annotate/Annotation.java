@@ -11,14 +11,12 @@ import dev.hone.reward.judge.label.RatingFolder;
 import dev.hone.serve.ApiException;
 import dev.hone.serve.Fields;
 import dev.hone.serve.Json;
-import dev.hone.serve.Request;
-import dev.hone.serve.Response;
 import dev.hone.serve.Route;
-import dev.hone.text.Image;
 import dev.hone.text.Message;
 import dev.hone.text.annotation.AnnotationFolder;
 import dev.hone.text.annotation.Item;
 import dev.hone.text.annotation.Judgement;
+import dev.hone.text.annotation.RatingRules;
 import dev.hone.text.annotation.SyncedLog;
 import dev.hone.text.data.Passage;
 import dev.hone.train.settings.ColumnSettings;
@@ -28,20 +26,17 @@ import dev.hone.train.settings.ColumnSettings;
  * {@code annotations.jsonl}, and the rows for training, which follow the log within a second. A model can write the
  * answers ahead of the annotators.
  */
-public final class Annotation implements AutoCloseable {
+public final class Annotation implements AnnotationService, AutoCloseable {
     /** Records that a model keeps ready. */
     private static final int AHEAD = 24;
     private static final int BATCH = 8;
     /** Number of times that a prompt is answered until its answers differ. */
     private static final int TRIES = 4;
     private static final int LATEST = 50;
-    /** The longer side of an image on the page, in pixels. */
-    private static final int PREVIEW = 1280;
-    private static final int LONGEST_NAME = 60;
     private static final Duration PAUSE = Duration.ofMillis(500);
 
     private final AnnotationSettings settings;
-    private final String guidelines;
+    private final RatingRules rules;
     private final Task task;
     /** The open logs. Unless the task is a review, the first one has the records. */
     private final List<SyncedLog> logs = new ArrayList<>();
@@ -54,8 +49,10 @@ public final class Annotation implements AutoCloseable {
     private final Map<List<Message>, Map<String, Object>> variables = new HashMap<>();
     /** The answers of a {@link RatingFolder}, by the ids of their records. */
     private final Map<String, AnswerSet> sets = new LinkedHashMap<>();
-    /** Whether all open records were skipped before the start. The annotators have then come back for them. */
-    private final boolean revisited;
+    /** The records whose answers a run has replaced. Their ratings stay in the rows for training. */
+    private final List<Item> retired = new ArrayList<>();
+    /** Only the annotation of a {@link RatingFolder} has an end. */
+    private final Optional<Round> round;
     private final Consumer<String> notes;
     private final Thread worker;
     private volatile Optional<AnswerWriter> writer;
@@ -64,7 +61,7 @@ public final class Annotation implements AutoCloseable {
     private long written = -1;
     /** The number of prompts that the model is answering. */
     private volatile int answering;
-    private int round;
+    private int batches;
     private boolean warned;
 
     /**
@@ -76,7 +73,7 @@ public final class Annotation implements AutoCloseable {
     public Annotation(AnnotationSettings settings, ColumnSettings columns, Optional<AnswerWriter> writer,
             Consumer<String> notes) {
         this.settings = settings;
-        this.guidelines = settings.guidelineText();
+        this.rules = settings.rules();
         this.writer = writer;
         this.notes = notes;
         try {
@@ -105,16 +102,19 @@ public final class Annotation implements AutoCloseable {
                 this.annotations = open(folder, task, settings, logs::add, notes);
                 take(stored, task == Task.TREE ? Trees.roots(settings.newPrompts(), data) : data);
                 mentionCorrections();
+                rules.write(settings.out());
             }
         } catch (RuntimeException refused) {
             logs.forEach(SyncedLog::close);
             throw refused;
         }
-        this.revisited = annotations.isSettled();
+        this.round = sets.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new Round(new RatingFolder(settings.out()), annotations, InstantSource.system()));
         this.worker = Thread.ofPlatform().name("annotation").daemon().start(this::work);
     }
 
-    /** Serves the answers that wait in a folder, with the default settings. */
+    /** Serves the answers that wait in a folder, with its stored rules. */
     public static Annotation of(RatingFolder folder, Consumer<String> notes) {
         return new Annotation(ConfigReader.record(AnnotationSettings.class, Map.of("out", folder.path().toString())),
                 ColumnSettings.defaults(), Optional.empty(), notes);
@@ -160,10 +160,12 @@ public final class Annotation implements AutoCloseable {
     }
 
     private void take(Map<String, Item> stored, List<Item> data) {
-        // A run can have replaced its answers. Only the rated ones among the former stay.
-        annotations.add(stored.values().stream().filter(
-                item -> sets.isEmpty() || sets.containsKey(item.id()) || !annotations.done(item.id()).isEmpty())
-                .toList());
+        if (sets.isEmpty()) {
+            annotations.add(stored.values());
+        } else {
+            annotations.add(data);
+            stored.values().stream().filter(item -> !sets.containsKey(item.id())).forEach(retired::add);
+        }
         int few = 0;
         for (Item item : data) {
             if (item.answers().size() < task.answers()) {
@@ -212,7 +214,14 @@ public final class Annotation implements AutoCloseable {
     public int left() { return annotations.left(); }
 
     /** Whether all answers of a {@link RatingFolder} are rated or skipped. Other annotations have no end. */
-    public boolean isComplete() { return !sets.isEmpty() && (revisited ? left() == 0 : annotations.isSettled()); }
+    public boolean isComplete() { return round.isPresent() && annotations.isSettled(); }
+
+    /** Whether the raters of a {@link RatingFolder} have finished. */
+    public boolean isOver() { return round.filter(Round::isOver).isPresent(); }
+
+    public int records() { return annotations.items().size(); }
+
+    boolean has(String item) { return annotations.has(item); }
 
     /**
      * Replaces the model that generates the answers. Removes the old model's records that no annotator has seen, and
@@ -264,7 +273,7 @@ public final class Annotation implements AutoCloseable {
         List<Passage.Dialogue> dialogues = next.stream()
                 .map(prompt -> new Passage.Dialogue(prompt, List.of(), variables.getOrDefault(prompt, Map.of())))
                 .toList();
-        List<List<AnswerWriter.Answer>> answers = now.orElseThrow().write(dialogues, round++);
+        List<List<AnswerWriter.Answer>> answers = now.orElseThrow().write(dialogues, batches++);
         synchronized (prompts) {
             answering = 0;
             if (now.equals(writer)) {
@@ -318,61 +327,35 @@ public final class Annotation implements AutoCloseable {
     public synchronized Map<String, Integer> save() {
         long version = annotations.version();
         if (version == written || task == Task.REVIEW) { return Map.of(); } // training reads the reviews themselves
-        Map<String, Integer> rows = TrainingRows.write(settings, task, annotations, sets);
+        Map<String, Integer> rows = TrainingRows.write(settings, task, annotations, sets, retired);
         written = version;
         return rows;
     }
 
-    public List<Route> routes() { return routes(_ -> this); }
+    public List<Route> routes() { return AnnotationRoutes.of(_ -> this); }
 
-    /** @param of finds the annotation that a request is for */
-    static List<Route> routes(Function<Request, Annotation> of) {
-        return List.of(Route.get("/annotate/task", "Describes the task and its guidelines.",
-                request -> Response.json(of.apply(request).about())),
-                Route.get("/annotate/status", "Returns the progress of `?annotator=`.",
-                        request -> Response.json(of.apply(request).status(annotator(request.query("annotator"))))),
-                Route.get("/annotate/latest", "Returns the latest annotations of `?annotator=`.",
-                        request -> Response.json(of.apply(request).latest(annotator(request.query("annotator"))))),
-                Route.post("/annotate/next", "Returns the next `item` with its `prompt` and `answers`. Body:"
-                        + " `annotator`, and optionally `queue` (`draft` or `skipped`).", request -> {
-                            Fields form = request.json();
-                            return Response.json(
-                                    of.apply(request).next(annotator(form.text("annotator")), form.text("queue")));
-                        }),
-                Route.get("/annotate/image", "Returns the image of a record by its `?tag=`, as PNG.",
-                        request -> Response.bytes(200, "image/png", request.query("tag").flatMap(Image::find)
-                                .orElseThrow(() -> ApiException.notFound("there is no such image")).preview(PREVIEW))),
-                Route.post("/annotate/judge", "Stores an annotation, and returns the next record. Body: a unique `id`,"
-                        + " `annotator`, `item` and `state` (`done`, `draft` or `skipped`). The task needs `text`,"
-                        + " `scores`, `all_bad` or `groups`: `[[1], [0]]` prefers the second answer, and `[[0, 1]]` is"
-                        + " a tie.", request -> of.apply(request).judge(request)),
-                Route.post("/annotate/undo", "Takes the latest annotation back. Body: `annotator`.",
-                        request -> Response.json(of.apply(request).undo(annotator(request.json().text("annotator"))))));
-    }
-
-    private Map<String, Object> undo(String annotator) {
+    @Override public Map<String, Object> undo(String annotator) {
+        round.ifPresent(Round::touch);
         return annotations.undo(annotator)
                 .map(last -> view(annotations.require(last.item()), annotator, Optional.of(last)))
                 .orElseThrow(() -> ApiException.badRequest("there is nothing to undo"));
     }
 
-    private static String annotator(Optional<String> name) {
-        String text = name.map(String::strip).filter(each -> !each.isEmpty()).orElseThrow(
-                () -> ApiException.badField("annotator", "the name of the annotator is missing"));
-        if (text.length() > LONGEST_NAME) {
-            throw ApiException.badField("annotator", "the name has " + text.length() + " characters, expected at most "
-                    + LONGEST_NAME);
+    @Override public void finish(String annotator, Optional<String> shown) {
+        round.orElseThrow(() -> ApiException.badRequest("only a comparison or a round of hone rlhf can be finished"))
+                .finish(shown);
+        if (!isComplete()) {
+            notes.accept(annotator.replaceAll("\\p{Cc}", " ") + " has ended the round after " + done() + " ratings");
         }
-        return text;
     }
 
-    private Map<String, Object> about() {
+    @Override public Map<String, Object> about() {
         return Json.object("task", task.text(), "question", settings.question(), "scale", settings.scale(),
-                "guidelines", guidelines, "writes", writer.isPresent(), "keep_truncated", settings.keepTruncated(),
-                "ranks_only", !sets.isEmpty());
+                "guidelines", rules.guidelines(), "writes", writer.isPresent(), "keep_truncated",
+                settings.keepTruncated(), "ranks_only", !sets.isEmpty());
     }
 
-    private Map<String, Object> status(String annotator) {
+    @Override public Map<String, Object> status(String annotator) {
         List<Item> items;
         int unanswered;
         int left;
@@ -393,6 +376,7 @@ public final class Annotation implements AutoCloseable {
                 "skipped", byState.getOrDefault(Judgement.State.SKIPPED, 0L), "news", news, "annotators",
                 counts.entrySet().stream().map(each -> Json.object("name", each.getKey(), "done",
                         each.getValue().getOrDefault(Judgement.State.DONE, 0L))).toList(),
+                "round", Json.orNull(round.map(Round::json)),
                 "agreement", Json.orNull(Optional.of(agreement).filter(each -> each.compared() > 0)
                         .map(each -> Json.object("compared", each.compared(), "share", each.share(), "alpha",
                                 Double.isNaN(each.alpha()) ? Json.orNull(Optional.empty()) : each.alpha()))));
@@ -412,44 +396,51 @@ public final class Annotation implements AutoCloseable {
         }
     }
 
-    private Map<String, Object> latest(String annotator) {
+    @Override public Map<String, Object> latest(String annotator) {
+        round.ifPresent(Round::revise);
         return Json.object("latest", annotations.latest(annotator, LATEST).stream()
                 .map(judgement -> view(annotations.require(judgement.item()), annotator, Optional.of(judgement)))
                 .toList());
     }
 
-    private Map<String, Object> next(String annotator, Optional<String> queue) {
-        Optional<Judgement.State> state = queue.filter(name -> !name.isEmpty()).map(name -> switch (name) {
-            case "draft" -> Judgement.State.DRAFT;
-            case "skipped" -> Judgement.State.SKIPPED;
-            default -> throw ApiException.badField("queue", "queue is '" + name + "', expected draft or skipped");
-        });
-        return annotations.next(annotator, state).map(item -> view(item, annotator,
+    @Override public Map<String, Object> next(String annotator, Optional<String> queue) {
+        String name = queue.orElse("");
+        Annotations.Queue chosen = switch (name) {
+            case "" -> Annotations.Queue.OPEN;
+            case "held" -> Annotations.Queue.HELD;
+            case "draft" -> Annotations.Queue.DRAFT;
+            case "skipped" -> Annotations.Queue.SKIPPED;
+            default -> throw ApiException.badField("queue", "queue is '" + name + "', expected draft, skipped or held");
+        };
+        return annotations.next(annotator, chosen).map(item -> view(item, annotator,
                 annotations.judgement(item.id(), annotator)))
                 .orElseGet(() -> Json.object("item", Json.orNull(Optional.empty()), "waiting", unanswered() > 0,
-                        "complete", isComplete(), "status", status(annotator)));
+                        "complete", isComplete(), "held", annotations.needing(annotator), "status", status(annotator)));
     }
 
     private Map<String, Object> view(Item item, String annotator, Optional<Judgement> judgement) {
-        List<String> answers = item.order(annotator).stream().map(item.answers()::get).toList();
+        List<Integer> order = annotations.order(item, annotator);
+        List<String> answers = order.stream().map(item.answers()::get).toList();
         return Json.object("item", item.id(), "prompt", Item.turns(item.prompt()), "answers", answers, "truncated",
                 answers.stream().map(item.truncated()::contains).toList(), "judgement",
-                Json.orNull(judgement.map(each -> JudgementForm.view(each, item))), "review",
-                Json.orNull(corrections.map(all -> all.view(item.id()))));
+                Json.orNull(judgement.map(each -> JudgementForm.view(each, order))), "review",
+                Json.orNull(corrections.map(all -> all.view(item.id()))), "annotator", annotator, "replaces",
+                annotations.judgement(item.id(), annotator).map(Judgement::id).orElse(""), "round",
+                Json.orNull(round.map(Round::json)));
     }
 
-    private Response judge(Request request) throws IOException {
-        Fields form = request.json();
-        String annotator = annotator(form.text("annotator"));
+    @Override public void judge(String annotator, Fields form) {
+        round.ifPresent(Round::touch);
         Item item = annotations.require(form.requiredText("item"));
-        Judgement judgement = JudgementForm.read(form, item, annotator, task, settings.scale(), Instant.now());
+        Judgement judgement = JudgementForm.read(form, item, annotator, annotations.order(item, annotator), task,
+                settings.scale());
         try {
-            annotations.submit(corrections.map(all -> all.complete(judgement)).orElse(judgement));
+            annotations.submit(corrections.map(all -> all.complete(judgement)).orElse(judgement),
+                    form.text("replaces"));
         } catch (UncheckedIOException full) {
             Notice.warning("not_saved", String.valueOf(full.getMessage())).sendTo(notes);
             throw ApiException.of(503, "the annotation could not be stored: " + full.getMessage());
         }
-        return Response.json(next(annotator, form.text("queue")));
     }
 
     /** Writes the rows for training and releases the folder. */

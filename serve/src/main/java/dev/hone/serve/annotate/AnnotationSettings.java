@@ -5,6 +5,7 @@ import dev.hone.config.Checks;
 import dev.hone.config.Config;
 import dev.hone.config.Setting;
 import dev.hone.config.SettingGroup;
+import dev.hone.text.annotation.RatingRules;
 
 /** Settings of an annotation task. */
 @SettingGroup("Annotation")
@@ -26,9 +27,9 @@ public record AnnotationSettings(
         int scale,
         @Setting(doc = "Text file with guidelines, shown next to each record.")
         Optional<Path> guidelines,
-        @Setting(value = "1", min = 1, max = 100, doc = "Number of people who annotate each record. Agreement"
-                + " statistics need at least 2.")
-        int annotatorsPerRecord,
+        @Setting(min = 1, max = 100, doc = "Number of people who annotate each record. Agreement"
+                + " statistics need at least 2. Default: as before in this folder, or 1.")
+        Optional<Integer> annotatorsPerRecord,
         @Setting(value = "false", doc = "Let answers that reached the length limit become good examples in the"
                 + " training files.")
         boolean keepTruncated,
@@ -37,7 +38,6 @@ public record AnnotationSettings(
         @Setting(min = 1, max = 100, doc = "tree: turns after which a conversation is complete. Default: 4.")
         Optional<Integer> maxTurns) {
     static final String OUT = "annotations";
-    private static final int LONGEST = 100_000;
 
     public AnnotationSettings {
         data = List.copyOf(data);
@@ -56,27 +56,20 @@ public record AnnotationSettings(
     public AnnotationSettings forComparison() {
         new Checks().require(task.orElse(Task.RANK) == Task.RANK, "task", task.map(Task::text).orElse(""),
                 "rank in a comparison of two models").done();
-        guidelineText();
+        rules();
         return Config.with(this, Map.of("data", List.of()));
     }
 
     boolean hasDefaultOut() { return out.equals(Path.of(OUT)); }
 
     /**
-     * The guidelines' text; empty if there are none.
+     * The rules of the folder, as these settings change them. A review has no folder of its own.
      *
-     * @throws dev.hone.config.ConfigException if there is no such file
+     * @throws dev.hone.config.ConfigException if the guidelines are no text file
      */
-    String guidelineText() {
-        if (guidelines.isEmpty()) { return ""; }
-        new Checks().require(Files.isRegularFile(guidelines.get()), "guidelines", guidelines.get(), "a text file")
-                .done();
-        try {
-            String text = Files.readString(guidelines.get());
-            return text.substring(0, Math.min(LONGEST, text.length()));
-        } catch (IOException unreadable) {
-            throw new UncheckedIOException("the guidelines " + guidelines.get() + " cannot be read as UTF-8 text: "
-                    + unreadable.getMessage(), unreadable);
-        }
+    public RatingRules rules() {
+        RatingRules stored = isReview() ? new RatingRules(1, "") : RatingRules.read(out);
+        return new RatingRules(annotatorsPerRecord.orElse(stored.annotatorsPerRecord()),
+                guidelines.map(RatingRules::guidelines).orElse(stored.guidelines()));
     }
 }

@@ -15,10 +15,9 @@ final class JudgementForm {
     private JudgementForm() {}
 
     /** Reads a request. The browser numbers answers as it shows them. */
-    static Judgement read(Fields form, Item item, String annotator, Task task, int scale, Instant now) {
-        List<Integer> order = item.order(annotator);
+    static Judgement read(Fields form, Item item, String annotator, List<Integer> order, Task task, int scale) {
         String state = form.requiredText("state");
-        Judgement given = new Judgement(form.requiredText("id"), item.id(), annotator, now,
+        Judgement given = new Judgement(form.requiredText("id"), item.id(), annotator, Instant.now(),
                 switch (state) {
                     case "done" -> Judgement.State.DONE;
                     case "draft" -> Judgement.State.DRAFT;
@@ -77,8 +76,7 @@ final class JudgementForm {
     }
 
     /** The judgement for the browser, with the answers numbered as they are shown. */
-    static Map<String, Object> view(Judgement judgement, Item record) {
-        List<Integer> order = record.order(judgement.annotator());
+    static Map<String, Object> view(Judgement judgement, List<Integer> order) {
         List<Double> scores = judgement.scores();
         return Json.object("state", judgement.state().text(), "groups",
                 judgement.groups().stream().map(group -> group.stream().map(order::indexOf).toList()).toList(),

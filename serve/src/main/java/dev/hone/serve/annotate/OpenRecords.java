@@ -2,6 +2,7 @@ package dev.hone.serve.annotate;
 
 import module java.base;
 import dev.hone.serve.Json;
+import dev.hone.text.annotation.Item;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
@@ -14,6 +15,8 @@ final class OpenRecords {
 
     private final Path file;
     private final Map<String, Map<String, Instant>> byAnnotator = new HashMap<>();
+    /** By annotator, the records that were opened in the {@linkplain Item#legacyOrder order of earlier versions}. */
+    private final Map<String, List<String>> legacy = new HashMap<>();
 
     /** Reads the file if it exists. */
     OpenRecords(Path file) {
@@ -32,7 +35,11 @@ final class OpenRecords {
             Map<String, Instant> items = new HashMap<>();
             row.path("items").properties().forEach(item -> items.put(item.getKey(),
                     Instant.parse(item.getValue().asString(""))));
-            byAnnotator.put(row.path("annotator").asString(""), items);
+            String annotator = row.path("annotator").asString("");
+            byAnnotator.put(annotator, items);
+            legacy.put(annotator, row.has("legacy_order")
+                    ? row.path("legacy_order").valueStream().map(each -> each.asString("")).toList()
+                    : List.copyOf(items.keySet()));
         } catch (JacksonException | DateTimeException killed) {
             return; // the writer of this row was killed
         }
@@ -41,7 +48,19 @@ final class OpenRecords {
     private String row(String annotator) {
         Map<String, String> items = new TreeMap<>();
         byAnnotator.getOrDefault(annotator, Map.of()).forEach((item, since) -> items.put(item, since.toString()));
-        return Json.text(Json.object("annotator", annotator, "items", items));
+        return Json.text(Json.object("annotator", annotator, "items", items, "legacy_order",
+                legacy.getOrDefault(annotator, List.of())));
+    }
+
+    /** The order in which an annotator sees the answers. */
+    List<Integer> order(Item item, String annotator) {
+        return legacy.getOrDefault(annotator, List.of()).contains(item.id())
+                ? item.legacyOrder(annotator)
+                : item.order(annotator);
+    }
+
+    boolean isOpen(String item, String annotator) {
+        return byAnnotator.getOrDefault(annotator, Map.of()).containsKey(item);
     }
 
     boolean isOpen(String item) { return byAnnotator.values().stream().anyMatch(items -> items.containsKey(item)); }

@@ -20,7 +20,7 @@ public final class RunAnnotations implements AutoCloseable {
         this.notes = notes;
     }
 
-    public List<Route> routes() { return Annotation.routes(request -> of(request.query("run").orElse(""))); }
+    public List<Route> routes() { return AnnotationRoutes.of(request -> of(request.query("run").orElse(""))); }
 
     private synchronized Annotation of(String run) {
         RatingFolder folder = board.ratingFolder(run);

@@ -39,16 +39,18 @@ final class TrainingRows {
 
     /**
      * @param sets the tool calls and further columns of some records, by id
+     * @param retired rated records that the page no longer shows
      * @return the number of rows by file name
      */
     static Map<String, Integer> write(AnnotationSettings settings, Task task, Annotations annotations,
-            Map<String, AnswerSet> sets) {
+            Map<String, AnswerSet> sets, List<Item> retired) {
         TrainingRows rows = new TrainingRows(task, settings, sets);
         if (task == Task.TREE) {
             rows.files.putAll(Trees.rows(annotations));
         } else {
             Map<Item, List<Judgement>> judged = new LinkedHashMap<>();
-            annotations.items().forEach(item -> judged.put(item, annotations.done(item.id())));
+            Stream.concat(retired.stream(), annotations.items().stream())
+                    .forEach(item -> judged.put(item, annotations.done(item.id())));
             judged.values().removeIf(List::isEmpty);
             judged.forEach(rows::count);
             judged.forEach(rows::add);

@@ -35,12 +35,10 @@ public record PageServer(ServerSettings settings, List<Route> routes) {
 
     /** Serves until the work is done, without handling signals. Returns false if this thread is interrupted. */
     public boolean serve(Consumer<URI> link, Consumer<String> notes, BooleanSupplier done) {
-        Optional<String> configured = settings.key(System.getenv());
-        String key = configured.orElseGet(PageServer::random);
+        String key = settings.key(System.getenv()).orElseGet(PageServer::random);
         try (WebServer server = WebServer.start(settings, Optional.of(key), routes, notes)) {
             link.accept(URI.create(server.loginUrl()));
-            notes.accept("The link works once. Other browsers open " + server.url() + " and enter "
-                    + (configured.isPresent() ? "the key of " + settings.apiKeyEnv() : "the key " + key) + ".");
+            notes.accept("The link works once. Other browsers " + login(server.url(), settings, key));
             while (!done.getAsBoolean()) { Thread.sleep(LOOK); }
             return true;
         } catch (InterruptedException stopped) {
@@ -49,7 +47,12 @@ public record PageServer(ServerSettings settings, List<Route> routes) {
         }
     }
 
-    private static String random() {
+    static String login(String url, ServerSettings settings, String key) {
+        return "open " + url + " and enter the key "
+                + (settings.key(System.getenv()).isPresent() ? "of " + settings.apiKeyEnv() : key) + ".";
+    }
+
+    static String random() {
         byte[] bytes = new byte[KEY_BYTES];
         new SecureRandom().nextBytes(bytes);
         return HexFormat.of().formatHex(bytes);

@@ -4,7 +4,8 @@ import module java.base;
 import dev.hone.config.io.JarFiles;
 import dev.hone.serve.Response;
 import dev.hone.serve.Route;
-import dev.hone.serve.annotate.Annotation;
+import dev.hone.serve.annotate.AnnotationRoutes;
+import dev.hone.serve.annotate.AnnotationService;
 
 /** Serves the web pages. They use the same routes as other clients. */
 public final class Pages {
@@ -12,12 +13,12 @@ public final class Pages {
     private static final String MARKDOWN = "/META-INF/resources/webjars/markdown-it/14.1.0/dist/markdown-it.min.js";
     private static final Map<String, String> LIBRARIES = Map.of("uplot.js", UPLOT + "uPlot.esm.js", "uplot.css",
             UPLOT + "uPlot.min.css", "markdown-it.js", MARKDOWN);
-    private static final List<String> SHARED = List.of("hone.css", "dom.js");
+    private static final List<String> SHARED = List.of("hone.css", "dom.js", "stages.js");
     private static final List<String> CHAT = List.of("chat.css", "chat.js", "markdown.js", "markdown-it.js",
             "board.css",
             "board.js", "verdict.js", "curves.js", "uplot.js", "uplot.css");
-    private static final List<String> ANNOTATE = List.of("annotate.css", "annotate.js", "review.js", "markdown.js",
-            "markdown-it.js");
+    private static final List<String> ANNOTATE = List.of("annotate.css", "annotate.js", "review.js", "round.js",
+            "markdown.js", "markdown-it.js");
     private static final Map<String, String> TYPES = Map.of("html", "text/html", "css", "text/css", "js",
             "text/javascript");
 
@@ -34,9 +35,9 @@ public final class Pages {
     }
 
     /** The page of an annotation, with its routes. */
-    public static List<Route> annotation(Annotation annotation) {
-        return Stream.concat(pages(Map.of("/", "annotate.html"), ANNOTATE).stream(), annotation.routes().stream())
-                .toList();
+    public static List<Route> annotation(AnnotationService service) {
+        return Stream.concat(pages(Map.of("/", "annotate.html"), ANNOTATE).stream(),
+                AnnotationRoutes.of(_ -> service).stream()).toList();
     }
 
     /** @param html the pages by their paths */

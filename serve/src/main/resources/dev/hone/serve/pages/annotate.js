@@ -2,6 +2,7 @@
 import { make, ask as request } from '/pages/dom.js';
 import { markdown } from '/pages/markdown.js';
 import { reviewCards, reviewQuestion, reviewResult } from '/pages/review.js';
+import { betweenRounds, finishLabel, roundTitle } from '/pages/round.js';
 
 const $ = id => document.getElementById(id);
 const NAME = 'hone-annotator';
@@ -24,16 +25,17 @@ let about;
 let annotator = localStorage.getItem(NAME) ?? '';
 let record; // what the server sent
 let entry; // {groups, joined, bad, text, scores, current, since}
+let known = {}; // the latest status
 let busy = false;
-const notes = { trouble: [], server: [] };
+const notes = { trouble: [], refusal: [], server: [] };
 
 const ask = (path, body) => request(RUN ? `${path}${path.includes('?') ? '&' : '?'}run=${encodeURIComponent(RUN)}` : path, body);
 
-/** Shows what went wrong here, or what the server tells everybody. Trouble stays until the next request succeeds. */
+/** Shows what went wrong here, or what the server tells everybody. Trouble stays until a request succeeds, and a refusal until the next action. */
 function note(kind, ...parts) {
   if (notes[kind].join() === parts.join()) { return; }
   notes[kind] = parts;
-  $('news').replaceChildren(...(notes.trouble.length ? notes.trouble : notes.server));
+  $('news').replaceChildren(...Object.values(notes).find(each => each.length) ?? []);
 }
 
 /** Keeps something in the browser, which may have no room or forbid it. */
@@ -55,13 +57,16 @@ async function insist(path, body, kept = '') {
         note('trouble', `Your login has ended. ${kept}`, make('a', { href: '/', target: '_blank', textContent: 'Log in again' }), '; then this page goes on.');
       } else if (failure.status < 500 && ![408, 429].includes(failure.status)) {
         throw failure;
-      } else { note('trouble', `The server does not answer. ${kept}The page goes on as soon as it does.`); }
+      } else { note('trouble', `The server does not answer${known.between_rounds ? ': the run has ended or was interrupted' : ''}. ${kept}The page goes on as soon as it does.`); }
       await new Promise(done => setTimeout(done, WAIT));
     }
   }
 }
 
 const writes = () => about.task === 'write' || about.task === 'tree';
+
+/** Whether a rater can add a better answer. A comparison trains nothing. */
+const improves = () => about.task === 'rank' && !record.round?.compares;
 
 const reviews = () => about.task === 'review';
 
@@ -76,7 +81,17 @@ function keep() { keepAs(DRAFT + annotator + '-' + record.item, entry); }
 
 /** Shows a record, with what was entered for it before a reload or an undo. */
 function show(next) {
+  if (next.item && next.annotator !== annotator) { // the name has changed meanwhile, and each name has its own order
+    record = entry = undefined;
+    setTimeout(load);
+    return;
+  }
   record = next;
+  showRound(next.item ? next.round : next.status.round);
+  $('between').hidden = !next.status?.between_rounds;
+  $('choices').hidden = Boolean(next.item || next.waiting || next.status.between_rounds);
+  $('finish').hidden = !next.complete;
+  $('take').hidden = !next.held || Boolean($('queue').value);
   $('record').hidden = !next.item;
   const idle = idleText(next);
   if ($('idle').textContent !== idle) { $('idle').textContent = idle; } // screen readers say each change
@@ -92,16 +107,39 @@ function show(next) {
     entry = undefined;
     clearTimeout(show.timer);
     progress(next.status);
-    if (next.complete) { return; }
-    show.timer = setTimeout(() => { if (!record.item && !busy) { load(); } }, WAIT);
+    show.timer = setTimeout(poll, WAIT);
   }
 }
 
-function idleText({ item, waiting, complete: ended }) {
-  if (ended) { return `All answers are rated. ${RUN ? 'Go back to the board to continue.' : 'You can close this page.'}`; }
+/** Asks for a record while none is shown. After the result, the server may end, and come back for another round. */
+async function poll() {
+  if (record?.item) { return; }
+  if (known.result) { await status(); }
+  const shown = record;
+  const found = !known.result && !busy && await next().catch(failure => note('trouble', failure.message));
+  if (found && record === shown && !busy) { show(found); }
+  clearTimeout(show.timer);
+  show.timer = setTimeout(poll, WAIT);
+}
+
+function showRound(round) {
+  $('round').hidden = !round;
+  if (!round) { return; }
+  [$('title').textContent, $('purpose').textContent] = roundTitle(round);
+  $('enough').textContent = finishLabel(round);
+  $('enough').hidden = round.complete && !record.item;
+  if (showRound.id !== round.id) { ask('/annotate/task').then(describe, () => undefined); }
+  showRound.id = round.id;
+}
+
+function idleText({ item, waiting, complete: ended, held, status: now }) {
+  if (now?.between_rounds) { return ''; }
+  if (ended) { return `All answers are rated${now.left ? ' or skipped' : ''}.${RUN ? '' : ' The round also ends if nobody changes a rating for a while.'}`; }
   const queue = $('queue').value;
   return item ? '' : waiting ? 'The model writes the next answers …'
-    : queue ? `There are no ${queue === 'draft' ? 'drafts' : 'skipped records'}.` : 'No open records. All are done, or others have them open.';
+    : queue ? `There are no ${queue === 'draft' ? 'drafts' : 'skipped records'}.`
+      : held ? `No open records. Others have the last ${held === 1 ? 'one' : held} on their screens.`
+        : `No open records. ${now.drafts ? 'Your drafts are left.' : now.left ? 'The rest needs other annotators.' : 'All are done.'}`;
 }
 
 const IMAGE = /(<image:[0-9a-f]{32}>)/g;
@@ -128,7 +166,8 @@ function turn({ role, content }) {
 function question() {
   if (reviews()) { return about.question || reviewQuestion(record.review); }
   const several = record.answers.length > 1;
-  return { rank: 'Which answer is best, which is next?', write: 'Write the best answer.',
+  return { rank: record.answers.length === 2 ? 'Which answer is better?' : 'Which answer is best, which is next?',
+    write: 'Write the best answer.',
     tree: asks() ? `Write the user's ${record.prompt.length ? 'next message' : 'first prompt'}.` : 'Write the best answer.',
     yes_no: about.question || (several ? 'Which answers are good?' : 'Is this answer good?'),
     scale: about.question || `How good ${several ? 'are these answers' : 'is this answer'}, from 1 (bad) to ${about.scale} (very good)?` }[about.task];
@@ -162,7 +201,7 @@ function update() {
   actions.replaceChildren(
     button('submit', 'Enter', 'Submit', () => send('done'), { className: 'main keyless', disabled: !complete() }),
     ...(rank ? [button('equal', '=', 'Equal', equal), button('bad', '0', 'All bad', allBad, { 'aria-pressed': String(entry.bad) }),
-      button('edit', 'e', 'Write a better one', edit, { hidden: about.ranks_only })] : []),
+      button('edit', 'e', 'Write a better one', edit, { hidden: !improves() })] : []),
     make('span', { className: 'space' }),
     button('undo', 'u', 'Undo', undo), button('draft', 'd', 'Draft', () => send('draft')), button('skip', 's', 'Skip', () => send('skipped')));
   update.parts.order.textContent = rank ? told() : reviews() ? reviewResult(record.review, entry) : '';
@@ -177,15 +216,20 @@ function told() {
 function answer(text, place) {
   const rank = entry.groups.findIndex(group => group.includes(place));
   const rates = { yes_no: [['Yes', 1], ['No', 0]], scale: Array.from({ length: about.scale }, (_, i) => [String(i + 1), i + 1]) }[about.task];
-  const classes = ['card', 'answer', rank >= 0 && !entry.bad ? 'placed' : '', entry.bad ? 'bad' : '',
+  const tie = entry.groups[0]?.length === record.answers.length;
+  const placed = tie ? 'equal' : record.answers.length === 2 ? ['better', 'worse'][rank] : rank === 0 ? 'best' : `place ${rank + 1}`;
+  const classes = ['card', 'answer', rank === 0 && !tie && !entry.bad ? 'best' : '', entry.bad ? 'bad' : '',
     rates && record.answers.length > 1 && place === entry.current ? 'current' : ''];
   const head = make('div', { className: 'head' }, make('span', {}, 'Answer ' + (place + 1)));
   if (about.task === 'rank') {
     head.append(make('button', { 'data-name': 'answer-' + place, className: rank >= 0 || entry.bad ? 'place' : '',
       'aria-label': `Answer ${place + 1}: ` + (entry.bad ? 'bad' : rank >= 0 ? `place ${rank + 1}` : 'choose as the next best'),
-      textContent: entry.bad ? 'bad' : rank >= 0 ? rank === 0 ? 'best' : `place ${rank + 1}` : 'choose' }));
+      textContent: entry.bad ? 'bad' : rank >= 0 ? placed : 'choose' }));
   } else if (writes()) {
     head.append(make('button', { textContent: 'Begin with this', 'data-name': 'answer-' + place }));
+  }
+  if (improves() && !update.parts.written.hidden && (!entry.text || record.answers.includes(entry.text))) {
+    head.lastChild.before(make('button', { textContent: 'Correct this one', onclick: event => { event.stopPropagation(); improve(text); } }));
   }
   return make('article', { className: classes.filter(Boolean).join(' '), 'aria-label': `Answer ${place + 1}`, onclick: event => {
     if (getSelection().toString() || event.target.closest('.rates, a')) { return; } // somebody copies text
@@ -202,7 +246,7 @@ function answer(text, place) {
 function changed() {
   keep();
   update();
-  if ($('auto').checked && complete()) { send('done'); }
+  if ($('auto').checked && complete() && update.parts.written.hidden) { send('done'); }
 }
 
 /** Places an answer after the others, or takes it and all later ones back. The last one needs no choice. */
@@ -266,6 +310,7 @@ function edit() {
   update.parts.written.hidden = false;
   if (reviews() && !entry.text && !record.review.classes.length) { update.parts.field.value = record.review.proposal; }
   if (!entry.text && entry.groups.length) { improve(record.answers[entry.groups[0][0]]); }
+  update();
   update.parts.field.focus();
 }
 
@@ -275,8 +320,11 @@ function improve(text) {
   update.parts.field.focus();
 }
 
+/** A written answer without a ranking says only that it is better than the others. */
+const onlyWritten = () => improves() && !entry.bad && !entry.groups.length && Boolean(entry.text.trim()) && !record.answers.includes(entry.text.trim());
+
 function complete() {
-  return about.task === 'rank' ? entry.bad || !entry.joined && entry.groups.flat().length === record.answers.length
+  return about.task === 'rank' ? entry.bad || onlyWritten() || !entry.joined && entry.groups.flat().length === record.answers.length
     : writes() ? Boolean(entry.text.trim()) : entry.scores.every(score => score !== null);
 }
 
@@ -284,15 +332,17 @@ function complete() {
 async function alone(work) {
   if (busy) { return; }
   busy = true;
+  note('refusal');
   try {
     await work();
-  } catch (failure) { note('trouble', failure.message); } finally { busy = false; }
+  } catch (failure) { note('refusal', failure.message); } finally { busy = false; }
 }
 
 function send(state) {
   if (busy || !record?.item || state === 'done' && !complete()) { return; }
-  const judgement = { id: crypto.randomUUID?.() ?? `${Date.now()}-${Math.random()}`, annotator, item: record.item, state,
-    groups: entry.groups, all_bad: entry.bad, text: entry.text, scores: ['yes_no', 'scale', 'review'].includes(about.task) ? entry.scores : [],
+  const judgement = { id: crypto.randomUUID?.() ?? `${Date.now()}-${Math.random()}`, annotator: record.annotator, item: record.item, state,
+    replaces: record.replaces, groups: state === 'done' && onlyWritten() ? [record.answers.map((_, i) => i)] : entry.groups,
+    all_bad: entry.bad, text: entry.text, scores: ['yes_no', 'scale', 'review'].includes(about.task) ? entry.scores : [],
     seconds: (Date.now() - entry.since) / 1000, queue: $('queue').value };
   const key = UNSENT + '-' + judgement.id;
   keepAs(key, judgement);
@@ -300,7 +350,7 @@ function send(state) {
     try {
       show(await deliver(key, judgement));
     } catch (failure) {
-      if (failure.status === 404) { show(await next()); } // the record no longer exists
+      if ([404, 409].includes(failure.status)) { show(await next()); } // the record has gone, or another window has rated it
       throw failure;
     }
   }).then(status);
@@ -312,12 +362,32 @@ async function deliver(key, judgement) {
     const answer = await insist('/annotate/judge', () => judgement, 'This record is kept in the browser. ');
     localStorage.removeItem(DRAFT + judgement.annotator + '-' + judgement.item);
     return answer;
+  } catch (failure) { // the stored rating shows when the record is opened again; a written answer is kept
+    if (failure.status === 409) { keepAs(DRAFT + judgement.annotator + '-' + judgement.item, judgement.text ? { text: judgement.text } : {}); }
+    throw failure;
   } finally { localStorage.removeItem(key); }
 }
 
-const next = () => insist('/annotate/next', () => ({ annotator, queue: $('queue').value }));
+const next = queue => insist('/annotate/next', () => ({ annotator, queue: queue ?? $('queue').value }));
 const load = () => alone(async () => show(await next()));
 const undo = () => alone(async () => { show(await ask('/annotate/undo', { annotator })); note('trouble'); }).then(status);
+
+/** Ends the round. On the board, this also resumes a run that the board has started. */
+const finish = round => alone(async () => {
+  await ask('/annotate/finish', { annotator, round });
+  if (!RUN) { return show(await next()); }
+  const run = (await request('/board/runs')).runs.find(each => each.id === RUN);
+  if (run?.controlled && run.state === 'rated') { await request('/board/resume', { run: RUN }); }
+  location.assign($('board').href);
+});
+
+function offerFinish() {
+  const round = showRound.id;
+  if (!known.left) { return finish(round); }
+  $('unrated').textContent = `${known.total - known.left} of ${known.total} records are done. All submitted ratings count.`;
+  $('end').onclick = () => finish(round);
+  $('confirm').showModal();
+}
 
 /** Sends what a closed or reloaded page could not send any more, then shows a record. */
 const begin = () => alone(async () => {
@@ -332,17 +402,28 @@ const begin = () => alone(async () => {
 
 async function status() {
   const now = await ask('/annotate/status?annotator=' + encodeURIComponent(annotator)).catch(() => undefined);
-  if (now) { progress(now); }
+  if (!now) { return; }
+  progress(now);
+  if (!record?.item || record.round?.id === now.round?.id) { return; }
+  if (entry.text || entry.bad || entry.groups.length) {
+    note('server', 'This round is not open now. Submit your rating to store it.');
+  } else { load(); }
 }
 
 function progress(now) {
+  const same = JSON.stringify(known) === JSON.stringify(now);
+  known = now;
+  for (const id of ['progress', 'count', 'pairs']) { $(id).hidden = Boolean(now.between_rounds); }
+  note('server', ...(now.news ? [now.news] : []));
+  if (same) { return; }
+  if (now.between_rounds) { return $('between').replaceChildren(...betweenRounds(now)); }
+  $('undo').hidden = !(now.mine + now.skipped + now.drafts);
   $('progress').max = now.total || 1;
   $('progress').value = now.total - now.left;
   $('count').textContent = `${now.total - now.left} of ${now.total} done, ${now.mine} by you`;
-  $('pairs').textContent = now.pairs ? `${now.pairs} ${now.pairs === 1 ? 'pair' : 'pairs'}` : '';
+  $('pairs').textContent = now.pairs && !now.round?.compares ? `${now.pairs} ${now.pairs === 1 ? 'pair' : 'pairs'}` : '';
   $('queue').options[1].textContent = `my drafts (${now.drafts})`;
   $('queue').options[2].textContent = `skipped records (${now.skipped})`;
-  note('server', ...(now.news ? [now.news] : []));
   const { agreement } = now;
   $('people').replaceChildren(make('table', {}, ...now.annotators.toSorted((a, b) => b.done - a.done).map(({ name, done }) =>
     make('tr', {}, make('td', { textContent: name }), make('td', { textContent: done })))),
@@ -368,7 +449,7 @@ function named() {
 const PRESSED = {
   Enter: () => send('done'), s: () => send('skipped'), d: () => send('draft'), u: undo,
   '=': () => about.task === 'rank' && equal(), 0: () => about.task === 'rank' && allBad(), Backspace: () => about.task === 'rank' && back(),
-  e: () => (about.task === 'rank' && !about.ranks_only || reviews()) && edit(),
+  e: () => (improves() || reviews()) && edit(),
   y: () => reviews() ? decide(record.review.proposal) : about.task === 'yes_no' && rate(entry.current, 1),
   n: () => reviews() ? decide('') : about.task === 'yes_no' && rate(entry.current, 0),
   ArrowDown: () => move(1), ArrowUp: () => move(-1),
@@ -381,7 +462,7 @@ function move(step) {
 
 document.addEventListener('keydown', event => {
   const typing = event.target.matches('textarea, input:not([type=checkbox]), select');
-  if ($('login').open || event.isComposing) { return; }
+  if (document.querySelector('dialog[open]') || event.isComposing) { return; }
   if (typing || event.ctrlKey || event.metaKey || event.altKey) {
     if (event.key === 'Enter' && (event.ctrlKey || event.metaKey)) { send('done'); }
     if (event.key === 'Escape') { $('record').focus(); }
@@ -404,17 +485,26 @@ $('queue').onchange = load;
 $('who').onclick = () => { $('name').value = annotator; $('login').showModal(); };
 $('login').onclose = () => { annotator = $('name').value.trim() || annotator; named(); };
 $('past').ontoggle = past;
+$('enough').onclick = $('finish').onclick = () => status().then(offerFinish);
+$('take').onclick = () => alone(async () => show(await next('held')));
+$('undo').onclick = undo;
+
+/** Shows the guidelines and the keys. */
+function describe(task) {
+  about = task;
+  $('guidelines').textContent = about.guidelines;
+  $('guide').hidden = !about.guidelines;
+  $('keys').replaceChildren(...[...KEYS[about.task], ...COMMON].filter(([key]) => key !== 'e' || !record?.round?.compares).flatMap(([keys, meaning]) =>
+    [make('dt', {}, ...keys.split(' ').map(textContent => make('kbd', { textContent }))), make('dd', { textContent: meaning })]));
+}
 
 $('board').hidden = !RUN;
 $('board').search = location.search;
-about = await insist('/annotate/task').catch(failure => {
+describe(await insist('/annotate/task').catch(failure => {
   note('trouble', failure.message);
   throw failure;
-});
+}));
 $('raw').onchange = () => document.querySelectorAll('.reply').forEach(element => { reply(element.source, element); });
-$('guidelines').textContent = about.guidelines;
-$('guide').hidden = !about.guidelines;
-$('keys').append(...[...KEYS[about.task], ...COMMON].filter(([key]) => key !== 'e' || !about.ranks_only).flatMap(([keys, meaning]) =>
-  [make('dt', {}, ...keys.split(' ').map(textContent => make('kbd', { textContent }))), make('dd', { textContent: meaning })]));
-setInterval(() => { if (!document.hidden && annotator && !record?.complete) { status(); } }, 10000);
+setInterval(() => { if (!document.hidden && record?.item && !record.round) { status(); } }, 5 * WAIT);
+setInterval(() => { if (record?.item && record.round) { status(); } }, WAIT); // another rater can end the round
 named();

@@ -14,5 +14,9 @@ export function markdown(text) {
   for (const block of template.content.querySelectorAll("pre, table")) {
     block.tabIndex = 0; // for scrolling with the keyboard
   }
+  // With its own direction, code does not decide that of the text around it.
+  for (const code of template.content.querySelectorAll("pre, code")) {
+    code.dir = "ltr";
+  }
   return [...template.content.childNodes];
 }
