@@ -16,8 +16,6 @@ import dev.hone.model.hub.Models;
 import dev.hone.pipeline.io.BlindComparison;
 import dev.hone.pipeline.io.LoadedModel;
 import dev.hone.pipeline.io.WeightSettings;
-import dev.hone.pipeline.rlhf.RlhfChecks;
-import dev.hone.pipeline.rlhf.RlhfSettings;
 import dev.hone.rollout.ModelText;
 import dev.hone.rollout.chat.LocalModel;
 import dev.hone.serve.Metrics;
@@ -64,17 +62,18 @@ public final class BoardCommand extends Command {
         Command evaluate = call.commands().require("evaluate");
         FormCommand evaluation = new FormCommand(evaluate.name(), evaluate.manual().summary(), evaluate::reader,
                 evaluate.stage().orElseThrow()::require);
-        Command rlhf = call.commands().require("rlhf");
-        FormCommand stages = new FormCommand(rlhf.name(), rlhf.manual().summary(), rlhf::reader,
-                config -> RlhfChecks.require(config.get(RlhfSettings.class)));
+        RlhfForm rlhf = new RlhfForm(call.commands());
         FormCommand comparison = new FormCommand("annotate", "let people compare two models blindly",
-                BlindComparison::reader, BlindComparison::require, List.of("--write_only=true"));
+                BlindComparison::reader, BlindComparison::require, List.of("--write_only=true"), List.of());
         Board board = new Board(folder,
                 new RecorderFolders(List.of(settings.files(), folder), each -> VersionRatings.read(List.of(each))),
                 each -> RatingSummary.of(each).json(),
                 Optional.of(
                         new RunStarter(folder, settings.files(), main, Commands::typed,
-                                List.of(stages, evaluation, comparison), RunPlanCommand::notices)));
+                                List.of(rlhf.command(), evaluation, comparison),
+                                words -> words.getFirst().equals(RlhfForm.NAME)
+                                        ? rlhf.plan(words)
+                                        : RunPlanCommand.notices(words))));
         try (ServedModels models = new ServedModels(model -> open(model, board, call, terminal), board::models);
                 RunAnnotations annotations = new RunAnnotations(board, terminal::note)) {
             List<Route> routes = Stream.of(Pages.board(), board.routes(), annotations.routes(),

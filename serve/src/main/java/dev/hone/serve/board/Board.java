@@ -75,7 +75,12 @@ public final class Board {
     }
 
     private Map<String, Object> list() {
-        List<Map<String, Object>> runs = finder.runs().values().stream().map(this::json).toList();
+        Map<Path, Map<String, Object>> byFolder = new LinkedHashMap<>();
+        finder.runs().values().forEach(run -> byFolder.put(run.folder().root(), json(run)));
+        byFolder.forEach((path, run) -> Optional.ofNullable(byFolder.get(path.getParent()))
+                .filter(parent -> parent.containsKey("job")).map(parent -> parent.get("id"))
+                .ifPresent(id -> run.put("parent", id)));
+        List<Map<String, Object>> runs = List.copyOf(byFolder.values());
         return Json.object("folder", folder.toString(), "exists", Files.isDirectory(folder), "starts",
                 starter.isPresent(), "runs", runs);
     }
@@ -85,6 +90,7 @@ public final class Board {
         if ("stopped".equals(json.get("state")) || "failed".equals(json.get("state"))) {
             json.putAll(run.ratings().json(counter));
         }
+        run.job().ifPresent(job -> run.describe(job, json));
         json.put("controlled", starter.filter(each -> each.controls(run)).isPresent());
         if ("failed".equals(json.get("state"))) { json.put("error", error(run)); }
         starter.flatMap(each -> each.exports().json(run)).ifPresent(export -> json.put("export", export));

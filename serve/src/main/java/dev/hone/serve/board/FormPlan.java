@@ -18,14 +18,15 @@ record FormPlan(Function<List<String>, List<Notice>> planner) {
     /**
      * Plans one run at a time, because a plan measures the speed of the machine.
      *
-     * @param words a checked command line. Commands that are no single training have an empty plan.
+     * @param words a checked command line. Commands that train nothing have an empty plan.
      */
     synchronized Map<String, Object> of(List<String> words) {
         String command = words.getFirst();
-        if (!command.equals("train") && Objectives.find(command).isEmpty()) { return json(List.of()); }
+        if (!command.matches("train|rlhf") && Objectives.find(command).isEmpty()) { return json(List.of()); }
         try {
-            int data = words.indexOf("--data");
-            List<String> inputs = data < 0 ? List.of() : LocalFiles.inputs(words.get(data + 1));
+            List<String> inputs = Stream.of("--data", "--preferences", "--prompts", "--demonstrations")
+                    .filter(words::contains)
+                    .flatMap(flag -> LocalFiles.inputs(words.get(words.indexOf(flag) + 1)).stream()).toList();
             return json(inputs.isEmpty() || bytes(inputs) > MOST_BYTES
                     ? List.of(Notice.info("A plan needs all rows, so the run prints it into its log when it starts."))
                     : planner.apply(words));

@@ -64,6 +64,28 @@ final class ListedRun {
 
     RunRatings ratings() { return ratings; }
 
+    /** Empty unless the run is a pipeline. */
+    Optional<JobProgress> job() { return JobProgress.read(folder.root()); }
+
+    /** Adds a pipeline's stages to its entry in the list. */
+    void describe(JobProgress job, Map<String, Object> entry) {
+        Path root = folder.root();
+        Instant changed = Stamp.of(root.resolve(StoredManifest.PIPELINE)).time();
+        if ("stopped".equals(entry.get("state")) && job.isDone() && Files.exists(root.resolve("pipeline.html"))) {
+            entry.put("state", "finished");
+        }
+        entry.put("job", job.json(switch (String.valueOf(entry.get("state"))) {
+            case "starting", "running", "stopping" -> "running";
+            case "waits_for_ratings" -> "waiting";
+            case "failed" -> "failed";
+            default -> "stopped";
+        }));
+        entry.replace("method", "", Files.exists(root.resolve("inputs.json")) ? "rlhf" : "pipeline");
+        entry.replace("started", "", changed.toString());
+        entry.putAll(Map.of("share", job.share(), "changed", changed.toEpochMilli(), "version",
+                entry.get("version") + "-" + changed));
+    }
+
     synchronized StoredManifest about() {
         refresh();
         return about;

@@ -40,7 +40,7 @@ final class RunFinder {
         if (left[0]-- <= 0) { return; }
         List<Path> inside = AtomicFiles.childrenIfReadable(folder);
         Optional<RatingFolder> rated = RatingFolder.latest(folder);
-        if (rated.isPresent() || marks(folder).anyMatch(inside::contains)) {
+        if (rated.isPresent() || marks(folder).anyMatch(inside::contains) || JobProgress.read(folder).isPresent()) {
             found.put(id.isEmpty() ? "." : id, folder);
         }
         if (depth == 0) { return; }

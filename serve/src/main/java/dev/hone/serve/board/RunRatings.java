@@ -19,7 +19,8 @@ final class RunRatings {
         if (latest.isEmpty()) { return Map.of(); }
         RatingFolder folder = latest.get();
         File log = new AnnotationFolder(folder.path()).judgements().toFile();
-        List<Object> now = List.of(folder, folder.askedAt(), log.length());
+        long changed = folder.path().toFile().lastModified(); // also when raters end the round early
+        List<Object> now = List.of(folder, folder.askedAt(), log.length(), changed);
         if (!now.equals(stamp)) {
             open = folder.open();
             // A count that changed with each rating would reveal the authors.

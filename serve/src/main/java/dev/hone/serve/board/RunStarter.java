@@ -4,7 +4,6 @@ import module java.base;
 import dev.hone.config.Config;
 import dev.hone.config.ConfigException;
 import dev.hone.config.ConfigReader;
-import dev.hone.config.Descriptions;
 import dev.hone.config.Problem;
 import dev.hone.config.io.AtomicFiles;
 import dev.hone.config.io.JsonNodes;
@@ -69,8 +68,7 @@ public final class RunStarter {
                 Route.get("/board/methods", "Lists the training methods.", _ -> Response.json(commands.stream().map(
                         entry -> Json.object("name", entry.name(), "summary", entry.summary())).toList())),
                 Route.get("/board/methods/{name}", "Returns the settings of a method as a JSON schema.",
-                        request -> Response.json(Json.MAPPER.readTree(
-                                Descriptions.jsonSchema(method(request.part("name")).reader().get())))),
+                        request -> Response.json(method(request.part("name")).schema())),
                 Route.get("/board/files", "Lists the models and data files that the form offers.",
                         _ -> Response.json(LocalFiles.in(List.of(folder, files)))),
                 Route.post("/board/data", "Stores a data file under `?name=` for the form.",
@@ -122,16 +120,19 @@ public final class RunStarter {
         FormCommand entry = method(form.requiredText("method"));
         ConfigReader reader = entry.reader().get();
         List<String> words = new ArrayList<>();
+        List<String> passed = new ArrayList<>();
         Fields settings = form.requiredObject("settings");
         for (String key : settings.names()) {
-            if (!reader.knows(key) || RESERVED.contains(key)) {
-                throw ApiException.badField(key, RESERVED.contains(key)
+            boolean passes = entry.passes(key);
+            boolean reserved = RESERVED.contains(key.substring(key.lastIndexOf('.') + 1));
+            if (reserved || !reader.knows(key) && !passes) {
+                throw ApiException.badField(key, reserved
                         ? key + " is set by the board"
                         : "hone " + entry.name() + " has no setting " + key);
             }
             String value = settings.requiredText(key);
             if (value.isEmpty()) { continue; }
-            words.addAll(value.startsWith("-") || value.matches("true|false")
+            (passes ? passed : words).addAll(value.startsWith("-") || value.matches("true|false")
                     ? List.of("--" + key + "=" + value)
                     : List.of("--" + key, value));
         }
@@ -150,6 +151,7 @@ public final class RunStarter {
                     mistake.problems().stream().map(RunStarter::message).collect(Collectors.joining("\n")));
         }
         words.addFirst(entry.name());
+        words.addAll(passed);
         words.addAll(entry.flags());
         return words;
     }
@@ -231,6 +233,7 @@ public final class RunStarter {
             if (run.model().isPresent() && !process.isAlive()) { return Optional.empty(); }
             if (process.isAlive()) {
                 return Optional.of(run.process().isPresent() || run.model().isPresent() || run.isEvaluation()
+                        || run.job().isPresent()
                         ? "running"
                         : "starting");
             }

@@ -21,10 +21,12 @@ async function compare(id, method, more) {
 }
 
 /** The buttons of a run. The board stops and resumes only runs that it started. */
-function actions({ id, state, controlled, chat, export: exported }) {
+function actions({ id, state, controlled, chat, blind, export: exported }) {
   const ended = state === 'stopped' || state === 'failed';
+  const rate = async () => location.assign('/annotate?' + new URLSearchParams({ run: id }));
   return [
-    state === 'waits_for_ratings' && ['Rate the answers', async () => location.assign('/annotate?' + new URLSearchParams({ run: id }))],
+    state === 'waits_for_ratings' && ['Rate the answers', rate],
+    (state === 'rated' || blind) && ['Change ratings', rate],
     controlled && state === 'rated' && ['Continue', () => ask('/board/resume', { run: id })],
     controlled && ['starting', 'running'].includes(state) && ['Stop', () => ask('/board/stop', { run: id })],
     controlled && ended && ['Resume', () => ask('/board/resume', { run: id })],

@@ -1,12 +1,18 @@
 // The list of runs with their curves, completions, settings and logs. It is the whole of the board, and the jobs of the chat page.
 import { Chart, groups } from '/pages/curves.js';
 import { ask, make, short } from '/pages/dom.js';
+import { position, stageList, timeLeft } from '/pages/stages.js';
 import { comparedAnswers, verdictParts } from '/pages/verdict.js';
 
 const PAUSE = 2000;
 const COLOURS = 8;
 const MANY = 10;
 const VIEWS = { curves: 'Curves', answers: 'Completions', about: 'Settings', log: 'Log' };
+
+const ACTIVE = ['starting', 'running', 'stopping', 'waits_for_ratings', 'rated'];
+
+/** Active runs first, and then the newest. */
+const byActivity = (a, b) => ACTIVE.includes(b.state) - ACTIVE.includes(a.state) || (b.started || '9').localeCompare(a.started || '9');
 
 const gigabytes = bytes => (bytes / 2 ** 30).toFixed(1) + ' GiB';
 
@@ -58,6 +64,7 @@ export class Board {
     this.failure = make('p', { className: 'failure', role: 'alert', hidden: true });
     this.verdict = make('div', { hidden: true });
     this.rated = make('div', { hidden: true });
+    this.stages = make('section', { className: 'card', 'aria-label': 'Job', hidden: true });
     this.files = make('div', { className: 'bar files', role: 'status' });
     this.actions = make('div', { className: 'bar actions' });
     this.warnings = make('div', { className: 'warnings', hidden: true });
@@ -83,7 +90,7 @@ export class Board {
     this.curves = make('div', {}, this.key, this.rest);
     this.panel = make('div', { id: 'panel', role: 'tabpanel', tabIndex: 0 });
     this.main = make('section', { className: 'view', 'aria-label': 'Chosen runs' }, this.note, this.gone,
-      make('div', { className: 'bar title' }, this.actions, this.files), this.rated, this.verdict, this.failure, this.warnings, make('div', { className: 'bar' }, this.tabs, this.controls), this.panel);
+      make('div', { className: 'bar title' }, this.actions, this.files), this.stages, this.rated, this.verdict, this.failure, this.warnings, make('div', { className: 'bar' }, this.tabs, this.controls), this.panel);
     root.classList.add('board');
     root.replaceChildren(this.side, this.main);
     this.open('curves');
@@ -118,12 +125,12 @@ export class Board {
     this.folder = list.folder;
     const known = new Set(list.runs.map(run => run.id));
     this.jobs?.forEach((job, id) => { if (!known.has(id)) { list.runs.push({ ...job.run, id }); } });
-    this.runs = new Map(list.runs.sort((a, b) => (b.started || '~').localeCompare(a.started || '~')).map(run => [run.id, run]));
+    this.runs = new Map(list.runs.sort(byActivity).map(run => [run.id, run]));
     if (this.runs.has(this.expected)) {
       this.choose(this.expected, false);
       this.started = this.expected;
       this.expected = undefined;
-    } else if (!this.chosen.length && this.runs.size) { this.choose(this.runs.keys().next().value, false); }
+    } else if (!this.chosen.length && this.runs.size) { this.choose(list.runs.find(run => !run.parent).id, false); }
     this.list();
     await this.load();
     if (this.runs.get(this.started)?.state === 'failed') {
@@ -137,10 +144,13 @@ export class Board {
     let changed = false;
     await Promise.all(this.chosen.map(async run => {
       const listed = this.runs.get(run.id);
-      if (!listed || listed.version === 'none' || listed.version === run.version) { return; }
+      const stage = this.latestStage(listed);
+      const version = [listed?.version, stage?.id, stage?.version].join();
+      if (!listed || listed.version === 'none' || version === run.version) { return; }
       try {
-        run.data = await ask('/board/curves?run=' + encodeURIComponent(run.id));
-        run.version = listed.version;
+        const [own, ofStage] = await Promise.all([run, stage].map(each => each && ask('/board/curves?run=' + encodeURIComponent(each.id))));
+        run.data = { ...own, ...ofStage, verdict: own.verdict, view: own.view, worse: own.worse, warnings: own.warnings };
+        run.version = version;
         changed = true;
       } catch (failure) {
         if (failure.status !== 404) { throw failure; } // the next list has no such run
@@ -148,6 +158,29 @@ export class Board {
     }));
     this.missing();
     if (changed || !this.drawn) { this.show(); }
+  }
+
+  stage(job, name) { return this.runs.get(job.id === '.' ? name : `${job.id}/${name}`); }
+
+  /** A job shows the curves and the completions of its latest training. */
+  latestStage(run) { return run?.job?.stages.map(({ name }) => this.stage(run, name)).findLast(stage => stage?.step); }
+
+  /** The stages of the chosen job, or of the job that the chosen run belongs to. */
+  showStages(run) {
+    const owner = run?.job ? run : this.runs.get(run?.parent);
+    const latest = this.latestStage(run);
+    const signature = JSON.stringify([run?.id, owner?.job, owner?.state, latest?.id, this.runs.size]);
+    this.stages.hidden = !owner;
+    if (!owner || this.stages.signature === signature) { return; }
+    this.stages.signature = signature;
+    const focused = this.stages.contains(document.activeElement) && document.activeElement.textContent;
+    const link = (textContent, target) => !target ? textContent
+      : make('button', { textContent, 'aria-current': String(target === run), onclick: () => this.pick(target.id, false) });
+    const summary = owner.state === 'finished' ? '' : [position(owner.job), timeLeft(owner.job)].filter(Boolean).join(', ');
+    this.stages.replaceChildren(make('div', { className: 'bar' }, make('h2', { textContent: summary.replace(/^./, first => first.toUpperCase()) || 'Stages' }),
+      owner !== run ? link('Whole job', owner) : latest ? make('span', { className: 'faint', textContent: `The curves are those of ${latest.id.split('/').at(-1)}.` }) : ''),
+    stageList(owner.job, name => link(name, this.stage(owner, name))));
+    [...this.stages.querySelectorAll('button')].find(button => button.textContent === focused)?.focus();
   }
 
   /** One calm message for all chosen runs whose folders have gone. */
@@ -184,20 +217,22 @@ export class Board {
   /** The list of runs. Elements stay, so that the focus does. */
   list() {
     const find = this.search.value.toLowerCase();
-    const shown = [...this.runs.values()].filter(run => [run.id, run.kind, run.method, run.model].join(' ').toLowerCase().includes(find));
+    const listed = run => find || !run.parent || this.chosen.some(each => each.id === run.id);
+    const shown = [...this.runs.values()].filter(run => listed(run) && [run.id, run.kind, run.method, run.model].join(' ').toLowerCase().includes(find));
     const former = new Map([...this.items.children].map(item => [item.run, item]));
     const items = shown.map(run => this.item(run, former.get(run.id)));
     if (items.length !== this.items.children.length || items.some((item, i) => this.items.children[i] !== item)) {
       this.items.replaceChildren(...items);
     }
     this.toggle.textContent = this.chosen.length ? `Runs: ${this.chosen.map(run => this.name(run.id)).join(', ')}` : 'Runs';
-    this.search.hidden = this.runs.size < MANY;
+    this.search.hidden = this.runs.size < MANY && ![...this.runs.values()].some(run => run.parent);
     this.control(this.runs.get(this.chosen.at(-1)?.id));
   }
 
   /** What can be done with the chosen run, and why it failed. */
   control(run) {
     this.showFiles(run);
+    this.showStages(run);
     this.showRated(run);
     const told = this.jobs?.get(run?.id);
     const error = told?.error ?? run?.error ?? '';
@@ -228,8 +263,8 @@ export class Board {
   showRated({ state, open, controlled, blind } = {}) {
     const [match] = blind?.comparisons ?? [];
     const [title, ...lines] = match ? [match.headline, ...blind.notes]
-      : open ? [`The answers to ${open} ${open === 1 ? 'prompt' : 'prompts'} wait for ratings.`, 'Each rating is stored at once, so you can pause.']
-        : state === 'rated' ? ['All answers are rated.', controlled ? 'Press Continue.' : "Repeat the run's command with --resume."] : [];
+      : open ? [`${open} ${open === 1 ? 'screen waits' : 'screens wait'} for ratings.`, 'Each rating is stored at once, so you can pause.']
+        : state === 'rated' ? ['The round of ratings is complete.', controlled ? 'Press Continue.' : "Repeat the run's command with --resume."] : [];
     this.rated.hidden = !title;
     if (this.rated.textContent === [title, ...lines].join('')) { return; }
     this.rated.className = title ? 'card verdict ' + (['better', 'worse'].find(each => each === match?.verdict) ?? '') : '';
@@ -281,6 +316,7 @@ export class Board {
         make('span', { className: 'line' }, run.figure ? make('span', { textContent: run.figure }) : '',
           ...Object.entries(run.values).slice(0, run.figure ? 0 : 1).map(([metric, value]) =>
           make('span', { textContent: `${metric.replace(/^.*\//, '')} ${short(value)}` })),
+        ...(run.job && state !== 'finished' ? [position(run.job), timeLeft(run.job)] : []).filter(Boolean).map(textContent => make('span', { textContent })),
         live ? '' : make('span', { textContent: ago(run.changed) }),
         ...(run.memory ? [make('span', { textContent: `${gigabytes(run.memory.now)}, at most ${gigabytes(run.memory.peak)}`,
           title: 'Memory of the process, without the memory of a GPU' })] : []))),
@@ -316,8 +352,7 @@ export class Board {
     if (this.page === 'curves' && !runs.some(run => Object.keys(run.data.curves).length)) {
       const { state, method } = this.runs.get(this.chosen.at(-1).id) ?? {};
       const curveless = state === 'finished' || method === 'evaluate';
-      const textContent = method === 'rlhf' ? 'Each stage is a run of its own in the list, with its curves.'
-        : method === 'annotate' ? 'A comparison has no curves.'
+      const textContent = method === 'annotate' ? 'A comparison has no curves.'
         : curveless ? 'This run has no curves. Its report has the details.' : 'There are no metrics yet. Curves appear with the first steps.';
       this.panel.replaceChildren(make('p', { className: 'empty', textContent }));
     } else if (this.page === 'curves') {
@@ -361,7 +396,7 @@ export class Board {
     const runs = [...this.chosen];
     const get = (what, run) => ask(`/board/${what}?run=${encodeURIComponent(run.id)}`).catch(() => undefined);
     const last = runs.at(-1);
-    const content = page === 'answers' ? this.answers((await get('answers', last))?.answers ?? [], last)
+    const content = page === 'answers' ? this.answers((await get('answers', this.latestStage(this.runs.get(last.id)) ?? last))?.answers ?? [], last)
       : page === 'log' ? this.log((await get('about', last))?.log, last)
         : this.settings((await Promise.all(runs.map(async run => [run, await get('about', run)]))).filter(([, about]) => about));
     if (page === this.page) { this.panel.replaceChildren(...content); }

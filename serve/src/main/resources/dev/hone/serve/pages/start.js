@@ -6,7 +6,7 @@ import { ask, make, withoutFlags } from '/pages/dom.js';
 const USUAL = ['model', 'data', 'reward', 'teacher_model', 'learning_rate', 'num_train_epochs', 'train_mode'];
 const USUAL_OF = { train: ['model', 'data'], evaluate: ['model', 'data', 'before', 'reward'],
   annotate: ['model', 'before', 'data', 'max_new_tokens'],
-  rlhf: ['model', 'preferences', 'prompts', 'rater', 'ratings', 'rounds', 'demonstrations', 'reward_model'] };
+  rlhf: ['model', 'prompts', 'rater', 'ratings', 'rounds', 'preferences', 'demonstrations', 'reward_model'] };
 const REQUIRED = ['model', 'data'];
 const UPLOADED = ['data', 'preferences', 'demonstrations', 'prompts'];
 const OWN = new Set(['out', 'output_dir', 'resume', 'resume_from_checkpoint', 'overwrite', 'overwrite_output_dir']);
@@ -16,7 +16,10 @@ const PICKED = { model: 'models', teacher_model: 'models', ref_model: 'models', 
   data: 'data', eval_data: 'data', preferences: 'data', demonstrations: 'data', prompts: 'data' };
 /** The fields that nearly every run has, with their titles and explanations. Other fields have the names of their settings. */
 const TITLES = { model: ['Model', 'A folder, or a name on the hub such as HuggingFaceTB/SmolLM2-135M-Instruct.'],
-  data: ['Data', 'A table (CSV or Excel), JSON Lines or Parquet, or a name on the hub.'] };
+  data: ['Data', 'A table (CSV or Excel), JSON Lines or Parquet, or a name on the hub.'],
+  preferences: ['Rated answers that you have'], prompts: ['Prompts'], rater: ['Who rates'], ratings: ['Answers to rate'], rounds: ['Rounds of rating'],
+  demonstrations: ['Good answers that you have'], reward_model: ['Reward model that you have'], guidelines: ['Guidelines for raters'],
+  annotators_per_record: ['Raters for each screen'], before: ['Model to compare with'], max_new_tokens: ['Longest answer, in tokens'] };
 /** A part of a recorder's folder. It is added to the data, because a new model needs the original rows too. */
 const RECORDER = /#(classes|replies)$/;
 const EVERYDAY = ['train', 'rlhf', 'evaluate', 'annotate'];
@@ -60,19 +63,14 @@ export class StartForm {
     this.columns = new ColumnChoice(() => this.check());
     this.plan = make('section', { className: 'plan', 'aria-label': 'Plan', 'aria-live': 'polite', hidden: true });
     this.known = make('datalist', { id: 'known-settings' });
-    this.more = make('input', { type: 'search', placeholder: 'Add a setting', 'aria-label': 'Add a setting', list: 'known-settings', onchange: () => {
-      const key = this.more.value.trim();
-      if (this.schema.properties[key] && !OWN.has(key)) {
-        this.more.value = '';
-        this.field(key)?.querySelector('input, select').focus();
-      }
-    } });
+    this.more = make('input', { type: 'search', placeholder: 'Add a setting', 'aria-label': 'Add a setting', list: 'known-settings',
+      onchange: () => this.add(), oninput: () => this.more.setCustomValidity('') });
     this.name.setAttribute('aria-label', 'Name');
     this.command = make('pre', { role: 'group', 'aria-label': 'Command line' });
     this.needed = make('span', { className: 'faint', role: 'status' });
     this.mistake = make('p', { className: 'mistake', role: 'alert' });
     this.go = make('button', { className: 'main', textContent: 'Start' });
-    this.dialog.replaceChildren(make('form', { onsubmit: event => { event.preventDefault(); this.start(); } },
+    this.dialog.replaceChildren(make('form', { onsubmit: event => { event.preventDefault(); this.start(); }, onkeydown: event => this.enter(event) },
       make('h2', { id: 'form-title', textContent: 'Start a run' }),
       make('div', { className: 'pair' }, make('label', {}, 'Method', this.method), make('label', {}, 'Name', this.name)),
       this.settings, this.columns.element, this.plan, this.more, this.known,
@@ -80,6 +78,38 @@ export class StartForm {
       this.mistake, make('div', { className: 'end' }, make('div', { className: 'actions' }, this.needed, make('span', { className: 'space' }),
         make('button', { type: 'button', textContent: 'Cancel', onclick: () => this.dialog.close() }), this.go))));
     this.fields();
+  }
+
+  /** Enter in a text field never starts the run. */
+  enter(event) {
+    if (event.key !== 'Enter' || !event.target.matches('input[type=text], input[type=search]')) { return; }
+    event.preventDefault();
+    if (event.target === this.more) {
+      this.add();
+      this.more.reportValidity();
+    }
+  }
+
+  /** The schema of a setting. In a pipeline, the name of a stage can precede it. */
+  property(key = '') {
+    const { properties, stages } = this.schema;
+    const name = stages ? key.replace(/^[\w-]+\./, '') : key;
+    return Object.hasOwn(properties, name) && !OWN.has(name) ? properties[name] : undefined;
+  }
+
+  /** Adds the setting that is typed as "threads" or "--threads 2". An unknown one keeps the run from starting. */
+  add() {
+    const [, name, value] = this.more.value.trim().match(/^-*([^\s=]*)[\s=]*(.*)$/);
+    const key = name.replace(/-(?!.*\.)/g, '_');
+    this.more.setCustomValidity(!key || this.property(key) ? '' : `The form has no setting ${key} for ${this.method.value}. Choose one from the list.`);
+    if (!this.property(key)) { return; }
+    this.more.value = '';
+    const input = this.field(key).querySelector('[aria-describedby]');
+    input.focus();
+    if (value) {
+      this.values[key] = input.value = value;
+      this.check();
+    }
   }
 
   async fields() {
@@ -92,7 +122,7 @@ export class StartForm {
     this.known.replaceChildren(...Object.keys(properties).filter(key => !OWN.has(key) && !aliases.includes(key))
       .map(key => make('option', { value: key, textContent: properties[key].description })));
     this.settings.replaceChildren();
-    [...new Set([...USUAL_OF[this.method.value] ?? USUAL, ...Object.keys(this.values)])].filter(key => properties[key]).forEach(key => this.field(key));
+    [...new Set([...USUAL_OF[this.method.value] ?? USUAL, ...Object.keys(this.values)])].filter(key => this.property(key)).forEach(key => this.field(key));
     this.check();
   }
 
@@ -100,7 +130,7 @@ export class StartForm {
   field(key) {
     const there = this.settings.querySelector(`[data-key="${CSS.escape(key)}"]`);
     if (there) { return there; }
-    const { description, type, enum: constants, default: usual } = this.schema.properties[key];
+    const { description, type, enum: constants, default: usual } = this.property(key);
     const shown = this.method.value === 'train' || usual === undefined || Array.isArray(usual) && !usual.length ? '' : String(usual);
     const options = constants ?? (type === 'boolean' ? ['true', 'false'] : undefined);
     const change = event => { this.values[key] = event.target.value; this.check(); };
@@ -110,8 +140,8 @@ export class StartForm {
     input.value = this.values[key] ?? '';
     input.setAttribute('aria-label', key);
     input.setAttribute('aria-describedby', 'about-' + key);
-    const [title, about] = TITLES[key] ?? [key, description];
-    const label = make('label', { 'data-key': key }, title, ...this.picker(key, input), input, UPLOADED.includes(key) ? this.upload(key, input) : '',
+    const [title = key, about = description] = TITLES[key] ?? [];
+    const label = make('label', { 'data-key': key, title: key }, title, ...this.picker(key, input), input, UPLOADED.includes(key) ? this.upload(key, input) : '',
       make('small', { id: 'about-' + key, textContent: about }));
     this.settings.append(label);
     return label;
@@ -133,7 +163,7 @@ export class StartForm {
   /** Shows a mistake below its field. Without a mistake, removes the last one. */
   report({ message = '', param } = {}) {
     const input = param === 'name' ? this.name
-      : this.schema.properties[param] && !OWN.has(param) && this.field(param).querySelector('[aria-describedby]');
+      : param && this.property(param) && this.field(param).querySelector('[aria-describedby]');
     this.dialog.querySelector('[aria-invalid]')?.removeAttribute('aria-invalid');
     if (input) { input.setAttribute('aria-invalid', 'true'); }
     (input || this.plan).after(this.mistake);
@@ -181,7 +211,8 @@ export class StartForm {
     const timer = setTimeout(async () => {
       const current = () => timer === this.timer; // the form may change while the server answers
       const filled = this.filled();
-      await this.columns.load(filled.data ?? filled.preferences, this.method.value, this.schema.properties, COLUMN_KEYS.some(key => filled[key]));
+      const rows = filled.data ?? filled.preferences;
+      await this.columns.load(rows ?? filled.prompts, this.method.value, this.schema.properties, !rows || COLUMN_KEYS.some(key => filled[key]));
       if (missing.length || !current()) { return; }
       const { command = '', failure } = await ask('/board/command', this.form()).catch(failure => ({ failure }));
       if (!current()) { return; }
@@ -198,7 +229,8 @@ export class StartForm {
 
   showPlan(lines) {
     const time = lines.find(line => line.text.startsWith('expected time'));
-    const item = ({ text, warning }) => make('li', { className: warning ? 'warning' : '', textContent: withoutFlags(text) });
+    const item = ({ text, warning }) => !warning && text.includes('\n') ? make('li', { className: 'table' }, make('pre', { tabIndex: 0, textContent: text }))
+      : make('li', { className: warning ? 'warning' : '', textContent: withoutFlags(text) });
     this.plan.classList.remove('stale');
     this.plan.hidden = !lines.length;
     if (time) { this.needed.textContent = time.text.replace(/^expected time (.*?)( if| \().*/, 'About $1'); }
