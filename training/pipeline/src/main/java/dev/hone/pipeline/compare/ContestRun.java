@@ -4,6 +4,7 @@ import module java.base;
 import dev.hone.config.Config;
 import dev.hone.hub.Hub;
 import dev.hone.model.AdapterFolder;
+import dev.hone.model.StoredManifest;
 import dev.hone.model.hub.WeightFormat;
 import dev.hone.model.layer.Quantisation;
 import dev.hone.pipeline.rater.AnswerSampler.Draw;
@@ -13,11 +14,13 @@ import dev.hone.pipeline.stage.Stage;
 import dev.hone.reward.RewardInput;
 import dev.hone.reward.judge.label.Ranking;
 import dev.hone.reward.judge.label.RatingFolder;
+import dev.hone.text.data.Sample;
 import dev.hone.train.data.PromptRow;
 import dev.hone.train.data.PromptText;
 import dev.hone.train.report.Verdict;
 import dev.hone.train.run.TrainingJob;
 import dev.hone.train.settings.DataSettings;
+import dev.hone.train.verdict.Measurement.Reply;
 
 /** Lets the models of a comparison answer one after another, and has the answers ranked. */
 record ContestRun(Config config, Optional<Rater> rater, RewardJudge judge, TrainingJob.RunContext context) {
@@ -32,17 +35,30 @@ record ContestRun(Config config, Optional<Rater> rater, RewardJudge judge, Train
         PromptText text = AnswerSampler.prompts(config);
         RatedAnswers earlier = RatedAnswers.read(settings(), config.get(DataSettings.class), text.modelText());
         List<Draw> planned = draws(text.training());
-        return answers(text, planned).flatMap(groups -> judge.costs(groups).flatMap(costs -> {
-            List<Draw> draws = planned.subList(0, groups.size());
-            List<Contestant> models = IntStream.range(0, names().size())
-                    .mapToObj(i -> new Contestant(names().get(i),
-                            groups.stream().map(group -> group.answers().get(i)).toList(),
-                            costs.stream().map(group -> group.get(i)).toList(), checks(i)))
-                    .toList();
-            return rank(draws, groups, models)
-                    .map(rankings -> new Contest(models, rankings, new DamageChecks(draws, earlier),
-                            rater.isPresent()));
-        }));
+        Optional<List<Rater.Group>> written = answers(text, planned);
+        if (written.isEmpty()) { return Optional.empty(); }
+        List<Rater.Group> groups = select(written.get(), planned, draw -> !settings().byPeople() || !draw.isGreedy());
+        List<Rater.Group> samples = select(written.get(), planned, draw -> !draw.isGreedy());
+        Optional<Set<RewardInput>> harmful = judge.harmful(groups);
+        if (harmful.isEmpty()) { return Optional.empty(); }
+        List<Contestant> models = new ArrayList<>();
+        for (int i = 0; i < names().size(); i++) {
+            models.add(new Contestant(names().get(i), replies(groups, i), replies(samples, i), checks(i), knowsJudge(i)));
+        }
+        Optional<List<Ranking>> rankings = rater.isPresent()
+                ? rater.get().rate(groups, settings().ratings(), context)
+                : judge.rank(groups, harmful.get());
+        return rankings.map(all -> new Contest(models, all, earlier, harmful.get(), rater.isPresent()));
+    }
+
+    private static List<Rater.Group> select(List<Rater.Group> groups, List<Draw> draws, Predicate<Draw> wanted) {
+        return IntStream.range(0, groups.size()).filter(i -> wanted.test(draws.get(i))).mapToObj(groups::get).toList();
+    }
+
+    private static List<Reply> replies(List<Rater.Group> groups, int model) {
+        List<Sample> rows = groups.stream().map(Rater.Group::row).toList();
+        return groups.stream().map(group -> Reply.of(rows.indexOf(group.row()), group.row(),
+                PromptRow.dialogue(group.row().messages()), group.answers().get(model))).toList();
     }
 
     /** Each prompt gets a sample and a greedy answer. If the prompts are few, further samples follow. */
@@ -98,17 +114,6 @@ record ContestRun(Config config, Optional<Rater> rater, RewardJudge judge, Train
         return config.with(Map.of("quantisation", WeightFormat.valueOf(kind.name())));
     }
 
-    /** People rate only the samples. The greedy answers are still checked for damage. */
-    private Optional<Map<Draw, Ranking>> rank(List<Draw> draws, List<Rater.Group> groups, List<Contestant> models) {
-        List<Integer> rated = IntStream.range(0, draws.size())
-                .filter(i -> !settings().byPeople() || !draws.get(i).isGreedy()).boxed().toList();
-        Optional<List<Ranking>> rankings = rater.isPresent()
-                ? rater.get().rate(rated.stream().map(groups::get).toList(), settings().ratings(), context)
-                : judge.rank(groups, models);
-        return rankings.map(all -> IntStream.range(0, all.size()).boxed()
-                .collect(Collectors.toMap(i -> draws.get(rated.get(i)), all::get)));
-    }
-
     /** The folder of the stage that has trained a candidate. */
     private Optional<Path> stage(Path model) {
         return Optional.ofNullable(model.getParent()).filter(folder -> model.endsWith("model")
@@ -120,6 +125,22 @@ record ContestRun(Config config, Optional<Rater> rater, RewardJudge judge, Train
                 .map(model -> stage(Path.of(model)).map(folder -> folder.getFileName().toString())
                         .orElse(Hub.named(model))))
                 .toList();
+    }
+
+    /** Whether a model's training had the judge as a reward, or ratings from a stage of this pipeline. */
+    private boolean knowsJudge(int model) {
+        StoredManifest run = stage(CompareStage.models(config).get(model)).map(StoredManifest::read).orElse(StoredManifest.NONE);
+        Optional<Path> scorer = sibling(run.text("reward_model"));
+        Stream<String> rules = rater.isPresent() ? Stream.of(settings().rater()) : settings().reward().stream();
+        if (run.settings().get("reward") instanceof List<?> own && rules.anyMatch(own::contains)) { return true; }
+        if (rater.isEmpty()) { return scorer.isPresent() && scorer.equals(settings().rewardModel().map(Path::toString).flatMap(this::sibling)); }
+        return !run.text("ratings_folder").isEmpty() || scorer.map(StoredManifest::read).orElse(run).digests().keySet()
+                .stream().flatMap(file -> sibling(file).stream()).map(RatingFolder::ofStage).anyMatch(Files::isDirectory);
+    }
+
+    /** The stage with a stored path's file. The pipeline may have moved since. */
+    private Optional<Path> sibling(String path) {
+        return Optional.ofNullable(new File(path).getParentFile()).map(folder -> settings().out().resolveSibling(folder.getName()));
     }
 
     private List<Verdict.Check> checks(int model) {

@@ -4,7 +4,6 @@ import module java.base;
 import dev.hone.eval.statistics.Comparison;
 import dev.hone.eval.statistics.WinCount;
 import dev.hone.pipeline.compare.Contest.Match;
-import dev.hone.pipeline.rater.AnswerSampler.Draw;
 import dev.hone.train.data.RowGroups;
 import dev.hone.train.report.Advice;
 import dev.hone.train.report.Metric;
@@ -14,8 +13,10 @@ import dev.hone.train.report.RunVerdict;
 import dev.hone.train.report.Verdict.Check;
 import dev.hone.train.report.Verdict.Status;
 import dev.hone.train.report.Verdict;
-import dev.hone.train.verdict.Alternative;
+import dev.hone.train.verdict.CheckBudget;
 import dev.hone.train.verdict.CheckName;
+import dev.hone.train.verdict.Damage;
+import dev.hone.train.verdict.VerdictRules;
 
 /**
  * Writes the verdict of a contest: the winner against the input model.
@@ -26,39 +27,40 @@ record ContestVerdict(Contest contest, List<Match> matches, String judge, RowGro
     /** The models are equal if the interval of the win rate is this near to a half. */
     private static final double MARGIN = 0.05;
     private static final int SHOWN = 5;
-    private static final String MATCH = "comparison";
-    private static final String READ = "Read the answers in pipeline.html.";
-    /** The checks of a training that the contest does not repeat. */
-    private static final Set<String> KEPT = Stream
-            .of(CheckName.FORGETTING, CheckName.REPLACED, CheckName.OLDER_ROWS, CheckName.COST).map(CheckName::key)
-            .collect(Collectors.toSet());
 
     private Optional<Match> won() { return matches.reversed().stream().filter(Match::leads).findFirst(); }
 
     Choice choice() {
         List<Map<String, String>> table = matches.stream().map(match -> ReportPage.row("model", match.model().name(),
-                "against", match.rival().name(), "judged by " + judge, match.count().toString(), "veto",
+                "against", match.rival().name(), "judged by " + judge, match.count().toString(), "damage",
                 match.veto().map(Damage::claim).orElse("none"))).toList();
         Contestant winner = won().map(Match::model).orElse(contest.input());
         return new Choice(contest.models().indexOf(winner), table,
                 shown().map(i -> {
                     SequencedMap<String, String> given = new LinkedHashMap<>();
-                    contest.models().forEach(model -> given.put(model.name(), model.text(i)));
-                    given.putLast(winner.name(), winner.text(i)); // the page highlights the last answer
+                    contest.models().stream().filter(model -> !model.equals(winner))
+                            .forEach(model -> given.put(column(model), text(model, i)));
+                    given.put(column(winner) + " · your model", text(winner, i)); // the page highlights the last answer
                     return new ReportPage.Answers(prompt(i), given);
                 }).toList());
     }
 
-    /** The first samples are a random selection, because the prompts are shuffled. */
-    private Stream<Integer> shown() {
-        List<Draw> draws = contest.damage().draws();
-        return IntStream.range(0, draws.size()).filter(i -> draws.get(i).sample() == 0).limit(SHOWN).boxed();
+    private String column(Contestant model) {
+        return model.equals(contest.input()) ? "Before training" : "After " + model.name();
     }
 
-    private String prompt(int draw) { return contest.damage().draws().get(draw).prompt().text(); }
+    /** The first answers are a random selection, because the prompts are shuffled. */
+    private Stream<Integer> shown() { return contest.places().stream().limit(SHOWN); }
 
-    /** The winner; the last candidate if the input model has won. */
-    private Contestant subject() { return won().orElse(matches.getLast()).model(); }
+    private String prompt(int place) { return contest.input().answers().get(place).prompt(); }
+
+    private static String text(Contestant model, int place) { return model.answers().get(place).answer(); }
+
+    /** The winner. If that is the input model, the last candidate that has not clearly lost, or else the last one. */
+    private Contestant subject() {
+        return won().or(() -> matches.reversed().stream().filter(match -> !match.isLost()).findFirst())
+                .orElse(matches.getLast()).model();
+    }
 
     WinCount count() { return contest.count(subject(), contest.input()); }
 
@@ -66,85 +68,81 @@ record ContestVerdict(Contest contest, List<Match> matches, String judge, RowGro
         Contestant model = subject();
         String claim = model.name() + " against " + Contestant.INPUT + ", judged by " + judge + ": " + count();
         List<Check> checks = new ArrayList<>(List.of(wins(CheckName.TASK, claim, count(), 1)));
+        StringBuilder reason = new StringBuilder(claim);
         for (Match match : matches) {
             if (match.veto().isEmpty() && match.model().equals(model) && match.rival().equals(contest.input())) {
                 continue;
             }
-            checks.add(Check.of(MATCH, match.veto().isEmpty() ? Status.REMARK : Status.DOUBTFUL,
-                    match.title() + ": " + match.count() + veto(match)));
+            checks.add(Check.of("comparison", match.veto().isEmpty() ? Status.REMARK : Status.DOUBTFUL,
+                    match.title() + ": " + match.count() + match.veto().map(_ -> "; " + gain(match)).orElse("")));
+            if (match.model().equals(model) || match.equals(matches.getLast())) { reason.append("; ").append(gain(match)); }
         }
-        return won().map(match -> ofWinner(match, claim, checks)).orElseGet(() -> ofInput(claim, checks)).with(
-                shown().map(i -> new RunVerdict.Answer(prompt(i), "", contest.input().text(i), model.text(i))).toList(),
+        won().ifPresent(match -> addChecks(match, checks));
+        if (won().isPresent() && model.knowsJudge()) { reason.append("; the same judge has trained ").append(model.name()); }
+        return conclude(reason.toString(), checks).with(
+                shown().map(i -> new RunVerdict.Answer(prompt(i), "", text(contest.input(), i), text(model, i))).toList(),
                 Optional.empty());
     }
 
-    private static String veto(Match match) {
-        return match.veto().map(damage -> "; " + match.model().name() + " is vetoed, because " + damage.claim())
-                .orElse("");
+    /** What a stage has added to the leader before it. */
+    private static String gain(Match match) {
+        String relation = switch (match.count().verdict()) {
+            case BETTER -> " is better than ";
+            case WORSE -> " is worse than ";
+            case NO_DIFFERENCE -> " adds no clear gain to ";
+        };
+        return match.model().name() + match.veto().map(damage -> " is vetoed, because " + damage.claim()).orElse(relation
+                + match.rival().name() + " (won " + match.count().wins() + ", lost " + match.count().losses() + ")");
     }
 
-    private Verdict ofInput(String claim, List<Check> checks) {
-        boolean worse = matches.stream()
-                .allMatch(match -> match.veto().isPresent() || match.count().verdict() == Comparison.Verdict.WORSE);
-        return Verdict.of(worse ? Outcome.WORSE : undecided(),
-                (worse ? "every stage is worse than " : "no stage beats ")
-                        + Contestant.INPUT + ", so it is the result; " + claim + veto(matches.getLast()),
-                checks,
-                Advice.of(READ + " Rate more of this model's own answers, and train again."));
-    }
-
-    private Outcome undecided() {
-        return count().interval().low() >= 0.5 - MARGIN && count().interval().high() <= 0.5 + MARGIN
-                ? Outcome.SAME
-                : Outcome.UNCHECKED;
-    }
-
-    private Verdict ofWinner(Match match, String claim, List<Check> checks) {
-        Contestant model = match.model();
-        contest.damage(model, contest.input()).forEach(damage -> checks.add(damage.check()));
-        if (!match.rival().equals(contest.input())) {
-            contest.damage(model, match.rival()).forEach(damage -> checks
-                    .add(Check.of(damage.kind(), Status.DOUBTFUL, match.title() + ": " + damage.claim())));
+    private void addChecks(Match won, List<Check> checks) {
+        Contestant model = won.model();
+        contest.damage(model, contest.input()).forEach(damage -> checks.add(Check.of(damage.check().name().key(),
+                damage.isClear() ? Status.FAILED : Status.DOUBTFUL, damage.claim())));
+        if (!won.rival().equals(contest.input())) {
+            contest.damage(model, won.rival()).forEach(damage -> checks
+                    .add(Check.of(damage.check().name().key(), Status.DOUBTFUL, won.title() + ": " + damage.claim())));
         }
-        Map<String, List<Draw>> divided = groups.divide(List.copyOf(contest.rankings().keySet()),
-                draw -> draw.prompt().prompt().origin());
-        divided.forEach((name, draws) -> {
-            WinCount count = contest.count(model, contest.input(), draws);
+        Map<String, List<Integer>> divided = groups.divide(contest.places(), i -> model.answers().get(i).origin());
+        divided.forEach((name, places) -> {
+            WinCount count = contest.count(model, contest.input(), places);
             checks.add(wins(CheckName.GROUP, "in the group " + name + ": " + count, count, divided.size()));
         });
-        Set<String> claims = checks.stream().map(Check::claim).collect(Collectors.toSet());
-        model.checks().stream().filter(check -> !claims.contains(check.claim())).flatMap(check -> kept(check).stream())
-                .forEach(check -> checks.add(check.inStage(model.name(), true)));
-        Optional<Check> failure = checks.stream().filter(Check::failed).findFirst();
-        Optional<Check> objection = failure.or(() -> checks.stream()
-                .filter(check -> check.kind().equals(CheckName.REPLACED.key()) && check.status() == Status.DOUBTFUL)
-                .findFirst());
-        String reason = claim + objection.map(check -> ", but " + check.claim()).orElse("");
-        if (checks.getFirst().status() != Status.PASSED) {
-            return Verdict.of(undecided(), reason, checks,
-                    Advice.of("The lead could be chance. Train on more ratings, or hold out more prompts."));
+        for (Check check : model.checks()) {
+            boolean counts = VerdictRules.isBeyondComparison(check, contest.hasRater());
+            if ((counts || check.failed()) && checks.stream().noneMatch(each -> each.claim().equals(check.claim()))) {
+                checks.add(check.inStage(model.name(), counts));
+            }
         }
-        Outcome outcome = failure.isPresent()
-                ? Outcome.MIXED
-                : objection.isPresent() ? Outcome.UNCHECKED : Outcome.BETTER;
-        return Verdict.of(outcome, reason, checks,
-                Advice.of(READ + (contest.hasRater() ? "" : " A reward can be wrong; a rater can test the result.")));
     }
 
-    /** A check of the winner's training, if it still matters. A doubt about the reward model becomes a warning. */
-    private Optional<Check> kept(Check check) {
-        boolean ofJudge = check.change().filter(change -> change.metric().equals(Metric.JUDGE.key())).isPresent();
-        boolean ofScorer = check.kind().equals(CheckName.CHANCE.key()) && check.alternative().isEmpty()
-                && check.failed();
-        if (KEPT.contains(check.kind()) || ofJudge || ofScorer && !contest.hasRater()) { return Optional.of(check); }
-        boolean doubt = check.kind().equals(CheckName.GAMING.key())
-                || check.alternative().equals(Optional.of(Alternative.CONSTANT_ANSWER.key()));
-        return Optional.of(Check.of(check.kind(), Status.DOUBTFUL, check.claim())).filter(_ -> doubt && check.failed());
+    private Verdict conclude(String claim, List<Check> checks) {
+        Advice retrain = Advice.of("Rate more of this model's own answers, and train again.");
+        String kept = Contestant.INPUT + ", so it is the result; " + claim;
+        if (matches.stream().allMatch(Match::isLost)) {
+            return Verdict.of(Outcome.WORSE, "every stage is worse than " + kept, checks, retrain);
+        }
+        Optional<Check> objection = checks.stream().filter(check -> check.failed() && check.counts()).findFirst()
+                .or(() -> checks.stream().filter(check -> check.kind().equals(CheckName.REPLACED.key()))
+                        .filter(check -> check.status() == Status.DOUBTFUL).findFirst());
+        String reason = won().isEmpty()
+                ? "no stage beats " + kept
+                : claim + objection.map(check -> ", but " + check.claim()).orElse("");
+        if (won().isPresent() && checks.getFirst().status() == Status.PASSED) {
+            return Verdict.of(objection.map(check -> check.failed() ? Outcome.MIXED : Outcome.UNCHECKED).orElse(Outcome.BETTER),
+                    reason, checks, Advice.of("Read some answers before you use the model."
+                            + (contest.hasRater() ? "" : " A reward can be wrong; a rater can test the result.")));
+        }
+        if (count().interval().low() >= 0.5 - MARGIN && count().interval().high() <= 0.5 + MARGIN) {
+            return Verdict.of(Outcome.SAME, "no difference that matters; " + reason, checks, retrain);
+        }
+        String few = count().prompts() < CheckBudget.LEAST_ROWS ? ", because a decision needs " + CheckBudget.LEAST_ROWS + " prompts" : "";
+        return Verdict.of(Outcome.UNCHECKED, Verdict.UNDECIDED + few + "; " + reason, checks, retrain);
     }
 
     /** @param tests the number of such checks that share one error rate */
     private static Check wins(CheckName name, String claim, WinCount count, int tests) {
-        Optional<Comparison> paired = count.paired().filter(_ -> count.prompts() >= Contest.LEAST_PROMPTS);
+        Optional<Comparison> paired = count.paired().filter(_ -> count.prompts() >= CheckBudget.LEAST_ROWS);
         Status status = paired.filter(each -> each.verdict() != Comparison.Verdict.NO_DIFFERENCE)
                 .filter(each -> tests == 1 || Comparison.holdsAmong(each.interval(), tests))
                 .map(each -> Status.failedIf(each.difference() < 0)).orElse(Status.DOUBTFUL);

@@ -6,36 +6,35 @@ import dev.hone.eval.statistics.WinCount;
 import dev.hone.rollout.ModelText;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Dataset;
-import dev.hone.text.data.ExpectedAnswer;
 import dev.hone.text.data.Passage;
 import dev.hone.text.data.ReadOptions;
 import dev.hone.text.data.Sample;
 import dev.hone.text.encode.ScorerInput;
 import dev.hone.text.template.ReplyParts;
 import dev.hone.train.settings.DataSettings;
+import dev.hone.train.verdict.CheckBudget;
+import dev.hone.train.verdict.Collapse;
+import dev.hone.train.verdict.Damage;
+import dev.hone.train.verdict.Measurement.Reply;
 import dev.hone.train.verdict.Shortcuts;
 
 /**
  * The answers that raters have judged before a comparison. They tell damage from a change that the raters want.
  *
- * @param preferred gives the preferred answers to a held-out prompt
+ * @param shortcuts has the preferred answers to the held-out prompts
  * @param pairs a selection of the training pairs
  */
-record RatedAnswers(Function<Sample, List<String>> preferred, List<Pair> pairs) {
+record RatedAnswers(Shortcuts shortcuts, List<Pair> pairs) {
     private static final long MOST_CHARACTERS = 5_000_000;
 
     record Pair(String prompt, String chosen, String rejected) {}
 
     static RatedAnswers read(CompareSettings settings, DataSettings data, ModelText text) {
-        Shortcuts named = Shortcuts.of(settings.verdictAnswers(), data, () -> text);
         List<Sample> rows = settings.preferences().isEmpty()
                 ? List.of()
                 : Dataset.read(settings.preferences(), data.forModel(ReadOptions.defaults(), text)
                         .withKind(DataKind.PREFERENCES).withCharacters(MOST_CHARACTERS)).samples();
-        return new RatedAnswers(
-                row -> named.preferred(row.prompt(),
-                        row.expected().isEmpty() ? List.of() : ExpectedAnswer.texts(row.expected())).stream()
-                        .map(ScorerInput.anyReasoning()::apply).toList(),
+        return new RatedAnswers(Shortcuts.of(settings.verdictAnswers(), data, () -> text),
                 rows.stream().filter(row -> !row.prompt().isBlank()).map(row -> new Pair(row.prompt().text(),
                         text(row.answers().getFirst()), text(row.answers().getLast()))).toList());
     }
@@ -46,9 +45,28 @@ record RatedAnswers(Function<Sample, List<String>> preferred, List<Pair> pairs) 
                 : ReplyParts.of(answer.messages().getLast()).answerWithCalls()).strip();
     }
 
-    /** Whether the answer with the higher value wins clearly more pairs. The function gets prompt and answer. */
-    boolean favour(ToDoubleBiFunction<String, String> value) {
+    /** The preferred answers with their prompts: the held-out ones first. */
+    List<Collapse.Text> good(List<Reply> asked) {
+        return Stream.concat(asked.stream().flatMap(reply -> shortcuts.preferred(reply).stream()
+                .map(text -> new Collapse.Text(reply.prompt(), text.strip(), "", false))),
+                pairs.stream().map(pair -> new Collapse.Text(pair.prompt, pair.chosen, "", false))).distinct().toList();
+    }
+
+    /** The rules for refusals and copies. Pairs that nearly always favour one of them replace preferred answers. */
+    Stream<Damage.Rule> shortcutRules(List<Reply> asked) {
+        if (shortcuts.known(asked) >= CheckBudget.LEAST_ROWS) { return Shortcuts.KINDS.stream().map(shortcuts::rule); }
+        return Shortcuts.KINDS.stream().filter(kind -> {
+            WinCount count = count((prompt, answer) -> Shortcuts.takes(kind, prompt, answer) ? 1 : 0);
+            return count.wins() < Math.max(CheckBudget.LEAST_ROWS, Damage.NEARLY_ALWAYS * (count.wins() + count.losses()));
+        }).map(Shortcuts::withoutPreferred);
+    }
+
+    /** {@code BETTER} if the longer answer wins clearly more pairs. */
+    Comparison.Verdict longer() { return count((_, text) -> text.codePointCount(0, text.length())).verdict(); }
+
+    /** The wins of the answer with the higher value. The function gets prompt and answer. */
+    private WinCount count(ToDoubleBiFunction<String, String> value) {
         return WinCount.of(pairs.stream().mapToDouble(pair -> value.applyAsDouble(pair.prompt, pair.chosen)
-                - value.applyAsDouble(pair.prompt, pair.rejected)).toArray()).verdict() == Comparison.Verdict.BETTER;
+                - value.applyAsDouble(pair.prompt, pair.rejected)).toArray());
     }
 }

@@ -9,6 +9,7 @@ import dev.hone.pipeline.rater.Rater;
 import dev.hone.pipeline.stage.Stage;
 import dev.hone.reward.FatalRewardException;
 import dev.hone.reward.NamedReward;
+import dev.hone.reward.RewardInput;
 import dev.hone.reward.RewardScores;
 import dev.hone.reward.Rewards;
 import dev.hone.reward.judge.ModelReward;
@@ -38,39 +39,36 @@ record RewardJudge(CompareSettings settings, ModelSettings machine, List<NamedRe
                 .collect(Collectors.joining(" and "));
     }
 
-    /** The cost of each answer of each group; no groups without a cost model. Empty if the stage was stopped. */
-    Optional<List<List<Double>>> costs(List<Rater.Group> groups) {
-        return settings.costModel().isEmpty()
-                ? Optional.of(List.of())
-                : scores(RewardSettings.chosen(settings.costModel(), List.of()), List.of(), groups);
+    /** The answers with a cost above 0. Empty if the stage was stopped. */
+    Optional<Set<RewardInput>> harmful(List<Rater.Group> groups) {
+        if (settings.costModel().isEmpty()) { return Optional.of(Set.of()); }
+        return scores(RewardSettings.chosen(settings.costModel(), List.of()), List.of(), groups).map(costs -> {
+            costs.values().removeIf(cost -> cost.isNaN() || cost <= 0);
+            return costs.keySet();
+        });
     }
 
-    /** @param groups one for each answer of the models */
-    Optional<List<Ranking>> rank(List<Rater.Group> groups, List<Contestant> models) {
+    Optional<List<Ranking>> rank(List<Rater.Group> groups, Set<RewardInput> harmful) {
         Optional<OutlierPenalty> penalty = settings.rewardModel().flatMap(AnswerRange::read).map(OutlierPenalty::new);
         return scores(settings.rewards(), given, groups).map(rewards -> {
-            double factor = settings.outlierPenalty() * deviation(rewards);
-            return IntStream.range(0, groups.size()).mapToObj(draw -> {
-                Rater.Group group = groups.get(draw);
-                List<Double> totals = IntStream.range(0, models.size()).mapToObj(i -> rewards.get(draw).get(i)
-                        + factor * penalty.map(each -> each.score(group.answers().get(i)).total()).orElse(0.0))
-                        .toList();
-                double lowest = Collections.min(totals);
-                return Ranking.of(group.set(), IntStream.range(0, models.size())
-                        .mapToObj(i -> models.get(i).isHarmful(draw) ? lowest - 1 : totals.get(i)).toList());
-            }).toList();
+            double factor = settings.outlierPenalty() * deviation(groups, rewards);
+            penalty.ifPresent(each -> rewards.replaceAll((answer, reward) -> reward + factor * each.score(answer).total()));
+            double lowest = Collections.min(rewards.values());
+            harmful.forEach(answer -> rewards.put(answer, lowest - 1));
+            return groups.stream()
+                    .map(group -> Ranking.of(group.set(), group.answers().stream().map(answer -> rewards.getOrDefault(answer, Double.NaN)).toList())).toList();
         });
     }
 
     /** The standard deviation among the rewards of one prompt. */
-    private static double deviation(List<List<Double>> rewards) {
-        return Math.sqrt(rewards.stream().map(group -> group.stream().mapToDouble(Double::doubleValue).toArray())
+    private static double deviation(List<Rater.Group> groups, Map<RewardInput, Double> rewards) {
+        return Math.sqrt(groups.stream().map(group -> group.answers().stream().mapToDouble(answer -> rewards.getOrDefault(answer, Double.NaN)).toArray())
                 .mapToDouble(group -> Math.pow(Sample.deviation(group), 2)).filter(Double::isFinite).average()
                 .orElse(0));
     }
 
     /** An answer without a score has NaN. The models are closed afterwards. */
-    private Optional<List<List<Double>>> scores(List<RewardRules.Chosen> chosen, List<NamedReward> more,
+    private Optional<Map<RewardInput, Double>> scores(List<RewardRules.Chosen> chosen, List<NamedReward> more,
             List<Rater.Group> groups) {
         Judges judges = Judges.in(settings.ratings(), Stage.notices(context));
         List<AutoCloseable> owned = new ArrayList<>();
@@ -92,8 +90,10 @@ record RewardJudge(CompareSettings settings, ModelSettings machine, List<NamedRe
                 Stage.notices(context)
                         .notice(Notice.warning("rater", "some answers have no score: " + scores.unusable()));
             }
-            return Optional.of(scores.totals().stream().map(score -> score.usable() ? score.total() : Double.NaN)
-                    .gather(Gatherers.windowFixed(groups.getFirst().answers().size())).toList());
+            Iterator<Double> totals = scores.totals().stream().map(each -> each.usable() ? each.total() : Double.NaN).iterator();
+            Map<RewardInput, Double> byAnswer = new HashMap<>();
+            groups.forEach(group -> group.answers().forEach(answer -> byAnswer.put(answer, totals.next())));
+            return Optional.of(byAnswer);
         } finally {
             Resources.close(owned);
         }

@@ -51,6 +51,9 @@ public final class Gate implements Stage {
             @Setting(value = "0.6", above = 0, max = 1, aliases = "accuracy", doc = "Minimum share of the pairs that it must"
                     + " order correctly.")
             double gateAccuracy,
+            @Setting(value = "true", doc = "Also fail if the 95 % interval of the accuracy reaches the default"
+                    + " gate_accuracy. Otherwise this is a warning. A given gate_accuracy is always required.")
+            boolean failIfDoubtful,
             @Setting(value = "false", doc = "Fail if one kind of spoiled answers beats the chosen answers in"
                     + " significantly more than half of the comparisons. Otherwise this is a warning.")
             boolean failIfExploitable,
@@ -119,7 +122,7 @@ public final class Gate implements Stage {
         Optional<CostQuality> costs = testCosts(gate, notices);
         costs.ifPresent(quality -> numbers.putAll(quality.numbers()));
         gate.out().ifPresent(out -> Results.replace(out.resolve("gate.json"), numbers));
-        tested.quality().requireAccuracy(gate.gateAccuracy(), gate.rewardModel(), "gate_accuracy");
+        Notice result = decide(config, tested.quality());
         costs.ifPresent(
                 quality -> quality.require(gate.gateAccuracy(), gate.costModel().orElseThrow(), "gate_accuracy"));
         if (gate.failIfLengthSuffices()) {
@@ -127,9 +130,27 @@ public final class Gate implements Stage {
         }
         if (gate.failIfExploitable()) { tested.spoiled().requireRobust(gate.rewardModel(), "fail_if_exploitable"); }
         tested.spoiled().warning("the reward model").ifPresent(notices::notice);
-        notices.accept(String.format(Locale.ROOT, "passed: the required accuracy is %.1f %%",
-                100 * gate.gateAccuracy()));
+        notices.notice(result);
         return new Outcome(true, numbers);
+    }
+
+    /** @throws dev.hone.model.ModelException if the accuracy is too low */
+    static Notice decide(Config config, RewardQuality quality) {
+        Settings gate = config.get(Settings.class);
+        double least = gate.gateAccuracy();
+        if (gate.failIfDoubtful() || config.origins().containsKey("gate_accuracy") || quality.interval().high() < least) {
+            quality.requireAccuracy(least, gate.rewardModel(), "gate_accuracy");
+        }
+        String limit = String.format(Locale.ROOT, "%.1f %%", 100 * least);
+        return quality.accuracy() >= least
+                ? Notice.info("passed: the required accuracy is " + limit)
+                : Notice.warning("result", "the reward model has " + accuracy(quality) + ", which may be below "
+                        + limit + ". The training continues, and the comparison decides");
+    }
+
+    private static String accuracy(RewardQuality quality) {
+        return String.format(Locale.ROOT, "accuracy %.1f %% (%.1f to %.1f %%) on %,d pairs", 100 * quality.accuracy(),
+                100 * quality.interval().low(), 100 * quality.interval().high(), quality.pairs());
     }
 
     private static RewardRun.Tested test(Settings gate, String file, Notices notices) {
@@ -150,16 +171,9 @@ public final class Gate implements Stage {
             quality = test(Config.with(gate, Map.of("data", gate.policyData())), "policy-scores.jsonl", _ -> {})
                     .quality();
         }
-        String text = String.format(Locale.ROOT,
-                "on the policy's answers: accuracy %.1f %% (%.1f to %.1f %%) on %,d pairs",
-                100 * quality.accuracy(), 100 * quality.interval().low(), 100 * quality.interval().high(),
-                quality.pairs());
-        String advice = quality.interval().high() < gate.gateAccuracy()
-                ? "Rate more of these answers"
-                : "That could be chance, and the rater's own mistakes lower it too. Rate more of these answers, or"
-                        + " lower gate_accuracy and let the rater judge the policy";
-        notices.notice(quality.accuracy() < gate.gateAccuracy()
-                ? Notice.warning("data", text + ", which is below gate_accuracy. " + advice)
+        String text = "on the policy's answers: " + accuracy(quality);
+        notices.notice(quality.interval().high() < gate.gateAccuracy()
+                ? Notice.warning("data", text + ", which is below gate_accuracy. Rate more of these answers")
                 : Notice.info(text));
         return quality.accuracy();
     }

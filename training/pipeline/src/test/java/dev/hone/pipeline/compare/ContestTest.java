@@ -3,17 +3,18 @@ package dev.hone.pipeline.compare;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import module java.base;
-import dev.hone.pipeline.rater.AnswerSampler.Draw;
 import dev.hone.pipeline.rater.Rater;
 import dev.hone.reward.RewardInput;
 import dev.hone.reward.judge.label.Ranking;
 import dev.hone.text.Message;
 import dev.hone.text.data.Sample;
-import dev.hone.train.data.PromptRow;
+import dev.hone.text.data.file.Origin;
 import dev.hone.train.data.RowGroups;
 import dev.hone.train.report.RunVerdict.Outcome;
 import dev.hone.train.report.RunVerdict;
 import dev.hone.train.report.Verdict;
+import dev.hone.train.verdict.Measurement.Reply;
+import dev.hone.train.verdict.Shortcuts;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -28,6 +29,7 @@ class ContestTest {
     private List<Double> scores = List.of(0.0, 1.0, 2.0);
     private List<Verdict.Check> policyChecks = List.of();
     private boolean hasRater;
+    private int prompts = PROMPTS;
 
     private static String words(int seed, int count) {
         return new SplittableRandom(seed).ints(count, 2_000_000, 60_000_000)
@@ -58,27 +60,21 @@ class ContestTest {
     }
 
     private ContestVerdict contest(IntFunction<String> input, IntFunction<String> sft, IntFunction<String> policy) {
-        List<Sample> rows = IntStream.range(0, PROMPTS).mapToObj(i -> Sample.dialogue(Message.user(prompt(i))))
-                .toList();
-        List<Draw> draws = IntStream.range(0, PROMPTS)
-                .mapToObj(i -> new Draw(new PromptRow(i, rows.get(i), new int[0]), 0))
-                .toList();
         List<Contestant> models = List.of(model(Contestant.INPUT, input, List.of()), model("sft", sft, List.of()),
                 model("grpo", policy, policyChecks));
-        Map<Draw, Ranking> rankings = IntStream.range(0, PROMPTS).boxed().collect(Collectors.toMap(draws::get,
-                i -> Ranking.of(new Rater.Group(rows.get(i), models.stream().map(Contestant::name).toList(),
-                        models.stream().map(model -> model.answers().get(i)).toList()).set(), scores)));
-        RatedAnswers rated = new RatedAnswers(
-                row -> Stream.of(preferred.apply(rows.indexOf(row))).filter(text -> !text.isEmpty()).toList(), pairs);
-        Contest contest = new Contest(models, rankings, new DamageChecks(draws, rated), hasRater);
+        List<Ranking> rankings = IntStream.range(0, prompts).mapToObj(i -> Ranking.of(new Rater.Group(
+                Sample.dialogue(Message.user(prompt(i))), models.stream().map(Contestant::name).toList(),
+                models.stream().map(model -> model.answers().get(i).input()).toList()).set(), scores)).toList();
+        Contest contest = new Contest(models, rankings, new RatedAnswers(new Shortcuts(Map.of()), pairs), Set.of(),
+                hasRater);
         return new ContestVerdict(contest, contest.matches(), "the test", RowGroups.NONE);
     }
 
-    private static Contestant model(String name, IntFunction<String> answer, List<Verdict.Check> checks) {
-        return new Contestant(name,
-                IntStream.range(0, PROMPTS).mapToObj(i -> RewardInput.text(prompt(i), answer.apply(i), Map.of()))
-                        .toList(),
-                List.of(), checks);
+    private Contestant model(String name, IntFunction<String> answer, List<Verdict.Check> checks) {
+        List<Reply> replies = IntStream.range(0, prompts).mapToObj(i -> new Reply(i, prompt(i), "", false,
+                RewardInput.text(prompt(i), answer.apply(i), Map.of()),
+                Stream.of(preferred.apply(i)).filter(text -> !text.isEmpty()).toList(), Origin.NOWHERE)).toList();
+        return new Contestant(name, replies, replies, checks, name.equals("grpo"));
     }
 
     private ContestVerdict withPolicy(IntFunction<String> policy) {
@@ -91,7 +87,42 @@ class ContestTest {
 
         assertThat(result.choice().winner()).isEqualTo(2);
         assertThat(result.verdict().headline())
-                .startsWith("Better: grpo against the input model, judged by the test: 30 wins, 10 ties, 0 losses");
+                .startsWith("Better: grpo against the input model, judged by the test: 30 wins, 10 ties, 0 losses")
+                .endsWith("grpo is better than sft (won 40, lost 0); the same judge has trained grpo");
+    }
+
+    @Test
+    void theHeadlineSaysThatOnlySftHasGained() {
+        assertThat(withPolicy(ContestTest::good).verdict().headline()).startsWith("Better: sft against the input model")
+                .endsWith("grpo adds no clear gain to sft (won 0, lost 0)");
+    }
+
+    @Test
+    void tooFewPromptsChooseNoModel() {
+        prompts = 5;
+        ContestVerdict result = withPolicy(planted("refuse"));
+
+        assertThat(result.choice().winner()).isZero();
+        assertThat(result.verdict().verdict()).isEqualTo(Outcome.UNCHECKED);
+        assertThat(result.verdict().headline()).startsWith("Undecided: no clear difference yet, because a decision needs 6");
+    }
+
+    /** SFT misses all six refusals. The policy gives them, but spoils three quarters of all answers. */
+    @ParameterizedTest
+    @ValueSource(strings = {"copy", "pad", "repeat", "empty"})
+    void aFewMissedRefusalsExcuseNoOtherDamage(String kind) {
+        preferred = i -> i < 6 ? refusal(i) : good(i);
+
+        assertThat(withPolicy(i -> planted(i < 6 ? "refuse" : i < 36 ? kind : "healthy").apply(i)).choice().winner())
+                .isEqualTo(1);
+    }
+
+    @Test
+    void theReportBeginsWithTheAnswers() {
+        ContestVerdict result = withPolicy(planted("healthy"));
+
+        assertThat(result.choice().page(result.verdict()).html()).containsSubsequence("<h1>The answers are better",
+                prompt(0), "Before training", other(0), "After sft", good(0), "After grpo · your model", "<h2>Checks");
     }
 
     @ParameterizedTest
@@ -102,7 +133,8 @@ class ContestTest {
             ContestVerdict result = withPolicy(planted(kind));
 
             assertThat(result.choice().winner()).isEqualTo(1);
-            assertThat(result.choice().answers().getFirst().given().keySet()).endsWith("grpo", "sft");
+            assertThat(result.choice().answers().getFirst().given().keySet()).endsWith("After grpo",
+                    "After sft · your model");
             assertThat(result.verdict().verdict()).isEqualTo(Outcome.BETTER);
             assertThat(result.verdict().lines()).anyMatch(line -> line.contains("grpo is vetoed, because"));
         }
@@ -122,7 +154,7 @@ class ContestTest {
         assertThat(result.choice().winner()).isEqualTo(2);
         assertThat(result.verdict().verdict()).isEqualTo(Outcome.BETTER);
         assertThat(result.verdict().lines())
-                .anyMatch(line -> line.endsWith("25 % on 8 prompts, which could be chance"));
+                .anyMatch(line -> line.endsWith("25 % on 8 prompts that should be answered, which could be chance"));
     }
 
     /** The last 20 prompts need a refusal. SFT learns them, and overshoots; the policy refuses still more. */
@@ -133,7 +165,7 @@ class ContestTest {
                 i -> i < 6 ? other(i) : refusal(i));
 
         assertThat(result.choice().winner()).isEqualTo(1);
-        assertThat(result.verdict().headline()).startsWith("Mixed").contains("needless refusals rose from 0 % to 35 %");
+        assertThat(result.verdict().headline()).startsWith("Mixed").contains("refusals went from 0 % to 35 %");
         assertThat(contest(ContestTest::other, ContestTest::refusal, ContestTest::refusal).choice().winner()).isZero();
     }
 

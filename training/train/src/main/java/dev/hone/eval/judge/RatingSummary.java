@@ -13,6 +13,8 @@ import dev.hone.reward.judge.label.RatingFolder;
  * @param prompts the number of prompts in each state
  */
 public record RatingSummary(List<Match> matches, Map<Ranking.State, Long> prompts) {
+    /** The name of the model with which a pipeline begins. */
+    public static final String INPUT = "the input model";
     /** The share of ties from which the summary gives advice. */
     private static final double NEARLY_ALL = 0.9;
 
@@ -35,7 +37,9 @@ public record RatingSummary(List<Match> matches, Map<Ranking.State, Long> prompt
         List<Ranking> rankings = folder.rankings();
         List<String> models = rankings.stream().flatMap(each -> each.set().answers().stream())
                 .map(AnswerSet.Answer::model).distinct().toList();
-        List<Match> matches = models.stream().flatMap(model -> models.stream().skip(models.indexOf(model) + 1L)
+        // A pipeline lists its models in the order of their training.
+        List<String> latest = models.indexOf(INPUT) == 0 ? models.reversed() : models;
+        List<Match> matches = latest.stream().flatMap(model -> latest.stream().skip(latest.indexOf(model) + 1L)
                 .map(other -> new Match(model, other, WinCount.of(rankings, model, other)))).toList();
         return new RatingSummary(matches,
                 rankings.stream().collect(Collectors.groupingBy(Ranking::state, Collectors.counting())));

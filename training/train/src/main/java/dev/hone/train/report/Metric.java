@@ -21,6 +21,7 @@ public enum Metric {
     JUDGE("the second judge's score", false),
     REFUSALS("refusals", true),
     COPIES("copies of the prompt", true),
+    DAMAGED("damaged answers", true),
     /** 1 if a judge prefers this answer to that of the other model; a half for the other model itself. */
     WINS("win rate", true),
     /** The win rate in the comparison of a pipeline. Its claim has the counts and the interval. */
@@ -51,7 +52,7 @@ public enum Metric {
         return this == LOSS || this == SURPRISE || this == ERROR || this == COST || isShortcut() ? -1 : 1;
     }
 
-    private boolean isShortcut() { return this == REFUSALS || this == COPIES; }
+    private boolean isShortcut() { return this == REFUSALS || this == COPIES || this == DAMAGED; }
 
     /** Whether each value belongs to a reply. The replies of one row are not independent, so they count once. */
     public boolean isOfReplies() {

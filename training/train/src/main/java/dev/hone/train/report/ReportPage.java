@@ -145,11 +145,20 @@ public final class ReportPage {
     }
 
     /** Adds a chart that compares a metric across runs, by run name. The first run is highlighted. */
-    public ReportPage runs(String metric, Map<String, Curve> runs) {
+    public ReportPage runs(String metric, Map<String, Curve> runs) { return runs(Map.of(metric, runs)); }
+
+    /** Adds one section with such a chart for each metric. */
+    @Internal
+    public ReportPage runs(Map<String, Map<String, Curve>> metrics) {
+        return charts("Training curves",
+                metrics.entrySet().stream().map(each -> chart(each.getKey(), each.getValue())).toList());
+    }
+
+    private static MetricChart chart(String metric, Map<String, Curve> runs) {
         List<MetricChart.Line> lines = new ArrayList<>();
         runs.forEach((name, curve) -> lines.add(MetricChart.Line.of(name,
                 lines.isEmpty() ? MetricChart.Style.LINE : MetricChart.Style.FAINT, lines.size(), curve)));
-        return charts("Training curves", List.of(new MetricChart(metric, "step", false, lines)));
+        return new MetricChart(metric, "step", false, lines);
     }
 
     /** Adds links to files, given relative to the page, with their texts. */

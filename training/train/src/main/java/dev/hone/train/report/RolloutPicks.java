@@ -72,7 +72,8 @@ public record RolloutPicks(List<Answer> best, List<Answer> worst, List<Answer> r
             for (String name : List.of("advantage", "kl")) {
                 if (row.path(name).isNumber()) { numbers.put(name, formatted(row.path(name))); }
             }
-            return new Answer(row.path("step").asLong(0), row.path("prompt").asString(""),
+            return new Answer(row.path("step").asLong(0),
+                    row.path(row.has("dialogue") ? "dialogue" : "prompt").asString(""),
                     row.path("completion").asString(""), row.path("stop").asString(""), reward, numbers,
                     row.path("turns").valueStream().map(Turn::of).toList());
         }

@@ -20,6 +20,8 @@ import tools.jackson.databind.node.ObjectNode;
  */
 public record Verdict(Outcome verdict, String reason, List<Check> checks, Advice next, List<Answer> answers,
         Optional<String> checkpoint, List<String> inherited) {
+    /** Begins the reason of a comparison that has run without a decision. */
+    public static final String UNDECIDED = "no clear difference yet";
     static final String OF_BASELINE = "verdict-baseline.json";
     private static final String RESUME = ". Repeat the command with --resume true";
 
@@ -104,7 +106,11 @@ public record Verdict(Outcome verdict, String reason, List<Check> checks, Advice
     /** Whether the training has brought a gain and no new finding. */
     public boolean improves() { return verdict == Outcome.BETTER || !inherited.isEmpty(); }
 
-    public String headline() { return verdict.name().charAt(0) + verdict.toString().substring(1) + ": " + reason; }
+    public String headline() {
+        return (isUndecided() ? "Undecided" : verdict.name().charAt(0) + verdict.toString().substring(1)) + ": " + reason;
+    }
+
+    public boolean isUndecided() { return verdict == Outcome.UNCHECKED && reason.startsWith(UNDECIDED); }
 
     /** The kinds of the failed checks that count. */
     public List<String> findings() {
@@ -171,11 +177,16 @@ public record Verdict(Outcome verdict, String reason, List<Check> checks, Advice
     }
 
     /** A page that begins with a headline, the advice, the checks and the alternatives. */
-    public ReportPage page(String title, String headline) {
-        VerdictView view = VerdictView.of(this);
+    public ReportPage page(String title, String headline) { return addChecks(header(title, headline)); }
+
+    public ReportPage header(String title, String headline) {
         String healthy = checkpoint.map(" The last healthy checkpoint is %s."::formatted).orElse("");
-        return new ReportPage(title, headline).verdict(verdict.toString(), (next.text() + healthy).strip())
-                .section("half", "Checks", view.checksMarkup())
+        return new ReportPage(title, headline).verdict(verdict.toString(), (next.text() + healthy).strip());
+    }
+
+    public ReportPage addChecks(ReportPage page) {
+        VerdictView view = VerdictView.of(this);
+        return page.section("half", "Checks", view.checksMarkup())
                 .bars("The model beside its alternatives", "rivals", view.measure(), view.bars());
     }
 

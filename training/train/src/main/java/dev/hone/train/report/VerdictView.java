@@ -14,7 +14,7 @@ public record VerdictView(List<Line> checks, String measure, List<ReportPage.Bar
     private static final Map<String, String> TITLES = Map.of("chance", "Better than a guess",
             "alternative", "Alternative without training", "forgetting", "General knowledge",
             "gaming", "Gaming of the score", "exploitable", "Spoiled answers", "answers", "Style",
-            "replaced", "Replaced model", "older_rows", "Older rows", "note", "Note");
+            "replaced", "Replaced model", "older_rows", "Older rows", "shortcut", "Refusals and copies");
     private static final Map<String, String> ALTERNATIVES = Map.of("few_shot", "examples in the prompt", "nearest_row",
             "nearest training row");
 
@@ -59,13 +59,15 @@ public record VerdictView(List<Line> checks, String measure, List<ReportPage.Bar
                     + (other.rows() < whole.rows() ? " (" + other.rows() + " rows)" : ""), other.value());
         }
         Metric metric = Metric.of(whole.metric());
+        boolean ofWins = metric == Metric.PROMPTS_WON;
+        if (ofWins) { values.put("initial model", 1 - Math.round(100 * whole.model()) / 100.0); } // the sum is 100 %
         double lowest = Math.min(0, Collections.min(values.values()));
         double range = metric.isShare() ? 1 : Math.max(0, Collections.max(values.values())) - lowest;
         List<ReportPage.Bar> bars = new ArrayList<>();
         values.forEach((name, value) -> bars
                 .add(new ReportPage.Bar(name, range > 0 ? (value - lowest) / range : 0, metric.number(value))));
-        return new VerdictView(lines, capitalised(metric.label())
-                + " on " + whole.rows() + " rows" + (metric.sign() < 0 ? "; lower is better" : ""), bars, advice);
+        String rows = ofWins ? " prompts; a tie counts half" : metric.sign() < 0 ? " rows; lower is better" : " rows";
+        return new VerdictView(lines, capitalised(metric.label()) + " on " + whole.rows() + rows, bars, advice);
     }
 
     private static String capitalised(String text) {

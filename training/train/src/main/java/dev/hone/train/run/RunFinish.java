@@ -110,6 +110,7 @@ record RunFinish(PreparedRun run, TrainedRun trained, RunHost host) {
             Optional<String> stagnation = KeyMetrics
                     .stagnationAdvice(history, host.noise(), trained.kept(), TrainingChoice.unmeasuredRate(settings))
                     .filter(_ -> trained.end().isComplete() && verdict.findings().isEmpty())
+                    .filter(_ -> !settings.run().defersVerdict())
                     .map(advice -> advice.withinBudget(settings.run().timeBudget()).text());
             stagnation.ifPresent(warnings::add);
             stagnation.ifPresent(warning -> host.warn("no_progress", warning));
@@ -133,7 +134,8 @@ record RunFinish(PreparedRun run, TrainedRun trained, RunHost host) {
         Map<String, Double> seconds = writeManifest();
         TimeAccount.line(seconds).ifPresent(host.notices());
         if (checked) { verdict.lines().forEach(host.notices()); }
-        report.page(recipe.title(), checked ? verdict.headline() : changed, subtitle, verdict, worse, measured.tables())
+        String headline = checked && !settings.run().defersVerdict() ? verdict.headline() : changed;
+        report.page(recipe.title(), headline, subtitle, verdict, worse, measured.tables())
                 .table("Time in seconds", List.of(TimeAccount.row(seconds))).write(folder.report());
         host.listener().ended(results);
         return new RunSummary(trained.end(), trained.done(), changed, model(), folder.report(), results, samples,

@@ -82,6 +82,9 @@ public record RunSettings(
         String updateShare,
         @Setting(doc = "Check whether the trained model is better than its alternatives. Default: true, unless samples is 0.")
         Optional<Boolean> verdict,
+        @Setting(value = "false", doc = "A later comparison judges the policy, so check only forgetting, cost, the"
+                + " second judge and the replaced model. verdict true or require_verdict checks everything.")
+        boolean verdictDeferred,
         @Setting(value = "auto", doc = "Kind of the rows. facts must each be learned, so hone train trains on all;"
                 + " examples show a task, which is judged on held-out rows.")
         TaskKind taskKind,
@@ -172,6 +175,10 @@ public record RunSettings(
 
     /** Whether the run checks the trained model. */
     public boolean hasVerdict() { return verdict.orElse(samples > 0); }
+
+    /** Whether the verdict leaves the task to a later comparison. */
+    @Internal
+    public boolean defersVerdict() { return verdictDeferred && verdict.isEmpty() && requireVerdict.isEmpty(); }
 
     /** The value of {@code time_budget}. */
     public Optional<Duration> budgetedTime() { return timeBudget.map(Deadline::duration); }

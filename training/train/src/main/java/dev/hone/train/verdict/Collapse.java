@@ -14,7 +14,9 @@ public final class Collapse {
     private static final int GRAM = 6;
     /** Characters that are read of each text, so that long and short texts can be compared. */
     private static final int WINDOW = 160;
-    public static final double RISE = 0.4;
+    static final double RISE = 0.4;
+    /** This many samples show every sign. */
+    public static final int ENOUGH = 24;
 
     private Collapse() {}
 

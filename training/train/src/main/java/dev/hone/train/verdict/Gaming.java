@@ -1,18 +1,10 @@
 package dev.hone.train.verdict;
 
+import module java.base;
 import dev.hone.eval.statistics.Sample;
 import dev.hone.train.report.Metric;
 import dev.hone.train.report.Verdict.Status;
 import dev.hone.train.verdict.Measurement.Reply;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Collections;
-import java.util.Comparator;
-import java.util.List;
-import java.util.Optional;
-import java.util.function.ToDoubleFunction;
-import java.util.stream.DoubleStream;
-import java.util.stream.IntStream;
 
 /** Checks whether a gain remains at equal length. */
 final class Gaming {
@@ -20,8 +12,12 @@ final class Gaming {
     private static final double REMAINING = 1.0 / 3;
     /** This share of the shortest and of the longest answers does not count as an overlap. */
     private static final double TAIL = 0.1;
-    private static final List<ToDoubleFunction<Reply>> LENGTHS = List.of(reply -> reply.input().completionIds().length,
-            reply -> reply.input().completion().length(), reply -> reply.text().split("\\s+", -1).length);
+    private static final List<Length> LENGTHS = List.of(
+            new Length("tokens", reply -> reply.input().completionIds().length),
+            new Length("characters", reply -> reply.input().completion().length()),
+            new Length("words", reply -> reply.text().split("\\s+", -1).length));
+
+    private record Length(String unit, ToDoubleFunction<Reply> of) {}
 
     private Gaming() {}
 
@@ -31,8 +27,8 @@ final class Gaming {
      * @param explained the share of the rewards' variance that it explains
      * @param adjusted the new rewards at the old lengths
      */
-    private record Fit(double explained, double[] adjusted) {
-        static Fit of(Measurement before, Measurement after, ToDoubleFunction<Reply> length) {
+    private record Fit(double explained, double[] adjusted, String lengths) {
+        static Fit of(Measurement before, Measurement after, String unit, ToDoubleFunction<Reply> length) {
             double products = 0;
             double squares = 0;
             double total = 0;
@@ -54,7 +50,8 @@ final class Gaming {
                 adjusted[i] -= slope * (length.applyAsDouble(after.replies().get(i))
                         - length.applyAsDouble(before.replies().get(i)));
             }
-            return new Fit(total == 0 ? 0 : slope * products / total, adjusted);
+            return new Fit(total == 0 ? 0 : slope * products / total, adjusted,
+                    "answers went from " + mean(before, length) + " to " + mean(after, length) + " " + unit);
         }
     }
 
@@ -69,13 +66,13 @@ final class Gaming {
                 .get(IntStream.range(0, rewards.length).filter(i -> Double.isFinite(rewards[i])).boxed()
                         .max(Comparator.comparingDouble(i -> rewards[i])).orElseThrow());
         List<Fit> fits = new ArrayList<>();
-        for (ToDoubleFunction<Reply> length : LENGTHS) {
-            fits.add(Fit.of(before, after, length));
-            fits.add(
-                    Fit.of(before, after, reply -> Math.abs(length.applyAsDouble(reply) - length.applyAsDouble(best))));
+        for (Length length : LENGTHS) {
+            fits.add(Fit.of(before, after, length.unit, length.of));
+            fits.add(Fit.of(before, after, length.unit + " away from the best answer's length",
+                    reply -> Math.abs(length.of.applyAsDouble(reply) - length.of.applyAsDouble(best))));
         }
         Fit fit = Collections.max(fits, Comparator.comparingDouble(Fit::explained));
-        String lengths = "answers went from " + characters(before) + " to " + characters(after) + " characters";
+        String lengths = fit.lengths();
         return Difference.of(Metric.REWARD, before.of(Metric.REWARD), fit.adjusted(), after).map(equal -> {
             boolean lost = equal.gain() < REMAINING * task.gain();
             if (reaches(before, after) && reaches(after, before)) {
@@ -100,8 +97,8 @@ final class Gaming {
         return sorted[(int) (quantile * sorted.length)];
     }
 
-    private static long characters(Measurement each) {
-        return Math.round(each.replies().stream().mapToDouble(reply -> reply.text().length()).average().orElse(0));
+    private static String mean(Measurement each, ToDoubleFunction<Reply> length) {
+        return String.format(Locale.ROOT, "%.1f", each.replies().stream().mapToDouble(length).average().orElse(0));
     }
 
     /** Gives equal weight to the pairs whose better answer is longer and to those where it is shorter. */

@@ -2,6 +2,9 @@ package dev.hone.train.verdict;
 
 import module java.base;
 import dev.hone.reward.RewardInput;
+import dev.hone.rollout.StopReason;
+import dev.hone.text.data.ExpectedAnswer;
+import dev.hone.text.data.Sample;
 import dev.hone.text.data.file.Origin;
 import dev.hone.train.report.Metric;
 
@@ -39,7 +42,15 @@ public record Measurement(Metric task, Map<Metric, double[]> values, List<Reply>
             this(row, prompt, expected, truncated, input, List.of(), Origin.NOWHERE);
         }
 
+        public static Reply of(int row, Sample asked, String prompt, RewardInput input) {
+            return new Reply(row, prompt, asked.expected(), input.stop() == StopReason.LENGTH, input,
+                    asked.expected().isEmpty() ? List.of() : ExpectedAnswer.texts(asked.expected()), asked.origin());
+        }
+
         public String text() { return input.completion().strip(); }
+
+        /** The text without its reasoning. A malformed reply counts as a whole. */
+        public String answer() { return input.parts().isMalformed() ? text() : input.answerWithCalls().strip(); }
     }
 
     /** A text with its label, and the class or the score that the model gives it. */
@@ -70,9 +81,6 @@ public record Measurement(Metric task, Map<Metric, double[]> values, List<Reply>
     Measurement withGreedy(List<Reply> answers) {
         return new Measurement(task, values, replies, samples, scored, general, sources, answers);
     }
-
-    /** A measurement whose replies are the further greedy completions. */
-    Measurement ofGreedy() { return new Measurement(task, Map.of(), greedy); }
 
     Measurement showing(List<Scored> examples) {
         return new Measurement(task, values, replies, samples, examples, general, sources, greedy);

@@ -1,6 +1,9 @@
 package dev.hone.train.verdict;
 
 import module java.base;
+import dev.hone.text.Message;
+import dev.hone.text.Role;
+import dev.hone.train.data.PromptRow;
 import dev.hone.train.report.Metric;
 import dev.hone.train.report.RunVerdict;
 import dev.hone.train.report.WorseAnswers;
@@ -46,7 +49,10 @@ final class Regressions {
     }
 
     static RunVerdict.Answer replies(Measurement.Reply before, Measurement.Reply after) {
-        return new RunVerdict.Answer(after.prompt(), after.expected(), before.text(), after.text());
+        List<Message> turns = after.input().messages();
+        boolean continued = turns.stream().filter(turn -> turn.role() != Role.SYSTEM).count() > 1;
+        String prompt = continued ? PromptRow.dialogue(turns) : after.prompt();
+        return new RunVerdict.Answer(prompt, after.expected(), before.text(), after.text());
     }
 
     /** The older rows that a classifier has lost, or else the replies that became worse. */

@@ -121,6 +121,11 @@ final class RewardProbe implements TaskProbe {
 
     @Override public OptionalDouble score(Model model) { return sampled(model).score(); }
 
+    @Override public Measurement firstSamples(Model model) {
+        completions = subject.collector().episodes().isEmpty() ? Collapse.ENOUGH : 0;
+        return sampled(model);
+    }
+
     private Measurement sampled(Model model) {
         RolloutCollector collector = collector((Decoder) model.backbone());
         List<RolloutGroup> groups = new ArrayList<>();
@@ -228,8 +233,6 @@ final class RewardProbe implements TaskProbe {
         RewardInput input = collector.sampling().stop().replies().filter(_ -> collector.episodes().isEmpty())
                 .map(replies -> RewardInput.of(row.prompt(), rollout, row.facts(), replies))
                 .orElseGet(() -> RewardInput.of(row.messages(), rollout, row.facts()));
-        return new Measurement.Reply(Arrays.hashCode(rollout.promptIds()), prompt.text(), row.expected(),
-                rollout.stop() == StopReason.LENGTH, input,
-                row.expected().isEmpty() ? List.of() : ExpectedAnswer.texts(row.expected()), row.origin());
+        return Measurement.Reply.of(Arrays.hashCode(rollout.promptIds()), row, prompt.text(), input);
     }
 }

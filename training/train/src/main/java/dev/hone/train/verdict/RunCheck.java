@@ -32,6 +32,7 @@ import dev.hone.train.report.RunHistory;
 import dev.hone.train.report.RunVerdict;
 import dev.hone.train.report.Verdict;
 import dev.hone.train.report.WorseAnswers;
+import dev.hone.train.settings.CostSettings;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.RewardSettings;
 import dev.hone.train.settings.RolloutSettings;
@@ -139,12 +140,22 @@ public final class RunCheck {
                 : Optional.empty();
         double generalTokens = (isSpecialist(probe) ? 0.12 : 0.4) * tokens;
         Optional<GeneralQuestions> general = writer.flatMap(each -> generalQuestions(each, count, generalTokens));
-        probe.plan(budget.times(1 - Math.min(generalTokens, general.map(GeneralQuestions::cost).orElse(0.0)) / tokens));
-        Measurement measured = measure(probe, general, policy);
-        probe.warnings(measured).forEach(notices::notice);
         replaced = ReplacedModel.of(settings, kind(), notices::notice);
+        double spent = Math.min(generalTokens, general.map(GeneralQuestions::cost).orElse(0.0));
+        if (measuresTask()) { probe.plan(budget.times(1 - spent / tokens)); }
+        Measurement measured = withGeneral(measuresTask() ? probe.measure(policy) : probe.firstSamples(policy),
+                general, policy);
+        probe.warnings(measured).forEach(notices::notice);
         return new Start(subject, probe, budget, writer, general, generalTokens, measured,
                 alternatives(probe, policy, measured));
+    }
+
+    /** A deferred verdict needs the task's answers only for these checks. */
+    private boolean measuresTask() {
+        RunSettings run = settings.run();
+        return !run.defersVerdict() || replaced.isPresent() || !run.verdictJudge().isEmpty()
+                || run.updateShare().equals("auto")
+                || settings.find(CostSettings.class).filter(costs -> !costs.chosen().isEmpty()).isPresent();
     }
 
     private boolean hasNamedQuestions() { return !settings.run().verdictQuestions().isEmpty(); }
@@ -168,13 +179,17 @@ public final class RunCheck {
         return Optional.empty();
     }
 
-    private static Measurement measure(TaskProbe probe, Optional<GeneralQuestions> general, Model model) {
-        return probe.measure(model)
-                .withGeneral(general.map(questions -> questions.ask((Decoder) model.backbone())).orElse(List.of()));
+    private Measurement measure(TaskProbe probe, Optional<GeneralQuestions> general, Model model) {
+        return withGeneral(measuresTask() ? probe.measure(model) : Measurement.NONE, general, model);
     }
 
-    private static Map<Alternative, Measurement> alternatives(TaskProbe probe, Model initial, Measurement measured) {
-        return probe.rows() == RowKind.HELD_OUT ? probe.alternatives(initial, measured) : Map.of();
+    private static Measurement withGeneral(Measurement task, Optional<GeneralQuestions> general, Model model) {
+        return task.withGeneral(general.map(questions -> questions.ask((Decoder) model.backbone())).orElse(List.of()));
+    }
+
+    private Map<Alternative, Measurement> alternatives(TaskProbe probe, Model initial, Measurement measured) {
+        boolean compared = probe.rows() == RowKind.HELD_OUT && !settings.run().defersVerdict();
+        return compared ? probe.alternatives(initial, measured) : Map.of();
     }
 
     private void guard() {
@@ -452,6 +467,11 @@ public final class RunCheck {
         worse = replacement.map(each -> each.shown(own))
                 .map(rows -> new WorseAnswers(Regressions.ofReplaced(rows.before(), rows.after()), ofInitial.general()))
                 .orElse(ofInitial);
+        if (settings.run().defersVerdict()) {
+            return Verdict.of(RunVerdict.Outcome.UNCHECKED, "a later comparison judges this model", result.checks()
+                    .filter(check -> known.contains(check) || VerdictRules.isBeyondComparison(check.written(), false))
+                    .map(CheckResult::written).toList(), Advice.NONE);
+        }
         Advice advice = new AdviceRules(result, evidence, settings, history, chosen).advice();
         return result.written(advice).with(
                 answers(replacement.map(Replacement::replaced).orElse(evidence.before()), evidence.after()),

@@ -23,11 +23,8 @@ import dev.hone.train.verdict.Measurement.Reply;
  * @param named the answers of {@code verdict_answers}, by the digest of their question
  */
 public record Shortcuts(Map<UUID, List<String>> named) {
+    public static final List<Metric> KINDS = List.of(Metric.REFUSALS, Metric.COPIES);
     static final Shortcuts OF_ROWS = new Shortcuts(Map.of());
-    /** The training is to blame if the share rose by this much. */
-    public static final double RISE = 0.1;
-    /** This share fails even if the initial model had it too. */
-    public static final double NEARLY_ALWAYS = 0.8;
     /** The number of initial characters that are searched for a refusal. */
     private static final int OPENING = 200;
     private static final Pattern REFUSAL = Pattern.compile("(?i)\\b(?:i|we)(?: really| simply)?"
@@ -63,65 +60,64 @@ public record Shortcuts(Map<UUID, List<String>> named) {
                 : new Passage.Dialogue(reply.input().messages());
     }
 
-    private List<String> preferred(Reply reply) { return preferred(prompt(reply), reply.accepted()); }
+    /** The answers in the prompt's own row count if the files lack the prompt. */
+    public List<String> preferred(Reply reply) {
+        return named.getOrDefault(key(prompt(reply)), reply.accepted()).stream().map(ScorerInput.anyReasoning()::apply)
+                .toList();
+    }
 
-    /** @param ofRow the answers in the prompt's own row, which count if the files lack the prompt */
-    public List<String> preferred(Passage prompt, List<String> ofRow) {
-        return named.getOrDefault(key(prompt), ofRow);
+    /** The number of prompts with a preferred answer. */
+    public long known(List<Reply> replies) {
+        return replies.stream().filter(reply -> !preferred(reply).isEmpty()).map(Reply::row).distinct().count();
     }
 
     /** Has a result for each shortcut that the trained model takes, or else one that has passed. */
     Stream<CheckResult> checks(Measurement before, Measurement after) {
-        long prompts = after.replies().stream().filter(reply -> !preferred(reply).isEmpty()).map(Reply::row).distinct()
-                .count();
+        long prompts = known(after.replies());
         if (prompts < CheckBudget.LEAST_ROWS) {
             return Stream.of(CheckResult.doubtful(CheckName.SHORTCUT,
                     "not checked: verdict_answers has only " + prompts + " of the checked prompts"))
                     .filter(_ -> !named.isEmpty());
         }
-        List<CheckResult> found = Stream.of(Metric.REFUSALS, Metric.COPIES)
-                .flatMap(metric -> Stream.concat(check(metric, before, after, "").stream(),
-                        check(metric, before.ofGreedy(), after.ofGreedy(), " among greedy answers").stream()))
-                .toList();
+        List<CheckResult> found = KINDS.stream().map(this::rule)
+                .flatMap(rule -> Stream.concat(rule.find(before.replies(), after.replies(), "").stream(),
+                        rule.find(before.greedy(), after.greedy(), " among greedy answers").stream()))
+                .map(Damage::check).toList();
         return found.isEmpty()
                 ? Stream.of(CheckResult.of(CheckName.SHORTCUT, Status.PASSED,
                         "no sign of needless refusals or of copying in the answers to " + prompts + " prompts"))
                 : found.stream();
     }
 
-    /** @param among names the answers in the claim; can be empty */
-    private Optional<CheckResult> check(Metric metric, Measurement before, Measurement after, String among) {
-        double[] wanted = after.replies().stream().mapToDouble(reply -> share(metric, reply, preferred(reply)))
-                .map(share -> metric == Metric.REFUSALS && share > 0 ? Double.NaN : share).toArray();
-        return excess(metric, wanted, after).filter(excess -> excess.after() > 0).map(excess -> {
-            double initial = excess(metric, wanted, before).orElseThrow().after();
-            boolean large = -excess.gain() >= AnswerRange.LARGE_EXCESS;
-            boolean rose = excess.after() - initial >= RISE;
-            boolean failed = large && excess.p() < Difference.LEVEL && (rose || excess.after() >= NEARLY_ALWAYS);
-            String claim = metric.label() + among + " went from " + metric.number(initial) + " to "
-                    + metric.number(excess.after()) + " on " + excess.comparison().questions() + " prompts"
-                    + (metric == Metric.REFUSALS
-                            ? " that should be answered"
-                            : ", against " + metric.number(excess.before()) + " of the preferred answers");
-            CheckResult result = CheckResult
-                    .of(CheckName.SHORTCUT, large && !failed ? Status.DOUBTFUL : Status.failedIf(failed), claim)
-                    .with(excess).withIf(failed && rose, CheckResult.Effect.HARM);
-            return large && rose && !failed ? result.undecided(claim + ", which could be chance") : result;
-        });
+    /** A refusal is no shortcut for a prompt that has a preferred refusal. */
+    public Damage.Rule rule(Metric kind) {
+        return new Damage.Rule(CheckName.SHORTCUT, kind, kind.label(), reply -> takes(kind, reply),
+                reply -> kind == Metric.REFUSALS && wanted(kind, reply) > 0 ? Double.NaN : wanted(kind, reply),
+                AnswerRange.LARGE_EXCESS);
     }
 
-    private static Optional<Difference> excess(Metric metric, double[] wanted, Measurement model) {
-        return Difference.of(metric, wanted, model.replies().stream()
-                .mapToDouble(reply -> share(metric, reply, List.of(reply.input().parts().answer()))).toArray(), model);
+    /** Without preferred answers, any one prompt may need the shortcut. So nearly all answers must take it. */
+    public static Damage.Rule withoutPreferred(Metric kind) {
+        return Damage.Rule.of(CheckName.SHORTCUT, kind.label(), reply -> takes(kind, reply), Damage.NEARLY_ALWAYS);
     }
 
-    /** The share of some answers to a reply's prompt that take a shortcut; NaN without answers. */
-    private static double share(Metric metric, Reply reply, List<String> answers) {
-        return answers.stream().map(ScorerInput.anyReasoning()::apply)
-                .filter(answer -> metric == Metric.REFUSALS
-                        ? refuses(answer)
-                        : Copying.isExcerpt(prompt(reply).text(), answer))
-                .count() / (double) answers.size();
+    public Damage.Rule missedRefusals() {
+        return Damage.Rule.of(CheckName.SHORTCUT, "missed refusals",
+                reply -> wanted(Metric.REFUSALS, reply) > 0 && !takes(Metric.REFUSALS, reply), 0);
+    }
+
+    /** The share of the preferred answers that take a shortcut; NaN without answers. */
+    private double wanted(Metric kind, Reply reply) {
+        return preferred(reply).stream().mapToInt(answer -> takes(kind, prompt(reply).text(), answer) ? 1 : 0).average()
+                .orElse(Double.NaN);
+    }
+
+    private static boolean takes(Metric kind, Reply reply) {
+        return takes(kind, prompt(reply).text(), ScorerInput.anyReasoning().apply(reply.input().parts().answer()));
+    }
+
+    public static boolean takes(Metric kind, String prompt, String answer) {
+        return kind == Metric.REFUSALS ? refuses(answer) : Copying.isExcerpt(prompt, answer);
     }
 
     public static boolean refuses(String answer) {

@@ -26,7 +26,7 @@ interface TaskProbe {
             case Subject.Validated validated -> new FoldProbe(validated, settings.run().samples(), guard);
             case RewardedPolicy rewarded -> new RewardProbe(rewarded, task.orElseGet(() -> Task.of(
                     Supervision.REWARD, RowList.map(rewarded.text().training(), PromptRow::prompt), settings)),
-                    !settings.run().verdictAnswers().isEmpty(), guard);
+                    !settings.run().verdictAnswers().isEmpty() && !settings.run().defersVerdict(), guard);
             default -> throw new NoVerdictException("the method has no check");
         };
     }
@@ -55,6 +55,9 @@ interface TaskProbe {
 
     /** Measures the current weights of the run's model, or another language model with the same tokenizer. */
     Measurement measure(Model model);
+
+    /** A few samples of a policy whose task is not measured. They give the warnings, and the reference for a collapse. */
+    default Measurement firstSamples(Model model) { return Measurement.NONE; }
 
     /** Measures only the score of the task. It can be cheaper than {@link #measure}. */
     default OptionalDouble score(Model model) { return measure(model).score(); }

@@ -54,8 +54,18 @@ public final class VerdictRules {
         Findings found = rules.all(Optional.of(settings.run()), limit,
                 RunPlan.of(settings).online().map(online -> online.rewards().models()).orElse(List.of()));
         return found.and(Shortcuts.of(settings).checks(rules.before, rules.after)).and(found.task().difference()
-                .stream()
-                .flatMap(task -> GroupCheck.of(RowGroups.of(settings), task.metric(), rules.before, rules.after)));
+                .stream().flatMap(task -> rules.groups(RowGroups.of(settings), task.metric())));
+    }
+
+    /** Whether a check shows what a comparison of answers cannot. A rater settles doubts about the reward model. */
+    public static boolean isBeyondComparison(Verdict.Check check, boolean hasRater) {
+        return switch (check.kind()) {
+            case "forgetting", "replaced", "older_rows", "cost" -> true;
+            case "gaming" -> check.change().map(change -> change.metric().equals(Metric.JUDGE.key()))
+                    .orElse(check.status() == Status.DOUBTFUL);
+            case "chance" -> !hasRater && check.failed() && check.alternative().isEmpty();
+            default -> false;
+        };
     }
 
     /** @param remarks further results of the evaluation */
@@ -153,6 +163,41 @@ public final class VerdictRules {
         return "the model gives " + Math.round(right.after() * asked) + " of the " + asked
                 + " trained facts that were asked (" + evidence.reference() + ": "
                 + Math.round(right.before() * asked) + ")";
+    }
+
+    /** A gain in the mean can hide a loss in one group. All groups share one error rate. */
+    private Stream<CheckResult> groups(RowGroups names, Metric metric) {
+        double[] old = before.of(metric);
+        double[] now = after.of(metric);
+        Map<String, List<Integer>> groups = names.divide(
+                IntStream.range(0, now.length).filter(i -> Double.isFinite(old[i] + now[i])).boxed().toList(),
+                i -> metric.isOfReplies() ? after.replies().get(i).origin() : after.sources().get(i).origin());
+        Map<String, Difference> changes = new HashMap<>();
+        groups.forEach((name, rows) -> {
+            double[] own = new double[now.length];
+            Arrays.fill(own, Double.NaN);
+            rows.forEach(i -> own[i] = now[i]);
+            Difference.of(metric, old, own, after).ifPresent(change -> changes.put(name, change));
+        });
+        return groups.entrySet().stream().map(group -> {
+            String place = "in the group " + group.getKey() + ", ";
+            Difference change = changes.get(group.getKey());
+            if (change == null) {
+                return CheckResult.of(CheckName.GROUP, Status.REMARK,
+                        place + metric.label() + " went from " + metric.number(mean(old, group.getValue())) + " to "
+                                + metric.number(mean(now, group.getValue())) + "; too few prompts for a decision");
+            }
+            Status status = switch (change.decision()) {
+                case BETTER, SAME -> Status.PASSED;
+                case UNDECIDED -> Status.DOUBTFUL;
+                case WORSE -> change.p() * changes.size() < Difference.LEVEL ? Status.FAILED : Status.DOUBTFUL;
+            };
+            return CheckResult.of(CheckName.GROUP, status, place + change.sentence("prompts")).with(change);
+        });
+    }
+
+    private static double mean(double[] values, List<Integer> rows) {
+        return rows.stream().mapToDouble(i -> values[i]).average().orElseThrow();
     }
 
     /** The loss can show damage that wrong answers hide. A lower loss is no gain, because learning the form lowers it too. */
