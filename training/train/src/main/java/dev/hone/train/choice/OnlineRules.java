@@ -11,11 +11,18 @@ import dev.hone.train.settings.RewardSettings;
 
 /** The settings for learning from rewards. The numbers for learned rewards are measured in docs/results.md. */
 final class OnlineRules {
-    /** Measured: the completions of a step, and the least steps. */
+    /** The completions of a step, and the least steps. */
     private static final int COMPLETIONS = 32;
     private static final int LEAST_STEPS = 32;
-    /** Measured: the steps on a CPU after SFT on the preferred answers. */
+    /** The steps of a stage of RLHF on a CPU, without and with validation. */
     private static final int STAGE_STEPS = 24;
+    private static final int VALIDATED_STEPS = 72;
+    private static final int VALIDATION_PROMPTS = 64;
+    /** The steps between two validations, unless the run would then have more than the most validations. */
+    private static final int VALIDATION_INTERVAL = 12;
+    private static final int MOST_VALIDATIONS = 20;
+    /** The validations without a new best reward that end a run. */
+    private static final int PATIENCE = 3;
     private static final int MOST_GPU_STEPS = 500;
     private static final int REHEARSED = 4;
 
@@ -31,8 +38,14 @@ final class OnlineRules {
         int prompts = promptsOfStep(run, group);
         int steps = usualSteps(run, run.rows / prompts, learned);
         run.chosen.putAll(Map.of(SettingRules.BATCH, prompts * group, "stop_on_collapse", true));
-        length(run, steps, group);
-        if (run.heldOut() > 0) { run.chosen.put(SettingRules.BEST, false); }
+        if (validates(run)) {
+            steps = Math.max(steps, VALIDATED_STEPS);
+            validation(run, steps);
+        } else {
+            length(run, steps, group);
+            // The verdict needs prompts that have not chosen the model.
+            if (run.heldOut() > 0 || run.stage.isPresent()) { run.chosen.put(SettingRules.BEST, false); }
+        }
         // LoRA's factor is measured. A policy learns from its own drift, so a step counts as ten supervised ones.
         boolean safety = Boolean.parseBoolean(String.valueOf(run.given.get("cost_probability")));
         double adapter = safety ? 0.2 : 0.35; // a faster policy forgets its refusals
@@ -44,6 +57,27 @@ final class OnlineRules {
         }
     }
 
+    /**
+     * A stage of RLHF runs while it gains, unless the user has set its length or its evaluations. Validation would use
+     * up a budget of ratings. With a limit on costs, the highest reward is not the best state.
+     */
+    private static boolean validates(SettingRules run) {
+        return run.stage.orElse(null) instanceof RlhfStage.Policy policy && policy.completions().isEmpty()
+                && run.number("validation_prompts", VALIDATION_PROMPTS) > 0
+                && !run.gives("max_steps|num_train_epochs|time_budget|eval_(strategy|questions)|metric_for_best_model"
+                        + "|cost_model|environment");
+    }
+
+    /** The mean reward of few prompts is too noisy to end a run, and so are validations in quick succession. */
+    private static void validation(SettingRules run, int steps) {
+        run.chosen.putAll(Map.of(SettingRules.STEPS, steps, "validation_prompts", VALIDATION_PROMPTS, "eval_steps",
+                Math.max(VALIDATION_INTERVAL, Math.ceilDiv(steps, MOST_VALIDATIONS)), SettingRules.BEST, true));
+        double prompts = Math.min(run.rows, run.number("validation_prompts", VALIDATION_PROMPTS));
+        if (prompts >= VALIDATION_PROMPTS && !run.gives("eval_steps")) {
+            run.chosen.put("early_stopping_patience", PATIENCE);
+        }
+    }
+
     /** More GPUs take more prompts, until the longest run covers an epoch. */
     private static int promptsOfStep(SettingRules run, int group) {
         int usual = Math.max(Math.ceilDiv(COMPLETIONS, group), run.batch() / 2);
@@ -51,7 +85,7 @@ final class OnlineRules {
         return Math.min(run.rows, run.shared(prompts));
     }
 
-    /** Only a CPU gets a short run. A long one finds the faults of a learned reward; 36 steps are measured. */
+    /** Only a CPU gets a short run. A long one finds the faults of a learned reward. */
     private static int usualSteps(SettingRules run, int epoch, boolean learned) {
         return Math.clamp(epoch, LEAST_STEPS, run.model.gpus() > 0 ? MOST_GPU_STEPS : learned ? 36 : 48);
     }

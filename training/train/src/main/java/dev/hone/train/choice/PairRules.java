@@ -26,6 +26,8 @@ final class PairRules {
             run.schedule(batch, epochs, 0.5);
             if (method.type() != CostModel.class) { // made-up answers have no safety labels
                 run.chosen.put("spoiled_pairs", 0.5);
+                // Without these pairs, a policy learns claims that the encoder likes in any answer.
+                if (run.stage.isPresent() && run.model.encoder()) { run.chosen.put("similar_prompt_pairs", 0.5); }
             }
             if (run.model.stacks() == SettingRules.Stacks.DECODER) { cheaperSteps(run); }
             return;

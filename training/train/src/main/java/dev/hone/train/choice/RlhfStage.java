@@ -10,7 +10,7 @@ public sealed interface RlhfStage {
 
     /** @param rows of the demonstrations and the preferred answers together */
     record Sft(int rows) implements RlhfStage {
-        /** Measured: after about this many rows, the held-out loss rises again. Few rows follow the usual rules. */
+        /** After about this many rows, the held-out loss rises again. Few rows follow the usual rules. */
         private static final double SEEN_ROWS = 700;
     }
 
@@ -65,7 +65,6 @@ public sealed interface RlhfStage {
             case Policy policy -> {
                 values.put(LengthRules.COMPLETION, policy.completionLength());
                 values.put("logging_steps", 1);
-                values.put(SettingRules.BEST, false); // the verdict needs prompts that have not chosen the model
                 // Measured: after SFT, a policy rarely pays the penalty.
                 if (!given.containsKey("environment")) { values.put("outlier_penalty", 4.0); }
                 boolean safety = given.containsKey("cost_model");
@@ -74,7 +73,7 @@ public sealed interface RlhfStage {
                     values.put("stop_on_collapse", false);
                     values.put("num_generations", 4);
                 }
-                // Measured: a policy keeps its refusals only with the larger weight.
+                // A policy keeps its refusals only with the larger weight.
                 if (given.containsKey("ptx_data")) {
                     values.put("ptx_coef", safety ? 1.0 : 0.1);
                     values.put("ptx_batch_size", safety ? 8 : 4);

@@ -182,7 +182,9 @@ public final class RunEstimate {
         boolean cached = plan.models().stream().anyMatch(model -> model.updates() == PlannedModel.Updates.CACHED);
         double training = steps * step + furtherRows(steps) + (cached ? row * (seen + lengths.heldOut()) : 0)
                 + (job.headFit() == ScoreSettings.HeadFit.NONE ? 0 : row * lengths.rows());
-        double evaluations = evaluations(steps) * row * lengths.heldOut();
+        int evaluated = rollouts().map(RolloutSettings::validationPrompts).filter(count -> count > 0)
+                .map(count -> Math.min(count, lengths.rows())).orElse(lengths.heldOut());
+        double evaluations = evaluations(steps) * row * evaluated;
         RunSettings run = job.run();
         double planned = Math.max(run.verdictTime(), run.verdictShare() * (training + evaluations));
         return new Time(training, evaluations, run.hasVerdict() ? Math.min(planned, VERDICT_ROWS * row) : 0,

@@ -29,7 +29,8 @@ final class SettingRules {
             "lora_dropout", PairRules.TRAINED_LAYERS, RATE, BATCH, EPOCHS, STEPS, "warmup_ratio", "num_generations",
             "num_iterations", "temperature", "critic", "critic_learning_rate", "lam", "center_rewards", "beta",
             "outlier_penalty", "stop_on_collapse", "imitation_share", "spoiled_pairs", "similar_prompt_pairs",
-            PairRules.ROWS_PER_PROMPT, REHEARSAL, TeacherRules.HYBRID, SPLIT, "eval_steps", BEST, "update_share",
+            PairRules.ROWS_PER_PROMPT, REHEARSAL, TeacherRules.HYBRID, SPLIT, "validation_prompts", "eval_steps",
+            "early_stopping_patience", BEST, "update_share",
             LengthRules.ROW, LengthRules.COMPLETION, LengthRules.NEW_TOKENS, "columns");
     /** Settings with which the user also decides a key. */
     private static final Map<String, List<String>> DECIDED_BY = Map.of(

@@ -67,6 +67,7 @@ public abstract class OnlineRecipe<M extends Model> implements Recipe<M> {
     final RunPlan plan;
     final OnlinePlan online;
     private final Optional<Episodes> episodes;
+    private final Validation validation;
 
     OnlineRecipe(RunPlan plan) {
         this.plan = plan;
@@ -75,6 +76,7 @@ public abstract class OnlineRecipe<M extends Model> implements Recipe<M> {
         this.rollouts = online.rollouts();
         this.opening = ModelOpening.of(settings);
         this.text = PromptText.load(settings.text(), settings.data());
+        this.validation = Validation.of(text.training(), rollouts.validationPrompts());
         this.episodes = online.rewards().program().episodes().or(online.rewards().environment()::source)
                 .map(source -> new Episodes(
                         source, text.tokenizer(), text.template().orElseThrow(() -> new DataException(
@@ -226,7 +228,9 @@ public abstract class OnlineRecipe<M extends Model> implements Recipe<M> {
         return content;
     }
 
-    PromptOrder order() { return text.order(settings.data().shuffleDataset(), settings.training().seed()); }
+    PromptOrder order() {
+        return validation.remaining(text.order(settings.data().shuffleDataset(), settings.training().seed()));
+    }
 
     RolloutBatches batches(Run run, Sources sources, ExperienceMaker maker, StepPlan steps) {
         return run.own(new RolloutBatches(online, order(), sources.training(), sources.background(), maker, steps,
@@ -252,24 +256,30 @@ public abstract class OnlineRecipe<M extends Model> implements Recipe<M> {
     }
 
     /**
-     * The mean reward of one completion per held-out prompt; empty without held-out prompts. Evaluations that choose no
+     * The mean reward of one completion per validation prompt, or else per held-out prompt. Evaluations that choose no
      * model have the random draws of the verdict, so both use the same completions.
      */
     Optional<ModelEvaluation> evaluation(Sources sources, Decoder policy) {
+        if (!validation.prompts().isEmpty()) {
+            RolloutCollector delivered = sources.of(policy)
+                    .with(sources.training().sampling().with(text.modelText().defaults().sampling()));
+            return Optional.of(() -> evaluated(delivered, validation.prompts(), RolloutSampling.SELECTION));
+        }
         if (text.evaluation().isEmpty()) { return Optional.empty(); }
         RolloutCollector exact = sources.of(policy);
         if (settings.run().loadBestModelAtEnd() || settings.run().earlyStoppingPatience() > 0) {
-            return Optional.of(() -> evaluated(exact, RolloutSampling.SELECTION));
+            return Optional.of(() -> evaluated(exact, text.evaluation(), RolloutSampling.SELECTION));
         }
         RolloutCollector cached = exact.ranks().size() > 1
                 ? exact
                 : exact.with(new CachedSource(policy, text.tokenizer().vocabulary(), exact.source()));
-        return Optional.of(() -> evaluated(cached, RolloutSampling.VERDICT));
+        return Optional.of(() -> evaluated(cached, text.evaluation(), RolloutSampling.VERDICT));
     }
 
-    private ModelEvaluation.Result evaluated(RolloutCollector collector, long generation) {
+    private static ModelEvaluation.Result evaluated(RolloutCollector collector, List<PromptRow> prompts,
+            long generation) {
         Map<String, Double> metrics = new LinkedHashMap<>();
-        RolloutCollector.Result found = collector.collect(text.evaluation(), 1, generation, 0);
+        RolloutCollector.Result found = collector.collect(prompts, 1, generation, 0);
         double loss = -found.metrics().getOrDefault("reward", Double.NaN);
         metrics.put("eval_loss", loss);
         found.metrics().forEach((name, value) -> metrics.put("eval_" + name, value));

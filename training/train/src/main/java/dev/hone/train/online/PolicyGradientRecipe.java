@@ -40,6 +40,7 @@ import dev.hone.train.online.collect.RolloutGroup;
 import dev.hone.train.online.experience.AdvantageMaker;
 import dev.hone.train.online.experience.ComparisonMaker;
 import dev.hone.train.online.experience.ExperienceMaker;
+import dev.hone.train.online.experience.ExtremeCompletions;
 import dev.hone.train.online.experience.NormalisedRewards;
 import dev.hone.train.online.experience.OptimalValues;
 import dev.hone.train.online.experience.ReplayBuffer;
@@ -57,6 +58,7 @@ import dev.hone.train.plan.PlannedModel.Weights;
 import dev.hone.train.plan.PolicyGradientPlan;
 import dev.hone.train.plan.RunPlan;
 import dev.hone.train.settings.CriticSettings;
+import dev.hone.train.settings.GroupSettings;
 import dev.hone.train.settings.PtxSettings;
 
 /** Trains a policy with rewards for its completions. */
@@ -141,6 +143,7 @@ public final class PolicyGradientRecipe extends OnlineRecipe<ActorCritic> {
                 : new AdvantageMaker(model, reference.filter(_ -> plan.referenceReadsAll()),
                         gradient.advantages().orElseThrow(), totals(sources), online.corrections(), values, rollouts,
                         steps.microbatches(), run.placement(), shared);
+        int trained = GroupSettings.trained(settings, online.samples());
         Supplier<Optional<String>> warning = maker::finalWarning;
         maker = withKlMetric(maker, reference, shared, run, steps);
         if (teacher.isPresent()) {
@@ -148,6 +151,7 @@ public final class PolicyGradientRecipe extends OnlineRecipe<ActorCritic> {
                     encoder(),
                     rollouts.drawnAt(), comparesAll(), steps.microbatches());
         }
+        if (trained < online.samples()) { maker = new ExtremeCompletions(maker, trained, online.penalty()); }
         if (rollouts.replayBufferSize() > 0) {
             maker = new ReplayBuffer(maker, rollouts.replayBufferSize(), settings.training().seed());
         }

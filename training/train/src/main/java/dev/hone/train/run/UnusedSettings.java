@@ -16,6 +16,7 @@ import dev.hone.train.plan.PlannedModel;
 import dev.hone.train.plan.RunPlan;
 import dev.hone.train.settings.JobSettings;
 import dev.hone.train.settings.RolloutSettings.Asynchronous.Correction;
+import dev.hone.train.settings.RolloutSettings;
 import dev.hone.train.settings.RunSettings;
 
 /** Warns of the settings that the user has given, and whose {@link dev.hone.config.Setting#needs} the run fails. */
@@ -34,12 +35,18 @@ final class UnusedSettings {
     /** The warnings of a run whose data is read and whose policy is open. */
     static List<Notice> warnings(OpenedRun<?> run, RunHost host) {
         JobSettings settings = run.settings();
-        boolean heldOut = settings.data().evalSplit() > 0 || !settings.data().evalData().isEmpty();
-        boolean evaluates = settings.run().evaluates() && (heldOut || !host.context().evaluators().isEmpty());
+        boolean evaluates = evaluates(settings, !host.context().evaluators().isEmpty());
         return new UnusedSettings(run.plan(),
                 new RunFacts(host.ranks().size(), settings.training().dropout(run.recipe().dropout()), evaluates,
                         run.recipe().hasImages(), run.policy().backbone().spec().feedForward().experts().isPresent()))
                 .warnings();
+    }
+
+    /** @param evaluators whether a program adds its own evaluations */
+    static boolean evaluates(JobSettings settings, boolean evaluators) {
+        boolean heldOut = settings.data().evalSplit() > 0 || !settings.data().evalData().isEmpty();
+        boolean validates = settings.find(RolloutSettings.class).map(RolloutSettings::validationPrompts).orElse(0) > 0;
+        return settings.run().evaluates() && (evaluators || heldOut || validates);
     }
 
     /** Facts about a run that its settings do not contain. */

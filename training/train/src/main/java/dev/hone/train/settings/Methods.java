@@ -9,6 +9,7 @@ import dev.hone.config.Internal;
 import dev.hone.config.io.JarFiles;
 import dev.hone.objective.Need;
 import dev.hone.objective.advantage.Advantage.Gae;
+import dev.hone.objective.advantage.Advantage.GroupRelative;
 import dev.hone.objective.advantage.MissingEosPenalty;
 import dev.hone.objective.advantage.ReferenceSync;
 import dev.hone.objective.advantage.RewardShaping;
@@ -82,6 +83,7 @@ public final class Methods {
         if (entry.extraSettings().contains(Gae.class) || entry.make().needs().contains(Need.VALUES)) {
             records.add(CriticSettings.class);
         }
+        if (entry.extraSettings().contains(GroupRelative.class)) { records.add(GroupSettings.class); }
         if (entry.extraSettings().contains(Lagrangian.class)) { records.add(CostSettings.class); }
         records.addAll(List.of(RehearsalSettings.class, ComparisonSettings.Questions.class));
         return records;

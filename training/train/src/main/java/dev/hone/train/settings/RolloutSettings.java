@@ -63,7 +63,11 @@ public record RolloutSettings(
                 + " not the result.")
         int tensorParallelSize,
         @Setting(value = "true", doc = "Write every completion with its rewards to rollouts.jsonl.")
-        boolean logCompletions) {
+        boolean logCompletions,
+        @Setting(value = "0", min = 0, needs = "EVALUATION", doc = "Training prompts that evaluations answer with the"
+                + " model's own decoding, instead of sampling on the held-out prompts. The steps leave them out if"
+                + " they are at most a quarter of all. 0 = off.")
+        int validationPrompts) {
     public RolloutSettings {
         stopStrings = List.copyOf(stopStrings);
         new Checks().require(numGenerations.orElse(1) >= 1, "num_generations", numGenerations, "at least 1")
@@ -80,7 +84,7 @@ public record RolloutSettings(
         return new RolloutSettings(numGenerations, maxCompletionLength, minNewTokens, shortestLimit,
                 Optional.of(temperature.orElse(usual)), topP, topK, minP, stopStrings, numMiniBatches,
                 numIterations, generationKlLimit, maskTruncatedCompletions, dynamicSampling, replayBufferSize,
-                tensorParallelSize, logCompletions);
+                tensorParallelSize, logCompletions, validationPrompts);
     }
 
     /** The temperature for sampling and log-probs. */

@@ -24,13 +24,29 @@ class OnlineRulesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"60000, 0, 24, 128, 3750", "60000, 1, 500, 128, 3750", "60000, 8, 500, 960, 500",
+    @CsvSource({"60000, 0, 72, 128, 3750", "60000, 1, 500, 128, 3750", "60000, 8, 500, 960, 500",
             "400, 1, 100, 32, 100",
-            "40, 0, 24, 32, 24"})
+            "40, 0, 72, 32, 24"})
     void theLengthFollowsDataDevicesAndBudget(int prompts, int gpus, int steps, int completions, int withBudget) {
         assertThat(choose(prompts, gpus, STAGE, Map.of())).containsEntry("max_steps", steps)
                 .containsEntry("per_device_train_batch_size", completions);
         assertThat(choose(prompts, gpus, STAGE, Map.of("time_budget", "1d"))).containsEntry("max_steps", withBudget);
+    }
+
+    @Test
+    void aStageKeepsItsBestStateAndEndsOnAPlateauOfEnoughPrompts() {
+        assertThat(choose(300, 0, STAGE, Map.of())).containsAllEntriesOf(Map.of("validation_prompts", 64, "eval_steps",
+                12, "early_stopping_patience", 3, "load_best_model_at_end", true));
+        assertThat(choose(60000, 1, STAGE, Map.of())).containsEntry("eval_steps", 25);
+        assertThat(choose(40, 0, STAGE, Map.of())).containsKey("validation_prompts")
+                .doesNotContainKey("early_stopping_patience");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"max_steps, 100", "num_train_epochs, 2", "cost_model, costs"})
+    void aGivenLengthOrALimitOnCostsKeepsTheLastState(String key, String value) {
+        assertThat(choose(300, 0, STAGE, Map.of(key, value))).containsEntry("load_best_model_at_end", false)
+                .doesNotContainKeys("validation_prompts", "early_stopping_patience");
     }
 
     @Test

@@ -202,7 +202,7 @@ class TrainingChoiceTest {
         Objectives.Entry grpo = Objectives.find("grpo").orElseThrow();
         TrainingChoice choice = TrainingChoice.of(grpo, new RlhfStage.Policy(40), reader -> reader.parse(words),
                 site(16, 100));
-        assertThat(choice.settings()).containsEntry("max_steps", 40).containsEntry("outlier_penalty", 4.0)
+        assertThat(choice.settings()).containsEntry("max_steps", 72).containsEntry("outlier_penalty", 4.0)
                 .containsEntry("max_completion_length", 64).doesNotContainKeys("logging_steps", "ptx_coef");
         Config stage = choice.methodReader().parse(words).with(choice.settings(), RlhfStage.ORIGIN);
         assertThat(TrainingChoice.changes(JobSettings.of(stage, Methods.settings(grpo)), choice.task())).isEmpty();

@@ -75,7 +75,11 @@ public record RolloutGroup(PromptRow prompt, List<Rollout> rollouts, List<Score>
 
     /** The group without completions that have no score. */
     public RolloutGroup judged() {
-        int[] kept = IntStream.range(0, scores.size()).filter(i -> scores.get(i).usable()).toArray();
+        return only(IntStream.range(0, scores.size()).filter(i -> scores.get(i).usable()).toArray());
+    }
+
+    /** @param kept indices of completions, in rising order */
+    public RolloutGroup only(int[] kept) {
         if (kept.length == scores.size()) { return this; }
         Map<String, List<Score>> named = new HashMap<>();
         byName.forEach((name, all) -> named.put(name, pick(all, kept)));
