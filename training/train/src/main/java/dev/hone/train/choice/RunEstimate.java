@@ -186,7 +186,8 @@ public final class RunEstimate {
                 .map(count -> Math.min(count, lengths.rows())).orElse(lengths.heldOut());
         double evaluations = evaluations(steps) * row * evaluated;
         RunSettings run = job.run();
-        double planned = Math.max(run.verdictTime(), run.verdictShare() * (training + evaluations));
+        double share = run.defersVerdict() ? 0 : run.verdictShare();
+        double planned = Math.max(run.verdictTime(), share * (training + evaluations));
         return new Time(training, evaluations, run.hasVerdict() ? Math.min(planned, VERDICT_ROWS * row) : 0,
                 START + fileSeconds(longest.base()));
     }

@@ -48,6 +48,9 @@ public record RolloutGroup(PromptRow prompt, List<Rollout> rollouts, List<Score>
         Rollout rollout = rollouts.get(index);
         row.put("step", step);
         row.put("prompt", prompt.text());
+        if (prompt.prompt().messages().size() > 1) {
+            row.put("dialogue", PromptRow.dialogue(prompt.prompt().messages()));
+        }
         row.put("completion", rollout.text().orElse(""));
         if (attempts.get(index).isEpisode()) {
             row.put("turns", JsonText.plain(JsonText.MAPPER.readTree(attempts.get(index).turns())));
