@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import module java.base;
 import dev.hone.cli.Command;
 import dev.hone.config.ConfigReader;
+import dev.hone.objective.registry.Objectives;
 import dev.hone.pipeline.stage.Stage;
 import dev.hone.runtime.Recorder;
 import dev.hone.testkit.Clone;
@@ -22,9 +23,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * What the pages tell a reader to type works. Every line of a code block that begins with {@code hone} and every
  * {@code ./hone …} in a sentence is run, in the order of the page, in a folder with a tiny model and a few rows under
- * the names that the pages use. What only makes a run long is made short. {@code hone …} in a sentence names a command:
- * its flags exist. {@code -Dhone.page=memory} runs one page (a regular
- * expression).
+ * the names that the pages use. What only makes a run long is made short. A training is only planned, unless it is in
+ * the README or a later command uses its result. {@code hone …} in a sentence names a command: its flags exist.
+ * {@code -Dhone.page=memory} runs one page (a regular expression).
  */
 @Tag("slow")
 class DocCommandsTest {
@@ -133,11 +134,26 @@ class DocCommandsTest {
         if (page.endsWith("vision.md")) { preparePhotos(); }
         if (page.endsWith("spring.md") || page.endsWith("ratings.md")) { prepareFeedback(); }
         List<String> failed = new ArrayList<>();
-        for (Line line : lines(page)) {
-            String problem = line.run() ? run(line.text()) : unknownFlags(line.text());
+        List<Line> lines = lines(page);
+        for (int i = 0; i < lines.size(); i++) {
+            Line line = lines.get(i);
+            boolean plans = !page.equals("README.md") && isOnlyPlanned(lines, i);
+            String problem = line.run() ? run(line.text(), plans) : unknownFlags(line.text());
             if (!problem.isEmpty()) { failed.add("hone " + line.text() + "\n" + problem); }
         }
         assertThat(failed).isEmpty();
+    }
+
+    /** Whether a line repeats a pipeline, or trains a model that no later line uses. Other tests train each method. */
+    private static boolean isOnlyPlanned(List<Line> lines, int index) {
+        List<String> words = words(lines.get(index).text().replaceFirst("^launch --devices \\d+ (?=sft)", ""));
+        if (words.getFirst().equals("pipeline")) {
+            return lines.stream().limit(index).anyMatch(line -> line.run() && line.text().startsWith("pipeline "));
+        }
+        if (!words.getFirst().equals("train") && Objectives.find(words.getFirst()).isEmpty()) { return false; }
+        int out = words.indexOf("--out") + 1;
+        return !words.contains("--resume") && (out == 0 || out == words.size() || lines.stream().skip(index + 1L)
+                .noneMatch(line -> line.run() && line.text().contains(words.get(out))));
     }
 
     private static String text(String page) {
@@ -179,7 +195,7 @@ class DocCommandsTest {
                 .filter(word -> !known.contains(word.substring(2))).toList());
     }
 
-    private String run(String line) {
+    private String run(String line, boolean plans) {
         List<String> all = words(line);
         List<String> rest = all.subList(1, all.size());
         int before = switch (all.getFirst()) {
@@ -234,6 +250,7 @@ class DocCommandsTest {
         } else {
             words.addAll(0, all.subList(0, before));
         }
+        if (plans) { words.addFirst("plan"); }
         return words.getFirst().equals("launch") ? launched(words) : result(words);
     }
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs every recipe file on a tiny model. */
+/** Runs or plans every recipe file with a tiny model. */
 @Tag("slow")
 class RecipeCommandTest {
     /** Shapes of the published models: hidden size, feed-forward size, layers, heads, key heads, vocabulary. */
@@ -32,6 +32,10 @@ class RecipeCommandTest {
             "Qwen/Qwen2.5-1.5B-Instruct", List.of(1536, 8960, 28, 12, 2, 151936),
             "lvwerra/gpt2-imdb", List.of(768, 2048, 12, 12, 12, 50257),
             "lvwerra/distilbert-imdb", List.of(768, 2048, 6, 12, 12, 30522));
+
+    /** Their laptop sizes have the commands of all other files, which are only planned. */
+    private static final Set<String> TRAINED = Set.of("chinese", "commongen", "distil", "hh-rlhf", "instruct-gpt",
+            "pictures", "preferences", "restaurants", "safety");
 
     @TempDir
     static Path shared;
@@ -50,8 +54,11 @@ class RecipeCommandTest {
         return cli;
     }
 
-    static Stream<Arguments> files() {
+    static Stream<String> trained() { return TRAINED.stream().sorted(); }
+
+    static Stream<Arguments> planned() {
         return RecipeFile.ALL.stream().flatMap(recipe -> Stream.of(Size.values()).filter(recipe::has)
+                .filter(size -> size != Size.LAPTOP || !TRAINED.contains(recipe.name()))
                 .map(size -> Arguments.of(recipe.name(), size)));
     }
 
@@ -63,9 +70,11 @@ class RecipeCommandTest {
         return RecipeFile.ALL.stream().filter(recipe -> recipe.name().equals(name)).findFirst().orElseThrow();
     }
 
-    @ParameterizedTest
-    @MethodSource("files")
-    void runsTwoStepsOfEachStage(String name, Size size) throws IOException {
+    private static Stream<String> commands(String name, Size size) {
+        return Pattern.compile("command: (\\S+)").matcher(recipe(name).text(size)).results().map(each -> each.group(1));
+    }
+
+    private List<String> command(String name, Size size) throws IOException {
         recipe(name).writeData(folder, Optional.of(SourceFiles.write(folder)), note -> {});
         List<String> words = standIns.command(recipe(name).text(size), folder);
         Path file = Path.of(words.get(1));
@@ -75,6 +84,23 @@ class RecipeCommandTest {
             words.addAll(List.of("--gate_accuracy=1e-9", "--fail_if_length_suffices=false",
                     "--reward.max_steps=12", "--reward.learning_rate=3e-3"));
         }
+        return words;
+    }
+
+    @ParameterizedTest
+    @MethodSource("planned")
+    void plansAFileWhoseCommandsOthersTrain(String name, Size size) throws IOException {
+        assertThat(commands(name, size)).isSubsetOf(trained().flatMap(each -> commands(each, Size.LAPTOP)).toList());
+        List<String> words = command(name, size);
+        words.addFirst("plan");
+        assertThat(succeeds(words).out()).contains("all stages fit");
+    }
+
+    @ParameterizedTest
+    @MethodSource("trained")
+    void runsTwoStepsOfEachStage(String name) throws IOException {
+        List<String> words = command(name, Size.LAPTOP);
+        Path file = Path.of(words.get(1));
         assertThat(succeeds(words).out().lines().filter(line -> line.contains(" ran ")))
                 .hasSameSizeAs(new PipelinePlan(file, Main.COMMANDS.stages()).stages());
         assertThat(folder.resolve("pipeline.html")).content().contains("before", "after");

@@ -33,14 +33,21 @@ class ComputedTrainingTest {
     @TempDir
     Path folder;
 
-    private Run agreesUntilAFaultIsPlanted(String command, String row, String dtype, double tolerance)
-            throws Exception {
+    private Run agrees(String command, String row, String dtype, double tolerance) throws IOException {
         Path rows = rows(folder, row);
         Run expected = train(command + " --device cpu --dtype fp32", rows, "cpu");
-        String onGpu = command + " --device cuda --dtype " + dtype;
-        Run found = train(onGpu, rows, "gpu");
+        Run found = train(command + " --device cuda --dtype " + dtype, rows, "gpu");
         found.assertAgrees(expected, tolerance);
-        Run faulty = withFault(BACKWARD + " 1.1", () -> train(onGpu, rows, "faulty"));
+        return found;
+    }
+
+    /** Shows once for each tolerance that it finds a fault. */
+    private Run agreesUntilAFaultIsPlanted(String command, String row, String dtype, double tolerance)
+            throws Exception {
+        Run found = agrees(command, row, dtype, tolerance);
+        Run expected = new Run(folder.resolve("cpu"), "");
+        Run faulty = withFault(BACKWARD + " 1.1",
+                () -> train(command + " --device cuda --dtype " + dtype, rows(folder, row), "faulty"));
         assertThatThrownBy(() -> faulty.assertAgrees(expected, tolerance)).isInstanceOf(AssertionError.class);
         return found;
     }
@@ -52,7 +59,7 @@ class ComputedTrainingTest {
 
     @Test
     void dpoWithAnOffloadedOptimizer() throws Exception {
-        agreesUntilAFaultIsPlanted("dpo --optim_offload true", PAIRS, "bf16", BF16);
+        agrees("dpo --optim_offload true", PAIRS, "bf16", BF16);
     }
 
     /** In float32, so that both devices draw the same tokens. */
@@ -69,7 +76,7 @@ class ComputedTrainingTest {
                 {"answers": [{"prompt": "Why?", "answer": "It is so.", "promptTokens": %s, "answerTokens": %s}]}"""
                 .formatted(Arrays.toString(tokenizer.encodeWithSpecialTokens("Why?")),
                         Arrays.toString(tokenizer.encode("It is so."))));
-        Run run = agreesUntilAFaultIsPlanted(
+        Run run = agrees(
                 "sft --chat_template none --rehearsal_rows 2 --rehearsal_prompts " + prompts
                         + " --rehearsal_answers " + answers,
                 ANSWERS, "fp32", FP32);
@@ -80,7 +87,7 @@ class ComputedTrainingTest {
     /** Each step has all rows, so the second one reads the outputs that the first one has stored. */
     @Test
     void aRewardModelWithStoredOutputsOfFrozenLayers() throws Exception {
-        agreesUntilAFaultIsPlanted("reward --train_mode full --num_layers_unfrozen 1", PAIRS, "fp32", FP32);
+        agrees("reward --train_mode full --num_layers_unfrozen 1", PAIRS, "fp32", FP32);
     }
 
     @Test
@@ -102,7 +109,7 @@ class ComputedTrainingTest {
 
     @Test
     void fp16WithAnAdapterAndPairs() throws Exception {
-        Run run = agreesUntilAFaultIsPlanted("dpo --train_mode qlora --lora_dropout 0", PAIRS, "fp16", FP16);
+        Run run = agrees("dpo --train_mode qlora --lora_dropout 0", PAIRS, "fp16", FP16);
         assertThat(run.metric("loss_scale")).containsExactly(4096, 4096);
     }
 

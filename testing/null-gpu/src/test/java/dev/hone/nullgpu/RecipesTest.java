@@ -11,7 +11,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The paper size of each recipe runs on a GPU, with a tiny model in place of the original's. */
+/**
+ * Stages of the paper sizes pass adapters and whole models on a GPU, with a tiny model in place of the original's.
+ * {@link CommandsTest} trains each method, and {@code RecipeCommandTest} plans each recipe.
+ */
 @ExtendWith(NullDevice.class)
 class RecipesTest {
     @TempDir
@@ -37,13 +40,9 @@ class RecipesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"sentiment", "hh-rlhf", "stack-llama", "instruct-gpt", "safe-rlhf", "preferences", "distil",
-            "arithmetic"})
+    @ValueSource(strings = {"stack-llama", "safe-rlhf"})
     void allStagesRunOnOneGpu(String name) throws IOException {
         List<String> words = command(name, "--devices=1", "--sharding=none");
-        if (name.equals("hh-rlhf")) { // RAFT compares completions, which on this device differ only in their length
-            words.addAll(List.of("--raft.shortest_limit=1", "--raft.reward=length(target=100)"));
-        }
         assertThat(NullDevice.Counter.LAUNCHES.during(() -> succeeds(words))).isPositive();
         assertThat(folder.resolve("pipeline.html")).exists();
     }
