@@ -102,8 +102,13 @@ final class NullDevice implements BeforeAllCallback {
     /** Runs a command in a new JVM to its end; parameters as for {@link #start}. */
     static Ran child(List<String> words, Map<String, String> environment, boolean compares)
             throws IOException, InterruptedException {
+        return child(Main.class, words, environment, compares);
+    }
+
+    static Ran child(Class<?> main, List<String> words, Map<String, String> environment, boolean compares)
+            throws IOException, InterruptedException {
         Path log = Files.createTempFile("hone-null-gpu", ".log");
-        Process process = start(words, environment, compares, log);
+        Process process = start(main, words, environment, compares, log);
         try {
             assertThat(process.waitFor(10, TimeUnit.MINUTES)).as("the end of " + words).isTrue();
             return new Ran(process.exitValue(), Files.readString(log));
