@@ -13,6 +13,7 @@ import dev.hone.train.settings.ModelSettings;
 /** How to open a model: {@code Hone.open(tuned, with -> with.device("cpu").threads(4).quantisation("int8"))}. */
 public final class OpenBuilder implements CommonOptions.Model<OpenBuilder> {
     private final Map<String, Object> values = new LinkedHashMap<>();
+    private UnaryOperator<ModelLoader> picks = UnaryOperator.identity();
 
     @SettingGroup("Inference")
     record Inference(
@@ -51,6 +52,12 @@ public final class OpenBuilder implements CommonOptions.Model<OpenBuilder> {
      */
     public OpenBuilder drafts(boolean on) { return with("drafts", on); }
 
+    /** Lets a reward model pick each answer from several candidates; see {@link ModelLoader#bestOf}. */
+    public OpenBuilder bestOf(int candidates, String rewardModel) {
+        picks = loader -> loader.bestOf(candidates, rewardModel);
+        return this;
+    }
+
     LanguageModel languageModel() { return open(loader -> new LanguageModel(loader.languageModel())); }
 
     Classifier classifier() { return open(loader -> new Classifier(loader.textClassifier())); }
@@ -62,7 +69,7 @@ public final class OpenBuilder implements CommonOptions.Model<OpenBuilder> {
                     .bind(values, "Java program");
             ModelSettings files = config.get(ModelSettings.class);
             Inference inference = config.get(Inference.class);
-            return opener.apply(ModelLoader.of(files.model()).dtype(files.dtype()).device(files.device())
+            return opener.apply(picks.apply(ModelLoader.of(files.model())).dtype(files.dtype()).device(files.device())
                     .threads(files.threads()).quantisation(inference.quantisation())
                     .drafts(inference.drafts())
                     .maxWaiting(inference.maxWaiting().orElse(Integer.MAX_VALUE)));

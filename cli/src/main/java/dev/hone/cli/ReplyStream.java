@@ -57,6 +57,15 @@ public final class ReplyStream implements TokenListener {
 
     @Override public void onShortened(int maxNewTokens) { shortened = true; }
 
+    /** A listener for a completion that is printed only at its end. */
+    TokenListener silent() {
+        return new TokenListener() {
+            @Override public void onToken(Token token) {}
+
+            @Override public void onShortened(int maxNewTokens) { shortened = true; }
+        };
+    }
+
     private int heldBack() {
         int held = 0;
         for (String string : stop.strings()) {
@@ -90,7 +99,7 @@ public final class ReplyStream implements TokenListener {
     }
 
     /** Ends the line of a completion that was stopped. */
-    private String stopped() {
+    String stopped() {
         written.append(decoder.flush());
         print(written.length());
         terminal.result("");

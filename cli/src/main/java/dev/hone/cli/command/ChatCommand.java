@@ -1,6 +1,7 @@
 package dev.hone.cli.command;
 
 import module java.base;
+import dev.hone.cli.BestOfSettings;
 import dev.hone.cli.Chat;
 import dev.hone.cli.Command;
 import dev.hone.cli.Commands;
@@ -15,6 +16,7 @@ import dev.hone.config.SettingGroup;
 import dev.hone.model.ModelException;
 import dev.hone.model.backbone.PrepackedWeights;
 import dev.hone.pipeline.io.WeightSettings;
+import dev.hone.rollout.pick.AnswerScorer;
 import dev.hone.text.DataException;
 import dev.hone.text.Image;
 import dev.hone.text.Message;
@@ -41,7 +43,7 @@ public final class ChatCommand extends Command {
 
     public ChatCommand() {
         super("chat", List.of(ModelSettings.class, WeightSettings.class, Settings.class,
-                TextGenerator.Settings.class, DraftSettings.class));
+                TextGenerator.Settings.class, BestOfSettings.class, DraftSettings.class));
     }
 
     /** With a URL, the chat uses a server and has other settings. */
@@ -60,11 +62,13 @@ public final class ChatCommand extends Command {
         ModelSettings files = call.get(ModelSettings.class);
         List<Image> images = new ArrayList<>(settings.image().stream().map(Path::of).map(Image::of).toList());
         TextGenerator.Settings sampling = call.get(TextGenerator.Settings.class);
-        try (TextGenerator generator = call.get(DraftSettings.class).open(files, sampling,
-                () -> TextGenerator.open(files, call.get(WeightSettings.class), settings.chatTemplate(),
-                        settings.chatTemplateKwargs(), sampling, 1, List.of(), terminal::note));
+        BestOfSettings picks = call.get(BestOfSettings.class);
+        try (AnswerScorer scorer = picks.open(files, Map.of()).orElse(null);
+                TextGenerator generator = call.get(DraftSettings.class).open(files, sampling,
+                        () -> TextGenerator.open(files, call.get(WeightSettings.class), settings.chatTemplate(),
+                                settings.chatTemplateKwargs(), sampling, 1, List.of(), terminal::note));
                 PrepackedWeights _ = generator.prepacked();
-                Chat chat = new Chat(generator, settings.system(), terminal)) {
+                Chat chat = new Chat(generator, settings.system(), picks.with(scorer, terminal::note), terminal)) {
             if (terminal.interactive()) {
                 terminal.note("Chat with " + ServeCommand.usualName(files.model())
                         + ". /quit or Ctrl-D leaves, /help lists more.");

@@ -1,6 +1,7 @@
 package dev.hone.cli.command;
 
 import module java.base;
+import dev.hone.cli.BestOfSettings;
 import dev.hone.cli.Command;
 import dev.hone.cli.Terminal;
 import dev.hone.config.Checks;
@@ -17,6 +18,7 @@ import dev.hone.pipeline.io.LoadedModel;
 import dev.hone.pipeline.io.WeightSettings;
 import dev.hone.rollout.ModelText;
 import dev.hone.rollout.chat.LocalModel;
+import dev.hone.rollout.pick.AnswerScorer;
 import dev.hone.serve.Metrics;
 import dev.hone.serve.Route;
 import dev.hone.serve.ServerSettings;
@@ -67,7 +69,7 @@ public final class ServeCommand extends Command {
 
     public ServeCommand() {
         super("serve", List.of(ModelSettings.class, WeightSettings.class, Settings.class, ServerSettings.class,
-                FineTuningSettings.class, JudgeSettings.class));
+                BestOfSettings.class, FineTuningSettings.class, JudgeSettings.class));
     }
 
     /** Jobs compute with the threads and on the device of the server, unless job_settings has others. */
@@ -112,10 +114,15 @@ public final class ServeCommand extends Command {
         Map<String, String> input = call.get(Settings.class).scorerInput();
         Supplier<Stream<Path>> folders = () -> Stream.concat(Stream.of(call.get(ModelSettings.class).model()),
                 call.get(Settings.class).models().values().stream().map(place -> Models.folder(Hub.model(place))));
+        BestOfSettings picks = call.get(BestOfSettings.class);
+        int queue = call.get(Settings.class).maxQueue();
         ScorerReading.check(input, new Checks())
+                .require(picks.candidates() <= queue, "best_of", picks.candidates(), "at most max_queue, " + queue,
+                        "Each candidate takes a place in the queue.")
                 .require(images.isEmpty() || folders.get().anyMatch(ServeCommand::sees), "image_processor", images,
                         "no value, because each model reads only text", "Remove it, or serve a model that sees.")
-                .require(input.isEmpty() || folders.get().anyMatch(ScoringModel::isIn), "scorer_input", input,
+                .require(input.isEmpty() || picks.rewardModel().isPresent() || folders.get().anyMatch(ScoringModel::isIn),
+                        "scorer_input", input,
                         "no value, because no model has a score head", "Remove it, or serve a reward model.")
                 .done();
     }
@@ -165,11 +172,13 @@ public final class ServeCommand extends Command {
         Metrics metrics = new Metrics();
         Function<Path, LocalModel> opener = folder -> open(folder, call, terminal);
         requireFittingModels(call);
+        BestOfSettings picks = call.get(BestOfSettings.class);
         try (Interrupts interrupts = Interrupts.listen(signal -> terminal.note("\n" + signal
                 + ": finishing the running replies; press again to stop at once"));
+                AnswerScorer scorer = picks.open(files, settings.scorerInput()).orElse(null);
                 FineTuningService jobs = jobs(call, terminal).orElse(null);
                 ServedModels models = new ServedModels(opener, call.get(WeightSettings.class).quantisation(),
-                        jobs == null ? ServedModels.Offer.NONE : jobs)) {
+                        jobs == null ? ServedModels.Offer.NONE : jobs, picks.with(scorer, terminal::note))) {
             String name = settings.servedModelName().orElseGet(() -> usualName(files.model()));
             add(models, name, files.model(), call, terminal);
             for (Map<String, String> more : List.of(settings.models(), settings.adapters())) {
@@ -186,6 +195,8 @@ public final class ServeCommand extends Command {
             try (WebServer server = WebServer.start(web, key, routes, terminal::note)) {
                 terminal.note("serving " + String.join(", ", models.names()) + " at " + server.url() + "/v1"
                         + (key.isPresent() ? ", with the key of " + web.apiKeyEnv() : ""));
+                picks.rewardModel().ifPresent(folder -> terminal
+                        .note(usualName(folder) + " picks each answer from " + picks.candidates() + " candidates"));
                 terminal.note("chat in the browser: " + (key.isPresent() ? server.loginUrl() : server.url()));
                 awaitSignal(interrupts);
             }

@@ -29,6 +29,9 @@ final class RequestQueue {
         notifyAll();
     }
 
+    /** The driver takes no requests during the call. */
+    synchronized <T> T together(Supplier<T> adding) { return adding.get(); }
+
     /** Puts requests back at the head of the queue. */
     synchronized void putBack(List<ActiveRow> begun) {
         begun.reversed().stream().filter(row -> !row.result().isDone()).forEach(row -> {

@@ -372,6 +372,10 @@ public final class RolloutEngine {
         while (!ends.getAsBoolean() && !tryDrive(ends)) { queue.awaitChange(); }
     }
 
+    /** The requests of this call arrive at once, so that equal prompts are read once. It must not wait for them. */
+    @Internal
+    public <T> T together(Supplier<T> submitting) { return queue.together(submitting); }
+
     /** Makes the thread in {@link #drive} check its condition now. Any thread can call this method. */
     public void wake() { queue.wake(); }
 

@@ -197,7 +197,8 @@ final class RunningBatch implements AutoCloseable {
      * @param copiers samples of a prompt that is running or is read now
      * @param resumers requests that continue a parked sequence, with the number of its cached tokens
      */
-    private record Arrivals(List<ActiveRow> readers, List<ActiveRow> copiers, Map<ActiveRow, Integer> resumers) {
+    private record Arrivals(List<ActiveRow> readers, List<ActiveRow> copiers,
+            SequencedMap<ActiveRow, Integer> resumers) {
         Arrivals() { this(new ArrayList<>(), new ArrayList<>(), new LinkedHashMap<>()); }
 
         int count() { return readers.size() + copiers.size() + resumers.size(); }
@@ -225,7 +226,9 @@ final class RunningBatch implements AutoCloseable {
                 continue;
             }
             int known = parkedTokens(row);
-            tokens += row.prompt().length + row.count() - known;
+            if (next.resumers.isEmpty() || !areEqual(next.resumers.sequencedKeySet().getLast(), row)) {
+                tokens += row.prompt().length + row.count() - known;
+            }
             boolean first = next.readers.isEmpty() && next.resumers.isEmpty();
             if ((limits.readsAlone() || tokens > limits.readTokens()) && !first) { break; }
             pending.remove();
@@ -328,9 +331,14 @@ final class RunningBatch implements AutoCloseable {
         List<Scores> resumed = new ArrayList<>();
         next.resumers.forEach((row, known) -> {
             int[] sequence = row.sequence();
-            resumed.add(parked.resume(row.cacheKey(), row.owner(), sequence, known, models)
-                    ? models.extend(row.input().slice(known, sequence.length))
-                    : models.read(List.of(row.input()), new int[]{row.prompt().length}));
+            if (!resumed.isEmpty() && areEqual(rows.getLast(), row)) {
+                models.copy(rows.size() - 1);
+                resumed.add(resumed.getLast());
+            } else if (parked.resume(row.cacheKey(), row.owner(), sequence, known, models)) {
+                resumed.add(models.extend(row.input().slice(known, sequence.length)));
+            } else {
+                resumed.add(models.read(List.of(row.input()), new int[]{row.prompt().length}));
+            }
             rows.add(row);
         });
         Scores all = read.filter(any -> next.count() == readers.size()).orElseGet(() -> Scores.joined(
@@ -360,6 +368,12 @@ final class RunningBatch implements AutoCloseable {
     private static boolean begins(ActiveRow running, ActiveRow other) {
         return !running.continued() && other.count() == 0 && prompt(running).equals(prompt(other))
                 && running.cacheKey().equals(other.cacheKey());
+    }
+
+    /** Whether two rows are new samples of one prompt, with the same salt. */
+    private static boolean areEqual(ActiveRow one, ActiveRow other) {
+        return one.count() == 0 && other.count() == 0 && prompt(one).equals(prompt(other))
+                && one.cacheKey().equals(other.cacheKey());
     }
 
     /** Whether a row can copy the slot of a running row and the scores after its prompt are known. */

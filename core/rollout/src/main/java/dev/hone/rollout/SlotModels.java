@@ -168,6 +168,16 @@ final class SlotModels implements AutoCloseable {
         for (int i = 0; i < parts.size(); i++) { parts.get(i).cache.resume(parked.get(i), tokens); }
     }
 
+    /** Copies all tokens of a slot to a new one. Unlike {@link #repeat}, it also copies a resumed sequence. */
+    void copy(int slot) {
+        List<Parked> parked = park(slot);
+        try {
+            resume(parked, length(slot));
+        } finally {
+            parked.forEach(Parked::close);
+        }
+    }
+
     /** Reads one token per slot. */
     Scores decode(int[] tokens) {
         others.ifPresent(ranks -> ranks.decode(tokens));

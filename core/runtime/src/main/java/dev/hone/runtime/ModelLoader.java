@@ -12,6 +12,8 @@ import dev.hone.model.hub.Models;
 import dev.hone.model.hub.WeightFormat;
 import dev.hone.rollout.ModelText;
 import dev.hone.rollout.chat.LocalModel;
+import dev.hone.rollout.pick.AnswerScorer;
+import dev.hone.rollout.pick.BestOf;
 import dev.hone.runtime.classify.TextClassifier;
 import dev.hone.tensor.ComputeDType;
 import dev.hone.tensor.Device;
@@ -35,6 +37,8 @@ public final class ModelLoader {
     private WeightFormat quantisation = WeightFormat.AUTO;
     private int maxWaiting = Integer.MAX_VALUE;
     private boolean drafts = true;
+    private int candidates = 1;
+    private Optional<Path> rewardModel = Optional.empty();
 
     private ModelLoader(Supplier<Path> folder) {
         LibraryCheck.require();
@@ -103,6 +107,22 @@ public final class ModelLoader {
     }
 
     /**
+     * Lets a reward model pick each answer of a language model, as {@link LocalModel#withBestOf} does with a function.
+     * It has the same device and dtype, and is closed with the language model.
+     *
+     * @param count the number of candidates, with the usual answer
+     * @param model the folder of a reward model or of its run, or a name on the hub
+     * @throws dev.hone.config.HoneException if that model is missing, or does not give an answer one score
+     */
+    public ModelLoader bestOf(int count, String model) {
+        candidates = BestOf.requireCandidates(count);
+        Path found = Models.names(Log.NOTICES).folder(model);
+        AnswerScorer.require(found);
+        rewardModel = Optional.of(found);
+        return this;
+    }
+
+    /**
      * Opens a model that writes text. It is thread-safe; close it after use.
      *
      * @throws dev.hone.config.HoneException if the model is missing or damaged, or if it is a classifier
@@ -114,10 +134,22 @@ public final class ModelLoader {
                     + " scores texts, expected one that writes text: open it with Hone.classifier, with"
                     + " ModelLoader.classifier, or in Spring Boot below hone.classifiers");
         }
-        return LocalModel.open(model, () -> {
+        new Checks().require(candidates <= maxWaiting, "best_of", candidates, "at most max_waiting, " + maxWaiting,
+                "Each candidate takes a place in the queue.").done();
+        LocalModel opened = LocalModel.open(model, () -> {
             Device place = place();
             return Models.decoder(model, DTypeChoice.type(dtype, model, place), place, quantisation);
         }, each -> ModelText.open(each, ""), maxWaiting, drafts);
+        if (rewardModel.isEmpty()) { return opened; }
+        try {
+            Path reward = rewardModel.get();
+            Device place = place();
+            return opened.picking(candidates,
+                    AnswerScorer.open(reward, DTypeChoice.type(dtype, reward, place), place, Map.of()));
+        } catch (RuntimeException | Error refused) {
+            opened.close();
+            throw refused;
+        }
     }
 
     /**
@@ -131,7 +163,8 @@ public final class ModelLoader {
     public TextClassifier textClassifier() {
         new Checks().require(quantisation == WeightFormat.AUTO || quantisation == WeightFormat.INT8, "quantisation",
                 quantisation, "auto or int8",
-                "A classifier opens with the weights of its training, or rounds them to 8 bits.").done();
+                "A classifier opens with the weights of its training, or rounds them to 8 bits.")
+                .require(rewardModel.isEmpty(), "best_of", candidates, "no value for a classifier").done();
         Path model = folder.get();
         return new TextClassifier(model, () -> {
             Device place = place();

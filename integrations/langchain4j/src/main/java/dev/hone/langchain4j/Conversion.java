@@ -168,7 +168,10 @@ final class Conversion {
         }
     }
 
-    static ChatResponse response(dev.langchain4j.model.chat.request.ChatRequest request, Reply reply) {
+    /** Waits for the reply. */
+    static ChatResponse response(dev.langchain4j.model.chat.request.ChatRequest request, Replies replies,
+            Consumer<Replies.Event> events) {
+        Reply reply = replies.await(events).getFirst();
         AiMessage.Builder message = AiMessage.builder()
                 .text(reply.text().isEmpty() && !reply.calls().isEmpty() ? null : reply.text());
         if (!reply.reasoning().isEmpty()) { message.thinking(reply.reasoning()); }
@@ -177,7 +180,8 @@ final class Conversion {
         }
         return ChatResponse.builder().aiMessage(message.build()).id(UUID.randomUUID().toString())
                 .modelName(given(request.modelName()).orElse("hone"))
-                .tokenUsage(new TokenUsage(reply.rollout().promptIds().length, reply.tokens().size()))
+                .tokenUsage(new TokenUsage(reply.rollout().promptIds().length,
+                        reply.tokens().size() + replies.discardedTokens()))
                 .finishReason(switch (reply.end()) {
                     case STOP -> FinishReason.STOP;
                     case LENGTH -> FinishReason.LENGTH;

@@ -37,7 +37,7 @@ public record HoneChatModel(LocalModel model, ChatRequestParameters defaultReque
     }
 
     @Override public ChatResponse doChat(ChatRequest request) {
-        return Conversion.response(request, Conversion.ask(model, request).await(event -> {}).getFirst());
+        return Conversion.response(request, Conversion.ask(model, request), event -> {});
     }
 
     /** Returns at once, and reports all failures through the future. Cancelling the future cancels the request. */
@@ -47,7 +47,7 @@ public record HoneChatModel(LocalModel model, ChatRequestParameters defaultReque
             try {
                 Replies replies = Conversion.ask(model, request);
                 response.whenComplete((_, _) -> replies.close());
-                response.complete(Conversion.response(request, replies.await(event -> {}).getFirst()));
+                response.complete(Conversion.response(request, replies, event -> {}));
             } catch (RuntimeException | Error failure) {
                 response.completeExceptionally(failure);
             }

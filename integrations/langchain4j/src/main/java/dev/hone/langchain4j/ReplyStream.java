@@ -38,10 +38,10 @@ final class ReplyStream implements StreamingHandle {
             if (!cancelled) { receiver.accept(event); }
         };
         try {
-            ChatResponse response = Conversion.response(request, replies.await(event -> {
+            ChatResponse response = Conversion.response(request, replies, event -> {
                 if (event instanceof Replies.Written part) { send(part.reasoning(), part.text(), events); }
                 if (event instanceof Replies.Finished end) { send(end.reasoning(), end.text(), events); }
-            }).getFirst());
+            });
             // An AI service that runs its tools concurrently starts them only on these events.
             List<ToolExecutionRequest> calls = response.aiMessage().toolExecutionRequests();
             for (int i = 0; i < calls.size(); i++) {

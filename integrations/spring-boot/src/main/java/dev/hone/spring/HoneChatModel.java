@@ -127,14 +127,14 @@ public final class HoneChatModel implements ChatModel {
         Prompt prompt = new Prompt(first.getInstructions(), options);
         while (true) {
             Prompt asked = prompt;
-            Replies.Finished end = observed(asked, id, parts, () -> {
+            End end = observed(asked, id, parts, () -> {
                 Replies replies = model.ask(Conversion.request(asked, options, offered, settings));
                 request.update(replies::close);
                 return await(replies, parts, metadata(id).build());
             });
             Reply reply = end.reply();
             promptTokens += reply.rollout().promptIds().length;
-            replyTokens += reply.rollout().completionIds().length;
+            replyTokens += end.tokens();
             ChatResponseMetadata metadata = metadata(id).usage(new DefaultUsage(promptTokens, replyTokens)).build();
             ChatResponse whole = new ChatResponse(List.of(Conversion.end(reply, reply.text())), metadata);
             if (!whole.hasToolCalls() || !SpringAi1.runsTools(options)) {
@@ -150,9 +150,15 @@ public final class HoneChatModel implements ChatModel {
         }
     }
 
+    /**
+     * @param text the rest that a stream has not sent
+     * @param tokens of all candidates
+     */
+    private record End(Reply reply, String text, int tokens) {}
+
     /** Observes one reply with its own usage. A cancelled stream is no error. */
-    private Replies.Finished observed(Prompt prompt, String id, @Nullable FluxSink<ChatResponse> parts,
-            Supplier<Replies.Finished> generation) {
+    private End observed(Prompt prompt, String id, @Nullable FluxSink<ChatResponse> parts,
+            Supplier<End> generation) {
         ChatModelObservationContext.Builder builder = ChatModelObservationContext.builder().prompt(prompt)
                 .provider(PROVIDER);
         if (parts != null) { SpringAi1.markStreaming(builder); }
@@ -160,10 +166,9 @@ public final class HoneChatModel implements ChatModel {
         Observation observation = ChatModelObservationDocumentation.CHAT_MODEL_OPERATION
                 .observation(convention, CONVENTION, () -> context, observations).start();
         try (Observation.Scope _ = observation.openScope()) {
-            Replies.Finished end = generation.get();
+            End end = generation.get();
             Reply reply = end.reply();
-            DefaultUsage usage = new DefaultUsage(reply.rollout().promptIds().length,
-                    reply.rollout().completionIds().length);
+            DefaultUsage usage = new DefaultUsage(reply.rollout().promptIds().length, end.tokens());
             context.setResponse(
                     new ChatResponse(List.of(Conversion.end(reply, reply.text())), metadata(id).usage(usage).build()));
             return end;
@@ -179,7 +184,7 @@ public final class HoneChatModel implements ChatModel {
         return ChatResponseMetadata.builder().id(id).model(name);
     }
 
-    private static Replies.Finished await(Replies replies, @Nullable FluxSink<ChatResponse> parts,
+    private static End await(Replies replies, @Nullable FluxSink<ChatResponse> parts,
             ChatResponseMetadata metadata) {
         List<Replies.Finished> ends = new ArrayList<>();
         // When Spring AI joins the parts, it keeps only the last value of each key.
@@ -193,6 +198,8 @@ public final class HoneChatModel implements ChatModel {
                 parts.next(new ChatResponse(List.of(Conversion.part(part.text(), soFar)), metadata));
             }
         });
-        return ends.getFirst();
+        Reply reply = ends.getFirst().reply();
+        return new End(reply, ends.getFirst().text(),
+                reply.rollout().completionIds().length + replies.discardedTokens());
     }
 }

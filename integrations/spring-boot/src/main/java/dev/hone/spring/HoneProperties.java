@@ -20,7 +20,8 @@ record HoneProperties(@DefaultValue Map<String, Model> models, @DefaultValue Map
             @DefaultValue("auto") ComputeDType dtype, @DefaultValue("auto") WeightFormat quantisation,
             @DefaultValue("256") int maxWaiting, @DefaultValue("true") boolean drafts, @Nullable Boolean chatModel,
             @Nullable Integer maxTokens,
-            @Nullable Double temperature, @DefaultValue("") String version, @Nullable Candidate candidate) {}
+            @Nullable Double temperature, @DefaultValue("") String version, @Nullable Candidate candidate,
+            @DefaultValue("") String rewardModel, @Nullable Integer bestOf) {}
 
     record Classifier(@DefaultValue("") String location, @DefaultValue("auto") String device,
             @DefaultValue("auto") ComputeDType dtype, @DefaultValue("auto") WeightFormat quantisation,

@@ -7,6 +7,7 @@ import dev.hone.config.io.Log;
 import dev.hone.config.io.Notice;
 import dev.hone.config.io.TryParse;
 import dev.hone.rollout.chat.LocalModel;
+import dev.hone.rollout.pick.BestOf;
 import dev.hone.runtime.LocalClassifier;
 import dev.hone.runtime.ModelLoader;
 import dev.hone.runtime.ModelSplit;
@@ -73,6 +74,11 @@ final class OpenModels implements AutoCloseable {
         ModelLoader loader = loader(prefix, key, location, properties.device(), properties.dtype())
                 .quantisation(properties.quantisation()).drafts(properties.drafts());
         use(prefix + ".max-waiting", properties.maxWaiting(), loader::maxWaiting);
+        int candidates = use(prefix + ".best-of", Objects.requireNonNullElse(properties.bestOf(),
+                properties.rewardModel().isBlank() ? 1 : BestOf.USUAL_CANDIDATES), count -> checked(count, properties));
+        if (!properties.rewardModel().isBlank()) {
+            use(prefix + ".reward-model", properties.rewardModel(), place -> loader.bestOf(candidates, located(place)));
+        }
         LocalModel model = use(key, location, _ -> loader.languageModel());
         closers.add(model::close);
         if (model.template().isEmpty()) {
@@ -80,6 +86,16 @@ final class OpenModels implements AutoCloseable {
                     + " only continue texts: use an instruction model, or train this one with a chat template"));
         }
         return model;
+    }
+
+    private static int checked(int candidates, HoneProperties.Model properties) {
+        if (candidates < 1 || candidates > properties.maxWaiting()) {
+            throw new IllegalArgumentException("expected 1 to max-waiting, " + properties.maxWaiting());
+        }
+        if (candidates > 1 && properties.rewardModel().isBlank()) {
+            throw new IllegalArgumentException("no model picks among the candidates: set reward-model too");
+        }
+        return candidates;
     }
 
     private LocalClassifier open(String prefix, HoneProperties.Classifier properties, String key, String location) {
@@ -100,9 +116,13 @@ final class OpenModels implements AutoCloseable {
         if (location.isBlank()) {
             throw new IllegalArgumentException("it is missing, expected a folder, a name on the hub or classpath:PATH");
         }
+        return ModelLoader.of(located(location));
+    }
+
+    private static String located(String location) {
         return location.startsWith(ClassPathModels.PREFIX)
-                ? ModelLoader.of(ClassPathModels.path(location.substring(ClassPathModels.PREFIX.length())))
-                : ModelLoader.of(location);
+                ? ClassPathModels.path(location.substring(ClassPathModels.PREFIX.length())).toString()
+                : location;
     }
 
     Map<String, ModelSplit<LocalModel>> models() { return models; }

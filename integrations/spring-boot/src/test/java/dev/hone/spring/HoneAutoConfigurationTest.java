@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import module java.base;
+import dev.hone.rollout.chat.ChatRequest;
 import dev.hone.rollout.chat.LocalModel;
+import dev.hone.rollout.chat.ReplyOptions;
 import dev.hone.runtime.LocalClassifier;
+import dev.hone.runtime.ModelLoader;
 import dev.hone.runtime.ModelSplit;
 import dev.hone.runtime.Recorder;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -23,6 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.ai.chat.client.ChatClient;
 import org.springframework.ai.chat.model.ChatModel;
+import org.springframework.ai.chat.model.ChatResponse;
 import org.springframework.ai.chat.observation.ChatModelMeterObservationHandler;
 import org.springframework.ai.chat.observation.ChatModelObservationContext;
 import org.springframework.ai.chat.prompt.Prompt;
@@ -73,6 +77,21 @@ class HoneAutoConfigurationTest {
             assertThatThrownBy(() -> model.answer("Hi")).isInstanceOf(CancellationException.class);
             assertThatThrownBy(() -> router.answer("Hi")).isInstanceOf(IllegalStateException.class);
         });
+    }
+
+    @Test
+    void aRewardModelPicksTheAnswer() throws IOException {
+        String reward = TinyModels.reward(folder.resolve("reward")).toString();
+        ChatRequest request = ChatRequest.of("Hi").with(ReplyOptions.DEFAULT.withMaxTokens(4).withTemperature(0));
+        both.withPropertyValues("hone.models.chat.reward-model=" + reward, "hone.models.chat.best-of=5")
+                .run(context -> {
+                    ChatResponse response = context.getBean(ChatModel.class).call(new Prompt("Hi"));
+                    assertThat(response.getMetadata().getUsage().getCompletionTokens()).isEqualTo(5 * 4);
+                    try (LocalModel model = ModelLoader.of(folder.resolve("chat")).bestOf(5, reward).languageModel()) {
+                        assertThat(response.getResults().getFirst().getOutput().getText())
+                                .isEqualTo(model.answer(request).text());
+                    }
+                });
     }
 
     record User(@Qualifier("second") LocalModel model, ChatModel chat) {}
@@ -147,6 +166,10 @@ class HoneAutoConfigurationTest {
             hone.classifiers.router.location | FOLDER/chat             | no named classes
             hone.models.chat.device          | tpu                     | cuda
             hone.models.chat.max-waiting     | 0                       | at least 1
+            hone.models.chat.best-of         | 4                       | set reward-model
+            hone.models.chat.best-of         | 300                     | max-waiting
+            hone.models.chat.reward-model    | FOLDER/chat             | no score head
+            hone.models.chat.reward-model    | FOLDER/router           | several labels
             hone.models.chat.max-tokens      | 0                       | at least 1
             hone.models.chat.temperature     | -1                      | at least 0
             hone.models.chat.dtype           | fp8                     | fp8

@@ -28,6 +28,13 @@ final class TinyModels {
         return folder;
     }
 
+    /** A random reward model. */
+    static Path reward(Path folder) throws IOException {
+        copy(GOLDEN.resolve("runs/init"), folder);
+        copy(GOLDEN.resolve("runs/init_reward"), folder);
+        return folder;
+    }
+
     /** A random classifier with the classes c0, c1 and c2. */
     static Path classifier(Path folder) throws IOException {
         copy(GOLDEN.resolve("models/bert_seqcls"), folder);

@@ -110,6 +110,7 @@ final class Answering {
                             Duration.between(start, Instant.now()));
                 }
                 if (event.get() instanceof Replies.Finished finished) { count(finished.reply()); }
+                if (requests.get(current).isDone()) { countGenerated(requests.get(current).discardedTokens()); }
                 try {
                     events.accept(current, event.get());
                 } catch (IOException gone) {
@@ -124,8 +125,12 @@ final class Answering {
             return isDone();
         }
 
+        private void countGenerated(int tokens) {
+            metrics.count("hone_generated_tokens_total", "Tokens written.", tokens);
+        }
+
         private void count(Reply reply) {
-            metrics.count("hone_generated_tokens_total", "Tokens written.", reply.tokens().size());
+            countGenerated(reply.tokens().size());
             metrics.count("hone_prompt_tokens_total", "Tokens of prompts.", reply.rollout().promptIds().length);
         }
 

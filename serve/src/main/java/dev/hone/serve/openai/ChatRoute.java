@@ -74,10 +74,10 @@ public final class ChatRoute {
                 model.finished.accept(end);
                 finished.put(end.sample(), end.reply());
             }
-        }, () -> whole(model, head, finished, replies.promptTokens()));
+        }, () -> whole(model, head, finished, replies));
     }
 
-    private static Object whole(Answerer model, Head head, Map<Integer, Reply> replies, int promptTokens) {
+    private static Object whole(Answerer model, Head head, Map<Integer, Reply> replies, Replies request) {
         List<Map<String, Object>> choices = new ArrayList<>();
         replies.forEach((index, reply) -> {
             Map<String, Object> message = Json.object("role", "assistant", "content",
@@ -94,8 +94,8 @@ public final class ChatRoute {
             choices.add(choice);
         });
         Map<String, Object> answer = head.object("chat.completion", choices);
-        answer.put("usage", Answering.usage(promptTokens,
-                replies.values().stream().mapToInt(reply -> reply.tokens().size()).sum()));
+        answer.put("usage", Answering.usage(request.promptTokens(),
+                request.discardedTokens() + replies.values().stream().mapToInt(reply -> reply.tokens().size()).sum()));
         if (head.ids) { answer.put("prompt_token_ids", promptIds(replies.values().iterator().next())); }
         return answer;
     }
@@ -165,7 +165,7 @@ public final class ChatRoute {
         }
         if (usage) {
             Map<String, Object> last = head.object("chat.completion.chunk", List.of());
-            last.put("usage", Answering.usage(replies.promptTokens(), written.get()));
+            last.put("usage", Answering.usage(replies.promptTokens(), written.get() + replies.discardedTokens()));
             stream.send(last);
         }
         stream.done();

@@ -43,7 +43,8 @@ final class CompletionRoute {
         Map<String, Object> withUsage(List<?> content) {
             Map<String, Object> object = object(content);
             object.put("usage", Answering.usage(replies.stream().mapToInt(Replies::promptTokens).sum(),
-                    choices.stream().mapToInt(CompletionChoice::generated).sum()));
+                    choices.stream().mapToInt(CompletionChoice::generated).sum()
+                            + replies.stream().mapToInt(Replies::discardedTokens).sum()));
             return object;
         }
     }
@@ -62,7 +63,7 @@ final class CompletionRoute {
     private static Answer begin(Fields body, ServedModels.Served served) {
         long samples = body.whole("n", 1, GenerationFields.MOST_SAMPLES).orElse(1L);
         if (body.whole("best_of", 1, GenerationFields.MOST_SAMPLES).orElse(samples) != samples) {
-            throw body.wrong("best_of", "the same number as n");
+            throw body.wrong("best_of", "the same number as n, because the server was started without --reward_model");
         }
         CompletionChoice.Form form = new CompletionChoice.Form(served.model(), body.flag("echo").orElse(false),
                 body.whole("logprobs", 0, ChatBody.MOST_TOP).map(Long::intValue),

@@ -29,7 +29,7 @@ public final class MessagesRoute {
         ChatRequest chat = ChatBody.read(translated, model.adapter());
         boolean streams = body.flag("stream").orElse(false);
         List<Replies> replies = List.of(Answering.begun(() -> TemplateOptions.withNearestEffort(chat, model.ask())));
-        MessageWriter writer = new MessageWriter(translated, model, replies.getFirst().promptTokens(),
+        MessageWriter writer = new MessageWriter(translated, model, replies.getFirst(),
                 MessagesBody.wantsThinking(body));
         if (!streams) { return answering.whole(replies, (_, event) -> writer.add(event), () -> writer.message); }
         return Answering.events(replies, stream -> {
@@ -50,6 +50,7 @@ public final class MessagesRoute {
     /** Builds the message of one reply, and sends each change if there is a stream. */
     private static final class MessageWriter {
         private final Fields chat;
+        private final Replies replies;
         private final ChatRoute.Answerer model;
         private final boolean sendsThinking;
         private final List<Map<String, Object>> blocks = new ArrayList<>();
@@ -59,11 +60,12 @@ public final class MessagesRoute {
         /** The text of the last block. */
         private StringBuilder text = new StringBuilder();
 
-        MessageWriter(Fields chat, ChatRoute.Answerer model, int promptTokens, boolean sendsThinking) {
+        MessageWriter(Fields chat, ChatRoute.Answerer model, Replies replies, boolean sendsThinking) {
+            this.replies = replies;
             this.sendsThinking = sendsThinking;
             this.chat = chat;
             this.model = model;
-            this.usage = Json.object("input_tokens", promptTokens, "output_tokens", 0);
+            this.usage = Json.object("input_tokens", replies.promptTokens(), "output_tokens", 0);
             this.message = Json.object("id", "msg_" + UUID.randomUUID().toString().replace("-", ""), "type", "message",
                     "role", "assistant",
                     "model", model.name(), "content", blocks, "stop_reason", NullNode.instance, "stop_sequence",
@@ -115,7 +117,7 @@ public final class MessagesRoute {
             };
             Map<String, Object> end = Json.object("stop_reason", reason, "stop_sequence", Json.orNull(stop));
             message.putAll(end);
-            usage.put("output_tokens", reply.tokens().size());
+            usage.put("output_tokens", reply.tokens().size() + replies.discardedTokens());
             send("message_delta", "delta", end, "usage", usage);
             send("message_stop");
         }

@@ -72,7 +72,7 @@ public final class OpenAiRoutes {
             boolean unnamed = body.text("model").filter(name -> name.startsWith("gpt-"))
                     .filter(name -> !models.names().contains(name)).isPresent();
             return responses.answer(body,
-                    ChatRoute.Answerer.of(unnamed ? models.first().saltedBy(body) : models.requested(body)),
+                    ChatRoute.Answerer.of(unnamed ? models.configured(models.first(), body) : models.requested(body)),
                     store);
         });
         return Stream.concat(Stream.of(answer), ResponsesRoute.stored("/v1", _ -> store).stream()).toList();

@@ -27,6 +27,7 @@ final class ResponseWriter {
     private Optional<EventStream> stream = Optional.empty();
     private int events;
     private int generated;
+    private int discarded;
     private int reasoned;
     /** The unfinished item, with its text and its tokens so far. */
     private Optional<Kind> open = Optional.empty();
@@ -116,6 +117,9 @@ final class ResponseWriter {
         }
     }
 
+    /** Adds the tokens of the candidates that have lost to the usage. */
+    void discarded(int tokens) { discarded = tokens; }
+
     private void finish(Reply reply) throws IOException {
         boolean cut = reply.end() == Reply.End.LENGTH;
         String status = cut ? "incomplete" : COMPLETED;
@@ -126,8 +130,9 @@ final class ResponseWriter {
         response.put("status", status);
         if (cut) { response.put("incomplete_details", Map.of("reason", "max_output_tokens")); }
         response.put("usage", Json.object("input_tokens", prompt, "input_tokens_details",
-                Json.object("cached_tokens", 0, "cache_write_tokens", 0), "output_tokens", generated,
-                "output_tokens_details", Map.of("reasoning_tokens", reasoned), "total_tokens", prompt + generated));
+                Json.object("cached_tokens", 0, "cache_write_tokens", 0), "output_tokens", generated + discarded,
+                "output_tokens_details", Map.of("reasoning_tokens", reasoned), "total_tokens",
+                prompt + generated + discarded));
     }
 
     private void append(Kind kind, String piece) throws IOException {

@@ -25,7 +25,10 @@ public final class ResponsesRoute {
         ResponseWriter writer = new ResponseWriter(request, model);
         List<Replies> replies = List.of(Answering.begun(() -> model.ask().apply(request.chat())));
         Answering.Listener listener = (_, event) -> {
-            if (event instanceof Replies.Finished end) { model.finished().accept(end); }
+            if (event instanceof Replies.Finished end) {
+                model.finished().accept(end);
+                writer.discarded(replies.getFirst().discardedTokens());
+            }
             writer.add(event);
             if (event instanceof Replies.Finished && stores) { store.put(writer.id(), request.items(), writer.json()); }
         };

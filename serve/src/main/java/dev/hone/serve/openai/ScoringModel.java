@@ -11,6 +11,7 @@ import dev.hone.model.head.ScoreConfig;
 import dev.hone.model.head.ScoreMeaning;
 import dev.hone.model.head.SharedBatches;
 import dev.hone.rollout.ModelText;
+import dev.hone.rollout.pick.AnswerScorer;
 import dev.hone.runtime.classify.TextClassifier;
 import dev.hone.text.DataException;
 import dev.hone.text.Message;
@@ -138,11 +139,7 @@ public final class ScoringModel implements AutoCloseable {
         }
         if (!judgesSteps()) { return chosen.encode(Sample.labelled(prompt, answer, Label.SCORE, 0), DataKind.GRADED); }
         String text = answer instanceof Passage.Plain plain ? plain.text() : answer.messages().getLast().content();
-        List<Passage> steps = Arrays.stream(text.split(Pattern.quote(meaning().stepSeparator())))
-                .filter(step -> !step.isBlank()).<Passage>map(Passage.Plain::new).toList();
-        if (steps.isEmpty()) { throw new DataException("found no step in it, expected some text"); }
-        return chosen.encode(new Sample(prompt, steps, Map.of(Label.CORRECT, Collections.nCopies(steps.size(), 1.0))),
-                DataKind.STEPS);
+        return chosen.encode(AnswerScorer.steps(prompt, text, meaning()), DataKind.STEPS);
     }
 
     /** Scores rows in batches. The next batch begins only while the caller waits, so other requests get their turn. */

@@ -10,11 +10,13 @@ import dev.hone.model.adapter.LoraSpec;
 import dev.hone.model.hub.WeightFormat;
 import dev.hone.model.vision.VisionFamilies;
 import dev.hone.rollout.chat.LocalModel;
+import dev.hone.rollout.pick.BestOf;
 import dev.hone.serve.ApiException;
 import dev.hone.serve.Fields;
 import dev.hone.serve.Json;
 import dev.hone.tensor.Device;
 import dev.hone.text.image.ImageTokenizer;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The models that clients can select by name. Adapters with the same base share its weights. Models from other sources,
@@ -27,6 +29,7 @@ public final class ServedModels implements AutoCloseable {
     private final Function<Path, LocalModel> opener;
     private final WeightFormat format;
     private final Offer offered;
+    private final Optional<BestOf> bestOf;
     private final Map<String, Served> models = new ConcurrentSkipListMap<>();
     private final Set<LocalModel> opened = ConcurrentHashMap.newKeySet();
     private final Map<String, ScoringModel> scoring = new ConcurrentHashMap<>();
@@ -42,12 +45,7 @@ public final class ServedModels implements AutoCloseable {
      * @param created unix seconds
      */
     public record Served(String name, LocalModel model, Optional<String> adapter, Path folder, long created) {
-        /** The model with the {@code cache_salt} of a request. */
-        Served saltedBy(Fields body) {
-            return body.text("cache_salt")
-                    .map(salt -> new Served(name, model.withCacheSalt(salt), adapter, folder, created))
-                    .orElse(this);
-        }
+        private Served with(LocalModel other) { return new Served(name, other, adapter, folder, created); }
     }
 
     /** A source of models that can change while the server runs. */
@@ -67,11 +65,16 @@ public final class ServedModels implements AutoCloseable {
 
     /** @param opener opens a model folder */
     public ServedModels(Function<Path, LocalModel> opener, Offer offered) {
-        this(opener, WeightFormat.AUTO, offered);
+        this(opener, WeightFormat.AUTO, offered, Optional.empty());
     }
 
-    /** @param format in which {@code opener} opens the weights */
-    public ServedModels(Function<Path, LocalModel> opener, WeightFormat format, Offer offered) {
+    /**
+     * @param format in which {@code opener} opens the weights
+     * @param bestOf picks the answers of all models
+     */
+    public ServedModels(Function<Path, LocalModel> opener, WeightFormat format, Offer offered,
+            Optional<BestOf> bestOf) {
+        this.bestOf = bestOf;
         this.format = format;
         this.opener = opener;
         this.offered = offered;
@@ -139,7 +142,25 @@ public final class ServedModels implements AutoCloseable {
      */
     Served requested(Fields body) {
         boolean named = body.has("model") || names().size() - scoring.size() > 1;
-        return (named ? require(body.requiredText("model")) : first()).saltedBy(body);
+        return configured(named ? require(body.requiredText("model")) : first(), body);
+    }
+
+    /**
+     * A model with the {@code cache_salt} and the {@code best_of} of a request. A server with a reward model removes
+     * {@code best_of} from the request, because the routes refuse fields that nobody has applied.
+     */
+    Served configured(Served served, Fields body) {
+        LocalModel model = body.text("cache_salt").map(served.model::withCacheSalt).orElse(served.model);
+        if (bestOf.isEmpty()) { return served.with(model); }
+        int most = bestOf.get().candidates();
+        int candidates = body.whole("best_of", 1, most).map(Long::intValue).orElse(most);
+        int replies = Math.max(1, GenerationFields.MOST_SAMPLES / candidates);
+        if (body.whole("n", 1, GenerationFields.MOST_SAMPLES).orElse(1L) > replies) {
+            throw body.wrong("n", "at most " + replies + " with " + candidates + " candidates each: lower n or best_of");
+        }
+        ((ObjectNode) body.json()).remove("best_of");
+        boolean onlyReads = body.whole("max_tokens", 0, Integer.MAX_VALUE).equals(Optional.of(0L));
+        return served.with(onlyReads ? model : model.picking(bestOf.get().withCandidates(candidates)));
     }
 
     /** The first model that writes text. */

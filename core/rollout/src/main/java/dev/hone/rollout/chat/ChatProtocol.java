@@ -12,6 +12,7 @@ import dev.hone.rollout.Rollout;
 import dev.hone.rollout.TokenListener;
 import dev.hone.rollout.constraint.GrammarConstraint;
 import dev.hone.rollout.constraint.TokenTexts;
+import dev.hone.rollout.pick.BestOf;
 import dev.hone.rollout.sampling.AllowedTokens;
 import dev.hone.rollout.sampling.LogitsProcessor;
 import dev.hone.rollout.sampling.Sampling;
@@ -165,17 +166,25 @@ public final class ChatProtocol {
      * @throws dev.hone.rollout.QueueFullException if too many requests wait
      */
     public Replies ask(Prompt prompt, ReplyOptions options, Requests requests) {
+        return ask(prompt, options, requests, Optional.empty());
+    }
+
+    /** @param picked chooses each reply from several candidates */
+    Replies ask(Prompt prompt, ReplyOptions options, Requests requests, Optional<PickedEvents> picked) {
         int length = prompt.ids.length;
         if (length >= positions) { throw new PromptTooLongException(length, positions); }
         requireKnown("stop_token_ids", options.stopTokens());
         requireKnown("logit_bias", options.penalties().bias().keySet());
-        List<ReplyReader> readers = IntStream.range(0, options.samples())
-                .mapToObj(any -> new ReplyReader(prompt.form)).toList();
-        Replies replies = new Replies(readers, length);
-        long seed = options.seed().orElseGet(() -> ThreadLocalRandom.current().nextLong());
+        int samples = picked.map(PickedEvents::samples).orElse(options.samples());
+        List<ReplyReader> readers = IntStream.range(0, samples).mapToObj(any -> new ReplyReader(prompt.form)).toList();
+        Replies replies = new Replies(readers, length, picked);
+        boolean greedy = options.temperature().orElse(defaults.sampling().temperature()) == 0;
+        long seed = options.seed().orElseGet(() -> greedy ? BestOf.SEED : ThreadLocalRandom.current().nextLong());
+        GenerationConfig usual = config(options, prompt.form, seed, length);
         try {
-            for (int sample = 0; sample < options.samples(); sample++) {
-                GenerationConfig config = config(options, prompt.form, seed, length);
+            for (int sample = 0; sample < samples; sample++) {
+                GenerationConfig config = usual
+                        .withSampling(BestOf.sampling(usual.sampling(), sample / options.samples()));
                 LogitsProcessor grammar = prompt.constraint.processor(prompt.form);
                 GenerationConfig constrained = config
                         .with(config.support().withConstraint(options.penalties().with(grammar)));

@@ -23,9 +23,12 @@ import dev.hone.rollout.RolloutEngine;
 import dev.hone.rollout.TokenListener;
 import dev.hone.rollout.constraint.AnswerType;
 import dev.hone.rollout.constraint.TrainedAnswers;
+import dev.hone.rollout.pick.AnswerScorer;
+import dev.hone.rollout.pick.BestOf;
 import dev.hone.tensor.HelperThreads;
 import dev.hone.text.DataException;
 import dev.hone.text.Message;
+import dev.hone.text.data.Passage;
 import dev.hone.text.template.ChatTemplate;
 import dev.hone.text.tokenizer.Tokenizer;
 
@@ -60,6 +63,9 @@ public class LocalModel implements AutoCloseable {
     private final EngineThread engine;
     private final AtomicReference<TrainedAnswers> trained;
     private final String salt;
+    private final Optional<BestOf> bestOf;
+    /** Reward models that are closed with this model. */
+    private final Queue<AnswerScorer> scorers;
 
     /** An adapter with the chat template, end tokens and defaults of its training. */
     private record Added(Adapter weights, ChatProtocol protocol, TrainedAnswers trained) {}
@@ -74,13 +80,17 @@ public class LocalModel implements AutoCloseable {
         this.adapters = new ConcurrentHashMap<>();
         this.labels = new ConcurrentSkipListMap<>(Map.of(0, "default"));
         this.salt = "";
+        this.bestOf = Optional.empty();
+        this.scorers = new ConcurrentLinkedQueue<>();
     }
 
     /** Another reference to an open model. */
     @Internal
-    protected LocalModel(LocalModel model) { this(model, model.salt); }
+    protected LocalModel(LocalModel model) { this(model, model.salt, model.bestOf); }
 
-    private LocalModel(LocalModel model, String salt) {
+    private LocalModel(LocalModel model, String salt, Optional<BestOf> bestOf) {
+        this.bestOf = bestOf;
+        this.scorers = model.scorers;
         this.salt = salt;
         this.texts = model.texts;
         this.folder = model.folder;
@@ -135,7 +145,31 @@ public class LocalModel implements AutoCloseable {
      * The same open model for the requests of one user or customer. Requests with different salts share neither cached
      * prompts nor drafts, so the time of an answer does not reveal the texts of others. Close only one of the two objects.
      */
-    public LocalModel withCacheSalt(String cacheSalt) { return new LocalModel(this, cacheSalt); }
+    public LocalModel withCacheSalt(String cacheSalt) { return new LocalModel(this, cacheSalt, bestOf); }
+
+    /**
+     * The same open model, which picks each answer from its usual answer and samples. An answer that is cut off or
+     * empty wins only if all are. A stream begins after the pick. Close only one of the two objects. For a reward model,
+     * use {@code ModelLoader.bestOf}.
+     *
+     * @param candidates includes the usual answer
+     * @param score gets the conversation and an answer, on the thread that waits for the reply; the highest score wins
+     */
+    public LocalModel withBestOf(int candidates, ToDoubleBiFunction<List<Message>, Message> score) {
+        Objects.requireNonNull(score, "score");
+        return picking(new BestOf(candidates, (prompt, answers) -> answers.stream()
+                .mapToDouble(answer -> score.applyAsDouble(prompt.messages(), answer)).toArray(), Log.NOTICES));
+    }
+
+    /** Like {@link #withBestOf}, with a reward model that is closed with this model. */
+    @Internal
+    public LocalModel picking(int candidates, AnswerScorer scorer) {
+        scorers.add(scorer);
+        return picking(new BestOf(candidates, scorer, Log.NOTICES));
+    }
+
+    @Internal
+    public LocalModel picking(BestOf picks) { return new LocalModel(this, salt, Optional.of(picks)); }
 
     /** The number of tokens so far that came from drafts, and needed no pass of their own. */
     public long draftedTokens() { return engine.engine().draftedTokens(); }
@@ -323,7 +357,7 @@ public class LocalModel implements AutoCloseable {
         ChatProtocol.Prompt prompt = protocol(request.options().adapter()).prompt(request);
         int tokens = prompt.ids().length;
         if (tokens >= positions()) { throw new PromptTooLongException(place, tokens, positions()); }
-        return () -> ask(prompt, request.options());
+        return () -> ask(prompt, request.options(), () -> dialogue(request));
     }
 
     /** The probability of each constant as the answer, the most probable one first. They add up to 1. */
@@ -372,12 +406,13 @@ public class LocalModel implements AutoCloseable {
      * @throws dev.hone.rollout.QueueFullException if too many requests wait
      */
     public Replies ask(ChatRequest request) {
-        return ask(protocol(request.options().adapter()).prompt(request), request.options());
+        return ask(protocol(request.options().adapter()).prompt(request), request.options(), () -> dialogue(request));
     }
 
     /** Starts to continue a text, given as tokens. */
     public Replies complete(int[] prompt, ReplyOptions options) {
-        return ask(protocol(options.adapter()).plain(prompt, options), options);
+        return ask(protocol(options.adapter()).plain(prompt, options), options, () -> new Passage.Dialogue(List
+                .of(Message.user(tokenizer().decodeWithoutSpecialTokens(tokenizer().vocabulary().known(prompt))))));
     }
 
     /**
@@ -406,9 +441,22 @@ public class LocalModel implements AutoCloseable {
         return adapter.map(name -> added(name).protocol).orElse(protocol);
     }
 
-    private Replies ask(ChatProtocol.Prompt prompt, ReplyOptions options) {
-        return protocol(options.adapter()).ask(prompt, options,
-                (request, listener) -> submit(request, options.adapter(), options.seed().isPresent(), listener));
+    private static Passage.Dialogue dialogue(ChatRequest request) {
+        return new Passage.Dialogue(request.messages(), request.tools());
+    }
+
+    /** @param scored the prompt for a scorer */
+    private Replies ask(ChatProtocol.Prompt prompt, ReplyOptions options, Supplier<Passage.Dialogue> scored) {
+        ChatProtocol selected = protocol(options.adapter());
+        ChatProtocol.Requests requests = (request, listener) -> submit(request, options.adapter(),
+                options.seed().isPresent(), listener);
+        Optional<PickedEvents> picked = bestOf.filter(_ -> prompt.ids().length < positions())
+                .flatMap(picks -> Optional.of(scored.get()).filter(picks::appliesTo)
+                        .map(dialogue -> new PickedEvents(picks, dialogue, options.samples())));
+        if (picked.isEmpty()) { return selected.ask(prompt, options, requests); }
+        synchronized (adapters) { // submit takes this lock before that of the queue
+            return engine.engine().together(() -> selected.ask(prompt, options, requests, picked));
+        }
     }
 
     private CompletableFuture<Rollout> submit(Request request, Optional<String> adapter, boolean seeded,
@@ -432,6 +480,7 @@ public class LocalModel implements AutoCloseable {
      */
     @Override public void close() {
         engine.close();
+        for (AnswerScorer scorer = scorers.poll(); scorer != null; scorer = scorers.poll()) { scorer.close(); }
         HelperThreads.release();
     }
 }

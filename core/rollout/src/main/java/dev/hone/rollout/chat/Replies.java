@@ -15,6 +15,7 @@ public final class Replies implements AutoCloseable {
     private final List<ReplyReader> readers;
     private final List<CompletableFuture<Rollout>> futures = new ArrayList<>();
     private final int promptTokens;
+    private final Optional<PickedEvents> picked;
     private int open;
 
     /** Messages from the engine's thread, which decodes no text. */
@@ -43,7 +44,10 @@ public final class Replies implements AutoCloseable {
     /** The end of a reply. Reasoning and text contain the remaining characters. */
     public record Finished(int sample, String reasoning, String text, Reply reply) implements Event {}
 
-    Replies(List<ReplyReader> readers, int promptTokens) {
+    Replies(List<ReplyReader> readers, int promptTokens) { this(readers, promptTokens, Optional.empty()); }
+
+    Replies(List<ReplyReader> readers, int promptTokens, Optional<PickedEvents> picked) {
+        this.picked = picked;
         this.readers = readers;
         this.promptTokens = promptTokens;
         this.open = readers.size();
@@ -66,8 +70,11 @@ public final class Replies implements AutoCloseable {
 
     public int promptTokens() { return promptTokens; }
 
+    /** The tokens of the candidates that have lost, from the first event on; see {@link LocalModel#withBestOf}. */
+    public int discardedTokens() { return picked.map(PickedEvents::discardedTokens).orElse(0); }
+
     /** Whether all replies are finished. */
-    public boolean isDone() { return open == 0; }
+    public boolean isDone() { return open == 0 && picked.filter(PickedEvents::hasNext).isEmpty(); }
 
     /**
      * The next event; empty after a timeout.
@@ -75,6 +82,19 @@ public final class Replies implements AutoCloseable {
      * @throws RuntimeException from the engine, if a reply failed
      */
     public Optional<Event> next(Duration patience) throws InterruptedException {
+        if (picked.isEmpty()) { return read(patience); }
+        long start = System.nanoTime();
+        Duration left = patience;
+        while (open > 0) {
+            Optional<Event> event = read(left);
+            event.ifPresent(picked.get()::add);
+            left = patience.minusNanos(System.nanoTime() - start);
+            if (event.isEmpty() || left.isNegative()) { break; }
+        }
+        return picked.get().next();
+    }
+
+    private Optional<Event> read(Duration patience) throws InterruptedException {
         Arrival arrival = arrivals.poll(patience.toMillis(), TimeUnit.MILLISECONDS);
         return switch (arrival) {
             case null -> Optional.empty();

@@ -31,10 +31,10 @@ import dev.hone.reward.RewardInput;
 import dev.hone.reward.RewardSpec;
 import dev.hone.reward.Score;
 import dev.hone.rollout.ModelText;
+import dev.hone.rollout.pick.AnswerScorer;
 import dev.hone.tensor.ComputeDType;
 import dev.hone.tensor.Device;
 import dev.hone.text.DataException;
-import dev.hone.text.Message;
 import dev.hone.text.data.DataKind;
 import dev.hone.text.data.Label;
 import dev.hone.text.data.Passage;
@@ -206,24 +206,17 @@ public final class ModelReward implements BatchReward, AutoCloseable {
     /** The reply as a row of the model's training. In a dialogue, the model also reads the tools. */
     private Sample sample(RewardInput input) {
         boolean alone = !settings.withPrompt();
+        if (!alone && !input.messages().isEmpty()) {
+            return AnswerScorer.row(encoder, hasTemplate, new Passage.Dialogue(input.messages(), input.tools()),
+                    input.parts());
+        }
         String text = encoder.reasoning().write(
                 new ReasoningFilter.Split(input.parts().reasoning(), alone ? input.answerWithCalls() : input.answer()));
-        if (alone || input.messages().isEmpty()) {
-            return Sample.labelled(new Passage.Plain(alone ? "" : input.prompt()), new Passage.Plain(text), Label.SCORE,
-                    0);
-        }
-        Message answer = Message.assistant(text).withToolCalls(input.parts().toMessage(0).toolCalls());
-        Sample row = Sample.labelled(new Passage.Dialogue(input.messages(), input.tools()),
-                new Passage.Dialogue(List.of(answer)), Label.SCORE, 0);
-        return hasTemplate ? row : encoder.scored(row).withPrompt(new Passage.Dialogue(input.messages()));
+        return Sample.labelled(new Passage.Plain(alone ? "" : input.prompt()), new Passage.Plain(text), Label.SCORE, 0);
     }
 
-    /** Splits the completion into steps at the model's separator and skips blank steps. */
     private Sample steps(RewardInput input) {
-        List<Passage> steps = Arrays.stream(input.completion().split(Pattern.quote(model.meaning().stepSeparator())))
-                .filter(step -> !step.isBlank()).<Passage>map(Passage.Plain::new).toList();
-        if (steps.isEmpty()) { throw new DataException("found no step in it, expected some text"); }
-        return new Sample(sample(input).prompt(), steps, Map.of(Label.CORRECT, Collections.nCopies(steps.size(), 1.0)));
+        return AnswerScorer.steps(sample(input).prompt(), input.completion(), model.meaning());
     }
 
     private Score output(double[] scores, RewardInput input) {
