@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class ExamplesTest {
     private static final List<String> WHOLE = List.of("Sft", "FirstChat", "Dpo", "RewardModel", "GrpoRule", "Train",
-            "PpoLoop", "DpoLoop");
+            "PpoLoop", "DpoLoop", "GrpoLoop");
 
     @TempDir
     static Path folder;
@@ -83,6 +83,13 @@ class ExamplesTest {
         List<Double> means = numbers("PpoLoop", "reward (\\S+)");
         assertThat(means).hasSize(20);
         assertThat(means.getLast()).isGreaterThan(means.getFirst() + 0.05);
+    }
+
+    @Test
+    void learnsFromARewardModelByHand() throws IOException {
+        List<Double> means = numbers("GrpoLoop", "reward (\\S+)");
+        assertThat(means).hasSize(20);
+        assertThat(Collections.min(means.subList(15, 20))).isGreaterThan(means.getFirst());
     }
 
     /** The policy starts as the reference, so the first loss is ln 2. */
