@@ -7,6 +7,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
 import java.net.http.WebSocket;
+import java.security.cert.CertificateException;
 
 /** The HTTP client of all modules, with the rules for proxies, redirects, credentials and temporary failures. */
 public final class Http implements AutoCloseable {
@@ -17,9 +18,11 @@ public final class Http implements AutoCloseable {
     /** By default Java sends no password to a proxy when it opens a tunnel. */
     static final String DISABLED_LOGINS = "jdk.http.auth.tunneling.disabledSchemes";
     private static final String PROXY_LOGIN = "Proxy-Authorization";
+    private static final Authorities AUTHORITIES = new Authorities(System.getenv());
 
     private final HttpClient client;
     private final Proxies proxies;
+    private final Authorities authorities;
     private final Function<URI, Optional<String>> authorization;
 
     /** The redirects to follow. Any other redirect is returned as the response. */
@@ -64,6 +67,14 @@ public final class Http implements AutoCloseable {
         ProxyException(String message) { super(message); }
     }
 
+    /** A server's certificate is refused. Repeating the request does not help. */
+    public static final class UntrustedException extends ConnectException {
+        private UntrustedException(String message, IOException cause) {
+            super(message);
+            initCause(cause);
+        }
+    }
+
     private interface Exchange<T> {
         HttpResponse<T> send(HttpRequest request) throws IOException, InterruptedException;
     }
@@ -77,12 +88,17 @@ public final class Http implements AutoCloseable {
     }
 
     Http(Function<URI, Optional<String>> authorization, Proxies proxies) {
+        this(authorization, proxies, AUTHORITIES);
+    }
+
+    Http(Function<URI, Optional<String>> authorization, Proxies proxies, Authorities authorities) {
+        this.authorities = authorities;
         this.authorization = authorization;
         this.proxies = proxies;
         // Java's default sends "Upgrade: h2c", after which uvicorn with httptools drops the body of the request.
         // With HTTP/2, parallel downloads would also share one connection.
         this.client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(CONNECT)
-                .followRedirects(HttpClient.Redirect.NEVER).proxy(proxies).build();
+                .followRedirects(HttpClient.Redirect.NEVER).proxy(proxies).sslContext(authorities.context()).build();
     }
 
     /** Sends a request. A timeout of the request covers only the headers of the response. */
@@ -128,7 +144,12 @@ public final class Http implements AutoCloseable {
         for (int hops = 0;; hops++) {
             HttpRequest.Builder next = HttpRequest.newBuilder(request, (name, value) -> true).uri(at);
             authorization.apply(at).ifPresent(header -> next.setHeader("Authorization", header));
-            HttpResponse<T> response = throughProxy(next, at, exchange);
+            HttpResponse<T> response;
+            try {
+                response = throughProxy(next, at, exchange);
+            } catch (IOException failure) {
+                throw explained(failure, at);
+            }
             Optional<String> location = response.headers().firstValue("Location");
             if (redirects == Redirects.NONE || response.statusCode() / 100 != 3 || location.isEmpty()) {
                 return response;
@@ -143,6 +164,18 @@ public final class Http implements AutoCloseable {
             if (hops == redirects.most) { throw new RedirectException(response, "more than " + hops + " times"); }
             at = to.get();
         }
+    }
+
+    /** Gives a refused certificate its remedy. */
+    private IOException explained(IOException failure, URI address) {
+        List<Throwable> causes = new ArrayList<>();
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) { causes.add(cause); }
+        if (causes.stream().noneMatch(CertificateException.class::isInstance)) { return failure; }
+        String problem = causes.stream().anyMatch(CertPathBuilderException.class::isInstance)
+                ? "comes from an unknown authority: " + authorities.remedy()
+                : "is not valid (" + causes.getLast().getMessage() + "): check the host's name and this machine's"
+                        + " clock, or renew the certificate";
+        return new UntrustedException("the certificate of " + address.getHost() + " " + problem, failure);
     }
 
     /** Adds the login if the address needs a proxy, and names the proxy in its failures. */
