@@ -17,11 +17,14 @@ public final class HttpService implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(HttpService.class.getName());
     /** Rate limits count the requests of this many seconds. */
     private static final double RATE_WINDOW = 60;
+    /** A request that times out this often among successful ones is slow itself. */
+    private static final int MOST_QUEUED = 4;
 
     private final URI address;
     private final Limits limits;
     private final Http client;
     private final ServiceError errors;
+    private final RequestWindow window;
     /** Whether a request has logged its wait. Requests that wait at the same time share one line. */
     private final AtomicBoolean announced = new AtomicBoolean();
     private final AtomicLong successes = new AtomicLong();
@@ -50,13 +53,17 @@ public final class HttpService implements AutoCloseable {
      *
      * @param passing true for a temporary failure
      * @param pause the seconds of waiting that the service asks for
+     * @param queued whether it has timed out while other requests were open
      */
-    private record Attempt(ServiceResponse response, boolean passing, double pause) {}
+    private record Attempt(ServiceResponse response, boolean passing, double pause, boolean queued) {
+        Attempt(ServiceResponse response, boolean passing, double pause) { this(response, passing, pause, false); }
+    }
 
     /** @param token sent with every request, never printed */
     public HttpService(URI address, Optional<String> token, Limits limits) {
         this.address = address;
         this.limits = limits;
+        this.window = new RequestWindow(Math.max(MOST_QUEUED, limits.retries() + 1));
         this.errors = new ServiceError(address, token);
         this.client = new Http(route -> token.map(value -> "Bearer " + value));
     }
@@ -164,8 +171,15 @@ public final class HttpService implements AutoCloseable {
     private ServiceResponse exchange(byte[] body, Consumer<String> waiting) throws InterruptedException {
         long known = successes.get();
         double waited = 0;
+        long round = window.round();
+        int repeats = limits.retries() == 0 ? 0 : MOST_QUEUED;
         for (int attempt = 0;; attempt++) {
-            Attempt result = attempt(body);
+            Attempt result = attempt(body, round);
+            for (; result.queued() && successes.get() > known && repeats > 0; repeats--) { // these are no retries
+                known = successes.get();
+                waiting.accept(result.response().failure() + "; the concurrency is now " + window.size());
+                result = attempt(body, round);
+            }
             if (result.response().succeeded()) { successes.incrementAndGet(); }
             boolean limited = result.response().status() == 429;
             if (limited && successes.get() > known) { // other requests have used the quota, so the service works
@@ -185,7 +199,29 @@ public final class HttpService implements AutoCloseable {
         }
     }
 
-    private Attempt attempt(byte[] body) throws InterruptedException {
+    /** The wait for a place in the window is no part of the timeout. */
+    private Attempt attempt(byte[] body, long round) throws InterruptedException {
+        Optional<RequestWindow.Ticket> ticket = window.enter(round);
+        if (ticket.isEmpty()) { return new Attempt(timedOut(), false, 0); }
+        long start = System.nanoTime();
+        try {
+            Attempt result = attempt(body);
+            if (result.response().succeeded()) {
+                window.replied(ticket.get(), (System.nanoTime() - start) / 1e9 / limits.timeout());
+            }
+            return result;
+        } catch (TimeoutException late) {
+            return new Attempt(timedOut(), true, 0, window.timedOut(ticket.get()));
+        } finally {
+            window.leave();
+        }
+    }
+
+    private ServiceResponse timedOut() {
+        return new ServiceResponse(0, new byte[0], "the service took more than " + limits.timeout() + " s");
+    }
+
+    private Attempt attempt(byte[] body) throws InterruptedException, TimeoutException {
         try {
             HttpResponse<byte[]> response = send(address, Optional.of(body), limits.timeout(),
                     Http.Redirects.SAME_SERVICE);
@@ -193,8 +229,10 @@ public final class HttpService implements AutoCloseable {
             return response.statusCode() / 100 == 2
                     ? new Attempt(new ServiceResponse(response.statusCode(), response.body(), ""), false, 0)
                     : refused(response);
-        } catch (TimeoutException e) {
-            return failed("the service took more than " + limits.timeout() + " s", true);
+        } catch (Http.UntrustedException e) {
+            return new Attempt(
+                    new ServiceResponse(ServiceResponse.UNTRUSTED, new byte[0], String.valueOf(e.getMessage())), false,
+                    0);
         } catch (Http.RedirectException e) {
             return refusedRedirect(e.status());
         } catch (Http.ProxyException e) {

@@ -10,6 +10,8 @@ import module java.base;
  * @param failure the reason, without secrets; empty after a success
  */
 public record ServiceResponse(int status, byte[] body, String failure) {
+    /** The status for a refused certificate, as Cloudflare uses it. */
+    public static final int UNTRUSTED = 526;
     /** The words of OpenAI, of Anthropic, and of Google's daily quotas. */
     private static final Pattern NO_CREDIT = Pattern
             .compile("insufficient_quota|credit balance is too low|\"quotaId\": *\"[^\"]*PerDay");

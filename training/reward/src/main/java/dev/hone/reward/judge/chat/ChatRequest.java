@@ -18,6 +18,8 @@ import tools.jackson.databind.node.ObjectNode;
  */
 public record ChatRequest(String model, List<Message> messages, int maxTokens, double temperature, OptionalLong seed,
         Optional<JsonNode> schema, boolean logProbs, JsonNode extraBody) {
+    /** The lowest limit of a reply that GPT-5 accepts. */
+    static final int LEAST_LIMIT = 16;
     private static final JsonMapper JSON = new JsonMapper();
     /** Maximum number of tokens that a message has in addition to its text. */
     private static final int AROUND = 16;
@@ -57,7 +59,7 @@ public record ChatRequest(String model, List<Message> messages, int maxTokens, d
 
     /** Upper bound of the input and output tokens: a tokenizer creates at most one token per byte. */
     long mostTokens() {
-        return maxTokens + messages.stream()
+        return Math.max(maxTokens, logProbs ? LEAST_LIMIT : 0) + messages.stream()
                 .mapToLong(message -> AROUND + message.content().getBytes(StandardCharsets.UTF_8).length).sum();
     }
 

@@ -22,7 +22,7 @@ public final class ChatService implements AutoCloseable {
     private static final Pattern OF_PROMPT = Pattern.compile("(?i)context[ _](?:length|size|window)|prompt is too long"
             + "|input token count|request too large|content[ _](?:filter|policy|management)|flagged|invalid_prompt");
     /** No prompt causes these statuses. */
-    private static final Set<Integer> OF_SERVICE = Set.of(401, 404, 407, 429, 502, 503, 529);
+    private static final Set<Integer> OF_SERVICE = Set.of(401, 404, 407, 429, 502, 503, 529, ServiceResponse.UNTRUSTED);
     /** The service keeps failing if this many requests fail without a known cause, and at least one in ten. */
     private static final int MOST_UNEXPLAINED = 10;
     /** A service has cut a prompt if it has read less than this share of the low estimate. */

@@ -280,7 +280,7 @@ public final class JudgeReward implements BatchReward, AutoCloseable {
             @Setting(doc = "File that stores the judge's replies, so that no request is paid twice. Default: a file"
                     + " at the command's output.")
             Optional<Path> cache,
-            @Setting(value = "8", min = 1, doc = "Number of concurrent requests.")
+            @Setting(value = "8", min = 1, doc = "Maximum number of concurrent requests. Timeouts lower it.")
             int concurrency,
             @Setting(value = "120", above = 0, doc = "Timeout of one request in seconds.")
             double timeout,

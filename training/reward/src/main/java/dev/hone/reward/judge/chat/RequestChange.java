@@ -7,6 +7,8 @@ import tools.jackson.databind.node.ObjectNode;
 /** Another form of a request, for a service that refuses an optional part of it. */
 enum RequestChange {
     MAX_COMPLETION_TOKENS("\\bmax_tokens\\b", "max_tokens, so Hone sends max_completion_tokens"),
+    LONGER_REPLY("\\bmax_(completion_|output_)?tokens\\b",
+            "a reply of one token, so Hone allows " + ChatRequest.LEAST_LIMIT),
     NO_TEMPERATURE("\\btemperature\\b", "temperature, so Hone sends none"),
     NO_SEED("\\bseed\\b", "seed, so Hone sends none"),
     NO_SCHEMA("response_format|json_schema", "response_format, so its replies are not constrained"),
@@ -33,6 +35,10 @@ enum RequestChange {
     void apply(ObjectNode request) {
         switch (this) {
             case MAX_COMPLETION_TOKENS -> request.set("max_completion_tokens", request.remove("max_tokens"));
+            case LONGER_REPLY -> {
+                String limit = request.has("max_tokens") ? "max_tokens" : "max_completion_tokens";
+                if (request.has("logprobs")) { request.put(limit, ChatRequest.LEAST_LIMIT); }
+            }
             case NO_TEMPERATURE -> request.remove("temperature");
             case NO_SEED -> request.remove("seed");
             case NO_SCHEMA -> request.remove("response_format");

@@ -188,4 +188,20 @@ class ChatServiceTest {
             }
         }
     }
+
+    @Test
+    void aModelThatRefusesOneTokenGetsSixteen() throws Exception {
+        try (ChatMock mock = new ChatMock(_ -> """
+                200 {"choices": [{"message": {"content": "A"},
+                 "logprobs": {"content": [{"top_logprobs": [{"token": "A", "logprob": 0}]}]}}]}""");
+                ChatService service = service(mock.url())) {
+            mock.refusals.put("_tokens\":1}", "400 {\"error\": \"Try again with a higher max_tokens.\"}");
+            assertThat(service.ask(new ChatRequest("reasoner", List.of(Message.user("A or B?")), 1, 0,
+                    OptionalLong.empty(), Optional.empty(), true, JsonMapper.shared().createObjectNode()))
+                    .firstTokens()).containsEntry("A", 1.0);
+            assertThat(mock.requests.getLast().path("max_completion_tokens").asInt()).isEqualTo(16);
+            service.ask(question("reasoner", "Why?"));
+            assertThat(mock.requests.getLast().path("max_completion_tokens").asInt()).isEqualTo(64);
+        }
+    }
 }
