@@ -8,18 +8,23 @@ LIBRARIES_MB=320
 LARGE="org/bytedeco org/duckdb ai/djl" # groups in a Maven repository
 TRIES=5
 DRIVER_NEEDED=580
+CAPABILITY_NEEDED=75 # 7.5
 GPU_MB=460 # libtorch for GPUs
 CUDA_MB=1700 # the CUDA libraries as Maven artifacts
 CUDA_LIBRARIES=$ROOT/core/tensor/src/main/resources/dev/hone/tensor/cuda-libraries.txt
 CLASSPATH_FILE=$STATE/classpath
 START_FILE=$STATE/start
+LOCK=$STATE/build.lock
+LOCK_SILENCE=120 # seconds; NFS can show an old file for a minute
 
-# Whether the machine has an NVIDIA GPU and a driver that is new enough. If not, Hone itself names the cause.
+# Whether the machine has an NVIDIA GPU and a driver that are new enough. If not, Hone itself names the cause.
 has_driver() {
     case ${CUDA_VISIBLE_DEVICES-all} in '' | -1) return 1 ;; esac
     command -v nvidia-smi >/dev/null && [ "$(uname -sm)" = 'Linux x86_64' ] || return 1
     driver=$(nvidia-smi --query-gpu=driver_version --format=csv,noheader 2>/dev/null | sed -n '1s/^\([0-9]*\)\..*/\1/p')
-    [ "${driver:-0}" -ge "$DRIVER_NEEDED" ]
+    [ "${driver:-0}" -ge "$DRIVER_NEEDED" ] || return 1
+    nvidia-smi --query-gpu=compute_cap --format=csv,noheader 2>/dev/null | awk -F. -v needed="$CAPABILITY_NEEDED" '
+        /^[0-9]+\.[0-9]/ && 10 * $1 + $2 < needed { old++ } END { exit NR > 0 && old == NR }'
 }
 
 # holds FOLDER LIBRARY: whether a toolkit, a Python environment or its folder nvidia has a library.
@@ -77,7 +82,8 @@ choose_profile() {
     if [ -z "$MISSING" ]; then
         PROFILE=gpu
         export HONE_CUDA_LIBS="$roots"
-        { mkdir -p "$STATE" && printf '%s' "$CUDA_FOLDERS" >"$STATE/cuda-folders"; } 2>/dev/null || true
+        { mkdir -p "$STATE" && printf '%s' "$CUDA_FOLDERS" >"$STATE/cuda-folders.$$" &&
+            mv -f "$STATE/cuda-folders.$$" "$STATE/cuda-folders"; } 2>/dev/null || true
     elif has_driver; then
         PROFILE=cuda
     fi
@@ -193,11 +199,19 @@ resume_downloads() {
     done
 }
 
+# Gives Maven the certificate authorities that Hone trusts. Maven splits its options at spaces, so the path is relative.
+trust_authorities() {
+    case ${MAVEN_OPTS-} in *javax.net.ssl.trustStore=*) return 1 ;; esac
+    "$JDK/bin/java" "$ROOT/core/config/src/main/java/dev/hone/config/io/Authorities.java" "$STATE/authorities.jks" >&2 &&
+        export MAVEN_OPTS="${MAVEN_OPTS-} -Djavax.net.ssl.trustStore=cli/target/authorities.jks"
+}
+
+# A failed or killed build leaves the class path of the last one.
+restore_classpath() {
+    if [ -f "$CLASSPATH_FILE.last" ]; then mv -f "$CLASSPATH_FILE.last" "$CLASSPATH_FILE"; fi
+}
+
 build() {
-    if ! mkdir -p "$ROOT/cli/target" 2>/dev/null || ! [ -w "$ROOT/cli/target" ]; then
-        say "$ROOT has to be built and cannot be written: run this once as its owner, or clone it to a folder of your own."
-        exit 2
-    fi
     REPOSITORY=$(repository)
     in_clone=
     if ! mkdir -p "$REPOSITORY" 2>/dev/null || ! [ -w "$REPOSITORY" ]; then
@@ -218,7 +232,7 @@ build() {
     # shellcheck source=packaging/launcher/proxy.sh
     . "$ROOT/packaging/launcher/proxy.sh"
     read_proxies
-    rm -f "$CLASSPATH_FILE"
+    if [ -f "$CLASSPATH_FILE" ]; then mv -f "$CLASSPATH_FILE" "$CLASSPATH_FILE.last"; fi
     LOG=$ROOT/cli/target/build.log
     MAVEN=$(maven)
     SETTINGS=
@@ -229,6 +243,10 @@ build() {
     reporter=$!
     tries=1
     until run_maven; do
+        if grep -q 'PKIX path' "$LOG"; then
+            trust_authorities || break
+            continue
+        fi
         grep -q 'Could not transfer' "$LOG" || break
         [ "$tries" -lt "$TRIES" ] || break
         tries=$((tries + 1))
@@ -238,9 +256,13 @@ build() {
     { kill "$reporter" && wait "$reporter"; } 2>/dev/null || true # without wait, bash reports the signal
     if ! [ -s "$CLASSPATH_FILE" ]; then
         grep '^\[ERROR\]' "$LOG" | head -n 20 >&2 || tail -n 20 "$LOG" >&2
-        if grep -q 'Could not transfer' "$LOG"; then
+        restore_classpath
+        if grep -q 'PKIX path' "$LOG"; then
+            say "the repository's certificate is not trusted: set SSL_CERT_FILE to a PEM file with your company's authority."
+        elif grep -q 'Could not transfer' "$LOG"; then
             say "not everything could be fetched. Check the network and https_proxy, or name a proxy or mirror in ~/.m2/settings.xml;"
             say "then run the same command again: what is there is kept, and it goes on with the rest."
+            [ -z "$PROFILE" ] || say "If only a login node has internet, build there: HONE_BUILD_OPTS=-P$PROFILE ./hone doctor"
         fi
         if [ "$PROFILE" = cuda ] && grep -q '^\[ERROR\].*cuda-redist' "$LOG"; then
             say "the CUDA libraries could not be fetched from Maven. Activate a virtual environment with:"
@@ -250,7 +272,7 @@ build() {
         say "the build failed; all of its output is in $LOG"
         exit 1
     fi
-    rm -rf "$ROOT/cli/target/parts"
+    rm -rf "$ROOT/cli/target/parts" "$CLASSPATH_FILE.last" "$START_FILE"
     printf '%s' "$BUILD_OPTS" >"$ROOT/cli/target/build-options"
 }
 
@@ -268,8 +290,67 @@ pack() {
         printf '%s' "$ROOT/cli/target/hone.jar$libraries" >"$START_FILE"
 }
 
-BUILD_OPTS=${HONE_BUILD_OPTS-$(kept_opts)}
-choose_profile
-built || build
-if [ -w "$STATE" ] && ! [ "$START_FILE" -nt "$CLASSPATH_FILE" ]; then pack 2>/dev/null || true; fi
+packed() { [ -s "$START_FILE" ] && ! [ "$CLASSPATH_FILE" -nt "$START_FILE" ]; }
+
+# The lock's owner: its host, its process, and a number that grows while it lives.
+lock_owner() { cat "$LOCK/owner" 2>/dev/null || true; }
+
+has_ended() { # OWNER
+    process=${1#"$host "}
+    [ "$process" != "$1" ] && ! kill -0 "${process% *}" 2>/dev/null
+}
+
+# Lets one process of all hosts build. It uses mkdir, because shared disks often have no locks.
+lock() {
+    host=$(uname -n):${USER-}:$(readlink /proc/self/ns/pid 2>/dev/null || true)
+    seen= silence=0 announced=
+    until mkdir "$LOCK" 2>/dev/null; do
+        owner=$(lock_owner)
+        if [ "$owner" = "$seen" ]; then silence=$((silence + 1)); else seen=$owner silence=0; fi
+        if ! [ -d "$LOCK" ] && [ "$silence" -ge 5 ]; then
+            say "$LOCK cannot be created: free some space on that disk."
+            exit 2
+        fi
+        if [ "$silence" -ge "$LOCK_SILENCE" ] || has_ended "$owner"; then # one of the waiting processes takes over
+            if mkdir "$LOCK/after $owner" 2>/dev/null && [ "$(lock_owner)" = "$owner" ]; then break; fi
+        fi
+        [ -n "$announced" ] || say "waiting for another process that builds this clone ($LOCK) …"
+        announced=yes
+        sleep 1
+    done
+    echo "$host $$ 0" >"$LOCK/owner"
+    (
+        beat=0
+        while sleep 2 && kill -0 $$; do beat=$((beat + 1)) && echo "$host $$ $beat" >"$LOCK/owner"; done
+    ) >/dev/null 2>&1 &
+    heartbeat=$!
+    trap unlock EXIT
+}
+
+unlock() {
+    trap - EXIT
+    { kill -9 "$heartbeat" && wait "$heartbeat"; } 2>/dev/null || true
+    mv "$LOCK" "$LOCK.$$" 2>/dev/null || rm -rf "$LOCK" # NFS cannot delete a folder while a process reads in it
+    rm -rf "$LOCK.$$" 2>/dev/null || true
+}
+
+# Whether the last build has the options and the profile that this start needs.
+is_current() {
+    BUILD_OPTS=${HONE_BUILD_OPTS-$(kept_opts)}
+    choose_profile
+    built
+}
+
+if ! mkdir -p "$STATE" 2>/dev/null || ! [ -w "$STATE" ]; then
+    if ! is_current; then
+        say "$ROOT has to be built and cannot be written: run this once as its owner, or clone it to a folder of your own."
+        exit 2
+    fi
+elif ! is_current || ! packed || [ -d "$LOCK" ]; then
+    lock
+    restore_classpath
+    is_current || build
+    packed || pack 2>/dev/null || true
+    unlock
+fi
 classes=$(cat "$START_FILE" 2>/dev/null) || classes="$STATE/classes:$(cat "$CLASSPATH_FILE")"

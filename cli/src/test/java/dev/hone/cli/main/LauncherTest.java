@@ -427,6 +427,39 @@ class LauncherTest {
     }
 
     @Test
+    void anOldGpuFetchesNothing() throws Exception {
+        gpuMachine("$(case $1 in *compute_cap) echo $CAPABILITY ;; *) echo 580.1 ;; esac)");
+        environment.put("CAPABILITY", "7.0");
+        assertThat(hone("version").out()).contains("library.jar");
+        environment.put("CAPABILITY", "7.5");
+        assertThat(hone("version").out()).contains("cuda-redist.jar");
+    }
+
+    @Test
+    void ranksWaitForOneBuildAlsoAfterAKilledOne() throws Exception {
+        environment.putAll(Map.of("JAVA_HOME", jdk("good", "25").toString(), "HONE_BUILD_OPTS", "-Dx=y"));
+        maven("read -r host process beat < cli/target/build.lock/owner; kill -9 $process");
+        assertThat(hone("version").code()).isEqualTo(137);
+        maven("echo built >> mvn.txt; sleep 1; echo \"$PWD/library.jar\" > cli/target/classpath");
+        Path ranks = Files.writeString(root.resolve("ranks"), "for rank in 0 1 2; do ./hone version & done; wait");
+        assertThat(run(ranks, root).out().lines().filter("<version>"::equals)).hasSize(3);
+        assertThat(root.resolve("mvn.txt")).hasContent("built");
+        assertThat(root.resolve("cli/target/build.lock")).doesNotExist();
+    }
+
+    @Test
+    void anUntrustedRepositoryGetsTheAuthoritiesOnceAndTheLastBuildStays() throws Exception {
+        gpuMachine("580.1");
+        maven("echo \"with $MAVEN_OPTS\" >> mvn.txt; echo '[ERROR] Could not transfer: PKIX path building failed'");
+        Ran ran = hone("version");
+        assertThat(ran.code()).isOne();
+        assertThat(ran.err()).contains("set SSL_CERT_FILE");
+        assertThat(Files.readAllLines(root.resolve("mvn.txt"))).hasSize(2).last().asString().contains("trustStore=");
+        environment.put("CUDA_VISIBLE_DEVICES", "");
+        assertThat(hone("version").out()).contains("library.jar");
+    }
+
+    @Test
     void anInstalledMavenGetsTheProxyUnlessItHasOne() throws Exception {
         environment.putAll(Map.of("JAVA_HOME", jdk("good", "25").toString(), "HTTPS_PROXY", "me:secret@proxy.test:81",
                 "NO_PROXY", ".a.test:443, 192.0.2.0/23"));
