@@ -43,7 +43,7 @@ public record RankProcess(Optional<Rank> rank, boolean launched) {
     public int device() { return rank.map(Rank::localRank).orElse(0); }
 
     /**
-     * Connects to the other ranks; the ranks of a host share its cores.
+     * Connects to the other ranks. Ranks that run on the same cores divide them.
      *
      * @param contextSize number of ranks that split each sequence
      */
@@ -56,9 +56,10 @@ public record RankProcess(Optional<Rank> rank, boolean launched) {
                 .done();
         if (rank.isEmpty()) { return Collective.ALONE; }
         RankProcesses.requireTransport(size);
-        int neighbours = rank.get().localSize();
+        ProcessGroup group = ProcessGroup.join(rank.get(), ARRIVAL, contextSize);
+        int neighbours = group.coreSharers();
         if (neighbours > 1) { Engine.threads(Math.max(1, Math.min(Engine.threads(), Machine.cores() / neighbours))); }
-        return ProcessGroup.join(rank.get(), ARRIVAL, contextSize);
+        return group;
     }
 
     /** Whether the launcher wants the ranks to end, or has ended itself. */

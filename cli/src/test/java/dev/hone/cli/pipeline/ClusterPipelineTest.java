@@ -83,4 +83,16 @@ class ClusterPipelineTest {
         }
         assertThat(folder.resolve("run")).isEmptyDirectory();
     }
+
+    @Test
+    void aRefusalOfTheFirstHostEndsAllWithItsCode() throws Exception {
+        Path out = folder.resolve("run");
+        Files.createDirectories(out.resolve("model"));
+        try (Hosts hosts = Hosts.start(TinyRlhf.in(folder).words(out, FLAGS), folder, folder)) {
+            assertThat(hosts.first.exitCode()).as(hosts.first.log()).isEqualTo(2);
+            assertThat(hosts.second.exitCode()).as(hosts.second.log()).isEqualTo(2);
+            assertThat(hosts.first.log()).contains("the model of another run");
+            assertThat(hosts.second.log()).doesNotContain("lost");
+        }
+    }
 }

@@ -9,6 +9,8 @@ final class CudaDriver {
     private static final int MAJOR = 75; // CU_DEVICE_ATTRIBUTE_COMPUTE_CAPABILITY_MAJOR
     private static final int UUID_BYTES = 16;
     private static final int MINOR = 76;
+    private static final int COMPUTE_MODE = 20;
+    private static final int EXCLUSIVE_PROCESS = 3;
     private static final int NAME_BYTES = 255;
 
     private CudaDriver() {}
@@ -74,19 +76,23 @@ final class CudaDriver {
 
     /** @param device index among the visible devices */
     static Version computeCapability(int device) {
+        return new Version(attribute(MAJOR, device), attribute(MINOR, device));
+    }
+
+    /** Whether only one process at a time may use a device. */
+    static boolean isExclusive(int device) { return attribute(COMPUTE_MODE, device) == EXCLUSIVE_PROCESS; }
+
+    private static int attribute(int attribute, int device) {
         try (Arena arena = Arena.ofConfined()) {
             SymbolLookup driver = driver(arena);
-            MemorySegment major = arena.allocate(ValueLayout.JAVA_INT);
-            MemorySegment minor = arena.allocate(ValueLayout.JAVA_INT);
-            int begun = NativeCalls.call(driver, "cuInit", 0);
-            int first = NativeCalls.call(driver, "cuDeviceGetAttribute", major, MAJOR, device);
-            int second = NativeCalls.call(driver, "cuDeviceGetAttribute", minor, MINOR, device);
-            if (begun != 0 || first != 0 || second != 0) {
-                throw new IllegalStateException("cannot read the compute capability of device " + device + " from the"
-                        + " CUDA driver (errors " + begun + ", " + first + ", " + second + "): check that nvidia-smi"
-                        + " lists it");
+            MemorySegment value = arena.allocate(ValueLayout.JAVA_INT);
+            int error = NativeCalls.call(driver, "cuInit", 0);
+            if (error == 0) { error = NativeCalls.call(driver, "cuDeviceGetAttribute", value, attribute, device); }
+            if (error != 0) {
+                throw new IllegalStateException("cannot read the properties of device " + device + " from the CUDA"
+                        + " driver (error " + error + "): check that nvidia-smi lists it");
             }
-            return new Version(major.get(ValueLayout.JAVA_INT, 0), minor.get(ValueLayout.JAVA_INT, 0));
+            return value.get(ValueLayout.JAVA_INT, 0);
         }
     }
 

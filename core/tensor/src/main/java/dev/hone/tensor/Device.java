@@ -78,9 +78,13 @@ public record Device(Kind kind, int index) {
         return this;
     }
 
-    /** Checks the free memory of a GPU before this process uses it. */
+    /** Checks the age and the free memory of a GPU before this process uses it. */
     private static Device usable(Device gpu) {
-        if (!USED.contains(gpu)) { gpu.requireMemory(Machine.memoryAvailable(gpu), Machine.memory(gpu)); }
+        if (!USED.contains(gpu)) {
+            Gpu.tooOld(gpu.index).ifPresent(age -> new Checks().require(false, "device", gpu.toString(),
+                    "another device, because " + age.cause(), age.advice() + ".").done());
+            gpu.requireMemory(Machine.memoryAvailable(gpu), Machine.memory(gpu));
+        }
         USED.add(gpu);
         if (gpu.index > 0) { torch.setDeviceIndex((byte) gpu.index); } // else page-locked memory uses the first GPU too
         return gpu;

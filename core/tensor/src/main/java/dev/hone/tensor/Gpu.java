@@ -26,6 +26,8 @@ public record Gpu(boolean natives, boolean loaded, List<String> missing, Optiona
     private static final String ARCHIVE = "hone.lib";
     private static final String COMPARE = "hone.gpu.compare";
     private static final Path DRIVER_FILE = Path.of("/proc/driver/nvidia/version");
+    /** CUDA 13 has no kernels below compute capability 7.5. */
+    private static final int OLDEST = 75;
     private static final int HOPPER = 9;
     private static final Map<Device, Boolean> GROUPED = new ConcurrentHashMap<>();
 
@@ -64,8 +66,25 @@ public record Gpu(boolean natives, boolean loaded, List<String> missing, Optiona
                 || Gpu.class.getResource(folder + "torch_cuda.dll") != null;
     }
 
-    /** Whether the driver is new enough and detects a GPU. Does not load libtorch. */
-    static boolean driven() { return CudaDriver.version().orElse(0) >= DRIVER && CudaDriver.devices() > 0; }
+    /** Whether the driver and the first GPU are new enough. Does not load libtorch. */
+    static boolean driven() { return CudaDriver.version().orElse(0) >= DRIVER && count() > 0 && tooOld(0).isEmpty(); }
+
+    /** The problem of a GPU for which libtorch has no kernels. */
+    static Optional<Problem> tooOld(int index) {
+        if (index >= count()) { return Optional.empty(); }
+        return tooOld(CudaDriver.name(index), CudaDriver.computeCapability(index));
+    }
+
+    static Optional<Problem> tooOld(String name, CudaDriver.Version capability) {
+        if (10 * capability.major() + capability.minor() >= OLDEST) { return Optional.empty(); }
+        return Optional.of(new Problem(
+                "the GPU " + name + " has compute capability " + capability + ", and CUDA 13 needs 7.5 or newer",
+                "Use a T4, an RTX 20 or a newer GPU; if this machine has one, name it in CUDA_VISIBLE_DEVICES"));
+    }
+
+    /** Whether a GPU is in exclusive-process mode. A process that has used it then blocks it until that process ends. */
+    @Internal
+    public static boolean isExclusive() { return IntStream.range(0, count()).anyMatch(CudaDriver::isExclusive); }
 
     /** Empty if a GPU can be used, or if the machine has no GPU and no native libraries for it. */
     public Optional<Problem> problem() {
@@ -76,6 +95,8 @@ public record Gpu(boolean natives, boolean loaded, List<String> missing, Optiona
                             + ", but there is no NVIDIA driver (libcuda.so.1)",
                     "Install the driver 580 or newer; in a container start it with --gpus all"));
         }
+        Optional<Problem> age = tooOld(0); // no driver or download would help
+        if (age.isPresent()) { return age; }
         if (driver.getAsInt() < DRIVER) {
             return Optional.of(new Problem("the NVIDIA driver is for CUDA " + cuda(driver.getAsInt())
                     + ", expected " + cuda(DRIVER) + " or newer", "Install the driver 580 or newer"));

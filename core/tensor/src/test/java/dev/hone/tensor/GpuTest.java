@@ -108,4 +108,12 @@ class GpuTest {
         assertThat(new Gpu(true, true, List.of(), NEW, 1, 1).problem()).isEmpty();
         assertThat(Gpu.here().devices()).isEqualTo(Engine.cudaDevices());
     }
+
+    @Test
+    void aGpuWithoutKernelsIsNamed() {
+        assertThat(Gpu.tooOld("Tesla V100", new CudaDriver.Version(7, 0)).orElseThrow().cause())
+                .contains("Tesla V100 has compute capability 7.0", "7.5 or newer");
+        assertThat(Gpu.tooOld("Tesla T4", new CudaDriver.Version(7, 5))).isEmpty();
+        assertThat(Gpu.tooOld("RTX 5090", new CudaDriver.Version(12, 0))).isEmpty();
+    }
 }

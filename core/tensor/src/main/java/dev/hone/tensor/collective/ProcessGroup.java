@@ -8,6 +8,7 @@ import dev.hone.tensor.Gpu;
 import dev.hone.tensor.Scope;
 import dev.hone.tensor.Tensor;
 import dev.hone.tensor.Tensors;
+import dev.hone.tensor.system.SystemFiles;
 import org.bytedeco.javacpp.Loader;
 import org.bytedeco.javacpp.chrono.Milliseconds;
 import org.bytedeco.pytorch.ByteVector;
@@ -60,6 +61,7 @@ public final class ProcessGroup implements Collective {
     private Collective context = ALONE;
     private boolean gpus;
     private int sharers = 1;
+    private int coreSharers = 1;
     private Optional<Transport> gpu = Optional.empty();
     private Optional<GpuTransfers> transfers = Optional.empty();
     private int splits;
@@ -133,7 +135,7 @@ public final class ProcessGroup implements Collective {
         Engine.start();
         Loader.load(torch_gloo.class);
         try {
-            InetAddress address = address(rank);
+            InetAddress address = address(rank, Rendezvous.resolve(rank.masterAddress(), arrival));
             TCPStore store = Rendezvous.open(rank, address, arrival);
             Transport group = group(rank, address, store, arrival);
             Heartbeat heartbeat = new Heartbeat(store, rank,
@@ -203,7 +205,7 @@ public final class ProcessGroup implements Collective {
      * The address of the network interface that leads to the first rank. Gloo would use the address of the host name,
      * which often belongs to another network.
      */
-    private static InetAddress address(Rank rank) {
+    private static InetAddress address(Rank rank, InetAddress master) {
         String named = Objects.requireNonNullElse(System.getenv(INTERFACE), "");
         try (DatagramSocket socket = new DatagramSocket()) {
             if (!named.isEmpty()) {
@@ -212,7 +214,7 @@ public final class ProcessGroup implements Collective {
                                 .min(Comparator.comparing(Inet6Address.class::isInstance)))
                         .orElseThrow(() -> new IOException(INTERFACE + " names " + named + ", which this host lacks"));
             }
-            socket.connect(InetAddress.getByName(rank.masterAddress()), rank.masterPort()); // sends nothing
+            socket.connect(master, rank.masterPort()); // sends nothing
             return socket.getLocalAddress();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -227,24 +229,34 @@ public final class ProcessGroup implements Collective {
 
     @Override public int gpuSharers() { return sharers; }
 
+    /** The ranks of this host that run on the same processors, with this one. Slurm can give each rank its own. */
+    @Internal
+    public int coreSharers() { return coreSharers; }
+
     @Override public InetAddress address() { return address; }
 
     @Override public Collective context() { return context; }
 
     @Override public long sentBytes() { return sent + parts.stream().mapToLong(ProcessGroup::sentBytes).sum(); }
 
-    /** Finds out whether all ranks have a GPU, and how many use the same one. */
+    /** Finds out whether all ranks have a GPU, and how many use the same GPU and the same processors. */
     private void compare(int localRank) {
         int devices = Engine.cudaDevices();
         String local = devices == 0
                 ? "none"
                 : Gpu.identifier(dev.hone.tensor.Device.cuda(localRank % devices));
-        List<String> all = gather(local.getBytes(StandardCharsets.US_ASCII)).stream()
-                .map(bytes -> new String(bytes, StandardCharsets.US_ASCII)).toList();
+        List<String> all = gatherText(local);
         gpus = !all.contains("none");
         sharers = devices == 0 ? 1 : Collections.frequency(all, local);
+        String processors = address.getHostAddress() + " " + SystemFiles.allowedProcessors();
+        coreSharers = Math.min(localSize(), Collections.frequency(gatherText(processors), processors));
         sent = 0;
         waited = 0;
+    }
+
+    private List<String> gatherText(String text) {
+        return gather(text.getBytes(StandardCharsets.US_ASCII)).stream()
+                .map(bytes -> new String(bytes, StandardCharsets.US_ASCII)).toList();
     }
 
     /** Selects the transport for a tensor. All ranks call this with tensors on the same kind of device. */

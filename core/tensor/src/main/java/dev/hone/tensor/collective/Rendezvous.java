@@ -1,6 +1,7 @@
 package dev.hone.tensor.collective;
 
 import module java.base;
+import dev.hone.config.io.Log;
 import org.bytedeco.javacpp.SizeTPointer;
 import org.bytedeco.javacpp.chrono.Milliseconds;
 import org.bytedeco.pytorch.ByteVector;
@@ -97,6 +98,19 @@ final class Rendezvous {
             return Optional.of(store);
         } catch (RuntimeException endedMeanwhile) {
             return Optional.empty();
+        }
+    }
+
+    /** Waits until a host's name exists. Kubernetes publishes the name of a pod only after it has started. */
+    static InetAddress resolve(String host, Duration patience) {
+        long end = System.nanoTime() + patience.toNanos();
+        for (boolean first = true;; first = false) {
+            try {
+                return InetAddress.getByName(host);
+            } catch (UnknownHostException notYet) {
+                if (first) { Log.message("waiting for the first rank: its name " + host + " is unknown"); }
+                pause(end, "the name " + host + " is unknown");
+            }
         }
     }
 

@@ -26,10 +26,13 @@ record LinuxFacts(Path root, LongSupplier total) implements SystemFacts {
 
     @Override public Processor processor() { return Processor.parse(read("proc/cpuinfo")); }
 
+    /** A scheduler can bind the process to one thread of each core. */
     @Override public int fastCores(int processors) {
-        String siblings = read("sys/devices/system/cpu/cpu0/topology/thread_siblings_list");
-        int threads = siblings.contains(",") ? siblings.split(",").length : siblings.contains("-") ? 2 : 1;
-        return Math.max(1, processors / threads);
+        List<Integer> allowed = SystemFiles.numbers(SystemFiles.allowedProcessors(root));
+        int first = allowed.isEmpty() ? 0 : allowed.getFirst();
+        long threads = SystemFiles.numbers(read("sys/devices/system/cpu/cpu" + first + "/topology/thread_siblings_list"))
+                .stream().filter(sibling -> allowed.isEmpty() || allowed.contains(sibling)).count();
+        return Math.max(1, processors / (int) Math.max(1, threads));
     }
 
     @Override public ThreadPool threadPool() { return ThreadPool.GNU; }

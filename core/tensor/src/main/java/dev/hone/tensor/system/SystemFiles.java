@@ -12,6 +12,21 @@ public final class SystemFiles {
                 .map(line -> line.substring(line.indexOf(':') + 1).strip()).orElse(otherwise);
     }
 
+    /** The processors to which this process is bound, such as {@code 0-3,8}; empty on other systems. */
+    public static String allowedProcessors() { return allowedProcessors(Path.of("/")); }
+
+    static String allowedProcessors(Path root) {
+        return field(text(root.resolve("proc/self/status")), "Cpus_allowed_list", "");
+    }
+
+    /** The numbers in a list such as {@code 0-3,8}. */
+    static List<Integer> numbers(String list) {
+        return Pattern.compile("(\\d+)(?:-(\\d+))?").matcher(list).results()
+                .flatMap(range -> IntStream.rangeClosed(Integer.parseInt(range.group(1)),
+                        Integer.parseInt(range.group(range.group(2) == null ? 1 : 2))).boxed())
+                .toList();
+    }
+
     /** Reads a system file; empty if it does not exist. */
     public static String text(Path file) {
         try {

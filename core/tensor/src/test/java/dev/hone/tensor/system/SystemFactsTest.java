@@ -55,4 +55,15 @@ class SystemFactsTest {
         SystemFacts.Resident resident = SystemFacts.LOCAL.resident();
         assertThat(resident.now()).isBetween(1L << 20, resident.peak());
     }
+
+    @Test
+    void aBoundProcessCountsTheCoresOfItsProcessors() throws IOException {
+        Files.writeString(Files.createDirectories(folder.resolve("sys/devices/system/cpu/cpu8/topology"))
+                .resolve("thread_siblings_list"), "8,40\n");
+        Path status = Files.createDirectories(folder.resolve("proc/self")).resolve("status");
+        Files.writeString(status, "Cpus_allowed_list:\t8-15\n");
+        assertThat(new LinuxFacts(folder, () -> 1).fastCores(8)).isEqualTo(8);
+        Files.writeString(status, "Cpus_allowed_list:\t8-11,40-43\n");
+        assertThat(new LinuxFacts(folder, () -> 1).fastCores(8)).isEqualTo(4);
+    }
 }

@@ -78,7 +78,8 @@ public record Cluster(Rank rank, Collective group) {
                     RankProcesses.End end = runRank(arguments, stop);
                     if (end.died() && !stop.getAsBoolean()) {
                         notes.accept(end.reason());
-                        return end.code();
+                        // If the first process has caused the loss, it sends the code of that cause.
+                        if (end.code() != RankProcesses.LOST_PEER) { return end.code(); }
                     }
                 }
                 case EXIT -> {
