@@ -6,12 +6,15 @@ kind: PyTorchJob
 metadata:
   name: hone
 spec:
+  runPolicy:
+    backoffLimit: 12 # restarts of all pods together; without it, a refused run would start again for ever
   pytorchReplicaSpecs:
     Master: &rank
       replicas: 1
       restartPolicy: OnFailure
       template:
         spec:
+          terminationGracePeriodSeconds: 180 # for the last step and its checkpoint
           containers:
             - name: pytorch
               image: registry.example.org/hone:latest

@@ -59,11 +59,16 @@ kind: Job
 metadata:
   name: trainer
 spec:
+  podFailurePolicy:
+    rules:
+      - action: FailJob # refused, rolled back, or waiting for ratings: a restart would end in the same way
+        onExitCodes: {operator: In, values: [2, 3, 5]}
   template:
     metadata:
       labels: {app: trainer}
     spec:
-      restartPolicy: OnFailure
+      restartPolicy: Never
+      terminationGracePeriodSeconds: 180 # for the last step and its checkpoint
       containers:
         - name: hone
           image: registry.example.org/hone:latest

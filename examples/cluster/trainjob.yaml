@@ -11,7 +11,10 @@ spec:
     torch: {}
   template:
     spec:
-      failurePolicy: {maxRestarts: 10}
+      failurePolicy:
+        maxRestarts: 10
+        rules:
+          - {name: refused, action: FailJobSet, onJobFailureReasons: [PodFailurePolicy]}
       replicatedJobs:
         - name: node
           template:
@@ -20,9 +23,14 @@ spec:
                 trainer.kubeflow.org/trainjob-ancestor-step: trainer
             spec:
               backoffLimit: 0
+              podFailurePolicy:
+                rules:
+                  - action: FailJob # refused, rolled back, or waiting for ratings: a restart would end in the same way
+                    onExitCodes: {operator: In, values: [2, 3, 5]}
               template:
                 spec:
                   restartPolicy: Never
+                  terminationGracePeriodSeconds: 180 # for the last step and its checkpoint
                   containers:
                     - name: node
                       image: registry.example.org/hone:latest
