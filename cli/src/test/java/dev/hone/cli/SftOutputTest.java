@@ -140,12 +140,13 @@ class SftOutputTest {
         Path out = folder.resolve("run");
         runs.run(out, 3);
         List<String> limited = List.of(shell.toString(), "-c", "ulimit -f 100 && exec \"$@\"", "limited");
-        List<String> words = runs.words(out, 8, "--resume", "--save_steps", "2");
+        List<String> words = runs.words(out, 8, "--resume", "--save_steps", "1");
         try (HoneProcess hone = HoneProcess.start(limited, folder.resolve("log"), words)) {
             assertThat(hone.exitCode()).as(hone.log()).isEqualTo(2);
             assertThat(hone.log()).contains("resuming after step 3",
                     "warning: The checkpoint of step 4 was not saved", "Training continues.",
-                    "hone: The model was not saved", "The checkpoint of step 8 was not saved", "safetensors",
+                    "hone: The model was not saved", "The checkpoint of step 6 was not saved", "safetensors",
+                    "the run ends after step 6 of 8, because 3 checkpoints in a row were not saved",
                     "Older checkpoints are unchanged")
                     .doesNotContain("    at ");
         }

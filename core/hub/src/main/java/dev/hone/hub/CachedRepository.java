@@ -93,7 +93,13 @@ record CachedRepository(Path root) {
         } catch (UnsupportedOperationException | FileSystemException notAllowed) {
             // on Windows, few users may create symbolic links
         }
-        Files.createLink(file, blob);
+        Path whole = blob.resolveSibling(UUID.randomUUID() + ".hone.incomplete");
+        try {
+            AtomicFiles.linkOrCopy(blob, whole);
+            AtomicFiles.rename(whole, file);
+        } finally {
+            Files.deleteIfExists(whole);
+        }
     }
 
     HubException unusable(IOException e) {

@@ -172,30 +172,53 @@ record Download(HubClient client, CachedRepository cached, HubName name, String 
     /** Downloads a file under a lock. Another process that waited for the lock finds the finished file. */
     private void arrive(Remote remote, Path blob) throws IOException {
         Path file = part(remote);
-        try (FileChannel part = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-                FileLock _ = part.lock()) {
-            for (boolean resumed = part.size() > 0; !Files.exists(blob); resumed = false) {
-                try {
-                    client.retried(() -> receive(remote, part));
-                } catch (IOException e) {
-                    throw broken(remote.file(), e);
-                }
-                String found = digest(file, remote.digest());
-                if (found.equals(remote.digest())) {
-                    AtomicFiles.rename(file, blob);
-                    return;
-                }
-                part.truncate(0);
-                if (!resumed) { // after a resumed download, the old part may be wrong: start again
-                    throw new HubException(
-                            ("%s of %s arrived with the digest %s, expected %s: the file was corrupted in transit and"
-                                    + " has been deleted. Run the same command again; if the error remains, check"
-                                    + " your proxy")
-                                    .formatted(remote.file(), name, found, remote.digest()));
-                }
+        try (FileChannel part = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            if (lock(part)) {
+                fill(remote, part, file, blob);
+                return;
             }
+        }
+        Path own = cached.blob(UUID.randomUUID() + ".hone.incomplete"); // without locks, processes share no file
+        try (FileChannel part = FileChannel.open(own, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            fill(remote, part, own, blob);
+        } finally {
+            Files.deleteIfExists(own);
             Files.deleteIfExists(file);
         }
+    }
+
+    /** Locks a file until it is closed; false if the file system has no locks. */
+    private static boolean lock(FileChannel file) throws IOException {
+        try {
+            return file.lock().isValid();
+        } catch (IOException failure) {
+            if (!file.isOpen()) { throw failure; } // the thread was interrupted
+            return false;
+        }
+    }
+
+    private void fill(Remote remote, FileChannel part, Path file, Path blob) throws IOException {
+        for (boolean resumed = part.size() > 0; !Files.exists(blob); resumed = false) {
+            try {
+                client.retried(() -> receive(remote, part));
+            } catch (IOException e) {
+                throw broken(remote.file(), e);
+            }
+            String found = digest(file, remote.digest());
+            if (found.equals(remote.digest())) {
+                AtomicFiles.rename(file, blob);
+                return;
+            }
+            part.truncate(0);
+            if (!resumed) { // after a resumed download, the old part may be wrong: start again
+                throw new HubException(
+                        ("%s of %s arrived with the digest %s, expected %s: the file was corrupted in transit and"
+                                + " has been deleted. Run the same command again; if the error remains, check"
+                                + " your proxy")
+                                .formatted(remote.file(), name, found, remote.digest()));
+            }
+        }
+        Files.deleteIfExists(file);
     }
 
     /**

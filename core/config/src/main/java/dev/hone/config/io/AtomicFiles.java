@@ -117,7 +117,8 @@ public final class AtomicFiles {
                 + "), expected a readable file; check the path and its permissions", cause);
     }
 
-    private static String reason(IOException cause) {
+    /** The cause of a failure, without its path. */
+    public static String reason(IOException cause) {
         return switch (cause) {
             case AccessDeniedException denied -> "permission denied";
             case NoSuchFileException missing -> "no such file or folder";

@@ -55,7 +55,7 @@ public final class SyncedLog implements AutoCloseable {
         Path folder = AtomicFiles.folderOf(path);
         AtomicFiles.createFolder(folder);
         try {
-            Optional<Closeable> lock = lock(folder.toRealPath().resolve("." + path.getFileName() + ".lock"));
+            Optional<Closeable> lock = lock(folder.toRealPath().resolve("." + path.getFileName() + ".lock"), notes);
             new Checks().require(lock.isPresent(), key, folder,
                     "a folder that no other hone annotate or recorder writes to",
                     "Give each process its own folder. One hone annotate supports any number of annotators.").done();
@@ -76,7 +76,7 @@ public final class SyncedLog implements AutoCloseable {
     }
 
     /** Empty if this process or another one has the lock. */
-    private static Optional<Closeable> lock(Path path) throws IOException {
+    private static Optional<Closeable> lock(Path path, Consumer<String> notes) throws IOException {
         if (!LOCKED.add(path)) { return Optional.empty(); }
         boolean locked = false;
         try {
@@ -85,6 +85,10 @@ public final class SyncedLog implements AutoCloseable {
                 locked = file.getChannel().tryLock() != null;
             } catch (OverlappingFileLockException otherClassLoader) {
                 return Optional.empty();
+            } catch (IOException unsupported) {
+                Notice.warning("not_locked", path + " cannot be locked (" + unsupported.getMessage()
+                        + "): make sure that no other process writes to this folder.").sendTo(notes);
+                locked = true;
             } finally {
                 if (!locked) { file.close(); }
             }

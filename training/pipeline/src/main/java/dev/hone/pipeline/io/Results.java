@@ -94,7 +94,8 @@ public final class Results implements AutoCloseable {
     }
 
     private void install() throws IOException {
-        if (Files.getFileAttributeView(file, PosixFileAttributeView.class) != null) {
+        if (Files.getFileAttributeView(file, PosixFileAttributeView.class) != null // a bucket can refuse any change
+                && !Files.getPosixFilePermissions(written).equals(Files.getPosixFilePermissions(file))) {
             Files.setPosixFilePermissions(written, Files.getPosixFilePermissions(file));
         }
         AtomicFiles.install(written, file);

@@ -1,6 +1,7 @@
 package dev.hone.train.checkpoint;
 
 import module java.base;
+import dev.hone.config.Internal;
 import dev.hone.config.io.AtomicFiles;
 import dev.hone.config.io.Notice;
 
@@ -16,6 +17,12 @@ public record CheckpointFolder(Path folder, Consumer<String> warnings) {
 
     /** Steps of all checkpoints, including damaged ones, newest first. Empty if the folder does not exist. */
     public List<Long> steps() {
+        return allSteps().stream().filter(step -> !new FolderMove(path(step)).isPending()).toList();
+    }
+
+    /** Like {@link #steps}, with the checkpoints whose files are still being moved. */
+    @Internal
+    public List<Long> allSteps() {
         return names().stream().map(RunFiles::step).filter(step -> step.isPresent())
                 .map(step -> step.getAsLong()).sorted(Comparator.reverseOrder()).toList();
     }

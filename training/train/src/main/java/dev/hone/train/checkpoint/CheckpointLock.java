@@ -31,7 +31,7 @@ public final class CheckpointLock implements AutoCloseable {
      * @throws CheckpointException if another writer has locked the folder, or if the folder is not writable
      */
     public static CheckpointLock ofRuns(Path folder, Consumer<String> warnings) {
-        RunFiles.createFolder(folder);
+        RunFolder.open(folder);
         return of(folder, ".runs.lock", warnings);
     }
 

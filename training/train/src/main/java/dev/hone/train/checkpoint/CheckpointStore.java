@@ -101,7 +101,12 @@ public final class CheckpointStore implements AutoCloseable {
             throw new CheckpointException(unwritable);
         }
         CheckpointLock lock = CheckpointLock.of(folder, warnings);
-        run.clearLeftovers(warnings);
+        try {
+            run.clearLeftovers(warnings);
+        } catch (UncheckedIOException unwritable) {
+            lock.close();
+            throw new CheckpointException(unwritable);
+        }
         return new CheckpointStore(new CheckpointFolder(folder, warnings), keepLast, tensorFiles,
                 Optional.of(lock), parts);
     }

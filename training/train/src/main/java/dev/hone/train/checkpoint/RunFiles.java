@@ -70,14 +70,16 @@ public final class RunFiles {
         });
     }
 
-    /** Writes a folder under a temporary name and renames it, so that the target is always complete. */
+    /**
+     * Writes a folder under a temporary name and renames it, so that the target is always complete. A complete folder
+     * that cannot get its name is kept.
+     */
     static void replace(Path target, Consumer<Path> writer) throws IOException {
         Path staging = temporary(target);
         try {
             Files.createDirectory(staging);
             writer.accept(staging);
             AtomicFiles.syncFolder(staging);
-            install(staging, target, old(target));
         } catch (IOException | RuntimeException | Error e) {
             try {
                 if (Files.exists(staging)) { removeTree(staging); }
@@ -85,6 +87,25 @@ public final class RunFiles {
                 e.addSuppressed(further);
             }
             throw e;
+        }
+        FolderMove move = new FolderMove(target);
+        try {
+            if (move.isPending() || !tryRename(() -> install(staging, target, old(target)))) {
+                move.replaceWith(staging);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException("the files in " + staging + " cannot be moved to " + target + " ("
+                    + AtomicFiles.reason(e) + "). They are kept: copy both folders into one on another disk.", e);
+        }
+    }
+
+    /** File systems refuse to rename folders with many different errors; gcsfuse reports too many open files. */
+    private static boolean tryRename(AtomicFiles.Change rename) {
+        try {
+            rename.run();
+            return true;
+        } catch (IOException refused) {
+            return false;
         }
     }
 
@@ -136,8 +157,11 @@ public final class RunFiles {
      */
     static void removeCheckpoint(Path folder) throws IOException {
         Path aside = temporary(folder);
-        AtomicFiles.rename(folder, aside);
-        removeTree(aside);
+        if (tryRename(() -> AtomicFiles.rename(folder, aside))) {
+            removeTree(aside);
+        } else {
+            new FolderMove(folder).delete();
+        }
     }
 
     /** Deletes a folder with its content; links are deleted, not followed. */

@@ -31,14 +31,14 @@ public record RunFolder(Path root) {
     private static final String KEPT = DIGEST + "\\.(safetensors|answers)";
 
     /**
-     * Creates the folder if it is missing and tests that it is writable, so that a run fails before training and not at
+     * Creates the folder if it is missing and tries its file operations, so that a run fails before training and not at
      * its first checkpoint.
      *
      * @throws java.io.UncheckedIOException if the folder cannot be created or written
      */
     public static RunFolder open(Path root) {
         RunFiles.createFolder(root);
-        AtomicFiles.writing(root, () -> Files.deleteIfExists(Files.createTempFile(root, ".probe", "")));
+        new FolderTrial(root).run();
         return new RunFolder(root);
     }
 
@@ -216,11 +216,12 @@ public record RunFolder(Path root) {
     }
 
     /**
-     * Removes incomplete files of killed processes. The caller must hold the folder's lock, because another process
-     * could still be writing them.
+     * Finishes the moves of killed processes, and removes their incomplete files. The caller must hold the folder's
+     * lock, because another process could still be writing them.
      */
     @Internal
     public void clearLeftovers(Consumer<String> warnings) {
+        FolderMove.pendingIn(root).forEach(move -> AtomicFiles.writing(move.target(), move::finish));
         try {
             for (String name : RunFiles.names(root)) {
                 Path leftover = root.resolve(name);

@@ -30,6 +30,8 @@ public final class RunLoop {
     private static final String EVALUATION_DUE = "evaluation_due";
     /** Longest wait for the other ranks to report the same error. */
     private static final Duration AGREEMENT = Duration.ofSeconds(10);
+    /** The run ends if this many checkpoints fail in a row. */
+    private static final int MOST_FAILED_SAVES = 3;
 
     private final Trainer trainer;
     private final BatchSource source;
@@ -49,6 +51,8 @@ public final class RunLoop {
     private double epoch;
     private long logsEvery = 1;
     private long savedAt = -1;
+    /** Checkpoints that have failed in a row, without the one that is being written. */
+    private int failedSaves;
     private long savedNanos = System.nanoTime();
     private long begun = System.nanoTime();
 
@@ -193,9 +197,20 @@ public final class RunLoop {
                 settle();
                 return next.end().get();
             }
+            if (next.saves() && keepsFailingToSave()) {
+                warn("not_saved", "the run ends after step " + trainer.stepsDone() + " of " + total + ", because "
+                        + MOST_FAILED_SAVES + " checkpoints in a row were not saved.");
+                return End.INTERRUPTED;
+            }
         }
         settle();
         return trainer.stepsDone() < total ? End.INTERRUPTED : End.FINISHED;
+    }
+
+    /** Only the first rank knows of failures. It waits for the current checkpoint only if that one decides. */
+    private boolean keepsFailingToSave() {
+        if (failedSaves >= MOST_FAILED_SAVES - 1) { settle(); }
+        return trainer.ranks().sum(unsaved.isPresent() ? 1 : 0)[0] > 0;
     }
 
     /** Evaluates if that is due, and decides whether the run continues, saves or ends. */
@@ -402,7 +417,9 @@ public final class RunLoop {
                 loopState.values());
         try {
             watch.checkpointing().save(state, last);
+            failedSaves = 0;
         } catch (CheckpointException lastOneFailed) {
+            failedSaves++;
             // Try again, because the disk may have free space now.
             watch.listener().notice(Notice.warning("not_saved", lastOneFailed.getMessage() + " Training continues."));
             watch.checkpointing().save(state, last);

@@ -24,6 +24,7 @@ record OpenedRun<M extends Model>(RunPlan plan, Recipe<M> recipe, CheckpointStor
         // A run that only fits a head takes seconds. Its arithmetic and its memory would hide its few results.
         if (given.totalSteps(1) == 0) { host.listener().quietUntilStart(); }
         CheckpointStore store = resources.add(store(given, host));
+        if (given.run().resume()) { host.ranks().sum(0); } // the first rank may just have completed a checkpoint
         Resumption resumption = resources.add(Resumption.open(given, store));
         DTypeChoice arithmetic = RunArithmetic.of(given, resumption.former());
         arithmetic.notice().ifPresent(host.listener()::notice);

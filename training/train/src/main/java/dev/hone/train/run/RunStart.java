@@ -48,7 +48,7 @@ final class RunStart {
     static void requireFree(JobSettings job, RunFolder folder) {
         RunSettings settings = job.run();
         folder.requireOwn();
-        List<Long> steps = new CheckpointFolder(folder.root(), warning -> {}).steps();
+        List<Long> steps = new CheckpointFolder(folder.root(), warning -> {}).allSteps();
         // A run without steps has no checkpoint. To resume it, its head is fitted again.
         boolean refits = job.totalSteps(1) == 0 && settings.earlier().manifest().text("head_fit").equals("only");
         boolean free = steps.isEmpty() ? folder.finished().isEmpty() || refits : settings.resume();
