@@ -120,8 +120,8 @@ class BoardToChatTest {
             assertThat(page.getByLabel("Command line")).containsText("hone rlhf ");
             button(page, "Start").click();
 
-            assertThat(page.locator(".state"))
-                    .hasText(Collections.nCopies(safety ? 6 : 5, "finished").toArray(String[]::new));
+            assertThat(page.locator(".state")).hasText("finished");
+            assertThat(page.locator(".stages .done button")).hasCount(safety ? 5 : 4);
             assertThat(page.locator(".verdict h2"))
                     .hasText(RunVerdict.read(folder.resolve("runs/polite")).orElseThrow().headline());
             assertThat(button(page, "Export as GGUF")).isVisible();

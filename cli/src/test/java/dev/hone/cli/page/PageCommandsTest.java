@@ -24,6 +24,8 @@ import module java.net.http;
 /** The commands with pages, from the printed link to their end. */
 @Tag("slow")
 class PageCommandsTest {
+    private static final String ADA = "{\"annotator\": \"ada\"}";
+
     @TempDir
     private Path folder;
 
@@ -46,7 +48,7 @@ class PageCommandsTest {
     private static String rate(BiFunction<String, String, String> ask, int records) {
         StringBuilder seen = new StringBuilder(ask.apply("/annotate/task", ""));
         for (int i = 0; i < records; i++) {
-            JsonNode record = Json.MAPPER.readTree(ask.apply("/annotate/next", "{\"annotator\": \"ada\"}"));
+            JsonNode record = Json.MAPPER.readTree(ask.apply("/annotate/next", ADA));
             JsonNode answers = record.path("answers");
             int best = answers.path(0).asString().compareTo(answers.path(1).asString()) < 0 ? 0 : 1;
             seen.append(record).append(ask.apply("/annotate/status?annotator=ada", ""))
@@ -84,7 +86,8 @@ class PageCommandsTest {
         assertThat(during(List.of(words), ask -> rate(ask, 4))).doesNotContain("tuned", "former", "wins");
         assertThat(Cli.run("ratings", folder.toString()).out()).contains("6 open", "provisional");
         try (RunningCommand again = RunningCommand.start(words)) {
-            assertThat(during(again, ask -> rate(ask, 6))).doesNotContain("tuned", "former", "wins");
+            assertThat(during(again, ask -> rate(ask, 6) + ask.apply("/annotate/undo", ADA) + rate(ask, 1)
+                    + ask.apply("/annotate/finish", ADA))).doesNotContain("tuned", "former", "wins");
             // Bonett and Price: 8 / 14 ± 0.382 for the lead
             assertThat(again.ended()).endsWith("better: tuned against former has 9 wins, 2 ties, 1 loss;"
                     + " win rate 83 % (59 to 98 %)" + System.lineSeparator());
@@ -112,7 +115,7 @@ class PageCommandsTest {
                 "--chat_template", "none", "--max_new_tokens", tokens};
         String headline;
         try (RunningCommand command = RunningCommand.start(words.apply("4"))) {
-            during(command, ask -> rate(ask, 2));
+            during(command, ask -> rate(ask, 2) + ask.apply("/annotate/finish", ADA));
             headline = command.ended().lines().toList().getLast();
         }
         assertThat(headline).contains(Cli.MODEL + " against " + other, "0 ties");
@@ -129,7 +132,7 @@ class PageCommandsTest {
         assertThat(during(List.of("annotate", "--model", Cli.MODEL.toString(), "--data", prompts.toString(), "--out",
                 folder.resolve("out").toString(), "--port", "0", "--chat_template", "none", "--max_new_tokens", "4",
                 "--keep_truncated"), ask -> {
-                    patiently().until(() -> ask.apply("/annotate/next", "{\"annotator\": \"ada\"}").contains("Say"));
+                    patiently().until(() -> ask.apply("/annotate/next", ADA).contains("Say"));
                     rate(ask, 1);
                     return ask.apply("/annotate/status?annotator=ada", "");
                 })).contains("\"total\":160,\"left\":159,\"pairs\":1,");

@@ -253,7 +253,10 @@ function changed() {
 function choose(place) {
   const at = entry.groups.findIndex(group => group.includes(place));
   entry.bad = false;
-  if (at >= 0) {
+  if (record.answers.length === 2) { // a second choice of the winner takes it back
+    entry.groups = at === 0 && entry.groups.length === 2 ? [] : [[place], [1 - place]];
+    entry.joined = false;
+  } else if (at >= 0) {
     entry.groups.length = at;
   } else {
     if (entry.joined) { entry.groups.at(-1).push(place); } else { entry.groups.push([place]); }

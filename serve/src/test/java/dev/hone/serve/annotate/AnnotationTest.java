@@ -112,10 +112,10 @@ class AnnotationTest {
             JsonNode end = server.post("/annotate/judge", judgement(second, "Ada", "groups", ranked(second, "yes=no")));
             assertThat(end.path("item").isNull()).isTrue();
         }
-        assertThat(rows("pairs.jsonl", DataKind.PREFERENCES).samples()).hasSize(2).allSatisfy(pair -> {
-            assertThat(pair.prompt().messages()).containsExactly(Message.user("first"));
-            assertThat(pair.answers().getFirst().messages()).containsExactly(Message.assistant("good"));
-        });
+        assertThat(rows("pairs.jsonl", DataKind.PREFERENCES).samples())
+                .allSatisfy(pair -> assertThat(pair.prompt().messages()).containsExactly(Message.user("first")))
+                .map(pair -> pair.answers().getFirst().text() + " > " + pair.answers().getLast().text())
+                .containsExactly("good > bad", "good > <b>worst</b>", "much better > good");
         assertThat(rows("rankings.jsonl", DataKind.RANKED).samples()).singleElement().satisfies(ranking -> assertThat(
                 ranking.answers().stream().map(Passage::text)).containsExactly("good", "bad"));
         assertThat(rows("demonstrations.jsonl", DataKind.DEMONSTRATIONS).samples().getFirst().messages())

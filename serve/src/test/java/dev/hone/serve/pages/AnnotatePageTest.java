@@ -150,11 +150,18 @@ class AnnotatePageTest {
     }
 
     @Test
-    void answersAreMarkdownUnlessTheRawTextIsWanted() throws IOException {
-        try (AnnotationServer server = serve(0, Map.of(),
-                "{\"prompt\": \"one\", \"responses\": [\"**a**\", \"**b**\"]}")) {
+    void answersAreMarkdownWithTheirOwnDirectionUnlessTheRawTextIsWanted() throws IOException {
+        try (AnnotationServer server = serve(0, Map.of(), """
+                {"prompt": "كيف أطبع قائمة في Python؟", "responses": [\
+                "استخدم حلقة على **a**:\\n```python\\nfor x in a[1:]:\\n    print(f(x))\\n```",\
+                "`print(a)` تطبع **القائمة** كلها.\\n\\n- سطر واحد\\n- بدون حلقة"]}""")) {
             Page page = named(server, "Ada", 390, ColorScheme.LIGHT);
             assertThat(page.locator(".answer strong")).hasCount(2);
+            assertThat(page.locator(".answer .reply:dir(rtl)")).hasCount(2);
+            assertThat(page.locator(".answer pre")).hasCSS("direction", "ltr");
+            press(page, "2");
+            assertThat(page.locator(".question")).containsText("Which answer is better?");
+            assertThat(page.locator(".answer.best")).containsText("Answer 2");
             browser.requireFaultless(page);
             page.getByLabel("Raw text").check();
             assertThat(page.locator(".answers")).containsText("**a**");

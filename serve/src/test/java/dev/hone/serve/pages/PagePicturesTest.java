@@ -7,31 +7,29 @@ import module java.base;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.AriaRole;
 import com.microsoft.playwright.options.ColorScheme;
+import dev.hone.reward.judge.label.AnswerSet;
+import dev.hone.reward.judge.label.RatingFolder;
 import dev.hone.serve.ServerSettings;
 import dev.hone.serve.WebServer;
 import dev.hone.serve.annotate.AnnotationServer;
 import dev.hone.serve.board.Board;
 import dev.hone.serve.board.RunStarter;
 import dev.hone.testkit.Clone;
+import dev.hone.text.Message;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Makes the pictures of the manual: {@code -Dhone.rlhf=FOLDER} names the folder of a finished {@code hone rlhf}, and
- * {@code -Dhone.server=URL} a server with a fine-tuning job.
+ * {@code -Dhone.server=URL} a server with a fine-tuning job. {@code -Dhone.rating=true} needs no run.
  */
 @Tag("slow")
 class PagePicturesTest {
     private static final Path PICTURES = Clone.path("docs/pictures");
-    private static final List<String> RECORDS = List.of(
-            """
-                    {"prompt": "How do I keep basil fresh after I have bought it?", "responses": [\
-                    "Put the stems in a glass of water, like flowers, and leave it on the counter. Change the water every two days. \
-                    Do not put basil in the fridge: the cold makes the leaves black.", \
-                    "Basil is a herb of the mint family. It comes from tropical regions and is used in many kitchens around the world.", \
-                    "Store it in the fridge."]}""",
-            "{\"prompt\": \"What is a leap year?\", \"responses\": [\"A year with 366 days.\", \"A long year.\"]}");
+    private static final List<String> ANSWERS = List.of(
+            "Put the stems in a glass of water, like flowers, and leave it on the counter.",
+            "Basil is a herb of the mint family. It is used in many kitchens around the world.");
 
     private static void shoot(Page page, String name) {
         page.waitForTimeout(500); // animations
@@ -67,7 +65,7 @@ class PagePicturesTest {
     }
 
     @Test
-    void board(@TempDir Path empty) throws IOException {
+    void board() {
         String rlhf = System.getProperty("hone.rlhf", "");
         assumeTrue(!rlhf.isEmpty(), "-Dhone.rlhf is not set");
         Path runs = Path.of(rlhf);
@@ -82,7 +80,15 @@ class PagePicturesTest {
             page.locator(".legend").first().waitFor();
             shoot(page, "board");
         }
-        Path data = Files.write(empty.resolve("data.jsonl"), RECORDS);
+    }
+
+    @Test
+    void rating(@TempDir Path empty) throws IOException {
+        assumeTrue(Boolean.getBoolean("hone.rating"), "-Dhone.rating is not set");
+        new RatingFolder(empty.resolve("out")).ask(List.of(new AnswerSet(
+                List.of(Message.user("How do I keep basil fresh after I have bought it?")),
+                ANSWERS.stream().map(text -> new AnswerSet.Answer(RatingFolder.MODEL, text, false)).toList(),
+                Map.of())));
         Path guidelines = Files.writeString(empty.resolve("guidelines.txt"), """
                 A good answer helps the person who asks.
 
@@ -90,17 +96,15 @@ class PagePicturesTest {
                 2. Of two right answers, the more useful one is better.
                 3. If they are equally useful, the shorter one is better.""");
         try (TestBrowser browser = TestBrowser.open();
-                AnnotationServer server = AnnotationServer.start(data, empty.resolve("out"), 0,
-                        Map.of("guidelines", guidelines.toString()), Optional.empty())) {
+                AnnotationServer server = AnnotationServer.start(empty, empty.resolve("out"), 0,
+                        Map.of("data", List.of(), "guidelines", guidelines.toString()), Optional.empty())) {
             Page page = browser.page(server.web(), 1200, ColorScheme.LIGHT);
             page.locator("#name").fill("Ada");
             page.keyboard().press("Enter");
-            page.locator(".answer")
-                    .filter(new com.microsoft.playwright.Locator.FilterOptions().setHasText("like flowers"))
-                    .click();
-            page.locator(".answer")
-                    .filter(new com.microsoft.playwright.Locator.FilterOptions().setHasText("in the fridge."))
-                    .last().click();
+            page.setViewportSize(1200, 680);
+            page.getByText("like flowers").click();
+            page.keyboard().press("e");
+            page.keyboard().type(" Do not put it in the fridge: the cold makes the leaves black.");
             shoot(page, "annotate");
         }
     }
