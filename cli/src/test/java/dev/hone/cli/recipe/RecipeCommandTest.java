@@ -91,6 +91,8 @@ class RecipeCommandTest {
     @MethodSource("planned")
     void plansAFileWhoseCommandsOthersTrain(String name, Size size) throws IOException {
         assertThat(commands(name, size)).isSubsetOf(trained().flatMap(each -> commands(each, Size.LAPTOP)).toList());
+        assertThat(recipe(name).text(size)).as("scorers come from stages that train them")
+                .doesNotContainPattern("(reward|cost)_model: stage (?!reward|cost)");
         List<String> words = command(name, size);
         words.addFirst("plan");
         assertThat(succeeds(words).out()).contains("all stages fit");
